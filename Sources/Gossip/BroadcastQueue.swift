@@ -73,7 +73,7 @@ struct BroadcastQueue: Equatable, Sendable {
     /// not even fit `most` is forgotten; comparing rosters brings it to the others.
     ///
     /// - Complexity: O(what is taken).
-    mutating func take(
+    mutating func nextFrames(
         room: Int,
         most: Int,
         limit: Int,

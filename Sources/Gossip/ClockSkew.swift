@@ -62,13 +62,13 @@ extension GossipMachine {
         at now: MonotonicInstant
     ) {
         let roundTrip = max(.zero, probe.sent.duration(to: now))
-        prober.note(roundTrip)
+        prober.recordRoundTrip(roundTrip)
         var offset: Duration?
         if let asked = probe.wallClock, let answered = sender.vitals.wallClock {
             let apart = asked.duration(to: answered) - roundTrip / 2
             skew.add(apart)
             offset = apart
         }
-        roster.note(sender.name, roundTrip: roundTrip, clockOffset: offset)
+        roster.recordProbe(sender.name, roundTrip: roundTrip, clockOffset: offset)
     }
 }

@@ -272,15 +272,17 @@ extension GossipMachine {
     mutating func receive(_ reply: StreamReply, to number: UInt64, at now: MonotonicInstant) {
         guard let purpose = purposes.removeValue(forKey: number) else { return }
         switch (purpose, reply) {
-        case (.pushPull(let address), .sheet(let theirs)): take(theirs, from: address, at: now)
+        case (.pushPull(let address), .sheet(let theirs)):
+            mergeRoster(theirs, from: address, at: now)
         case (.pushPull(let address), .difference(let theirs, let wanted)):
-            take(theirs, wanted: wanted, from: address, at: now)
+            mergeRoster(theirs, wanted: wanted, from: address, at: now)
         case (.probe(let probe), .pong(let answerer)):
             hear(answerer, from: prober.probe?.address ?? me.address, at: now)
             receiveAck(probe, from: answerer, at: nil, now: now)
         case (.knock(let guest), .pong(let answerer)):
             guestAnswered(guest, answerer, onStream: true, at: now)
-        case (.pull(let source), .batches(let batches)): take(batches, from: source, at: now)
+        case (.pull(let source), .batches(let batches)):
+            acceptFetched(batches, from: source, at: now)
         case (.pull(let source), .compacted):
             changes.source = source
             install(at: now)
@@ -299,7 +301,7 @@ extension GossipMachine {
         }
     }
 
-    private mutating func take(
+    private mutating func acceptFetched(
         _ batches: [ChangeBatch],
         from source: PeerAddress,
         at now: MonotonicInstant

@@ -85,7 +85,7 @@ extension GossipMachine {
 
     mutating func answer(_ theirs: RosterDigest, request: UInt64, at now: MonotonicInstant) {
         let sheet = RosterSnapshot(sender: theirs.sender, statements: [theirs.statement])
-        _ = take(sheet, at: now)
+        _ = mergeRoster(sheet, at: now)
         let known = Set(theirs.marks)
         // Whoever knows nobody yet hears of those that are gone too.
         let isNew = known.count <= 1
@@ -105,13 +105,13 @@ extension GossipMachine {
     }
 
     /// Takes what we lacked, and gives what they lack.
-    mutating func take(
+    mutating func mergeRoster(
         _ theirs: RosterSnapshot,
         wanted: [UInt64],
         from address: PeerAddress,
         at now: MonotonicInstant
     ) {
-        var statements = take(theirs, from: address, at: now)
+        var statements = mergeRoster(theirs, from: address, at: now)
         let wanted = Set(wanted)
         if !wanted.isEmpty {
             if wanted.contains(me.mark) { statements.append(Statement(me, by: me.name)) }
@@ -128,14 +128,14 @@ extension GossipMachine {
     }
 
     mutating func answer(_ theirs: RosterSnapshot, request: UInt64, at now: MonotonicInstant) {
-        let better = take(theirs, at: now)
+        let better = mergeRoster(theirs, at: now)
         let sheet = RosterSnapshot(sender: sender, statements: better)
         outbox.append(.answer(request, .sheet(sheet)))
     }
 
     /// - Returns: What its teller should hear instead, where it is outdated.
     @discardableResult
-    mutating func take(
+    mutating func mergeRoster(
         _ theirs: RosterSnapshot,
         from address: PeerAddress? = nil,
         at now: MonotonicInstant

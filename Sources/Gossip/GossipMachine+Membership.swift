@@ -69,7 +69,7 @@ extension GossipMachine {
     ) {
         guard sender.name != me.name else { return }
         prober.noteLife(of: sender.name)
-        roster.note(sender)
+        roster.recordSignOfLife(sender)
         let record = roster[sender.name]
         noteHead(
             sender.position,

@@ -423,7 +423,7 @@ package struct GossipMachine: Sendable {
         guard !broadcasts.isEmpty else { return [] }
         let roster = self.roster
         let me = self.me
-        return broadcasts.take(
+        return broadcasts.nextFrames(
             room: tuning.packetLimit - used,
             most: tuning.packetLimit - 1,
             limit: timesTold

@@ -110,6 +110,6 @@ extension GossipMachine {
         var proved = statement
         proved.accuser = me.name
         _ = weigh(proved, at: now)
-        roster.note(answerer)
+        roster.recordSignOfLife(answerer)
     }
 }

@@ -109,7 +109,7 @@ struct Prober: Sendable {
         burden = max(0, burden - 1)
     }
 
-    mutating func note(_ trip: Duration) {
+    mutating func recordRoundTrip(_ trip: Duration) {
         trips.append(trip)
         longestTrip = max(longestTrip, trip)
         guard trips.count > Self.tripCount else { return }

@@ -122,7 +122,7 @@ struct Roster: Equatable, Sendable {
     }
 
     /// Notes a sign of life: how its sender is, and how far its copy of the list.
-    mutating func note(_ sender: Sender) {
+    mutating func recordSignOfLife(_ sender: Sender) {
         guard let place = places[sender.name],
             records[place].member.bootEpoch == sender.bootEpoch
         else { return }
@@ -132,7 +132,7 @@ struct Roster: Equatable, Sendable {
     }
 
     /// Notes what one probe measured.
-    mutating func note(_ name: NodeName, roundTrip: Duration, clockOffset: Duration?) {
+    mutating func recordProbe(_ name: NodeName, roundTrip: Duration, clockOffset: Duration?) {
         guard let place = places[name] else { return }
         records[place].member.roundTrip = roundTrip
         guard let clockOffset else { return }

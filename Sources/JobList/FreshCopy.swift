@@ -147,7 +147,7 @@ actor FreshCopy: ListInstallation {
         let tenant = String(decoding: bytes[row.tenant], as: UTF8.self)
         var outline: Int64?
         if let cut = OutlineForm.bytes(of: bytes[row.body], in: tenant) {
-            outline = try outlines.take(cut, in: connection)
+            outline = try outlines.acquire(cut, in: connection)
         }
         try connection.writeEntry(
             number,

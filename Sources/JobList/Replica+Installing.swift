@@ -52,7 +52,7 @@ extension Replica {
         await reader.detach()
         let result: Result<Position, ReplicaError>
         do throws(ReplicaError) {
-            result = .success(try take(path, at: position, unlessMovedFrom: copy.began))
+            result = .success(try swapIn(path, at: position, unlessMovedFrom: copy.began))
         } catch {
             result = .failure(error)
         }
@@ -61,7 +61,7 @@ extension Replica {
     }
 
     /// Puts the file at `path` in this one's place; nothing suspends in here.
-    private func take(
+    private func swapIn(
         _ path: String,
         at position: Position,
         unlessMovedFrom began: Position

@@ -48,7 +48,7 @@ package actor Replica: ReplicatedList {
     ///   process, or is some other program's database.
     package init(_ settings: ReplicaSettings) throws(ReplicaError) {
         // A second process on the same replica would be a second node of the same name.
-        lock = try ReplicaLock.take(settings.path)
+        lock = try ReplicaLock.acquire(settings.path)
         let (file, damaged): (ReplicaFile, String?)
         do throws(ReplicaError) {
             (file, damaged) = try ReplicaFile.open(settings.path)
@@ -273,7 +273,7 @@ package actor Replica: ReplicatedList {
 private enum ReplicaLock {
     static func path(_ path: String) -> String { path + ".lock" }
 
-    static func take(_ path: String) throws(ReplicaError) -> FileLock {
+    static func acquire(_ path: String) throws(ReplicaError) -> FileLock {
         do throws(SystemError) {
             let lock = try FileLock(path: self.path(path))
             if try lock.tryLock() { return lock }

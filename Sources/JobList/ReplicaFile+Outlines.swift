@@ -13,7 +13,7 @@ struct OutlineCounts {
     private var numbers: [Digest: (number: Int64, users: Int64)] = [:]
 
     /// The number of an outline for one more user.
-    mutating func take(
+    mutating func acquire(
         _ bytes: [UInt8],
         in connection: Connection
     ) throws(SQLiteError) -> Int64 {
@@ -112,7 +112,7 @@ extension Connection {
             guard let revision = row.revision(at: 3) else { continue }
             var outline: Int64?
             if let bytes = OutlineForm.bytes(of: row.blob(6)[...], in: row.text(1)) {
-                outline = try counts.take(bytes, in: self)
+                outline = try counts.acquire(bytes, in: self)
             }
             try writeEntry(
                 row.integer(0),

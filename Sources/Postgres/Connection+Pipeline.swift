@@ -21,7 +21,7 @@ extension Connection {
         var failure: PostgresError?
         for one in expected {
             let result = unsafe try nextResult(one.work, until: deadline)
-            try unsafe take(result, of: one, &answers, &failure)
+            try unsafe collectResult(result, of: one, &answers, &failure)
             // Nil ends the results of one statement.
             while let more = unsafe try endOfResults(one.work, until: deadline) {
                 unsafe PQclear(more)
@@ -131,7 +131,7 @@ extension Connection {
         return unsafe PQgetResult(open)
     }
 
-    private func take(
+    private func collectResult(
         _ result: OpaquePointer,
         of one: Expected,
         _ answers: inout [Rows],

@@ -43,7 +43,7 @@ struct CalendarTable: Sendable {
     }
 
     /// Takes note of which calendars the plan names from now on.
-    mutating func note(_ plan: JobPlan.Index, uses use: CalendarUse?, in tenant: String) {
+    mutating func record(_ plan: JobPlan.Index, uses use: CalendarUse?, in tenant: String) {
         for name in uses.removeValue(forKey: plan) ?? [] {
             users[name]?.remove(plan)
             if users[name]?.isEmpty == true { users[name] = nil }
@@ -89,7 +89,9 @@ struct SpanCompiler {
             if let text = stretch.schedule, let use = stretch.rules.calendar {
                 compile(text, stretch, use, after: start, with: &library)
             } else {
-                let schedule = stretch.schedule.flatMap { take($0, stretch, nil, &library) }
+                let schedule = stretch.schedule.flatMap {
+                    acquireSchedule($0, stretch, nil, &library)
+                }
                 append(schedule, stretch, through: stretch.through)
             }
             start = stretch.through
@@ -130,21 +132,21 @@ struct SpanCompiler {
                     shift: use.shift
                 )
                 let rule = { use.rule(zip(named, places).map { $0.calendar[$1] }) }
-                schedule = take(text, stretch, (key, rule), &library)
+                schedule = acquireSchedule(text, stretch, (key, rule), &library)
             }
             append(schedule, stretch, through: piece.through)
         }
         if let cut = pieces.dropLast().last?.through { lastEraEnd = max(lastEraEnd ?? cut, cut) }
     }
 
-    private mutating func take(
+    private mutating func acquireSchedule(
         _ text: String,
         _ stretch: JobStretch,
         _ calendar: (key: ScheduleLibrary.RuleKey, rule: () -> CalendarRule)?,
         _ library: inout ScheduleLibrary
     ) -> ScheduleLibrary.Index? {
         do throws(ScheduleError) {
-            return try library.take(
+            return try library.acquire(
                 text,
                 zone: stretch.timeZone,
                 rules: stretch.rules,

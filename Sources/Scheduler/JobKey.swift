@@ -69,7 +69,7 @@ struct IrregularUIDs: Sendable {
     }
 
     /// The key of `uid`, which is taken in if it is odd.
-    mutating func take(_ uid: UID) -> JobKey {
+    mutating func intern(_ uid: UID) -> JobKey {
         if let key = key(of: uid) { return key }
         last += 1
         texts[last] = uid.text

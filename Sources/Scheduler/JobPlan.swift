@@ -105,7 +105,7 @@ struct PlanLibrary: Sendable {
     /// The plan of `outline`, for one more user; what it shares with others is not compiled again.
     ///
     /// `nil`: there are more plans than can be told apart.
-    mutating func take(
+    mutating func acquire(
         _ outline: JobOutline,
         _ library: inout ScheduleLibrary,
         _ ranking: inout Ranking,
@@ -120,7 +120,7 @@ struct PlanLibrary: Sendable {
         }
         guard !vacant.isEmpty || plans.count < JobTable.planLimit else { return nil }
         var plan = JobPlan(
-            audience: ranking.take(outline.job.spec),
+            audience: ranking.acquire(outline.job.spec),
             misfires: JobPlan.Misfires(outline.job.spec),
             pause: outline.job.pause,
             kept: kept,
@@ -135,7 +135,7 @@ struct PlanLibrary: Sendable {
         let index = vacant.popLast() ?? plans.count
         if index == plans.count { plans.append(plan) } else { plans[index] = plan }
         if isShared, let kept { shared[kept] = index }
-        calendars.note(index, uses: outline.job.spec.rules.calendar, in: outline.tenant)
+        calendars.record(index, uses: outline.job.spec.rules.calendar, in: outline.tenant)
         return index
     }
 
@@ -161,7 +161,7 @@ struct PlanLibrary: Sendable {
         vacant.append(index)
         if let kept = plan.kept {
             if shared[kept] == index { shared[kept] = nil }
-            calendars.note(index, uses: nil, in: "")
+            calendars.record(index, uses: nil, in: "")
         }
         ranking.release(plan.audience)
         Self.giveBack(plan.spans, &library)

@@ -98,7 +98,7 @@ struct JobTable: Sendable {
     ///
     /// The job has no plan: ``setPlan(of:to:)`` must follow.
     mutating func insert(_ uid: UID) -> JobSlot? {
-        insert(uids.take(uid))
+        insert(uids.intern(uid))
     }
 
     mutating func insert(_ key: JobKey) -> JobSlot? {

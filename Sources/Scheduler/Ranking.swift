@@ -74,7 +74,7 @@ struct Ranking: Sendable {
     }
 
     /// Takes a share of the audience of such jobs; ``release(_:)`` gives it back.
-    mutating func take(_ spec: JobSpec) -> Audience {
+    mutating func acquire(_ spec: JobSpec) -> Audience {
         let key = Key(terms: Eligibility.Terms(of: spec), route: spec.route)
         if let index = indexes[key] {
             shelves[index]?.users += 1

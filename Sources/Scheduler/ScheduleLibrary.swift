@@ -120,7 +120,7 @@ struct ScheduleLibrary: Sendable {
     /// Takes a share of the schedule, compiling it if nobody has one.
     ///
     /// ``release(_:)`` gives it back.
-    mutating func take(
+    mutating func acquire(
         _ text: String,
         zone: String,
         rules: ScheduleRules = .standard,

@@ -11,13 +11,13 @@ extension SchedulerMachine {
         if let slot = jobs.slot(of: entry.uid) {
             jobs[record: slot].mark = loading.mark
             guard entry.revision > jobs.revision(of: slot) else { return }
-            guard let plan = plans.take(outline, &library, &ranking, &calendars) else {
+            guard let plan = plans.acquire(outline, &library, &ranking, &calendars) else {
                 remove(slot)
                 return refuse(entry.uid)
             }
             return redefine(slot, plan, entry.revision, at: now)
         }
-        guard let plan = plans.take(outline, &library, &ranking, &calendars),
+        guard let plan = plans.acquire(outline, &library, &ranking, &calendars),
             let slot = jobs.insert(entry.uid)
         else { return refuse(entry.uid) }
         begin(slot, plan, entry.revision, createdAt: entry.createdAt, at: now)

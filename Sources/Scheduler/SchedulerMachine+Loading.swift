@@ -64,7 +64,7 @@ extension SchedulerMachine {
     mutating func load(_ page: JobPage, at now: Moment) {
         if page.isFirst { beginLoading(of: page.total) }
         for outline in page.outlines {
-            let plan = plans.take(outline, &library, &ranking, &calendars)
+            let plan = plans.acquire(outline, &library, &ranking, &calendars)
             if let plan { plans.share(plan, by: Loading.shares - 1) }
             loading.entries.append(plan.map { Loading.Entry(plan: UInt32($0)) })
         }
@@ -292,7 +292,7 @@ extension SchedulerMachine {
         guard let slot = jobs.slot(of: entry.uid) else { return put(entry, at: now) }
         jobs[record: slot].mark = loading.mark
         let outline = JobOutline(of: entry.job, in: entry.name.tenant)
-        guard let plan = plans.take(outline, &library, &ranking, &calendars) else {
+        guard let plan = plans.acquire(outline, &library, &ranking, &calendars) else {
             remove(slot)
             return refuse(entry.uid)
         }

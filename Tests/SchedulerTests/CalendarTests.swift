@@ -146,16 +146,16 @@ import Vocabulary
         _ = table.put(calendar("c", isIn: false, revision: 1))
         for plan in 0..<10 {
             let names = plan < 3 ? ["c"] : ["d", "e"]
-            table.note(
+            table.record(
                 plan,
                 uses: CalendarUse(only: names[0], except: Array(names.dropFirst())),
                 in: "t"
             )
         }
         #expect(table.plans(using: name) == [0, 1, 2])
-        table.note(1, uses: CalendarUse(only: "d"), in: "t")
-        table.note(2, uses: nil, in: "t")
-        table.note(4, uses: CalendarUse(except: ["c"]), in: "u")
+        table.record(1, uses: CalendarUse(only: "d"), in: "t")
+        table.record(2, uses: nil, in: "t")
+        table.record(4, uses: CalendarUse(except: ["c"]), in: "u")
         #expect(table.plans(using: name) == [0])
     }
 

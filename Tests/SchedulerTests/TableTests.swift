@@ -10,10 +10,10 @@ import Vocabulary
 @Suite struct `The scheduler's tables` {
     @Test func `equal schedules are compiled once and forgotten with their last user`() throws {
         var library = ScheduleLibrary(zones: ZoneCatalog(load: { _ in nil }))
-        let one = try library.take("* * * * THU", zone: "UTC")
-        let other = try library.take("* * * * THU", zone: "UTC")
+        let one = try library.acquire("* * * * THU", zone: "UTC")
+        let other = try library.acquire("* * * * THU", zone: "UTC")
         #expect(one == other)
-        let spread = try library.take("H * * * *", zone: "UTC")
+        let spread = try library.acquire("H * * * *", zone: "UTC")
         for seed in ["a", "b"] { _ = library.next(spread, for: .text(seed), after: .epoch) }
         #expect(library.count == 3)
         library.release(one)
@@ -29,8 +29,8 @@ import Vocabulary
             ZoneInfoFiles.bytes(named: isNew.withLock(\.self) ? "Etc/GMT+5" : "Etc/GMT-1")
         }
         var library = ScheduleLibrary(zones: zones)
-        let noon = try library.take("0 12 * * *", zone: "Some/Where")
-        let spread = try library.take("H 12 * * *", zone: "Some/Where")
+        let noon = try library.acquire("0 12 * * *", zone: "Some/Where")
+        let spread = try library.acquire("H 12 * * *", zone: "Some/Where")
         func hours() -> [Int64?] {
             [noon, spread].map { schedule in
                 library.next(schedule, for: .text("a"), after: .epoch).map {
@@ -78,11 +78,11 @@ import Vocabulary
         skipping.clockChanges.gap = .skip
         var spread = ScheduleRules.standard
         spread.jitter = .seconds(3_600)
-        let plain = try library.take("0 3 * * *", zone: "UTC")
-        let other = try library.take("0 3 * * *", zone: "UTC", rules: skipping)
+        let plain = try library.acquire("0 3 * * *", zone: "UTC")
+        let other = try library.acquire("0 3 * * *", zone: "UTC", rules: skipping)
         #expect(plain != other)
-        #expect(try library.take("0 3 * * *", zone: "UTC", rules: skipping) == other)
-        let late = try library.take("0 3 * * *", zone: "UTC", rules: spread)
+        #expect(try library.acquire("0 3 * * *", zone: "UTC", rules: skipping) == other)
+        let late = try library.acquire("0 3 * * *", zone: "UTC", rules: spread)
         let due = ["a", "b"].map { library.next(late, for: .text($0), after: .epoch) }
         #expect(due[0] != due[1])
         for instant in due {
@@ -98,7 +98,7 @@ import Vocabulary
         spec.selector.tags = ["disk": "ssd"]
         for me in names {
             var ranking = Ranking(me: me)
-            let audience = ranking.take(spec)
+            let audience = ranking.acquire(spec)
             let before = ranking.rank(Ranking.everybody, shard, .plain)
             #expect(before == nil)
             var members = names.map { Candidate(name: $0, tags: ["disk": "ssd"]) }

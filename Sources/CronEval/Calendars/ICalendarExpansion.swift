@@ -44,7 +44,7 @@ struct ICalendarExpansion {
         _ entry: ICalendarEntry
     ) throws(ICalendarError) -> Bool {
         guard try entry[.recurrenceID]?.parameter("RANGE") != nil else { return true }
-        note(.unsupportedOverride, entry, "changes all later occurrences, which is not supported")
+        skip(.unsupportedOverride, entry, "changes all later occurrences, which is not supported")
         return false
     }
 
@@ -52,11 +52,11 @@ struct ICalendarExpansion {
     private mutating func allDayStart(of entry: ICalendarEntry) throws(ICalendarError) -> Int64? {
         guard !entry.isCancelled else {
             // One that replaces an occurrence has its effect: the occurrence is taken away.
-            if entry[.recurrenceID] == nil { note(.cancelledEvent, entry, "is cancelled") }
+            if entry[.recurrenceID] == nil { skip(.cancelledEvent, entry, "is cancelled") }
             return nil
         }
         guard let property = entry[.start] else {
-            note(.eventWithoutStart, entry, "has no DTSTART")
+            skip(.eventWithoutStart, entry, "has no DTSTART")
             return nil
         }
         let value = try property.plainValue()
@@ -68,7 +68,7 @@ struct ICalendarExpansion {
                 noteTime(of: property, value)
             } else if try !isWholeDays(entry, from: date) {
                 timedEventCount += 1
-                note(.timedEvent, entry, "has a time of day")
+                skip(.timedEvent, entry, "has a time of day")
                 return nil
             }
         }
@@ -121,7 +121,7 @@ struct ICalendarExpansion {
         }
         let days = Self.joined(starts, length: length)
         guard !days.isEmpty else {
-            note(.eventWithoutDays, entry, "has no day from 1970 to 2199 that is not taken away")
+            skip(.eventWithoutDays, entry, "has no day from 1970 to 2199 that is not taken away")
             return nil
         }
         return AllDayEvent(
@@ -193,7 +193,7 @@ struct ICalendarExpansion {
     ) throws(ICalendarError) -> Set<Int64>? {
         if let property = entry.exceptRule {
             let words = "has an EXRULE (line \(property.line)), which iCalendar has dropped"
-            note(.unsupportedRecurrence, entry, words)
+            skip(.unsupportedRecurrence, entry, words)
             return nil
         }
         var starts: Set<Int64> = []
@@ -202,7 +202,7 @@ struct ICalendarExpansion {
             switch try ICalendarRule.read(property) {
             case .unsupported(let part):
                 let words = "recurs by \(part) (line \(property.line)), which is not supported"
-                note(.unsupportedRecurrence, entry, words)
+                skip(.unsupportedRecurrence, entry, words)
                 return nil
             case .rule(let rule, let remarks):
                 for (kind, remark) in remarks { notes.add(kind, line: property.line, remark) }
@@ -280,7 +280,7 @@ extension ICalendarExpansion {
         notes.add(.ignoredTime, line: property.line, "\(words): its date counts")
     }
 
-    private mutating func note(
+    private mutating func skip(
         _ kind: ICalendarNote.Kind,
         _ entry: ICalendarEntry,
         _ words: String

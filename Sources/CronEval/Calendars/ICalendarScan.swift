@@ -106,7 +106,7 @@ struct ICalendarScan {
             let day = month.firstDay + Int64(number - 1)
             guard let period = period(of: day, in: month) else { continue }
             if rule.positions.isEmpty {
-                try take(day, spending: &budget)
+                try addOccurrence(day, spending: &budget)
             } else {
                 if period != self.period { try choose(spending: &budget) }
                 self.period = period
@@ -137,12 +137,12 @@ struct ICalendarScan {
         let count = candidates.count
         for (place, day) in candidates.enumerated()
         where rule.positions.contains(place + 1, fromEnd: count - place) {
-            try take(day, spending: &budget)
+            try addOccurrence(day, spending: &budget)
         }
         candidates.removeAll(keepingCapacity: true)
     }
 
-    private mutating func take(
+    private mutating func addOccurrence(
         _ day: Int64,
         spending budget: inout ICalendarBudget
     ) throws(ICalendarError) {

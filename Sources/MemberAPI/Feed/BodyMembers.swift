@@ -41,7 +41,7 @@ struct BodyMembers {
 
     private var next: UInt8? { place < bytes.count ? bytes[place] : nil }
 
-    private mutating func take(_ byte: UInt8) -> Bool {
+    private mutating func accept(_ byte: UInt8) -> Bool {
         guard next == byte else { return false }
         place += 1
         return true
@@ -61,31 +61,31 @@ struct BodyMembers {
     }
 
     private mutating func object(depth: Int, keeping isKept: Bool) -> Bool {
-        guard take(UInt8(ascii: "{")) else { return false }
-        if take(UInt8(ascii: "}")) { return true }
+        guard accept(UInt8(ascii: "{")) else { return false }
+        if accept(UInt8(ascii: "}")) { return true }
         repeat {
             let start = place + 1
             guard string() else { return false }
             let name = start..<place - 1
-            guard take(UInt8(ascii: ":")) else { return false }
+            guard accept(UInt8(ascii: ":")) else { return false }
             let from = place
             guard value(depth: depth + 1) else { return false }
             if isKept { found.append((name, from..<place)) }
-        } while take(UInt8(ascii: ","))
-        return take(UInt8(ascii: "}"))
+        } while accept(UInt8(ascii: ","))
+        return accept(UInt8(ascii: "}"))
     }
 
     private mutating func array(depth: Int) -> Bool {
-        guard take(UInt8(ascii: "[")) else { return false }
-        if take(UInt8(ascii: "]")) { return true }
+        guard accept(UInt8(ascii: "[")) else { return false }
+        if accept(UInt8(ascii: "]")) { return true }
         repeat {
             guard value(depth: depth + 1) else { return false }
-        } while take(UInt8(ascii: ","))
-        return take(UInt8(ascii: "]"))
+        } while accept(UInt8(ascii: ","))
+        return accept(UInt8(ascii: "]"))
     }
 
     private mutating func string() -> Bool {
-        guard take(UInt8(ascii: "\"")) else { return false }
+        guard accept(UInt8(ascii: "\"")) else { return false }
         while let byte = next {
             place += 1
             if byte == UInt8(ascii: "\"") { return true }
@@ -100,7 +100,7 @@ struct BodyMembers {
 
     /// A whole number; how others are written is the real writer's business.
     private mutating func number() -> Bool {
-        _ = take(UInt8(ascii: "-"))
+        _ = accept(UInt8(ascii: "-"))
         let start = place
         while let byte = next, (0x30...0x39).contains(byte) { place += 1 }
         let count = place - start
@@ -112,7 +112,7 @@ struct BodyMembers {
     }
 
     private mutating func word(_ word: String) -> Bool {
-        for byte in word.utf8 where !take(byte) { return false }
+        for byte in word.utf8 where !accept(byte) { return false }
         return true
     }
 }

@@ -41,7 +41,7 @@ final class Mailbox<Item: Sendable>: Sendable {
     }
 
     /// The next item; `nil` once this is closed.
-    func take() async -> Item? {
+    func receive() async -> Item? {
         await withCheckedContinuation { continuation in
             let (item, isOver, bringers) = state.withLock { state in
                 defer {

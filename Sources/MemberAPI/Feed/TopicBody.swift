@@ -85,7 +85,7 @@ final class TopicBody: HTTPBodyStream {
             let start = form == .serverSentEvents ? Array("retry: 1000\n\n".utf8) : []
             return start + bookmark()
         }
-        while let news = await mailbox.take() {
+        while let news = await mailbox.receive() {
             if case .broken = news { return nil }
             let bytes = bytes(of: news)
             if !bytes.isEmpty { return bytes }

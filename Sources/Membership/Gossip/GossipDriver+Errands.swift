@@ -107,7 +107,7 @@ extension GossipDriver {
                 guard !isOwn(reply) else { continue }
                 return handle(.answered(number, believable(reply, from: address)))
             } catch {
-                note(error, with: peer.text)
+                countFault(error, with: peer.text)
             }
         }
         handle(.exchangeFailed(number))
@@ -151,7 +151,7 @@ extension GossipDriver {
             handle(.installed(number, position))
         } catch {
             switch error {
-            case .stream(let fault): note(fault, with: peer.text)
+            case .stream(let fault): countFault(fault, with: peer.text)
             case .busy: log.debug("gossip.snapshot-busy", ["peer": peer.text])
             case .gone(let why):
                 log.info("gossip.snapshot-useless", ["peer": peer.text, "why": why])
@@ -202,7 +202,7 @@ extension GossipDriver {
             )
             shelf.count { $0.streamsServed += 1 }
         } catch {
-            note(error, with: guest?.description ?? "guest")
+            countFault(error, with: guest?.description ?? "guest")
         }
     }
 }

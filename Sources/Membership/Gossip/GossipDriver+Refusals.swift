@@ -6,7 +6,7 @@ internal import Vocabulary
 
 extension GossipDriver {
     /// Counts a packet that did not open, and says so once in a while.
-    func note(_ refusal: PacketSeal.Refusal, from address: SocketAddress) {
+    func countRefusal(_ refusal: PacketSeal.Refusal, from address: SocketAddress) {
         switch refusal {
         case .replayed: shelf.count { $0.replayed += 1 }
         case .foreign:
@@ -30,7 +30,7 @@ extension GossipDriver {
     }
 
     /// Counts a stream that came to nothing, and says so if somebody can do something about it.
-    func note(_ fault: StreamFault, with peer: String) {
+    func countFault(_ fault: StreamFault, with peer: String) {
         shelf.count { counters in
             counters.streamsFailed += 1
             switch fault {

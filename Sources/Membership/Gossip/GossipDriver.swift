@@ -48,7 +48,7 @@ package actor GossipDriver {
         /// The key each member's last packet was sealed with.
         var currentKeys: [NodeName: KeyID] { keysSeen.withLock(\.self) }
 
-        func note(_ frames: [Frame], under key: KeyID) {
+        func recordSpeaker(_ frames: [Frame], under key: KeyID) {
             guard let name = frames.lazy.compactMap(\.speaker).first else { return }
             keysSeen.withLock { seen in
                 if seen[name] != key, seen.count < RosterSnapshot.limit { seen[name] = key }
@@ -482,7 +482,7 @@ package actor GossipDriver {
         traffic.packetsReceived += 1
         traffic.bytesReceived += bytes.count
         switch seal.open(bytes) {
-        case .refused(let refusal): note(refusal, from: address)
+        case .refused(let refusal): countRefusal(refusal, from: address)
         case .packet(let plain, let key):
             do throws(GossipCodecError) {
                 let frames = try PacketCodec.decode(plain) { machine.isNew($0) }
@@ -490,7 +490,7 @@ package actor GossipDriver {
                 if let unreachable = said.unreachable {
                     complain(ofUnreachable: unreachable, from: address.description)
                 }
-                shelf.note(said.frames, under: key)
+                shelf.recordSpeaker(said.frames, under: key)
                 let peer = addressCache.peer(at: address)
                 if familiar.contains(address) {
                     return heard.append(ReceivedPacket(said.frames, from: peer))
@@ -533,7 +533,7 @@ package actor GossipDriver {
 
     /// Sends what the last event has left to send.
     private func sendPackets() {
-        let left = outgoing.take()
+        let left = outgoing.flush()
         guard !left.isEmpty, let datagrams else { return }
         for (packet, addresses) in left {
             traffic.packetsSent += addresses.count

@@ -35,7 +35,7 @@ struct PacketOutbox {
         last = []
     }
 
-    mutating func take() -> [(packet: [UInt8], addresses: [SocketAddress])] {
+    mutating func flush() -> [(packet: [UInt8], addresses: [SocketAddress])] {
         guard !packets.isEmpty else { return [] }
         defer {
             packets = []

@@ -144,7 +144,7 @@ struct StreamPipe {
     }
 
     /// Greets whoever connected and has one of our keys.
-    static func take(
+    static func accept(
         _ socket: Socket,
         keys: GossipKeys,
         readiness: Readiness

@@ -94,7 +94,7 @@ actor StreamService {
         openCount = greeting
         open[greeting] = hello
         defer { open[greeting] = nil }
-        var pipe = try await StreamPipe.take(socket, keys: keys, readiness: hello)
+        var pipe = try await StreamPipe.accept(socket, keys: keys, readiness: hello)
         while true {
             let question: [UInt8]
             do throws(StreamFault) {

@@ -111,7 +111,7 @@ package struct JobTimeline: Sendable {
     package func instants(from start: Instant, through end: Instant, limit: Int) -> [Instant] {
         var found: [Instant] = []
         var position = start.advanced(by: .milliseconds(-1))
-        func take(_ schedule: Schedule?, through bound: Instant) {
+        func collect(_ schedule: Schedule?, through bound: Instant) {
             while found.count < limit, let due = schedule?.next(after: position),
                 due <= min(bound, end)
             {
@@ -120,11 +120,11 @@ package struct JobTimeline: Sendable {
             }
         }
         if let born = spans.first?.after, position < born {
-            take(spans.last?.schedule, through: born)
+            collect(spans.last?.schedule, through: born)
         }
         for span in spans where span.through > start && span.after < end {
             position = max(position, span.after)
-            take(span.schedule, through: span.through)
+            collect(span.schedule, through: span.through)
         }
         return found
     }

@@ -35,7 +35,7 @@ import Vocabulary
         var outbox = PacketOutbox()
         var sealer = Sealer()
         for address in addresses { outbox.add(one, to: address) { sealer.seal($0) } }
-        let packets = outbox.take()
+        let packets = outbox.flush()
         #expect(packets.map(\.packet) == [[1]])
         #expect(packets.map(\.addresses) == [addresses])
         #expect(sealer.sealed == [one])
@@ -48,7 +48,7 @@ import Vocabulary
             outbox.add(one, to: address) { sealer.seal($0) }
         }
         // The receiver would take the second one for a recording.
-        let packets = outbox.take()
+        let packets = outbox.flush()
         for packet in packets { #expect(Set(packet.addresses).count == packet.addresses.count) }
         #expect(packets.flatMap(\.addresses).count == 5)
         #expect(packets.count == 3)
@@ -60,7 +60,7 @@ import Vocabulary
         var sealer = Sealer()
         for frames in [one, other, one] { outbox.add(frames, to: addresses[0]) { sealer.seal($0) } }
         outbox.add(one, to: addresses[1]) { sealer.seal($0) }
-        let packets = outbox.take()
+        let packets = outbox.flush()
         #expect(packets.map(\.packet) == [[1], [2], [3]])
         #expect(packets.map(\.addresses.count) == [1, 1, 2])
         #expect(sealer.sealed == [one, other, one])
@@ -73,7 +73,7 @@ import Vocabulary
         outbox.add(sealed: [99], to: addresses[1])
         // Not with the stranger's, which may be cut short, nor past it with the first.
         outbox.add(one, to: addresses[2]) { sealer.seal($0) }
-        let packets = outbox.take()
+        let packets = outbox.flush()
         #expect(packets.map(\.packet) == [[1], [99], [2]])
         #expect(packets.map(\.addresses) == addresses.map { [$0] })
     }
@@ -81,13 +81,13 @@ import Vocabulary
     @Test func `are gone once taken, and so is what they were sealed as`() {
         var outbox = PacketOutbox()
         var sealer = Sealer()
-        #expect(outbox.take().isEmpty)
+        #expect(outbox.flush().isEmpty)
         outbox.add(one, to: addresses[0]) { sealer.seal($0) }
-        #expect(outbox.take().count == 1)
-        #expect(outbox.take().isEmpty)
+        #expect(outbox.flush().count == 1)
+        #expect(outbox.flush().isEmpty)
         // What went out cannot be added to.
         outbox.add(one, to: addresses[1]) { sealer.seal($0) }
-        let packets = outbox.take()
+        let packets = outbox.flush()
         #expect(packets.map(\.packet) == [[2]])
         #expect(packets.map(\.addresses) == [[addresses[1]]])
     }

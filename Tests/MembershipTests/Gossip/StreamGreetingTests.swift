@@ -113,7 +113,7 @@ struct `Stream greetings` {
         let socket = try #require(await line.accepted())
         var taken: StreamFault?
         do throws(StreamFault) {
-            var pipe = try await StreamPipe.take(socket, keys: host, readiness: line.readiness)
+            var pipe = try await StreamPipe.accept(socket, keys: host, readiness: line.readiness)
             let said = try await pipe.receive(limit: 5)
             taken = said == Array("hello".utf8) ? nil : .malformed
             try await pipe.send(Array("world".utf8))
@@ -160,7 +160,7 @@ struct `Stream greetings` {
         #expect(guest.write((greeting.bytes + header + [0, 0, 0, 18])[...]) == 76)
         var fault: StreamFault?
         do throws(StreamFault) {
-            _ = try await StreamPipe.take(socket, keys: keys, readiness: line.readiness)
+            _ = try await StreamPipe.accept(socket, keys: keys, readiness: line.readiness)
         } catch { fault = error }
         #expect(fault == .foreign)
     }
@@ -178,7 +178,7 @@ struct `Stream greetings` {
         _ = guest.write(greeting.bytes[...])
         var fault: StreamFault?
         do throws(StreamFault) {
-            _ = try await StreamPipe.take(socket, keys: keys, readiness: line.readiness)
+            _ = try await StreamPipe.accept(socket, keys: keys, readiness: line.readiness)
         } catch { fault = error }
         #expect(fault == .unknownKey(KeyID(9)))
         var heard: [UInt8] = []
