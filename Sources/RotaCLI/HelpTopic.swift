@@ -29,16 +29,16 @@ enum HelpTopic: String, CaseIterable {
     }
 
     private static let environmentText = """
-        Options come before the environment, the environment before the context, and the
-        context before what is built in.
+        Options override the environment. The environment overrides the context, and the context
+        overrides the built-in defaults.
 
           ROTA_CONTEXT     the context to use instead of the current one
-          ROTA_URL         masters to ask, in order, divided by commas
-          ROTA_TENANT      whose jobs
+          ROTA_URL         masters to ask, in order, separated by commas
+          ROTA_TENANT      the tenant to act in
           ROTA_TOKEN_FILE  a file of mode 0600 with the token
           ROTA_TOKEN       the token itself; a file is safer
           TZ               the zone times are shown in
-          NO_COLOR         no colours; CLICOLOR_FORCE and FORCE_COLOR: always
+          NO_COLOR         no colours; CLICOLOR_FORCE and FORCE_COLOR force colours
           VISUAL, EDITOR   the editor of job edit
           XDG_CONFIG_HOME  where contexts are kept: rota/contexts.json
           XDG_STATE_HOME   where texts of failed edits are kept: rota/
@@ -57,11 +57,11 @@ enum HelpTopic: String, CaseIterable {
           yaml   the same as YAML
           name   kind/name, one a line
 
-        run logs prints each line as such an object. While job run --follow prints the run for
-        programs, its log goes to standard error.
+        With json or jsonl, run logs prints each line of the log as an object. When job run
+        --follow prints the run in a form for programs, the log goes to standard error.
 
-        Where standard output is no terminal there are no colours, nothing is shortened, and
-        times are whole. Data goes to standard output, everything else to standard error.
+        If standard output is not a terminal, rota uses no colours, shortens nothing, and prints
+        times in full. Data goes to standard output, everything else to standard error.
 
         """
 
@@ -80,15 +80,17 @@ enum HelpTopic: String, CaseIterable {
 
         Options of job add, job next --expr and job explain:
 
-          --jitter 5m          each job its own part of five minutes later, always the same
-          --dst-gap skip       what clocks skip: next (the default of fixed times), skip
-          --dst-overlap both   what clocks repeat: first (that default), last, both
+          --jitter 5m          delay each job by its own fixed time, under five minutes
+          --dst-gap skip       skipped times: next (the default for fixed times), skip
+          --dst-overlap both   repeated times: first (the default for fixed times), last, both
 
         A job's spec may have calendar: {only: NAME, except: [NAME], shift: next}; calendars
         come from rota calendar import, or from manifests of kind calendar.
 
-        Both days restricted: either is enough, as in cron; +FRI: both must match. @reboot has
-        no equal in a cluster. Try one: rota job next --expr '0 9 L * *' --tz Asia/Shanghai
+        If both day fields are restricted, a day needs to match only one of them, as in cron.
+        With a plus, as in +FRI, it must match both. A cluster has no @reboot.
+
+        Try a schedule: rota job next --expr '0 9 L * *' --tz Asia/Shanghai
 
         """
 }

@@ -13,15 +13,16 @@ extension RotaTable {
         Command(
             "calendar list",
             "List calendars",
-            details: "A calendar is made and changed by apply, from a manifest of kind calendar, "
-                + "or by calendar import.",
+            details: "To create or change a calendar, use calendar import, or apply a manifest of "
+                + "kind calendar.",
             options: [limit],
             examples: [Example("rota calendar list", "")]
         ),
         Command(
             "calendar show",
             "Show a year of a calendar",
-            details: "Twelve months with the numbers of the days that are in; the others are dots.",
+            details: "Shows twelve months. Days in the calendar appear as numbers, and other days "
+                + "as dots.",
             arguments: [calendarName],
             options: [.number("year", "YEAR", "This year if not given", in: 1970...2199)],
             examples: [
@@ -38,11 +39,11 @@ extension RotaTable {
         Command(
             "calendar import",
             "Make a calendar of an iCalendar file",
-            details: "Takes the days of all events that last whole days. With --workweek they are "
-                + "taken out of Monday to Friday, otherwise they are the calendar's days. Events "
-                + "that the file marks as make-up workdays, or whose summary has the text of "
-                + "--include-matching in it, count as workdays. A calendar that is there keeps "
-                + "its description and periods.",
+            details: "Reads the days of all all-day events. These become the calendar's days. "
+                + "With --workweek, the calendar is Monday to Friday without these days. An "
+                + "event counts as a workday if the file marks it as a make-up workday, or if "
+                + "its summary contains the text of --include-matching. An existing calendar "
+                + "keeps its description and periods.",
             arguments: [
                 Argument("FILE", "The file, or - for standard input", from: .files)
             ],
@@ -51,15 +52,15 @@ extension RotaTable {
                 .text(
                     "as",
                     "WHAT",
-                    "What the days are to the calendar",
+                    "Whether the calendar includes or excludes the days",
                     from: .choices(["include", "exclude"])
                 ),
-                .flag("workweek", "Monday to Friday are in, unless taken out"),
-                .repeated("include-matching", "TEXT", "Days of events with this text are in"),
+                .flag("workweek", "Include Monday to Friday, except for excluded days"),
+                .repeated("include-matching", "TEXT", "Include days of events with this text"),
                 .repeated(
                     "exclude-matching",
                     "TEXT",
-                    "Take out only days of events with this text, in summary or description"
+                    "Exclude only days of events with this text, in summary or description"
                 ),
                 .flag("plan", "Only show what would change; exit 1 if something would"),
                 confirmed,
@@ -81,17 +82,17 @@ extension RotaTable {
         Command(
             "calendar test",
             "Tell whether days are in a calendar",
-            details: "Exits with 0 if all of them are, with 1 if one is not.",
+            details: "Exits with 0 if all the days are in the calendar, and with 1 otherwise.",
             arguments: [
                 calendarName, Argument("DATE", "Days, as in 2026-02-17", count: .several),
             ],
             examples: [
-                Example("rota calendar test cn-workdays 2026-02-14 2026-02-17", "In, and out.")
+                Example("rota calendar test cn-workdays 2026-02-14 2026-02-17", "Two days at once.")
             ]
         ),
         Command(
             "calendar rm",
-            "Delete a calendar that no job goes by",
+            "Delete a calendar that no job uses",
             arguments: [calendarName],
             options: [confirmed],
             examples: [Example("rota calendar rm closed --yes", "")]

@@ -55,17 +55,18 @@ extension RotaTable {
         Command(
             "job edit",
             "Edit a job in your editor",
-            details: "Opens $VISUAL or $EDITOR. Nothing is lost if somebody else changed the job "
-                + "meanwhile: your text is kept in a file. --from-saved takes it up with their "
-                + "changes in it; where both of you changed the same, a line asks you to decide.",
+            details: "Opens $VISUAL or $EDITOR. If somebody else changes the job meanwhile, rota "
+                + "saves your text in a file. --from-saved opens that text with their changes "
+                + "merged in. Where both of you changed the same field, a line asks you to "
+                + "decide.",
             arguments: [jobName],
             options: [.flag("from-saved", "Start from the text that was kept")],
             examples: [Example("rota job edit etl/orders", "")]
         ),
         Command(
             "job set",
-            "Change single members of a job's spec",
-            details: "KEY=VALUE, with dots for members of members; KEY= removes one.",
+            "Change single fields of a job's spec",
+            details: "Write KEY=VALUE, with dots for nested fields. KEY= removes a field.",
             arguments: [jobName, Argument("KEY=VALUE", "What to change", count: .several)],
             examples: [
                 Example(
@@ -82,7 +83,7 @@ extension RotaTable {
             options: [withLabel, confirmed],
             examples: [
                 Example("rota job rm hello --yes", ""),
-                Example("rota job rm 'web1/*'", "All jobs whose names begin so."),
+                Example("rota job rm 'web1/*'", "All jobs whose names begin with web1/."),
             ]
         ),
     ]
@@ -101,37 +102,38 @@ extension RotaTable {
         Command(
             "job backfill",
             "Run a job for instants of the past",
-            details: "One run for each instant between --from and --to, the oldest first, as the "
-                + "job's overlap policy lets them. An instant that has run, is under way or may "
-                + "have run is left out.",
+            details: "Starts one run for each instant between --from and --to, the oldest first. "
+                + "The job's overlap policy applies. An instant that has run, is under way or "
+                + "may have run is left out.",
             arguments: [jobName],
             options: [
                 .text("from", "TIME", "The first instant, or a date"),
                 .text("to", "TIME", "The last instant; now if not given"),
                 .number("limit", short: "n", "N", "The oldest N only", in: 1...10_000),
-                .flag("again", "Also those that have run, or may have"),
+                .flag("again", "Include instants that have run, or may have run"),
                 .flag("plan", "Only show what would be run"), confirmed,
             ],
             examples: [
                 Example("rota job backfill etl/orders --from 2026-11-20 --plan", "Look first."),
                 Example(
                     "rota job backfill etl/orders --from 2026-11-01 --to 2026-11-20 --yes",
-                    "All that were missed in these days."
+                    "All instants that were missed in these days."
                 ),
             ]
         ),
         Command(
             "job next",
             "When a job or an expression is due",
-            details: "With --expr nothing is asked of a cluster. With --batch, each line is a JSON "
-                + "object with expr, and tz, jitter, dst, after or before, n, seed and anchor if "
-                + "wanted; each is answered by one line with next, previous or error.",
+            details: "With --expr the command needs no cluster. With --batch, each input line is "
+                + "a JSON object with the field expr. Optional fields are tz, jitter, dst, "
+                + "after or before, n, seed and anchor. The command answers each line with one "
+                + "line that has next, previous or error.",
             arguments: [
                 Argument("JOB", "The job's name", count: .optional, from: .names(of: "job"))
             ],
             options: [
                 .text("expr", short: "e", "CRON", "This expression instead of a job's"),
-                .text("tz", "ZONE", "The zone it is in"),
+                .text("tz", "ZONE", "The time zone of the expression"),
             ] + ruleOptions + [
                 .number("count", short: "n", "N", "How many, 10 if not given", in: 1...100_000),
                 .text("from", "TIME", "After this time or date instead of now"),
@@ -147,9 +149,9 @@ extension RotaTable {
         Command(
             "job explain",
             "Say in words what a schedule does",
-            details: "The sentence, the next five starts, and what may surprise: days that do not "
-                + "exist, and the clock changes of the coming year. Of an expression nothing is "
-                + "asked of a cluster.",
+            details: "Describes the schedule in a sentence and shows its next five starts. Points "
+                + "out days that do not exist, and the clock changes of the coming year. For "
+                + "an expression the command needs no cluster.",
             arguments: [
                 Argument("EXPR|JOB", "An expression, or a job's name", from: .names(of: "job"))
             ],
@@ -166,8 +168,8 @@ extension RotaTable {
                 "A job that is paused twice, for two reasons, runs when both pauses have ended.",
             arguments: [someJobs],
             options: [
-                withLabel, .text("reason", "TEXT", "Why, for others"),
-                .text("until", "TIME", "Resume by itself then, as in 2026-11-21T03:00:00Z"),
+                withLabel, .text("reason", "TEXT", "Tell others why the job is paused"),
+                .text("until", "TIME", "Resume at this time, as in 2026-11-21T03:00:00Z"),
             ],
             examples: [
                 Example("rota job pause etl/orders --reason 'schema change'", ""),
@@ -185,15 +187,15 @@ extension RotaTable {
                 Example("rota job resume etl/orders", ""),
                 Example(
                     "rota job resume '*' --reason maintenance",
-                    "What was paused before stays so."
+                    "Jobs that were paused before stay paused."
                 ),
             ]
         ),
         Command(
             "job cancel",
             "Take back starts that wait",
-            details: "Those that nobody has begun: for a run to end, for a retry, by hand. "
-                + "rota run kill takes back a single one.",
+            details: "Cancels the starts that no node has begun: starts queued behind a run, "
+                + "retries, and starts by hand. rota run kill cancels a single start.",
             arguments: [someJobs],
             options: [withLabel],
             examples: [Example("rota job cancel etl/orders", "")]
@@ -204,10 +206,10 @@ extension RotaTable {
     private static let importCrontab = Command(
         "job import crontab",
         "Take over a crontab",
-        details: "Each line is imported or named with the reason why not; then the exit code is 1. "
-            + "The jobs run as under cron: as the user, in the home folder. Importing again "
-            + "changes only what the crontab has changed. All of them have a label, by which they "
-            + "can be taken back.",
+        details: "Imports each line as a job. If it cannot import a line, the command says why "
+            + "and exits with 1 at the end. The jobs run as under cron: as the user, in the "
+            + "home folder. Importing again applies only the changes in the crontab. All "
+            + "imported jobs get a label, so that you can delete them together.",
         arguments: [
             Argument(
                 "FILE",
@@ -240,11 +242,11 @@ extension RotaTable {
             "run list",
             "List runs, the newest first",
             options: [
-                .repeated("job", "JOB", "Only this job's", from: .names(of: "job")),
-                .repeated("state", "STATE", "Only these", from: .choices(runStates)),
-                .repeated("node", "NODE", "Only those on this node", from: .names(of: "node")),
-                .text("from", "TIME", "Only those due from this time or date on"),
-                .text("to", "TIME", "Only those due up to this time, or before this date"), limit,
+                .repeated("job", "JOB", "Only this job's runs", from: .names(of: "job")),
+                .repeated("state", "STATE", "Only runs in this state", from: .choices(runStates)),
+                .repeated("node", "NODE", "Only runs on this node", from: .names(of: "node")),
+                .text("from", "TIME", "Only runs due from this time or date on"),
+                .text("to", "TIME", "Only runs due up to this time, or before this date"), limit,
             ],
             examples: [
                 Example("rota run list --state failed -n 5", "The last five failures."),
@@ -261,8 +263,8 @@ extension RotaTable {
         Command(
             "run logs",
             "Show what a run printed",
-            details: "Given a job's name, its newest run. A cut connection is taken up again where "
-                + "it was cut.",
+            details: "If you give a job's name, the command shows the job's newest run. If the "
+                + "connection breaks, the command reconnects and resumes where it stopped.",
             arguments: [
                 Argument("RUN", "The run's id, or a job's name", from: .names(of: "run"))
             ],
@@ -305,8 +307,8 @@ extension RotaTable {
         Command(
             path,
             "End a run: TERM, and KILL after a grace",
-            details: "The order is kept by the cluster and carried out even if the node cannot be "
-                + "reached now. A start that waits is taken back.",
+            details: "The cluster keeps the order and carries it out even if the node cannot be "
+                + "reached now. If you name a waiting start, the command cancels it.",
             arguments: [Argument("RUN", "The run's id, or a start's", from: .names(of: "run"))],
             options: [
                 .duration("grace", "TIME", "Between TERM and KILL, instead of the job's own"),
@@ -325,17 +327,17 @@ extension RotaTable {
     ]
 
     private static let ruleOptions: [Option] = [
-        .duration("jitter", "TIME", "Due later by a part of this that never changes"),
+        .duration("jitter", "TIME", "Delay the job by a fixed time, shorter than this"),
         .text(
             "dst-gap",
             "POLICY",
-            "Times that clocks skip: at the next minute, or not at all",
+            "If clocks skip a time: run at the next minute, or not at all",
             from: .choices(ClockChangePolicy.Gap.allCases.map(\.rawValue))
         ),
         .text(
             "dst-overlap",
             "POLICY",
-            "Times that clocks repeat: which of the two",
+            "If clocks repeat a time: when to run",
             from: .choices(ClockChangePolicy.Overlap.allCases.map(\.rawValue))
         ),
     ]
@@ -346,16 +348,16 @@ extension RotaTable {
         .repeated("argv", "WORD", "A program and its arguments instead, without a shell"),
         .text("dir", "PATH", "Its working folder; '~' in quotes: the home of its user"),
         .repeated("env", "KEY=VALUE", "A variable of its environment"),
-        .text("input", "TEXT", "What it reads from standard input"),
-        .text("user", "NAME", "As whom it runs; as the node's own user if not given"),
+        .text("input", "TEXT", "The command's standard input"),
+        .text("user", "NAME", "The user to run as; the node's own user if not given"),
         .text("umask", "MODE", "Octal bits that new files lack, such as 027"),
-        .number("nice", "N", "From -20 to 19; higher is more modest", in: -20...19),
+        .number("nice", "N", "From -20 to 19; higher means lower priority", in: -20...19),
         .repeated("limit", "KEY=VALUE", "At most: memory, cpu, processes, files, file_size"),
         .repeated("success", "CODE", "An exit code that is a success; 0 if not given"),
         .text(
             "leftovers",
             "POLICY",
-            "Processes that are still there at its end: end them (if not given), wait or leave",
+            "What to do with processes that outlive the command; end if not given",
             from: .choices(ShellTask.Leftovers.allCases.map(\.rawValue))
         ),
     ]
@@ -365,22 +367,22 @@ extension RotaTable {
         .text("method", "METHOD", "GET if not given"),
         .repeated("header", "KEY=VALUE", "A header of the request"),
         .text("body", "TEXT", "Its body"),
-        .repeated("expect", "STATUS", "A success, as in 204 or 200-299 (if not given)"),
+        .repeated("expect", "STATUS", "A successful status, as in 204; 200-299 if not given"),
     ]
 
     private static let sqlOptions: [Option] = [
-        .text("sql", "STATEMENT", "What a database is to do instead"),
+        .text("sql", "STATEMENT", "The SQL statement to run instead"),
         .text("connection", "TEXT", "ODBC's connection string, or a data source's name"),
-        .text("password", "TEMPLATE", "As in {{secret.DB}}"),
+        .text("password", "TEMPLATE", "The database password, as in {{secret.DB}}"),
         .repeated("parameter", "TEXT", "A value for the next ? of the statement"),
-        .flag("once", "A guard row makes its effect happen exactly once"),
-        .repeated("secret", "NAME=PLACE", "Where nodes find it: DB=file:/etc/rota/secrets/db"),
+        .flag("once", "A guard row makes the statement's effect happen exactly once"),
+        .repeated("secret", "NAME=PLACE", "A secret's place: DB=file:/etc/rota/secrets/db"),
     ]
 
     private static let overlapOption = Option.text(
         "overlap",
         "POLICY",
-        "While one is running: forbid, queue, allow, allow:N, replace"
+        "If a run is still under way: forbid, queue, allow, allow:N, replace"
     )
     private static let misfireOption = Option.text(
         "misfire",
@@ -402,14 +404,14 @@ extension RotaTable {
     private static let policyOptions: [Option] = [
         .duration("timeout", "TIME", "End a run that takes longer"),
         .duration("kill-grace", "TIME", "Between TERM and KILL; 10s if not given"),
-        .number("retries", "N", "Try a failed run again so often", in: 0...1_000),
-        .duration("backoff", "TIME", "Before the first retry; doubles each time"),
+        .number("retries", "N", "Retry a failed run up to N times", in: 0...1_000),
+        .duration("backoff", "TIME", "The wait before the first retry; doubles each time"),
         overlapOption, misfireOption,
         .text("node-loss", "POLICY", "When its node dies: lost, retry:N"),
         .text(
             "store-loss",
             "POLICY",
-            "While the store is away",
+            "What to do with starts that are due while the store is away",
             from: .choices(["hold", "skip"])
         ),
         .duration("start-deadline", "TIME", "A start later than this counts as missed"),
@@ -418,10 +420,10 @@ extension RotaTable {
         .text(
             "route",
             "POLICY",
-            "Who goes first: spread, least-loaded, sticky, round-robin, node=NAME"
+            "Which node goes first: spread, least-loaded, sticky, round-robin, node=NAME"
         ),
-        .text("description", "TEXT", "What it is for"),
-        .text("owner", "TEXT", "Whom to ask"),
-        .repeated("label", "TEXT", "A word to find it by"),
+        .text("description", "TEXT", "What the job is for"),
+        .text("owner", "TEXT", "Whom to ask about the job"),
+        .repeated("label", "TEXT", "A word to find the job by"),
     ]
 }
