@@ -96,7 +96,7 @@ final class APIClient: Sendable {
         var lastAnswer: APIAnswer?
         for (index, url) in candidates() {
             let timeout = deadline.remaining
-            let call = call("GET", url + path + self.query(query), [], nil, timeout)
+            let call = try call("GET", url + path + self.query(query), [], nil, timeout)
             let answer: APIAnswer
             do throws(APITransportError) {
                 answer = try await world.transport.stream(call, receive: receive)
@@ -129,7 +129,7 @@ final class APIClient: Sendable {
         var isCut = false
         for (index, url) in candidates() {
             let timeout = min(Self.timeout, deadline?.remaining ?? Self.timeout)
-            let call = call(method, url + path + self.query(query), headers, body, timeout)
+            let call = try call(method, url + path + self.query(query), headers, body, timeout)
             let answer: APIAnswer
             do throws(APITransportError) {
                 answer = try await world.transport.send(call)
@@ -176,11 +176,13 @@ final class APIClient: Sendable {
         _ headers: [(name: String, value: String)],
         _ body: Value?,
         _ timeout: Duration?
-    ) -> APICall {
+    ) throws(Failure) -> APICall {
         var headers = headers
         headers.append(("Accept", "application/json, application/problem+json, */*;q=0.5"))
         headers.append(("User-Agent", "rota/\(rotaVersion)"))
-        if let token = settings.token { headers.append(("Authorization", "Bearer \(token)")) }
+        if let token = try settings.token.get() {
+            headers.append(("Authorization", "Bearer \(token)"))
+        }
         if let revision = state.withLock({ $0.minimumRevision }) {
             headers.append(("Rota-Min-Revision", revision))
         }

@@ -73,7 +73,7 @@ enum Contexts {
             urls: try ClusterContext.urls(in: urls),
             tenant: given.text("tenant"),
             // Settings have read it already: standard input can be read only once.
-            token: given.text("token-file") == nil ? nil : session.settings.token
+            token: given.text("token-file") == nil ? nil : try session.settings.token.get()
         )
         if file.current == nil { file.current = name }
         try file.write(in: session.world)
@@ -104,6 +104,7 @@ enum Contexts {
 
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
         let settings = session.settings
+        let token = try settings.token.get()
         let object = shown(settings.contextName ?? "", settings.cluster)
         if let text = settings.format.text(
             of: object,
@@ -116,7 +117,7 @@ enum Contexts {
             ("context", settings.contextName ?? "none"),
             ("masters", settings.cluster.urls.joined(separator: ", ")),
             ("tenant", settings.cluster.tenant ?? "the token's own"),
-            ("sign-in", settings.token == nil ? "no token" : "by token"),
+            ("sign-in", token == nil ? "no token" : "by token"),
             ("file", ContextFile.path(in: session.world)),
         ]
         session.print(lines.map { "\($0.0.filled(to: 9))\($0.1.plain)\n" }.joined())

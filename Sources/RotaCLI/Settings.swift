@@ -9,7 +9,8 @@ internal import Vocabulary
 struct Settings: Sendable {
     let contextName: String?
     let cluster: ClusterContext
-    let token: String?
+    /// A token that cannot be read stops only the commands that need one.
+    let token: Result<String?, Failure>
     let format: OutputFormat
     let verbosity: Verbosity
     let paint: Paint
@@ -23,7 +24,8 @@ struct Settings: Sendable {
         errorPaint = Paint(option: invocation.text("color"), world: world, stream: .errors)
         let file = try ContextFile.read(in: world)
         (contextName, cluster) = try Self.cluster(invocation, file, world)
-        token = try Self.token(invocation, cluster, world)
+        token = Result { [cluster] () throws(Failure) in try Self.token(invocation, cluster, world)
+        }
     }
 
     private static func cluster(

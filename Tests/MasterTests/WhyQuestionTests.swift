@@ -14,7 +14,7 @@ import Vocabulary
     private func at(_ text: String) throws -> Instant { try #require(Instant(rfc3339: text)) }
 
     /// Made at 00:00, hourly until an edit at 06:30, every half hour since, paused from 09:00 on.
-    private func timeline() throws -> JobTimeline {
+    private func timeline(since schedule: String = "*/30 * * * *") throws -> JobTimeline {
         let born = try at("2026-01-01T00:00:00Z")
         let record = ObjectRecord(
             key: ObjectKey(tenant: "t", kind: .job, name: "j"),
@@ -28,7 +28,7 @@ import Vocabulary
             updatedAt: born,
             author: "li"
         )
-        let spec = JobSpec(task: .shell(ShellTask(command: "x")), schedule: "*/30 * * * *")
+        let spec = JobSpec(task: .shell(ShellTask(command: "x")), schedule: schedule)
         let era = Era(
             schedule: "0 * * * *",
             timeZone: "UTC",
@@ -160,5 +160,12 @@ import Vocabulary
     )
     func `that makes no sense is refused with a sentence`(_ document: Value, _ sentence: String) {
         #expect(refusal(document) == sentence)
+    }
+
+    @Test func `means the whole second itself if the job is due then and again within it`() throws {
+        let timeline = try timeline(since: "@every 200ms")
+        let asked = try at("2026-01-01T07:00:00Z")
+        let question = WhyQuestion(asked, at: try at("2026-01-01T08:00:00Z"), along: timeline)
+        #expect(question.at == asked && question.calling == .due)
     }
 }

@@ -44,6 +44,13 @@ import Testing
         #expect(fake.calls.isEmpty)
     }
 
+    @Test func `a missing token stops only commands that ask a master`() async {
+        let fake = FakeWorld(environment: ["ROTA_TOKEN_FILE": "/gone"], input: "0 3 * * * true\n")
+        #expect(await fake.rota("job", "import", "crontab", "-", "--plan") == .done)
+        #expect(await fake.rota("job", "list") == .failed)
+        #expect(fake.errors.contains("/gone") && fake.calls.isEmpty)
+    }
+
     @Test func `a token does not follow to other masters than its own`() async {
         let text = #"{"current":"a","contexts":{"a":{"urls":["http://m1"],"token":"t"}}}"#
         let fake = FakeWorld(environment: ["ROTA_URL": ""], files: [path: text])

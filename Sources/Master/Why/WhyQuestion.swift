@@ -42,6 +42,8 @@ struct WhyQuestion: Equatable, Sendable {
         _ timeline: JobTimeline,
         _ others: [Instant]
     ) -> (Instant, WhyFacts.Calling) {
+        // A job that is due several times a second may be due at the whole second, too.
+        if timeline.instant(atOrBefore: asked) == asked { return (asked, .due) }
         let reach = reach(of: asked)
         let hasSchedule = timeline.span(at: asked)?.stretch.schedule != nil
         if let due = timeline.instant(atOrBefore: reach.upperBound), reach.contains(due) {
