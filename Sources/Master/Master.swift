@@ -1,10 +1,9 @@
 // A running master: edits the list and issues kills, and holds nothing a node needs.
 
-internal import JobList
 internal import CronEval
 internal import Gossip
-internal import HTTPClient
 internal import HTTPService
+internal import JobList
 internal import LockLease
 internal import MemberAPI
 internal import Membership
@@ -57,51 +56,46 @@ package struct Master: Sendable {
         log: DaemonLog,
         moved: @escaping @Sendable (Position) -> Void
     ) async throws -> MasterParts {
-        let plan = MemberServices.Plan(
-            name: settings.name,
-            role: .master,
-            folder: settings.dataFolder,
-            storeURL: settings.storeURL,
-            keyRing: settings.keyRing,
-            gossip: settings.gossip,
-            join: settings.join,
-            advertise: settings.advertise,
-            httpAddress: address
-        )
-        let ground = try await MemberServices.open(plan, log: log) { _ in }
-        ground.replica.observe { moved($0) }
+        let plan = MemberServices.Plan(settings, role: .master, httpAddress: address)
+        let services = try await MemberServices.open(plan, log: log) { _ in }
+        services.replica.observe { moved($0) }
         let zones = ZoneCatalog(
             release: ZoneInfoFiles.version,
             load: ZoneInfoFiles.bytes(named:)
         )
-        let clock = EditClock(ground.gossip, of: settings.name)
+        let clock = EditClock(services.gossip, of: settings.name)
         let operations = Operations(
-            store: ground.store,
-            replica: ground.replica,
-            tailer: ground.tailer,
+            store: services.store,
+            replica: services.replica,
+            tailer: services.tailer,
             zones: zones,
             clock: clock,
-            fleet: GossipFleet(gossip: ground.gossip)
+            fleet: GossipFleet(gossip: services.gossip)
         )
         let schedules = JobSchedules(calendars: operations.calendars, zones: zones)
         return MasterParts(
             settings: settings,
             log: log,
-            store: ground.store,
-            replica: ground.replica,
-            feed: ground.feed,
-            events: TopicFeed(feed: ground.feed, store: ground.store) { [gossip = ground.gossip] in
+            store: services.store,
+            replica: services.replica,
+            feed: services.feed,
+            events: TopicFeed(feed: services.feed, store: services.store) {
+                [gossip = services.gossip] in
                 gossip.members
             },
-            tailer: ground.tailer,
-            gossip: ground.gossip,
-            client: HTTPClient(),
+            tailer: services.tailer,
+            gossip: services.gossip,
+            client: MemberClient { services.keys.keys.memberToken },
             operations: operations,
             clock: clock,
-            keys: ground.keys,
+            keys: services.keys,
             requests: RequestCounters(),
             schedules: schedules,
-            upcoming: UpcomingJobs(feed: ground.feed, replica: ground.replica, schedules: schedules)
+            upcoming: UpcomingJobs(
+                feed: services.feed,
+                replica: services.replica,
+                schedules: schedules
+            )
         )
     }
 

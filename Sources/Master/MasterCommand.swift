@@ -61,19 +61,9 @@ package enum MasterCommand {
 
     private static func serve(_ invocation: Invocation) async throws -> Int32 {
         let shared = try MemberOptions(invocation)
-        var settings = MasterSettings(
-            name: shared.name,
-            dataFolder: shared.dataFolder,
-            storeURL: shared.storeURL,
-            keyRing: shared.keyRing
-        )
-        settings.listen = shared.listen
-        settings.gossip = shared.gossip
-        settings.join = shared.join
-        settings.advertise = shared.advertise
         let log = DaemonLog(name: shared.name.text, lowest: shared.logLevel)
         let stopping = StopSignals()
-        let master = try await Master.make(settings, log: log)
+        let master = try await Master.make(shared.settings, log: log)
         log.info(
             "master.started",
             [

@@ -2,7 +2,6 @@
 
 internal import CronEval
 internal import Gossip
-internal import HTTPClient
 internal import HTTPService
 internal import JobList
 internal import LockLease
@@ -24,7 +23,7 @@ struct MasterParts: Sendable {
     let events: TopicFeed
     let tailer: StoreTailer
     let gossip: GossipDriver
-    let client: HTTPClient
+    let client: MemberClient
     let operations: Operations
     let clock: EditClock
     let keys: KeyKeeper
@@ -37,16 +36,12 @@ struct MasterParts: Sendable {
     /// The list as the store has it.
     var editor: Editor { operations.editor }
 
-    /// What this master signs in with at other members.
-    var memberToken: String { keys.keys.memberToken }
-
     /// Where any run's log is read.
     var logs: LogOrigin {
         LogOrigin(
             store: store,
             members: { gossip.members },
-            client: client,
-            memberToken: { keys.keys.memberToken }
+            client: client
         )
     }
 

@@ -31,7 +31,8 @@ extension NodeParts {
         let (store, gossip) = (services.store, services.gossip)
         services.replica.observe { [weak gossip] in gossip?.listMoved(to: $0) }
         let logs = try openLogs(settings)
-        let (copies, copier) = openCopies(settings, logs, services, log)
+        let client = MemberClient { services.keys.keys.memberToken }
+        let (copies, copier) = openCopies(settings, logs, gossip, client, log)
         let runner = runnerLink(
             settings,
             address: address,
@@ -87,7 +88,8 @@ extension NodeParts {
             keys: services.keys,
             sessions: sessions,
             counters: RunCounters(),
-            newsQueue: newsQueue
+            newsQueue: newsQueue,
+            client: client
         )
     }
 
@@ -156,14 +158,15 @@ extension NodeParts {
     private static func openCopies(
         _ settings: NodeSettings,
         _ logs: any LogReader,
-        _ services: MemberServices,
+        _ gossip: GossipDriver,
+        _ client: MemberClient,
         _ log: DaemonLog
     ) -> (LogCopies?, LogCopier?) {
         if case .postgres = settings.logStore { return (nil, nil) }
-        let (gossip, keys, me) = (services.gossip, services.keys, settings.member.name)
+        let me = settings.member.name
         let copier = LogCopier(
             logs: logs,
-            token: { keys.keys.memberToken },
+            client: client,
             neighbour: {
                 let nodes = gossip.members.aliveNodes.filter { !$0.httpAddress.isEmpty }
                 let chosen = CopyChoice.ranked(nodes.map(\.name), for: me).first

@@ -2,7 +2,6 @@
 
 internal import CronEval
 internal import Gossip
-internal import HTTPClient
 internal import JobList
 internal import LockLease
 internal import LogSink
@@ -38,12 +37,11 @@ struct NodeParts: Sendable {
     let sessions: SessionKeeper
     let counters: RunCounters
     let newsQueue: NewsQueue
+    let client: MemberClient
     let health = NodeHealth()
     let noted = SavedSession()
     let triggerErrand = Errand<Void>()
     let noteErrand = Errand<SessionID>()
-    /// For what people ask of this node and others know; it costs nothing before it is used.
-    private let client = HTTPClient()
 
     /// Logs of other nodes, as far as they are here.
     var shared: any LogReader { copies?.reader ?? logs }
@@ -53,8 +51,7 @@ struct NodeParts: Sendable {
         LogOrigin(
             store: store,
             members: { [gossip] in gossip.members },
-            client: client,
-            memberToken: { [keys] in keys.keys.memberToken }
+            client: client
         )
     }
 

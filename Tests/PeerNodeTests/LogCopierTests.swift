@@ -1,6 +1,5 @@
 // How a node hands copies of its logs to a neighbour, and what the neighbour keeps.
 
-import RunnerFixtures
 import Documents
 import Foundation
 import HTTPService
@@ -9,6 +8,7 @@ import LogSink
 import MemberAPI
 import Platform
 import Runner
+import RunnerFixtures
 import Synchronization
 import TestSupport
 import Testing
@@ -22,7 +22,7 @@ import Vocabulary
     private func copier() -> LogCopier {
         LogCopier(
             logs: reader,
-            token: { "" },
+            client: MemberClient { "" },
             neighbour: { nil },
             log: DaemonLog(name: "test", lowest: .error)
         )

@@ -9,38 +9,20 @@ internal import Vocabulary
 /// What the members that are there say of their keys.
 struct KeyHolders: Sendable {
     private static let patience = Duration.seconds(3)
-    private static let atOnce = 64
 
     /// By name; `nil` for one that is there by gossip and did not say.
     let answers: [NodeName: HeldKeys?]
 
     /// Asks everybody who is alive or only suspected.
     static func ask(_ master: MasterParts) async -> KeyHolders {
-        let ring = master.keys.keys.ring
         let me = master.settings.name
+        var answers: [NodeName: HeldKeys?] = [me: HeldKeys(name: me, ring: master.keys.keys.ring)]
         let others = master.gossip.members.filter { $0.isPresent && $0.name != me }
-        var answers: [NodeName: HeldKeys?] = [me: HeldKeys(name: me, ring: ring)]
-        await withTaskGroup(of: (NodeName, HeldKeys?).self) { group in
-            var rest = others[...]
-            while let next = rest.popFirst() {
-                group.addTask { (next.name, await ask(next, master)) }
-                guard others.count - rest.count >= atOnce else { continue }
-                if let (name, held) = await group.next() { answers[name] = .some(held) }
-            }
-            for await (name, held) in group { answers[name] = .some(held) }
+        for (name, answer) in await master.client.ask(others, MemberRoute.path, within: patience) {
+            let held = (try? answer.get()).flatMap { $0.status == 200 ? HeldKeys($0.body) : nil }
+            answers[name] = .some(held?.name == name ? held : nil)
         }
         return KeyHolders(answers: answers)
-    }
-
-    private static func ask(_ member: Member, _ master: MasterParts) async -> HeldKeys? {
-        guard !member.httpAddress.isEmpty else { return nil }
-        var call = HTTPCall(method: "GET", url: "http://\(member.httpAddress)\(MemberRoute.path)")
-        call.headers = [(name: "Authorization", value: "Bearer \(master.memberToken)")]
-        call.timeout = patience
-        guard let answer = try? await master.client.send(call), answer.status == 200,
-            let held = HeldKeys(answer.body), held.name == member.name
-        else { return nil }
-        return held
     }
 
     func holding(_ id: KeyID) -> [NodeName] {

@@ -1,35 +1,30 @@
 // What a member needs to show the logs of all others, so that nobody has to reach those.
 
-internal import LogSink
-internal import Manifests
 package import Gossip
-package import HTTPClient
 internal import HTTPService
 package import LockLease
+internal import LogSink
+internal import Manifests
 package import Vocabulary
 
 /// One member as the place where any run's log can be read; masters and nodes are alike.
 package struct LogOrigin: Sendable {
     let store: any LeaseStore
     let members: @Sendable () -> [Member]
-    let client: HTTPClient
-    let memberToken: @Sendable () -> String
+    let client: MemberClient
 
     /// - Parameters:
     ///   - store: Which run was whose.
     ///   - members: Whom gossip knows, now.
     ///   - client: For calls to other members.
-    ///   - memberToken: What this member signs in with at others; keys change.
     package init(
         store: any LeaseStore,
         members: @escaping @Sendable () -> [Member],
-        client: HTTPClient,
-        memberToken: @escaping @Sendable () -> String
+        client: MemberClient
     ) {
         self.store = store
         self.members = members
         self.client = client
-        self.memberToken = memberToken
     }
 
     /// The run that a request is about, unless it is another tenant's.

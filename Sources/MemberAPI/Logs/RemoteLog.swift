@@ -24,8 +24,7 @@ struct RemoteLog: LogReader {
     let node: NodeName
     let place: Place
     private let address: String
-    private let client: HTTPClient
-    private let token: String
+    private let client: MemberClient
     /// Whether the log may still come, if it is not there: a run has none before it has printed
     /// something or is over.
     private let isAwaited: @Sendable () async -> Bool
@@ -42,7 +41,6 @@ struct RemoteLog: LogReader {
         self.place = place
         self.address = address
         client = origin.client
-        token = origin.memberToken()
     }
 
     func read(_ run: RunID, from offset: Int64, limit: Int) async throws(LogError) -> LogPage {
@@ -150,11 +148,8 @@ struct RemoteLog: LogReader {
     ) async throws(LogError) -> HTTPAnswer {
         let folder = place == .own ? "member/runs" : "copies"
         let path = "/v1/\(folder)/\(PercentCoding.encode(run.text))/\(query)"
-        var call = HTTPCall(method: "GET", url: "http://\(address)\(path)")
-        call.headers = [(name: "Authorization", value: "Bearer \(token)")]
-        call.timeout = patience
         do {
-            return try await client.send(call)
+            return try await client.send("GET", path, to: address, within: patience)
         } catch {
             throw .unavailable("\(error)")
         }

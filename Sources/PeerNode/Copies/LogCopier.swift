@@ -5,6 +5,7 @@ internal import HTTPClient
 internal import HTTPService
 internal import LockLease
 internal import LogSink
+internal import MemberAPI
 internal import Platform
 internal import Runner
 internal import Synchronization
@@ -29,23 +30,21 @@ final class LogCopier: Sendable {
     private let list = Mutex(PendingCopies())
     private let isFailing = Mutex(false)
     private let logs: any LogReader
-    private let client = HTTPClient()
-    private let token: @Sendable () -> String
+    private let client: MemberClient
     private let neighbour: @Sendable () -> Neighbour?
     private let log: DaemonLog
 
     /// Nothing is copied before ``run()``.
     ///
-    /// `token`: What this node signs in with at others.
     /// `neighbour`: Who keeps its copies now, if anybody does.
     init(
         logs: any LogReader,
-        token: @escaping @Sendable () -> String,
+        client: MemberClient,
         neighbour: @escaping @Sendable () -> Neighbour?,
         log: DaemonLog
     ) {
         self.logs = logs
-        self.token = token
+        self.client = client
         self.neighbour = neighbour
         self.log = log
     }
@@ -151,14 +150,14 @@ final class LogCopier: Sendable {
             &job=\(PercentCoding.encode(copy.job.text))
             """
         let path = "/v1/copies/\(PercentCoding.encode(run.text))?\(query)"
-        var call = HTTPCall(method: "POST", url: "http://\(neighbour.address)\(path)")
-        call.headers = [
-            (name: "Authorization", value: "Bearer \(token())"),
-            (name: "Content-Type", value: "application/json"),
-        ]
-        call.body = JSON.bytes(page.value)
-        call.timeout = .seconds(5)
-        guard let answer = try? await client.send(call) else {
+        let answer = try? await client.send(
+            "POST",
+            path,
+            to: neighbour.address,
+            body: page.value,
+            within: .seconds(5)
+        )
+        guard let answer else {
             record("nothing", neighbour)
             return .nothing
         }
