@@ -4,6 +4,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/capability.h>
 #include <linux/sched.h>
 #include <sched.h>
 #include <signal.h>
@@ -74,6 +75,19 @@ BORROWING static void become_user(struct child *child) {
   TRY(CLINUX_STEP_IDENTITY, SYS_setresuid, plan->user, plan->user, plan->user);
 }
 
+// The kernel drops capabilities only when root becomes somebody else. A caller that is not root
+// would hand on its right to change users; capabilities(7).
+BORROWING static void drop_capabilities(struct child *child) {
+  static const struct __user_cap_data_struct none[_LINUX_CAPABILITY_U32S_3];
+  struct __user_cap_data_struct held[_LINUX_CAPABILITY_U32S_3];
+  struct __user_cap_header_struct header;
+  header.version = _LINUX_CAPABILITY_VERSION_3;
+  header.pid = 0;
+  if (syscall(SYS_geteuid) == 0) return;
+  TRY(CLINUX_STEP_PRIVILEGES, SYS_capget, &header, held);
+  if (held[0].permitted & CAP_TO_MASK(CAP_SETUID)) TRY(CLINUX_STEP_PRIVILEGES, SYS_capset, &header, none);
+}
+
 BORROWING static void take_descriptors(struct child *child) {
   int from[3];
   // Out of the way first, lest one overwrite another.
@@ -110,6 +124,7 @@ BORROWING static int run_child(void *argument) {
   if (plan->has_niceness) TRY(CLINUX_STEP_NICENESS, SYS_setpriority, PRIO_PROCESS, 0, plan->niceness);
   set_limits(child);
   become_user(child);
+  drop_capabilities(child);
   if (plan->ends_with_caller) {
     // A change of user forgets it; hence not earlier. One that is gone by now sends nothing.
     TRY(CLINUX_STEP_CALLER, SYS_prctl, PR_SET_PDEATHSIG, SIGKILL, 0, 0, 0);

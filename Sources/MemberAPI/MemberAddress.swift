@@ -18,6 +18,6 @@ package enum MemberAddress {
         {
             host = found
         }
-        return host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
+        return SocketAddress.join(host, port)
     }
 }

@@ -6,9 +6,19 @@ package import Vocabulary
 
 /// A group of this process's own below which each run gets one.
 package struct CgroupRoot: Equatable, Sendable {
+    /// Who else is in the group that this process was started in.
+    package enum Company: Sendable {
+        /// Other programs may be, or may come; the kernel allows no limits below such a group.
+        case shared
+        /// Nobody is: this process moves into a group below, so that runs can have limits.
+        case alone
+    }
+
     package let path: String
-    /// That of this process.
+    /// The group that this process was started in.
     private let own: String
+    /// The group that this process is in now.
+    private let home: String
     /// Whether the kernel counts memory and processes for groups below.
     package let hasMemory: Bool
     package let hasProcesses: Bool
@@ -17,9 +27,10 @@ package struct CgroupRoot: Equatable, Sendable {
     ///
     /// Under systemd only where the unit says `Delegate=yes`: elsewhere the tree is systemd's.
     ///
-    /// - Parameter name: What the group for runs is called below this process's own.
+    /// `name`: What the group for runs is called below this process's own.
+    ///
     /// - Throws: ``SystemError`` saying what is missing; runs go without groups then.
-    package init(named name: String) throws(SystemError) {
+    package init(named name: String, _ company: Company = .shared) throws(SystemError) {
         let mounts = (try? FileStore.read("/proc/self/mountinfo", limit: 4 << 20)) ?? []
         let groups = (try? FileStore.read("/proc/self/cgroup", limit: 1 << 20)) ?? []
         guard
@@ -28,10 +39,11 @@ package struct CgroupRoot: Equatable, Sendable {
                 groups: String(decoding: groups, as: UTF8.self)
             )
         else { throw SystemError(code: ENOENT, while: "find a cgroup2 file system") }
-        guard unsafe access("/run/systemd/system", F_OK) != 0 || Self.isDelegated(own) else {
+        guard !ServiceManager.isPresent || Self.isDelegated(own) else {
             throw SystemError(code: EPERM, while: "use \(own), which is not delegated")
         }
         self.own = own
+        home = company == .alone ? try Self.vacate(own) : own
         path = own == "/" ? "/" + name : "\(own)/\(name)"
         try Self.prepare(path, below: own)
         let bytes = (try? FileStore.read(path + "/cgroup.subtree_control", limit: 4_096)) ?? []
@@ -42,6 +54,24 @@ package struct CgroupRoot: Equatable, Sendable {
         defer { trial.remove() }
         try Self.startSomething(in: trial)
     }
+
+    /// Moves this process into a group below `own`, and answers that group.
+    private static func vacate(_ own: String) throws(SystemError) -> String {
+        let home = own + "/runner"
+        try FileStore.makeFolder(home, mode: 0o755)
+        try CgroupFolder.write("\(getpid())", to: home + "/cgroup.procs")
+        if try FileStore.read(own + "/cgroup.procs").isEmpty { enableControllers(below: own) }
+        return home
+    }
+
+    private static func enableControllers(below folder: String) {
+        for controller in ["memory", "pids"] {
+            try? CgroupFolder.write("+" + controller, to: folder + "/cgroup.subtree_control")
+        }
+    }
+
+    /// Whether runs have left processes behind that go on beside this one.
+    package var hasLeftovers: Bool { CgroupFolder(path: home).processIDs.count > 1 }
 
     /// Makes the group for runs, with the controllers that it can have.
     ///
@@ -58,11 +88,7 @@ package struct CgroupRoot: Equatable, Sendable {
             // Releases up to 0.1.0 turned this on, and the group outlives them.
             try? CgroupFolder.write("-pids", to: own + "/cgroup.subtree_control")
         }
-        for folder in isRoot ? [own, path] : [path] {
-            for controller in ["memory", "pids"] {
-                try? CgroupFolder.write("+" + controller, to: folder + "/cgroup.subtree_control")
-            }
-        }
+        for folder in isRoot ? [own, path] : [path] { enableControllers(below: folder) }
     }
 
     private static func isForThreads(_ path: String) -> Bool {
@@ -85,14 +111,16 @@ package struct CgroupRoot: Equatable, Sendable {
         }
     }
 
-    /// As ``init(named:)``, with a name that no other process has that uses another `folder`.
+    /// As ``init(named:_:)``, with a name that no other process has that uses another `folder`.
     ///
     /// So everything in it is of a former life of whoever uses the folder now.
-    package init(named name: String, of folder: String) throws(SystemError) {
-        let real = unsafe realpath(folder, nil)
-        defer { unsafe free(real) }
-        let path = unsafe real.map { unsafe String(cString: $0) } ?? folder
-        try self.init(named: "\(name)-\(String(ProcessMark(path).number, radix: 36))")
+    package init(
+        named name: String,
+        of folder: String,
+        _ company: Company = .shared
+    ) throws(SystemError) {
+        let path = FileStore.realPath(folder) ?? folder
+        try self.init(named: "\(name)-\(String(ProcessMark(path).number, radix: 36))", company)
     }
 
     /// Removes it, unless a run is left in it.
@@ -144,7 +172,7 @@ package struct CgroupRoot: Equatable, Sendable {
             let members = folder.processIDs
             guard !members.isEmpty else { break }
             for member in members {
-                try? CgroupFolder.write("\(member)", to: own + "/cgroup.procs")
+                try? CgroupFolder.write("\(member)", to: home + "/cgroup.procs")
             }
         }
         folder.remove()

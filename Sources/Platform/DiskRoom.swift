@@ -13,14 +13,18 @@ package enum DiskRoom {
     ///
     /// `owed`: How many bytes are still to be written of what was taken already.
     package static func isScarce(at path: String, owing owed: Int64 = 0) -> Bool {
+        bytes(at: path).map { isScarce(free: $0.free - owed, of: $0.total) } ?? false
+    }
+
+    /// How large the disk of `path` is, and how much of it is free; `nil` if nobody can say.
+    package static func bytes(at path: String) -> (free: Int64, total: Int64)? {
         var status = statvfs()
-        guard unsafe statvfs(path, &status) == 0, status.f_blocks > 0 else { return false }
+        guard unsafe statvfs(path, &status) == 0, status.f_blocks > 0 else { return nil }
         let block = Int64(clamping: status.f_frsize)
         let total = Int64(clamping: status.f_blocks).multipliedReportingOverflow(by: block)
         let free = Int64(clamping: status.f_bavail).multipliedReportingOverflow(by: block)
-        return isScarce(
-            free: (free.overflow ? .max : free.partialValue) - owed,
-            of: total.overflow ? .max : total.partialValue
+        return (
+            free.overflow ? .max : free.partialValue, total.overflow ? .max : total.partialValue
         )
     }
 

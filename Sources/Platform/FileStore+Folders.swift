@@ -47,4 +47,23 @@ extension FileStore {
             throw .last(while: "remove \(path)")
         }
     }
+
+    /// The absolute path of a file, without links; `nil` if it is not there.
+    package static func realPath(_ path: String) -> String? {
+        guard let real = unsafe realpath(path, nil) else { return nil }
+        defer { unsafe free(real) }
+        return unsafe String(cString: real)
+    }
+
+    /// Gives a file to another owner and group, with a mode that no umask narrows.
+    package static func give(
+        _ path: String,
+        to owner: UInt32,
+        group: UInt32,
+        mode: UInt32
+    ) throws(SystemError) {
+        guard unsafe chown(path, owner, group) == 0, unsafe chmod(path, mode) == 0 else {
+            throw .last(while: "change the owner of \(path)")
+        }
+    }
 }

@@ -1,5 +1,6 @@
 // What this machine and this process are called.
 
+internal import CLinux
 internal import Glibc
 
 /// Facts about the machine.
@@ -12,5 +13,16 @@ package enum Machine {
         guard unsafe gethostname(&buffer, buffer.count - 1) == 0 else { return "localhost" }
         let bytes = buffer.prefix { $0 != 0 && $0 != 0x2E }.map { UInt8(bitPattern: $0) }
         return String(decoding: bytes, as: UTF8.self)
+    }
+
+    /// The path that this program was started from; `nil` once another file has taken its place.
+    package static var programPath: String? { FileStore.realPath("/proc/self/exe") }
+
+    /// Whether a time service keeps the clock right; `nil` if the kernel may not be asked.
+    ///
+    /// - SeeAlso: adjtimex(2); timedatectl(1) draws the line at the same 16 seconds.
+    package static var isClockSynchronized: Bool? {
+        var state = timex()
+        return unsafe adjtimex(&state) < 0 ? nil : state.maxerror < 16_000_000
     }
 }

@@ -39,7 +39,7 @@ package enum SecretFile {
         defer { close(descriptor) }
         let place = try linkTarget("/proc/self/fd/\(descriptor)")
         let isBelow = folders.contains { folder in
-            guard let name = realPath(folder) else { return false }
+            guard let name = FileStore.realPath(folder) else { return false }
             return place.hasPrefix(name == "/" ? name : name + "/")
         }
         guard isBelow else { throw .elsewhere(place) }
@@ -92,12 +92,6 @@ package enum SecretFile {
             if value.last == 0x0D { value.removeLast() }
         }
         return value
-    }
-
-    private static func realPath(_ path: String) -> String? {
-        guard let real = unsafe realpath(path, nil) else { return nil }
-        defer { unsafe free(real) }
-        return unsafe String(cString: real)
     }
 
     private static func linkTarget(_ path: String) throws(Refusal) -> String {

@@ -19,6 +19,10 @@ struct SpawnedChild {
         let output = try owned.makePipe()
         let errors = try owned.makePipe()
         let cgroup = try owned.openFolder(of: command.cgroup)
+        if command.identity != nil {
+            // `echo >/dev/stderr` opens the pipe anew, which only its maker may otherwise.
+            for pipe in [output, errors] { fchmod(pipe.writing, 0o622) }
+        }
         let descriptors = (input, output.writing, errors.writing)
         let result = try Self.start(command, descriptors: descriptors, cgroup: cgroup)
         processID = result.process

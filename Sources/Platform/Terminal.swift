@@ -94,4 +94,13 @@ package enum Terminal {
         return clinux_has_exited(status) != 0
             ? clinux_exit_code(status) : 128 + clinux_signal(status)
     }
+
+    /// Runs `line` by `/bin/sh`, and answers the first MiB that it prints on standard output.
+    package static func output(of line: String) throws(SystemError) -> [UInt8] {
+        guard let pipe = unsafe popen(line, "re") else { throw .last(while: "start \(line)") }
+        defer { unsafe pclose(pipe) }
+        var bytes = [UInt8](repeating: 0, count: 1 << 20)
+        let count = unsafe fread(&bytes, 1, bytes.count, pipe)
+        return Array(bytes[..<Int(count)])
+    }
 }

@@ -10,3 +10,7 @@ int clinux_local_connection(const char *folder, const char *name);
 
 /// The user at the other end of a local socket, or -1.
 long clinux_local_user(int descriptor);
+
+/// Sends `text` as one datagram to the socket at `path`; `@` in front means an abstract name.
+/// Never blocks. Returns 0, or -1.
+int clinux_local_datagram(const char *path, const char *text);
