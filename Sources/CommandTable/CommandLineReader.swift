@@ -23,6 +23,7 @@ struct CommandLineReader {
 
     mutating func read(_ line: [String]) throws(UsageError) -> Request {
         rest = line[...]
+        if table.isGroup([]), line.first?.hasPrefix("-") == false { command = nil }
         do throws(Stop) {
             try takeAll()
         } catch {

@@ -4,7 +4,7 @@ internal import Vocabulary
 
 /// All that one program can be asked to do.
 ///
-/// A program with a single command lists one ``Command`` with an empty path.
+/// A ``Command`` with an empty path is what the program does unless its first word names another.
 package struct CommandTable: Equatable, Sendable {
     package let program: String
     package let version: String
@@ -14,7 +14,7 @@ package struct CommandTable: Equatable, Sendable {
     /// Understood before and after any command's words.
     package let globalOptions: [Option]
 
-    /// - Precondition: No two commands share a path, and none is the beginning of another.
+    /// - Precondition: No two commands share a path, and no words are the beginning of others.
     package init(
         program: String,
         version: String,
@@ -30,7 +30,7 @@ package struct CommandTable: Equatable, Sendable {
         self.commands = commands
         self.globalOptions = globalOptions
         for (index, command) in commands.enumerated() {
-            for other in commands[(index + 1)...] {
+            for other in commands[(index + 1)...] where command.path.isEmpty == other.path.isEmpty {
                 precondition(
                     !command.path.starts(with: other.path)
                         && !other.path.starts(with: command.path),

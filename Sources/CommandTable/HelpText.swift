@@ -30,6 +30,10 @@ extension CommandTable {
         let options = command.options.map { (left: $0.usage, right: Self.summary(of: $0)) }
         if command.path.isEmpty {
             sections += Self.section("Options:", options + globalRows)
+            sections += Self.section(
+                "Other commands:",
+                words(after: []).map { ($0.word, $0.summary) }
+            )
         } else {
             sections += Self.section("Options:", options)
             sections += Self.section("Options of every command:", globalRows)
@@ -52,20 +56,20 @@ extension CommandTable {
         return sections.joined(separator: "\n\n") + "\n"
     }
 
-    private func usage(of command: Command) -> String {
+    func usage(of command: Command) -> String {
         var words = [name(of: command.path)] + command.arguments.map(\.usage)
         if !command.options.isEmpty || !globalOptions.isEmpty { words.append("[OPTIONS]") }
         return words.joined(separator: " ")
     }
 
-    private var globalRows: [(left: String, right: String)] {
+    var globalRows: [(left: String, right: String)] {
         globalOptions.map { (left: $0.usage, right: Self.summary(of: $0)) } + [
             (left: "-h, --help", right: "Show this help"),
             (left: "-V, --version", right: "Show the version"),
         ]
     }
 
-    private static func summary(of option: Option) -> String {
+    static func summary(of option: Option) -> String {
         var text = option.summary
         if case .choices(let choices) = option.source {
             text += " (\(choices.joined(separator: ", ")))"

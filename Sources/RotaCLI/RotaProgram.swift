@@ -16,6 +16,11 @@ package enum RotaProgram {
     ///   - world: What may be read, written and asked.
     /// - Returns: One of ``ExitCode``.
     package static func run(_ words: [String], in world: World) async -> ExitCode {
+        guard words != [CommandTable.manualWord] else {
+            let topics = HelpTopic.allCases.map { (title: $0.rawValue, text: $0.text) }
+            world.print(RotaTable.table.manualPage(section: 1, topics: topics))
+            return .done
+        }
         let request: Request
         do throws(UsageError) {
             request = try RotaTable.table.parse(words)

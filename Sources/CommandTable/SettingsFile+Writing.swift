@@ -1,0 +1,35 @@
+// Files of settings as programs write them for people.
+
+internal import Vocabulary
+
+extension SettingsFile {
+    /// A file that explains every one of `options`, and sets none.
+    package static func blank(of program: String, options: [Option]) -> String {
+        let head = """
+            # The settings of \(program). Each has the name of its flag, and a flag wins over it.
+            # Standard values stand in brackets. After a change:
+            #   systemctl restart \(program); rota doctor --local
+
+            """
+        return head
+            + options.map { option in
+                let more = option.count == .repeated ? "; may be repeated" : ""
+                return "\n# \(option.summary)\(more)\n#\(option.name) = \(option.valueName)\n"
+            }.joined()
+    }
+
+    /// `text` with `name` set to `value`; all other lines stay as they are.
+    ///
+    /// The setting takes the place of the line that sets it, or else of the one that shows it in a
+    /// comment.
+    package static func setting(_ name: String, to value: String, in text: String) -> String {
+        var lines = SavedText.lines(in: text)
+        if lines.last == "" { lines.removeLast() }
+        let line: Substring = value.contains("#") ? "\(name) = \"\(value)\"" : "\(name) = \(value)"
+        let place = [name, "#" + name].lazy.compactMap { [lines] name in
+            lines.firstIndex { split($0)?.name == name }
+        }
+        if let place = place.first { lines[place] = line } else { lines.append(line) }
+        return lines.joined(separator: "\n") + "\n"
+    }
+}

@@ -1,0 +1,118 @@
+// Options in a file: `name = value`, each under the name of its flag.
+
+internal import Vocabulary
+
+/// The settings in one file, checked against the options of a command.
+///
+/// A line is `name = value`, a comment behind `#`, or empty. A value runs to the end of its line,
+/// or to a `#` behind a blank; quotes around it are dropped and keep such a `#`.
+package struct SettingsFile: Equatable, Sendable {
+    /// One line that sets something.
+    package struct Setting: Equatable, Sendable {
+        package let name: String
+        package let value: String
+        /// Counted from 1.
+        package let line: Int
+    }
+
+    /// A file is refused beyond this many bytes.
+    package static let byteLimit = 256 << 10
+
+    package let path: String
+    package fileprivate(set) var settings: [Setting] = []
+
+    /// Reads `text`, which is that of the file at `path`.
+    ///
+    /// - Throws: ``SettingsError`` with every line that is wrong.
+    package init(_ text: String, path: String, options: [Option]) throws(SettingsError) {
+        self.path = path
+        var faults: [String] = []
+        for (number, line) in zip(1..., SavedText.lines(in: text).map(\.trimmed))
+        where !line.isEmpty && line.first != "#" {
+            guard let (name, value) = Self.split(line) else {
+                // Not shown: it may hold a password.
+                faults.append("\(path):\(number): this line sets nothing. Write NAME = VALUE")
+                continue
+            }
+            let setting = Setting(name: name, value: value, line: number)
+            if let fault = fault(of: setting, among: options) {
+                faults.append("\(path):\(number): \(fault)")
+            }
+            settings.append(setting)
+        }
+        guard faults.isEmpty else { throw SettingsError(faults: faults) }
+    }
+
+    /// Where this file sets the option that `complaint` is about, as in `node.conf:3`.
+    ///
+    /// A complaint names its option as `--name`, or begins with `name:`.
+    package func place(of complaint: String) -> String? {
+        let words = complaint.split { !$0.isLetter && $0 != "-" }
+        let named =
+            words.first { $0.hasPrefix("--") }?.dropFirst(2) ?? complaint.prefix { $0 != ":" }
+        let lines = settings.filter { $0.name == named }
+        return (lines.first { complaint.contains($0.value.quoted) } ?? lines.first).map {
+            "\(path):\($0.line)"
+        }
+    }
+
+    /// The name and value in a line; `nil` if it has not that form.
+    static func split(_ line: Substring) -> (name: String, value: String)? {
+        guard let equals = line.firstIndex(of: "=") else { return nil }
+        let (name, rest) = (line[..<equals].trimmed, line[equals...].dropFirst())
+        guard !name.isEmpty, !name.contains(where: \.isWhitespace) else { return nil }
+        if let quote = rest.trimmed.first, "\"'".contains(quote) {
+            let parts = rest.trimmed.dropFirst().split(
+                separator: quote,
+                maxSplits: 1,
+                omittingEmptySubsequences: false
+            )
+            guard parts.count == 2, (parts[1].trimmed.first ?? "#") == "#" else { return nil }
+            return (String(name), String(parts[0]))
+        }
+        let comment = zip(rest, rest.indices.dropFirst()).first {
+            $0.isWhitespace && rest[$1] == "#"
+        }
+        return (String(name), String(rest[..<(comment?.1 ?? rest.endIndex)].trimmed))
+    }
+
+    private func fault(of setting: Setting, among options: [Option]) -> String? {
+        let (name, value) = (setting.name, setting.value)
+        guard let option = options.first(where: { $0.name == name }) else {
+            let near = name.lowercased().nearest(among: options.map(\.name))
+            return "there is no setting \(name.quoted). "
+                + (near.map { "Did you mean \($0)?" } ?? "See --help")
+        }
+        if option.count == .once, let first = settings.first(where: { $0.name == name }) {
+            return "\(name) is set in line \(first.line) already. Leave one out"
+        }
+        guard !value.isEmpty else {
+            return "\(name) has no value. Write \(name) = \(option.valueName), or leave it out"
+        }
+        return option.expectation(unmetBy: value).map { "\(name) is \(value.quoted). Write \($0)" }
+    }
+}
+
+/// What is wrong with a file of settings: a sentence for each line, as in `node.conf:3: …`.
+package struct SettingsError: Error, Equatable, Sendable, CustomStringConvertible {
+    package let faults: [String]
+
+    package var description: String { faults.joined(separator: "\n") }
+}
+
+extension Invocation {
+    /// This invocation with the file's settings for all options that it was not given itself; the
+    /// others are taken out of `file`.
+    ///
+    /// `--store` also stands in for `store-file`, and the other way round; so do all such pairs.
+    package func completed(by file: inout SettingsFile) -> Invocation {
+        func stem(_ name: String) -> Substring { name.dropLast(name.hasSuffix("-file") ? 5 : 0) }
+        let given = Set(options.keys.map(stem))
+        var all = options
+        file.settings.removeAll { given.contains(stem($0.name)) }
+        for setting in file.settings {
+            all[setting.name, default: []].append(setting.value)
+        }
+        return Invocation(path: path, arguments: arguments, options: all)
+    }
+}
