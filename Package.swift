@@ -50,6 +50,7 @@ let package = Package(
         library("CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
         library("CCurl", pkgConfig: "libcurl", apt: "libcurl4-openssl-dev"),
         library("CSodium", pkgConfig: "libsodium", apt: "libsodium-dev"),
+        library("CGnuTLS", pkgConfig: "gnutls", apt: "libgnutls28-dev"),
         library("CYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
         library("CODBC", pkgConfig: "odbc", apt: "unixodbc-dev"),
 
@@ -64,6 +65,7 @@ let package = Package(
         module("HTTPService", on: ["CMicroHTTPD", "CZlib"]),
         module("HTTPClient", on: ["CCurl"]),
         module("Sealing", on: ["CSodium", "Vocabulary"]),
+        module("Certificates", on: ["CGnuTLS", "Vocabulary"]),
         module("Documents", on: ["CYAML", "Vocabulary"]),
         module("CommandTable", on: ["Vocabulary"]),
 

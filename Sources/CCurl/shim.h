@@ -1,6 +1,7 @@
 #pragma once
 #define CURL_DISABLE_TYPECHECK
 #include <curl/curl.h>
+#include <string.h>
 
 // `curl_easy_setopt` and `curl_easy_getinfo` are variadic, which Swift does not import; one
 // function for each kind of argument.
@@ -19,6 +20,12 @@ static inline CURLcode ccurl_set_text(CURL *easy, CURLoption option, const char 
 
 static inline CURLcode ccurl_set_bytes(CURL *easy, CURLoption option, const void *value) {
   return curl_easy_setopt(easy, option, value);
+}
+
+/// curl keeps a copy of `text`.
+static inline CURLcode ccurl_set_blob(CURL *easy, CURLoption option, const char *text) {
+  struct curl_blob blob = {(void *)text, strlen(text), CURL_BLOB_COPY};
+  return curl_easy_setopt(easy, option, &blob);
 }
 
 static inline CURLcode ccurl_set_list(CURL *easy, CURLoption option, struct curl_slist *value) {

@@ -9,17 +9,29 @@ static size_t cmicrohttpd_keep(void *context, struct MHD_Connection *connection,
   return strlen(text);
 }
 
+/// The daemon has no certificate of its own: each connection is given one when it starts.
+static int cmicrohttpd_no_certificate(void) { return -1; }
+
 /// `MHD_start_daemon` is variadic, which Swift does not import. `listener` then belongs to the
-/// daemon; `memory` bounds the headers of one connection, `timeout` is in seconds.
+/// daemon; `memory` bounds the headers of one connection, `timeout` is in seconds. With `secure`
+/// it speaks TLS 1.2 and 1.3 only (RFC 8996), and tells `secure` of every connection.
 static inline struct MHD_Daemon *cmicrohttpd_start(
     int listener, MHD_AccessHandlerCallback handler, MHD_RequestCompletedCallback completed,
-    void *context, unsigned int connections, unsigned int timeout, size_t memory) {
+    MHD_NotifyConnectionCallback secure, void *context, unsigned int connections,
+    unsigned int timeout, size_t memory) {
+  struct MHD_OptionItem plain[] = {{MHD_OPTION_END, 0, NULL}};
+  struct MHD_OptionItem encrypted[] = {
+      {MHD_OPTION_HTTPS_CERT_CALLBACK, 0, (void *)cmicrohttpd_no_certificate},
+      {MHD_OPTION_HTTPS_PRIORITIES, 0, "NORMAL:-VERS-ALL:+VERS-TLS1.3:+VERS-TLS1.2"},
+      {MHD_OPTION_NOTIFY_CONNECTION, (intptr_t)secure, context},
+      {MHD_OPTION_END, 0, NULL}};
   return MHD_start_daemon(
-      MHD_USE_EPOLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME, 0, NULL, NULL, handler, context,
+      MHD_USE_EPOLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME | (secure ? MHD_USE_TLS : 0), 0,
+      NULL, NULL, handler, context,
       MHD_OPTION_LISTEN_SOCKET, listener, MHD_OPTION_NOTIFY_COMPLETED, completed, context,
       MHD_OPTION_CONNECTION_LIMIT, connections, MHD_OPTION_CONNECTION_TIMEOUT, timeout,
       MHD_OPTION_CONNECTION_MEMORY_LIMIT, memory, MHD_OPTION_UNESCAPE_CALLBACK, cmicrohttpd_keep,
-      NULL, MHD_OPTION_END);
+      NULL, MHD_OPTION_ARRAY, secure ? encrypted : plain, MHD_OPTION_END);
 }
 
 /// `MHD_set_response_options` is variadic. The response ends with its connection, and has neither a
@@ -45,4 +57,10 @@ static inline size_t cmicrohttpd_header_size(struct MHD_Connection *connection) 
   const union MHD_ConnectionInfo *info =
       MHD_get_connection_info(connection, MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE);
   return info ? info->header_size : 0;
+}
+
+static inline void *cmicrohttpd_tls_session(struct MHD_Connection *connection) {
+  const union MHD_ConnectionInfo *info =
+      MHD_get_connection_info(connection, MHD_CONNECTION_INFO_GNUTLS_SESSION);
+  return info ? info->tls_session : NULL;
 }

@@ -46,6 +46,16 @@ struct EasyHandle: ~Copyable {
             // Debian's curl looks in the system's folder as well.
             unsafe ccurl_set_text(pointer, CURLOPT_CAPATH, nil)
         }
+        if let text = identity.authorityText {
+            unsafe ccurl_set_blob(pointer, CURLOPT_CAINFO_BLOB, text)
+            for option in [CURLOPT_CAINFO, CURLOPT_CAPATH] {
+                unsafe ccurl_set_text(pointer, option, nil)
+            }
+        }
+        if identity.trustsAnybody {
+            set(CURLOPT_SSL_VERIFYPEER, 0)
+            set(CURLOPT_SSL_VERIFYHOST, 0)
+        }
         if let file = identity.certificate { set(CURLOPT_SSLCERT, file) }
         if let file = identity.key ?? identity.certificate { set(CURLOPT_SSLKEY, file) }
     }

@@ -54,6 +54,10 @@ package struct HTTPCall: Sendable {
 package struct HTTPIdentity: Hashable, Sendable {
     /// The authorities whose servers are trusted, and no others; `nil`: the system's.
     package var authorities: String?
+    /// The same as text rather than as a file.
+    package var authorityText: String?
+    /// Whether any server will do; only for fetching what is then checked by its fingerprint.
+    package var trustsAnybody = false
     /// The certificate that a server asks its clients for.
     package var certificate: String?
     /// The certificate's private key; `nil`: it is in the same file.

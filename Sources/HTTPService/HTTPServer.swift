@@ -7,7 +7,7 @@ internal import Synchronization
 /// A server that answers until ``stop()``.
 ///
 /// While a handler works or a feed is quiet, the connection takes no thread and no processor time.
-/// Plain HTTP: encryption is for a proxy in front of it.
+/// With a ``CertificateSource`` it speaks HTTPS only, and without one plain HTTP.
 @safe
 package final class HTTPServer: Sendable {
     /// The port it listens on, also when the settings say 0.
@@ -22,12 +22,13 @@ package final class HTTPServer: Sendable {
     /// holds a control character is replaced by a 500.
     package init(
         settings: HTTPServerSettings,
+        certificates: (any CertificateSource)? = nil,
         handler: @escaping @Sendable (HTTPRequest) async -> HTTPResponse
     ) throws(HTTPServiceError) {
         let faults = settings.faults
         guard faults.isEmpty else { throw .settings(faults) }
         let listener = try Listener(address: settings.address, port: settings.port)
-        service = Service(settings: settings, handler: handler)
+        service = Service(settings: settings, certificates: certificates, handler: handler)
         guard let started = Daemon(listener: listener, service: service) else {
             close(listener.descriptor)
             throw .cannotListen(
@@ -70,6 +71,7 @@ package final class HTTPServer: Sendable {
             listener.descriptor,
             Self.handle,
             Self.complete,
+            service.certificates == nil ? nil : Self.secure,
             Unmanaged.passUnretained(service).toOpaque(),
             UInt32(service.settings.maximumConnections),
             seconds,
@@ -134,5 +136,21 @@ package final class HTTPServer: Sendable {
         unsafe slot.pointee = nil
         let service = unsafe Unmanaged<Service>.fromOpaque(context).takeUnretainedValue()
         service.complete(unsafe Unmanaged<Exchange>.fromOpaque(known).takeRetainedValue())
+    }
+
+    /// Called when an encrypted connection starts, and when it is closed.
+    private static let secure: MHD_NotifyConnectionCallback = { context, connection, slot, event in
+        guard let context = unsafe context, let slot = unsafe slot else { return }
+        guard event == .CONNECTION_NOTIFY_STARTED else {
+            if let kept = unsafe slot.pointee {
+                unsafe Unmanaged<AnyObject>.fromOpaque(kept).release()
+            }
+            return
+        }
+        let service = unsafe Unmanaged<Service>.fromOpaque(context).takeUnretainedValue()
+        guard let session = unsafe cmicrohttpd_tls_session(connection),
+            let kept = unsafe service.certificates?.certify(OpaquePointer(session))
+        else { return }
+        unsafe slot.pointee = Unmanaged.passRetained(kept).toOpaque()
     }
 }

@@ -13,13 +13,19 @@ final class Service: Sendable {
     }
 
     let settings: HTTPServerSettings
+    let certificates: (any CertificateSource)?
     let handler: Handler
     let watcher = DisconnectWatcher()
     private let state = Mutex(State())
     private let stopping = Atomic(false)
     private let underWay = DispatchGroup()
 
-    init(settings: HTTPServerSettings, handler: @escaping Handler) {
+    init(
+        settings: HTTPServerSettings,
+        certificates: (any CertificateSource)?,
+        handler: @escaping Handler
+    ) {
+        self.certificates = certificates
         self.settings = settings
         self.handler = handler
     }

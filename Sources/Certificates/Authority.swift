@@ -1,0 +1,157 @@
+// A certificate authority of one's own.
+
+internal import CGnuTLS
+internal import Glibc
+package import Vocabulary
+
+/// Issues certificates for servers.
+package struct Authority: Sendable {
+    /// Certificates hold from this long before they were made, for clients whose clocks are behind.
+    package static let backdating = Duration.seconds(3_600)
+    /// Twenty years: every client has to be told of a new authority.
+    private static let lifetime = Duration.seconds(7_305 * 86_400)
+
+    package let certificate: Certificate
+    package let key: PrivateKey
+
+    /// The one of `certificates` that `key` belongs to.
+    package init(among certificates: [Certificate], key: PrivateKey) throws(CertificateError) {
+        guard
+            let own = certificates.first(where: {
+                (try? Credentials(chain: $0.pem, key: key)) != nil
+            })
+        else {
+            throw CertificateError(description: "the key belongs to none of the authorities")
+        }
+        certificate = own
+        self.key = key
+    }
+
+    /// A new authority, which can issue certificates for servers and for no further authority.
+    package init(named name: String, at now: Instant) throws(CertificateError) {
+        key = try PrivateKey.random()
+        let draft = try Self.draft(
+            name,
+            key.publicPEM,
+            from: now,
+            until: now.advanced(by: Self.lifetime)
+        )
+        try unsafe GnuTLS.check(
+            "make an authority",
+            gnutls_x509_crt_set_basic_constraints(draft.pointer, 1, 0),
+            gnutls_x509_crt_set_key_usage(draft.pointer, UInt32(GNUTLS_KEY_KEY_CERT_SIGN))
+        )
+        certificate = try Self.sign(draft, as: draft, with: key)
+    }
+
+    /// A certificate for the server that has the other half of `publicKey`.
+    ///
+    /// It names `hosts`, which are names and addresses, and holds for `lifetime` from `now`.
+    package func issue(
+        to name: String,
+        hosts: [String],
+        publicKey: String,
+        at now: Instant,
+        lifetime: Duration
+    ) throws(CertificateError) -> Certificate {
+        let draft = try Self.draft(name, publicKey, from: now, until: now.advanced(by: lifetime))
+        let issuer = try Certificate.open(certificate.pem)
+        let issuerID = try unsafe Self.identifier {
+            unsafe gnutls_x509_crt_get_subject_key_id(issuer.pointer, $0, $1, nil)
+        }
+        try unsafe GnuTLS.check(
+            "make a certificate",
+            gnutls_x509_crt_set_basic_constraints(draft.pointer, 0, -1),
+            gnutls_x509_crt_set_key_usage(draft.pointer, UInt32(GNUTLS_KEY_DIGITAL_SIGNATURE)),
+            gnutls_x509_crt_set_key_purpose_oid(draft.pointer, GNUTLS_KP_TLS_WWW_SERVER, 0),
+            gnutls_x509_crt_set_authority_key_id(draft.pointer, issuerID, issuerID.count)
+        )
+        for host in hosts {
+            let (kind, bytes) = Self.alternativeName(host)
+            let code = unsafe gnutls_x509_crt_set_subject_alt_name(
+                draft.pointer,
+                kind,
+                bytes,
+                UInt32(bytes.count),
+                UInt32(GNUTLS_FSAN_APPEND)
+            )
+            try GnuTLS.check("name \(host.quoted) in a certificate", code)
+        }
+        return try Self.sign(draft, as: issuer, with: key)
+    }
+
+    private static func draft(
+        _ name: String,
+        _ publicKey: String,
+        from now: Instant,
+        until end: Instant
+    ) throws(CertificateError) -> Handle {
+        let draft = unsafe Handle(gnutls_x509_crt_init, gnutls_x509_crt_deinit)
+        let half = unsafe Handle(gnutls_pubkey_init, gnutls_pubkey_deinit)
+        defer { withExtendedLifetime(half) {} }
+        let code = unsafe GnuTLS.lend(publicKey) {
+            unsafe gnutls_pubkey_import(half.pointer, $0, GNUTLS_X509_FMT_PEM)
+        }
+        try GnuTLS.check("read a public key in PEM", code)
+        // Positive and without a leading zero; RFC 5280, section 4.1.2.2.
+        let serial = [0x40] + (0..<16).map { _ in UInt8.random(in: 0...255) }
+        let id = try unsafe identifier { unsafe gnutls_pubkey_get_key_id(half.pointer, 0, $0, $1) }
+        try unsafe GnuTLS.check(
+            "make a certificate",
+            gnutls_x509_crt_set_version(draft.pointer, 3),
+            gnutls_x509_crt_set_serial(draft.pointer, serial, serial.count),
+            gnutls_x509_crt_set_dn_by_oid(
+                draft.pointer,
+                GNUTLS_OID_X520_COMMON_NAME,
+                0,
+                name,
+                UInt32(name.utf8.count)
+            ),
+            gnutls_x509_crt_set_activation_time(
+                draft.pointer,
+                Int(now.advanced(by: .zero - backdating).unixSeconds)
+            ),
+            gnutls_x509_crt_set_expiration_time(draft.pointer, Int(end.unixSeconds)),
+            gnutls_x509_crt_set_pubkey(draft.pointer, half.pointer),
+            gnutls_x509_crt_set_subject_key_id(draft.pointer, id, id.count)
+        )
+        return draft
+    }
+
+    /// The identifier of a key, as `read` writes it into a buffer; RFC 5280, section 4.2.1.2.
+    private static func identifier(
+        _ read: (UnsafeMutablePointer<UInt8>, UnsafeMutablePointer<Int>) -> Int32
+    ) throws(CertificateError) -> [UInt8] {
+        var bytes = [UInt8](repeating: 0, count: 64)
+        var count = bytes.count
+        try GnuTLS.check("identify a key", unsafe read(&bytes, &count))
+        return Array(bytes[..<count])
+    }
+
+    private static func alternativeName(_ host: String) -> (gnutls_x509_subject_alt_name_t, [UInt8])
+    {
+        for (family, length) in [(AF_INET, 4), (AF_INET6, 16)] {
+            var bytes = [UInt8](repeating: 0, count: length)
+            if unsafe inet_pton(family, host, &bytes) == 1 { return (GNUTLS_SAN_IPADDRESS, bytes) }
+        }
+        return (GNUTLS_SAN_DNSNAME, Array(host.utf8))
+    }
+
+    private static func sign(
+        _ draft: Handle,
+        as issuer: Handle,
+        with key: PrivateKey
+    ) throws(CertificateError) -> Certificate {
+        let secret = try key.open()
+        defer { withExtendedLifetime((issuer, secret)) {} }
+        let code = unsafe gnutls_x509_crt_sign2(
+            draft.pointer,
+            issuer.pointer,
+            secret.pointer,
+            GNUTLS_DIG_SHA256,
+            0
+        )
+        try GnuTLS.check("sign a certificate", code)
+        return try Certificate(draft)
+    }
+}

@@ -1,0 +1,69 @@
+// One X.509 certificate, and what Rota wants to know of it.
+
+internal import CGnuTLS
+package import Vocabulary
+
+/// A certificate as a value.
+///
+/// - SeeAlso: RFC 5280; RFC 7468 for PEM.
+package struct Certificate: Equatable, Sendable {
+    private static let heading = "-----BEGIN CERTIFICATE-----"
+
+    /// This certificate alone, without whatever stood around it.
+    package let pem: String
+    package let notBefore: Instant
+    package let notAfter: Instant
+
+    /// Reads the first certificate in `pem`.
+    package init(pem: String) throws(CertificateError) {
+        try self.init(try Self.open(pem))
+    }
+
+    init(_ handle: Handle) throws(CertificateError) {
+        defer { withExtendedLifetime(handle) {} }
+        pem = try unsafe GnuTLS.text {
+            unsafe gnutls_x509_crt_export2(handle.pointer, GNUTLS_X509_FMT_PEM, $0)
+        }
+        notBefore = Instant(
+            unixSeconds: Int64(unsafe gnutls_x509_crt_get_activation_time(handle.pointer))
+        )
+        notAfter = Instant(
+            unixSeconds: Int64(unsafe gnutls_x509_crt_get_expiration_time(handle.pointer))
+        )
+    }
+
+    /// Every certificate in `pem`, in order; at least one.
+    package static func all(in pem: String) throws(CertificateError) -> [Certificate] {
+        let parts = pem.split(separator: heading, omittingEmptySubsequences: false).dropFirst()
+        guard !parts.isEmpty else {
+            throw CertificateError(description: "it has no line \(heading)")
+        }
+        return try parts.map { part throws(CertificateError) in try Certificate(pem: heading + part)
+        }
+    }
+
+    /// Whether a client that dials `host`, a name or an address, finds it here; RFC 6125.
+    package func names(_ host: String) -> Bool {
+        guard let handle = try? Self.open(pem) else { return false }
+        defer { withExtendedLifetime(handle) {} }
+        return unsafe gnutls_x509_crt_check_hostname(handle.pointer, host) != 0
+    }
+
+    /// Whether it says that `authority` has issued it; the signature is for clients to check.
+    package func isIssued(by authority: Certificate) -> Bool {
+        guard let own = try? Self.open(pem), let issuer = try? Self.open(authority.pem) else {
+            return false
+        }
+        defer { withExtendedLifetime((own, issuer)) {} }
+        return unsafe gnutls_x509_crt_check_issuer(own.pointer, issuer.pointer) == 1
+    }
+
+    static func open(_ pem: String) throws(CertificateError) -> Handle {
+        let handle = unsafe Handle(gnutls_x509_crt_init, gnutls_x509_crt_deinit)
+        let code = unsafe GnuTLS.lend(pem) {
+            unsafe gnutls_x509_crt_import(handle.pointer, $0, GNUTLS_X509_FMT_PEM)
+        }
+        try GnuTLS.check("read a certificate in PEM", code)
+        return handle
+    }
+}

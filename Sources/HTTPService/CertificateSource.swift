@@ -1,0 +1,11 @@
+// Where an HTTPS server gets the certificate for each connection.
+
+/// Gives every new connection a certificate, so that certificates change without a restart.
+package protocol CertificateSource: Sendable {
+    /// Sets the credentials of `session`, a `gnutls_session_t` before its handshake.
+    ///
+    /// Called on the server's thread; it must not block.
+    ///
+    /// - Returns: What has to live as long as the connection; `nil` lets the handshake fail.
+    func certify(_ session: OpaquePointer) -> AnyObject?
+}
