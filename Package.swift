@@ -69,7 +69,8 @@ let package = Package(
         module("Documents", on: ["CYAML", "Vocabulary"]),
         module("CommandTable", on: ["Vocabulary"]),
 
-        // Floor 3: the four prescribed modules; none imports another.
+        // Floor 3: none imports another.
+        module("ClusterAccess", on: ["Documents", "Sealing", "Vocabulary"]),
         module("CronEval", on: ["Vocabulary"]),
         module("Gossip", on: ["Vocabulary"]),
         module(
@@ -119,16 +120,26 @@ let package = Package(
             on: [
                 "Vocabulary", "Platform", "HTTPService", "HTTPClient", "Sealing", "Documents",
                 "Gossip", "LockLease", "LogSink", "Manifests", "JobList", "Membership",
+                "Certificates",
             ]
         ),
 
-        // Floor 8: shells.
+        // Floor 8: how a host is set up.
+        module(
+            "HostSetup",
+            on: [
+                "Certificates", "ClusterAccess", "CommandTable", "Documents", "HTTPClient",
+                "LockLease", "MemberAPI", "Membership", "Platform", "Sealing", "Vocabulary",
+            ]
+        ),
+
+        // Floor 9: shells.
         module(
             "PeerNode",
             on: [
                 "Vocabulary", "Platform", "HTTPService", "HTTPClient", "Sealing", "Documents",
                 "CommandTable", "CronEval", "Gossip", "LockLease", "LogSink", "Scheduler",
-                "Manifests", "JobList", "Runner", "Membership", "MemberAPI",
+                "Manifests", "JobList", "Runner", "Membership", "MemberAPI", "HostSetup",
             ]
         ),
         module(
@@ -136,18 +147,19 @@ let package = Package(
             on: [
                 "Vocabulary", "Platform", "HTTPService", "HTTPClient", "Sealing", "Documents",
                 "CommandTable", "CronEval", "Gossip", "LockLease", "LogSink", "Manifests",
-                "JobList", "Membership", "Operations", "MemberAPI",
+                "JobList", "Membership", "Operations", "MemberAPI", "Certificates", "ClusterAccess",
+                "HostSetup",
             ]
         ),
         module(
             "RotaCLI",
             on: [
                 "Vocabulary", "Platform", "HTTPClient", "Documents", "CommandTable", "CronEval",
-                "Crontab",
+                "Crontab", "ClusterAccess",
             ]
         ),
 
-        // Floor 9: a main file each.
+        // Floor 10: a main file each.
         program("rota-node", on: ["PeerNode"]),
         program("rota-master", on: ["Master"]),
         program("rota", on: ["RotaCLI"]),
@@ -345,6 +357,8 @@ let package = Package(
         tests(of: "Documents", on: ["Vocabulary"], exclude: ["Golden"]),
         tests(of: "CommandTable", on: ["Vocabulary"], exclude: ["Golden"]),
         tests(of: "CronEval", on: ["CronProof", "Vocabulary", "Platform"], exclude: ["Golden"]),
+        tests(of: "ClusterAccess", on: ["Sealing", "Vocabulary"]),
+        tests(of: "HostSetup", on: ["Platform", "Vocabulary"]),
         tests(of: "CronJudge", on: ["CronEval", "Platform"], exclude: ["Golden"]),
         tests(of: "ClusterSimulator", on: ["LockLease", "Manifests", "Vocabulary"]),
         tests(of: "Gossip", on: ["GossipSimulator", "Vocabulary"]),
@@ -397,7 +411,8 @@ let package = Package(
             of: "MemberAPI",
             on: [
                 "Vocabulary", "Platform", "HTTPService", "Documents", "Gossip", "LockLease",
-                "LogSink", "Manifests", "JobList", "ListFixtures", "LogFixtures",
+                "LogSink", "Manifests", "JobList", "ListFixtures", "LogFixtures", "Certificates",
+                "HTTPClient", "Membership",
             ],
             exclude: ["Golden"]
         ),

@@ -43,6 +43,11 @@ package struct SettingsFile: Equatable, Sendable {
         guard faults.isEmpty else { throw SettingsError(faults: faults) }
     }
 
+    /// Forgets all settings but those of `options`.
+    package mutating func keep(_ options: [Option]) {
+        settings.removeAll { setting in !options.contains { $0.name == setting.name } }
+    }
+
     /// Where this file sets the option that `complaint` is about, as in `node.conf:3`.
     ///
     /// A complaint names its option as `--name`, or begins with `name:`.

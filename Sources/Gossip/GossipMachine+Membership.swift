@@ -182,6 +182,13 @@ extension GossipMachine {
         outbox.append(.note(.nameTaken(by: address)))
     }
 
+    /// Has everybody believe that a failed member has left; one that lives after all objects.
+    mutating func dismiss(_ name: NodeName, at now: MonotonicInstant) {
+        guard var member = roster[name]?.member, member.state == .failed else { return }
+        member.standing.state = .left
+        _ = weigh(Statement(member, by: me.name), at: now)
+    }
+
     mutating func failOverdue(at now: MonotonicInstant) {
         guard roster.suspectCount > 0 else { return }
         for name in roster.failOverdue(at: now) {

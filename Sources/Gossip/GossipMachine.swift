@@ -43,6 +43,8 @@ package enum GossipEvent: Equatable, Sendable {
     case zoneData(String, missing: [String] = [])
     /// Others may be at these addresses.
     case meet([PeerAddress])
+    /// This member is gone for good: say its goodbye for it.
+    case dismiss(NodeName)
     case leave
 }
 
@@ -298,6 +300,7 @@ package struct GossipMachine: Sendable {
         case .load(let load): self.load = load
         case .zoneData(let release, let missing): setZoneData(release, missing: missing)
         case .meet(let addresses): meet(addresses, at: now)
+        case .dismiss(let name): dismiss(name, at: now)
         case .leave: leave(at: now)
         }
         doWhatIsDue(at: now)

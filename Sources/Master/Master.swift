@@ -2,7 +2,6 @@
 
 internal import CronEval
 internal import Gossip
-internal import HTTPService
 internal import JobList
 internal import LockLease
 internal import MemberAPI
@@ -18,7 +17,7 @@ package struct Master: Sendable {
     private static let patience = Duration.seconds(1)
 
     private let parts: MasterParts
-    private let server: HTTPServer
+    private let server: MemberServer
     /// Where the list stands, for gossip to tell.
     private let positions: AsyncStream<Position>
 
@@ -26,37 +25,29 @@ package struct Master: Sendable {
     ///
     /// - Throws: The first thing that could not be opened, as a sentence.
     package static func make(_ settings: MasterSettings, log: DaemonLog) async throws -> Master {
-        let gate = RouterGate()
-        let server = try HTTPServer(settings: HTTPServerSettings(listen: settings.listen)) {
-            await gate.answer($0)
-        }
-        let address = MemberAddress.http(
-            listen: settings.listen,
-            port: server.port,
-            advertise: settings.advertise
-        )
+        let server = try await MemberServer(settings, log: log)
         let (positions, queue) = AsyncStream.makeStream(
             of: Position.self,
             bufferingPolicy: .bufferingNewest(1)
         )
-        let parts = try await make(settings, address: address, log: log) { queue.yield($0) }
+        let parts = try await make(settings, server: server, log: log) { queue.yield($0) }
         let authorizer = Authorizer(replica: parts.replica, keys: parts.keys.keys)
         let router = MasterAPI.router(parts) { request async throws(Problem) in
             try await authorizer.principal(of: request)
         }
         // Tokens are in the list: without it nobody could sign in.
         _ = await parts.tailer.catchUp()
-        gate.open(router)
+        server.gate.open(router)
         return Master(parts: parts, server: server, positions: positions)
     }
 
     private static func make(
         _ settings: MasterSettings,
-        address: String,
+        server: MemberServer,
         log: DaemonLog,
         moved: @escaping @Sendable (Position) -> Void
     ) async throws -> MasterParts {
-        let plan = MemberServices.Plan(settings, role: .master, httpAddress: address)
+        let plan = MemberServices.Plan(settings, role: .master, httpAddress: server.address)
         let services = try await MemberServices.open(plan, log: log) { _ in }
         services.replica.observe { moved($0) }
         let zones = ZoneCatalog(
@@ -75,6 +66,7 @@ package struct Master: Sendable {
         let schedules = JobSchedules(calendars: operations.calendars, zones: zones)
         return MasterParts(
             settings: settings,
+            address: server.address,
             log: log,
             store: services.store,
             replica: services.replica,
@@ -85,7 +77,9 @@ package struct Master: Sendable {
             },
             tailer: services.tailer,
             gossip: services.gossip,
-            client: MemberClient { services.keys.keys.memberToken },
+            client: MemberClient(certificates: server.certificates) {
+                services.keys.keys.memberToken
+            },
             operations: operations,
             clock: clock,
             keys: services.keys,
@@ -103,25 +97,36 @@ package struct Master: Sendable {
     package var port: Int { server.port }
     package var gossipPort: Int { parts.gossip.boundPort }
 
-    /// Serves until `stopping` yields.
+    /// Serves until `stopping` yields, or this master was removed from the cluster.
     package func run(until stopping: AsyncStream<Void>) async {
         await parts.keys.look()
         await parts.gossip.start()
         await withTaskGroup(of: Void.self) { group in
-            group.addTask { await follow() }
+            group.addTask { await work() }
             group.addTask { await parts.keys.run() }
-            group.addTask { await keepZones() }
-            group.addTask {
-                for await position in positions {
-                    parts.gossip.listMoved(to: position)
-                }
-            }
-            for await _ in stopping { break }
+            group.addTask { for await _ in stopping { break } }
+            await group.next()
             group.cancelAll()
         }
+        ServiceManager.reportStopping(within: .seconds(10))
         parts.log.info("master.stopping")
         await parts.gossip.leave()
         server.stop()
+    }
+
+    /// All that goes on beside requests, until it is cancelled.
+    private func work() async {
+        await withDiscardingTaskGroup { group in
+            group.addTask { await follow() }
+            group.addTask { await keepZones() }
+            group.addTask { await server.renewCertificates(by: parts.client, parts.gossip) }
+            group.addTask {
+                await ServiceManager.report {
+                    "serves at \(server.address), \(await parts.gossip.statusLine)"
+                }
+            }
+            for await position in positions { parts.gossip.listMoved(to: position) }
+        }
     }
 
     /// Has schedules go by time zone data that is installed while this master runs.

@@ -1,6 +1,7 @@
 // The command line of `rota-master`.
 
 package import CommandTable
+internal import HostSetup
 internal import LockLease
 internal import Membership
 internal import Platform
@@ -15,14 +16,16 @@ package enum MasterCommand {
         summary: "A master of a Rota cluster: edits the list, issues kills, serves the API",
         groups: [
             CommandGroup("key", "The key that all members share"),
+            CommandGroup("authority", "What members and clients trust certificates by"),
             CommandGroup("token", "Tokens for people and programs"),
             CommandGroup("store", "The store itself, whether or not members run"),
         ],
         commands: [
+            InitCommand.command, JoinCommand.command(of: .master), LocalDoctor.command,
             Command(
                 "serve",
                 "Runs a master until it is told to stop",
-                options: MemberOptions.shared,
+                options: MemberProgram.master.options,
                 examples: [
                     Example(
                         """
@@ -40,13 +43,26 @@ package enum MasterCommand {
                     Example("rota-master key generate", "Keep it in a file of mode 0600")
                 ]
             ),
+            AuthorityCommand.command,
         ] + TokenCommands.all + StoreCommands.all
     )
 
     /// Runs the program; answers its exit code.
     package static func main(_ words: [String]) async -> Int32 {
-        await MemberProgram.main(words, table: table) { invocation in
+        await MemberProgram.master.main(words, table: table) { invocation in
             switch invocation.path {
+            case ["init"]:
+                return try await InitCommand.run(invocation) { store in
+                    try await TokenCommands.create(name: "admin", tenant: "*", role: .admin) {
+                        store
+                    }
+                }
+            case ["join"]: return try await JoinCommand.run(invocation, as: .master)
+            case ["doctor"]:
+                return await LocalDoctor.run(invocation, as: .master) {
+                    try MemberOptions($0).settings
+                }
+            case ["authority", "generate"]: return try AuthorityCommand.run(invocation)
             case ["key", "generate"]:
                 print(SecretKey.random().base64)
                 return 0

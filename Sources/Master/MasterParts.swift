@@ -16,6 +16,8 @@ internal import Vocabulary
 /// Everything a master consists of; none of it holds anything a node needs.
 struct MasterParts: Sendable {
     let settings: MasterSettings
+    /// Where others dial this master, `host:port`.
+    let address: String
     let log: DaemonLog
     let store: any LeaseStore
     let replica: Replica
@@ -43,6 +45,18 @@ struct MasterParts: Sendable {
             members: { gossip.members },
             client: client
         )
+    }
+
+    /// The members that gossip knows, by name, without those that were removed for good.
+    func listedMembers() async -> [Member] {
+        var listed: [Member] = []
+        for member in gossip.members {
+            let record =
+                member.isPresent
+                ? nil : try? await replica.record(MemberDocument.key(of: member.name))
+            if MemberRemoval(record) == nil { listed.append(member) }
+        }
+        return listed.sorted { $0.name < $1.name }
     }
 
     /// Calls the store, with its failures as refusals.

@@ -87,6 +87,17 @@ enum TokenCommands {
             throw MemberError("--tenant is \"\(tenant)\". Write a-z, 0-9 and . _ / -, or *")
         }
         let role = invocation.text("role").flatMap(Role.init(word:)) ?? .reader
+        print(try await create(name: name, tenant: tenant, role: role) { try openStore(url) }.text)
+        return 0
+    }
+
+    /// Writes a new token into the store, which is opened only if the token is right.
+    static func create(
+        name: String,
+        tenant: String,
+        role: Role,
+        in store: () throws -> any LeaseStore
+    ) async throws -> AccessToken {
         let token = AccessToken.generate()
         let edit = ObjectEdit(
             key: Authorizer.key(of: token.digest),
@@ -100,9 +111,8 @@ enum TokenCommands {
         if let fault = StoredForm.faults(of: edit).first {
             throw MemberError("--name cannot be that: \(fault.detail)")
         }
-        try await commit(edit, to: try openStore(url), by: "token create")
-        print(token.text)
-        return 0
+        try await commit(edit, to: try store(), by: "token create")
+        return token
     }
 
     private static func list(_ store: any LeaseStore) async throws -> Int32 {

@@ -1,5 +1,6 @@
 // Where others are told that a member serves HTTP.
 
+package import Membership
 internal import Platform
 
 /// A member's address as others dial it.
@@ -19,5 +20,17 @@ package enum MemberAddress {
             host = found
         }
         return SocketAddress.join(host, port)
+    }
+
+    /// The host at which others dial a member with these settings.
+    package static func host(of member: MemberSettings) -> String {
+        // An owner's certificate has a name rather than an address.
+        if member.tls?.ownFiles != nil, let name = member.tls?.names.first { return name }
+        let address = http(
+            listen: member.listen,
+            port: 0,
+            advertise: member.advertise ?? member.gossip
+        )
+        return SocketAddress.split(address)?.host ?? address
     }
 }

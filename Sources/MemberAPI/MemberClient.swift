@@ -13,10 +13,15 @@ package struct MemberClient: Sendable {
     private static let atOnce = 64
 
     private let client = HTTPClient()
+    /// Those of this member; `nil` in a cluster of plain HTTP.
+    package let certificates: CertificateKeeper?
     private let token: @Sendable () -> String
 
+    /// A member with `certificates` calls by HTTPS only, whatever others say of themselves.
+    ///
     /// `token`: What this member signs in with now; keys change.
-    package init(token: @escaping @Sendable () -> String) {
+    package init(certificates: CertificateKeeper? = nil, token: @escaping @Sendable () -> String) {
+        self.certificates = certificates
         self.token = token
     }
 
@@ -30,12 +35,14 @@ package struct MemberClient: Sendable {
         body: Value? = nil,
         within timeout: Duration
     ) async throws(HTTPClientError) -> HTTPAnswer {
+        let url = "\(certificates == nil ? "http" : "https")://\(address)\(path)"
         var call = HTTPCall(
             method: method,
-            url: "http://\(address)\(path)",
+            url: url,
             timeout: timeout,
             proxy: .none
         )
+        call.identity.authorityText = certificates?.trusted.pem
         call.headers = [(name: "Authorization", value: "Bearer \(token())")]
         if let body {
             call.headers.append((name: "Content-Type", value: "application/json"))

@@ -1,8 +1,7 @@
 // A running node: starts its parts, carries news between them, and ends them in good order.
 
-internal import JobList
 internal import Gossip
-internal import HTTPService
+internal import JobList
 internal import LockLease
 internal import LogSink
 internal import MemberAPI
@@ -15,31 +14,21 @@ internal import Vocabulary
 /// One `rota-node`, from its first thread to its last.
 package struct Node: Sendable {
     let parts: NodeParts
-    let server: HTTPServer
-    let gate: RouterGate
+    let server: MemberServer
 
     /// Opens files and sockets; nothing is claimed before ``run(until:)``.
     ///
     /// - Throws: The first thing that could not be opened, as a sentence.
     package static func make(_ settings: NodeSettings, log: DaemonLog) async throws -> Node {
-        // The port must be known before others are told of it; requests wait for the router.
-        let gate = RouterGate()
-        let server = try HTTPServer(settings: HTTPServerSettings(listen: settings.member.listen)) {
-            await gate.answer($0)
-        }
-        let address = MemberAddress.http(
-            listen: settings.member.listen,
-            port: server.port,
-            advertise: settings.member.advertise
-        )
-        let parts = try await NodeParts.make(settings, address: address, log: log)
+        let server = try await MemberServer(settings.member, log: log)
+        let parts = try await NodeParts.make(settings, server: server, log: log)
         let authorizer = Authorizer(replica: parts.replica, keys: parts.keys.keys)
-        gate.open(
+        server.gate.open(
             NodeAPI(node: parts).router { request async throws(Problem) in
                 try await authorizer.principal(of: request)
             }
         )
-        return Node(parts: parts, server: server, gate: gate)
+        return Node(parts: parts, server: server)
     }
 
     /// Where this node serves HTTP.
@@ -60,6 +49,10 @@ package struct Node: Sendable {
             if await parts.runner.open() {
                 await parts.keys.look()
                 await parts.gossip.start()
+                group.addTask {
+                    await parts.keys.run()
+                    return parts.keys.isRemoved
+                }
                 for job in work {
                     group.addTask {
                         await job()
@@ -87,7 +80,8 @@ package struct Node: Sendable {
             { await parts.carryNews() },
             { await parts.follower.run() },
             { await parts.watch.run() },
-            { await parts.keys.run() },
+            { await server.renewCertificates(by: parts.client, parts.gossip) },
+            { await ServiceManager.report { await parts.statusLine() } },
             { await parts.keepStanding() },
             { await parts.prune() },
             { await parts.copier?.run() },
@@ -97,6 +91,7 @@ package struct Node: Sendable {
 
     private func end(grace: Duration) async {
         parts.log.info("node.stopping")
+        ServiceManager.reportStopping(within: grace + .seconds(75))
         await parts.dispatcher.drain(true)
         await parts.tellStanding()
         await parts.runner.stop(grace: grace)

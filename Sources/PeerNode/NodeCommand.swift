@@ -2,6 +2,7 @@
 
 package import CommandTable
 internal import HTTPClient
+internal import HostSetup
 internal import LogSink
 internal import Membership
 internal import Platform
@@ -21,44 +22,11 @@ package enum NodeCommand {
                 "",
                 "Runs a node until it is told to stop",
                 details: """
-                    TERM and INT end it in good order: it claims nothing more, lets runs finish for
-                    --grace, ends the rest, and records every outcome. USR1 is ignored.
+                    TERM and INT end it in good order: it claims nothing more, lets runs finish for \
+                    --grace, ends the rest, and records every outcome. HUP ends it at once and \
+                    leaves its runs to the node that is started next.
                     """,
-                options: MemberOptions.shared + [
-                    .repeated("tag", "KEY=VALUE", "A tag that jobs may select by"),
-                    .number("slots", "N", "Runs taken at once (64)", in: 1...100_000),
-                    .number(
-                        "catch-up-rate",
-                        "N",
-                        "Missed runs made up for in a second, behind on-time work (20)",
-                        in: 1...100_000
-                    ),
-                    .text(
-                        "host-rule",
-                        "FILE",
-                        "What this host allows tasks (/etc/rota/host.rule)",
-                        from: .files
-                    ),
-                    .repeated(
-                        "secrets",
-                        "FOLDER",
-                        "Where jobs may find secrets (/etc/rota/secrets)"
-                    ),
-                    .text(
-                        "task-addresses",
-                        "RULE",
-                        "What HTTP tasks may reach, as in deny 10.0.0.0/8, allow 10.1.2.3"
-                    ),
-                    .text("log-store", "URL", "Where output is kept (a file in --data)"),
-                    .text(
-                        "log-store-file",
-                        "FILE",
-                        "A file with that URL, for one with a password",
-                        from: .files
-                    ),
-                    .duration("session-term", "DURATION", "Life of an unrenewed session (10s)"),
-                    .duration("grace", "DURATION", "How long runs may finish on a stop (20s)"),
-                ],
+                options: MemberProgram.node.options,
                 examples: [
                     Example(
                         """
@@ -68,20 +36,30 @@ package enum NodeCommand {
                         "A cluster on one host"
                     )
                 ]
-            )
+            ),
+            JoinCommand.command(of: .node), RunnerCommand.command, LocalDoctor.command,
         ]
     )
 
     /// Runs the program; answers its exit code.
     package static func main(_ words: [String]) async -> Int32 {
-        if words.first == RunnerCommand.word {
-            return await RunnerCommand.main(Array(words.dropFirst()))
+        await MemberProgram.node.main(words, table: table) { invocation in
+            switch invocation.path.first {
+            case "join": try await JoinCommand.run(invocation, as: .node)
+            case RunnerCommand.word: try await RunnerCommand.run(invocation)
+            case "doctor":
+                await LocalDoctor.run(invocation, as: .node) {
+                    try settings($0, MemberOptions($0)).member
+                }
+            case _: try await run(invocation)
+            }
         }
-        return await MemberProgram.main(words, table: table, run: run)
     }
 
-    private static func run(_ invocation: Invocation) async throws -> Int32 {
-        let shared = try MemberOptions(invocation)
+    private static func settings(
+        _ invocation: Invocation,
+        _ shared: MemberOptions
+    ) throws -> NodeSettings {
         var settings = NodeSettings(shared.settings)
         settings.tags = try tags(invocation.texts("tag"))
         settings.slots = invocation.number("slots") ?? settings.slots
@@ -94,6 +72,13 @@ package enum NodeCommand {
         }
         settings.logStore = try logStore(invocation)
         settings.host = try host(invocation)
+        settings.startsRunner = invocation.text("runner") != "service"
+        return settings
+    }
+
+    private static func run(_ invocation: Invocation) async throws -> Int32 {
+        let shared = try MemberOptions(invocation)
+        let settings = try settings(invocation, shared)
         let log = DaemonLog(name: shared.name.text, lowest: shared.logLevel)
         let stopping = StopSignals()
         let node = try await Node.make(settings, log: log)
@@ -101,26 +86,33 @@ package enum NodeCommand {
             "node.started",
             ["http": "\(node.port)", "gossip": "\(node.gossipPort)", "version": rotaVersion]
         )
-        await node.run(
-            until: stopping.requests,
-            grace: invocation.duration("grace") ?? .seconds(20)
-        )
+        await node.run(until: stopping.requests, grace: grace(invocation))
         return 0
     }
 
-    private static func host(_ invocation: Invocation) throws -> RunnerHost {
+    static func grace(_ invocation: Invocation) -> Duration {
+        invocation.duration("grace") ?? .seconds(20)
+    }
+
+    static func host(_ invocation: Invocation) throws -> RunnerHost {
         var host = RunnerHost()
         host.rulePath = invocation.text("host-rule")
         host.secretFolders = invocation.texts("secrets")
         host.addresses = invocation.text("task-addresses") ?? ""
+        host.taskUser = invocation.text("task-user")
         // Said at once, rather than by a runner that does not start.
-        _ = try AddressRule(host.addresses)
+        if let user = host.taskUser, try HostUser.named(user) == nil {
+            throw MemberError("--task-user is \(user.quoted), and there is no such user. Make one")
+        }
+        _ = try MemberError.blaming("task-addresses") { try AddressRule(host.addresses) }
         _ = try host.readRule()
         return host
     }
 
-    private static func logStore(_ invocation: Invocation) throws -> LogStoreURL? {
-        if let text = invocation.text("log-store") { return try LogStoreURL(text) }
+    static func logStore(_ invocation: Invocation) throws -> LogStoreURL? {
+        if let text = invocation.text("log-store") {
+            return try MemberError.blaming("log-store") { try LogStoreURL(text) }
+        }
         guard let path = invocation.text("log-store-file") else { return nil }
         return try LogStoreURL(try MemberOptions.setting("log-store-file", in: path))
     }

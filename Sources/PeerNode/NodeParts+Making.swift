@@ -16,13 +16,12 @@ internal import Vocabulary
 
 extension NodeParts {
     /// Opens everything a node needs; nothing runs yet.
-    ///
-    /// `address`: Where this node serves HTTP, for the others to know.
     static func make(
         _ settings: NodeSettings,
-        address: String,
+        server: MemberServer,
         log: DaemonLog
     ) async throws -> NodeParts {
+        let address = server.address
         let loop = EventLoop(name: "rota-node")
         let newsQueue = NewsQueue()
         let services = try await MemberServices.open(plan(settings, address: address), log: log) {
@@ -31,7 +30,9 @@ extension NodeParts {
         let (store, gossip) = (services.store, services.gossip)
         services.replica.observe { [weak gossip] in gossip?.listMoved(to: $0) }
         let logs = try openLogs(settings)
-        let client = MemberClient { services.keys.keys.memberToken }
+        let client = MemberClient(certificates: server.certificates) {
+            services.keys.keys.memberToken
+        }
         let (copies, copier) = openCopies(settings, logs, gossip, client, log)
         let runner = runnerLink(
             settings,
@@ -109,10 +110,11 @@ extension NodeParts {
         return RunnerLink(
             loop: loop,
             dataFolder: settings.member.dataFolder,
-            address: address,
+            address: settings.member.tls == nil ? address : "https://" + address,
             log: log,
             launch: { ended throws(SystemError) in
-                try DetachedProcess(arguments: arguments, on: loop, ended: ended)
+                guard settings.startsRunner else { return nil }
+                return try DetachedProcess(arguments: arguments, on: loop, ended: ended)
             },
             tell: { newsQueue.tell(.runner($0)) }
         )

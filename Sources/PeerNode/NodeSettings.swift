@@ -15,6 +15,8 @@ package struct NodeSettings: Sendable {
     package var session = SessionSettings()
     package var retention = NodeRetention()
     package var host = RunnerHost()
+    /// Whether it starts its runner, rather than systemd.
+    package var startsRunner = true
     /// Where the output of runs is kept, such as `postgres://rota@db/rota`; `nil`: in a file here.
     package var logStore: LogStoreURL?
     package var scheduling = SchedulerSettings()

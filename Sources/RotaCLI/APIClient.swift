@@ -1,5 +1,6 @@
 // Speaks to the masters: any of them, in order, with the same answer from each.
 
+internal import ClusterAccess
 internal import Synchronization
 internal import Vocabulary
 
@@ -11,14 +12,15 @@ final class APIClient: Sendable {
         var minimumRevision: String?
     }
 
-    private static let timeout = Duration.seconds(15)
-
+    private let timeout: Duration
     private let settings: Settings
     private let world: World
     private let memory: RevisionMemory
     private let state: Mutex<State>
 
-    init(settings: Settings, world: World) {
+    /// `timeout`: How long one master is waited for.
+    init(settings: Settings, world: World, timeout: Duration = .seconds(15)) {
+        self.timeout = timeout
         self.settings = settings
         self.world = world
         memory = RevisionMemory(settings: settings, world: world)
@@ -128,7 +130,7 @@ final class APIClient: Sendable {
         var lastAnswer: APIAnswer?
         var isCut = false
         for (index, url) in candidates() {
-            let timeout = min(Self.timeout, deadline?.remaining ?? Self.timeout)
+            let timeout = min(self.timeout, deadline?.remaining ?? self.timeout)
             let call = try call(method, url + path + self.query(query), headers, body, timeout)
             let answer: APIAnswer
             do throws(APITransportError) {
@@ -195,7 +197,8 @@ final class APIClient: Sendable {
             url: url,
             headers: headers,
             body: body.map { Wire.bytes($0) } ?? [],
-            timeout: timeout
+            timeout: timeout,
+            trust: settings.cluster.authority.map { .authority($0) } ?? .system
         )
     }
 

@@ -1,5 +1,6 @@
 // Which clusters the user knows, and which one commands go to.
 
+internal import ClusterAccess
 internal import CommandTable
 internal import Vocabulary
 
@@ -55,7 +56,8 @@ enum Contexts {
         guard ObjectKey.isValid(name: name) else {
             throw .usage("\(name.quoted) cannot be a name. Write a-z 0-9 . _ / -")
         }
-        guard let urls = given.text("url") else {
+        let invited = try await Invitations.follow(given.text("invitation"), in: session.world)
+        guard let urls = given.text("url") ?? invited?.url else {
             throw .usage(
                 "--url is missing: where the masters are",
                 next: "rota context add \(name) --url https://m1:8470"
@@ -73,7 +75,9 @@ enum Contexts {
             urls: try ClusterContext.urls(in: urls),
             tenant: given.text("tenant"),
             // Settings have read it already: standard input can be read only once.
-            token: given.text("token-file") == nil ? nil : try session.settings.token.get()
+            token: given.text("token-file") == nil ? nil : try session.settings.token.get(),
+            authority: given.flag("authority-file")
+                ? session.settings.cluster.authority : invited?.authority
         )
         if file.current == nil { file.current = name }
         try file.write(in: session.world)

@@ -38,12 +38,15 @@ extension CrontabPlan {
     var remarks: String {
         guard !jobs.isEmpty else { return "" }
         var text = ""
-        let users = Set(jobs.compactMap { $0.spec["shell"]?["user"]?.string }).subtracting(["root"])
+        let users = Set(jobs.compactMap { $0.spec["shell"]?["user"]?.string })
         if !users.isEmpty {
             let list = users.sorted().joined(separator: " ")
             text += "Hosts run them only if their rule has the line: user \(list.plain)\n"
         }
         text += "Not as under cron:\n"
+        if users.isEmpty {
+            text += "  They run as each node's task-user, who may not be root (--user root).\n"
+        }
         if wishes.members["overlap"] == nil {
             text += "  While the last run goes on, none is started (cron's way: --overlap allow).\n"
         }

@@ -24,7 +24,8 @@ package enum ExitCode: Int32, CaseIterable, Sendable {
         case .done: "done; for diff and --plan: nothing would change"
         case .failed:
             "failed; for diff and --plan: something would change; for calendar test: a day is "
-                + "out;\n       for cluster status: something is wrong with a member"
+                + "out;\n       for cluster status: something is wrong with a member;\n"
+                + "       for doctor: a check has failed"
         case .usage: "the command line cannot be followed; for diff and --plan: any trouble"
         case .notFound: "there is no such job, run, node or context"
         case .notAllowed: "not signed in, or not allowed"

@@ -63,14 +63,21 @@ package final class HTTPTransport: APITransport {
     }
 
     private static func translated(_ call: APICall) -> HTTPCall {
-        HTTPCall(
+        var identity = HTTPIdentity()
+        switch call.trust {
+        case .system: break
+        case .authority(let text): identity.authorityText = text
+        case .anybody: identity.trustsAnybody = true
+        }
+        return HTTPCall(
             method: call.method,
             url: call.url,
             headers: call.headers,
             body: call.body,
             timeout: call.timeout,
             connectTimeout: connectTimeout,
-            maximumResponse: 64 << 20
+            maximumResponse: 64 << 20,
+            identity: identity
         )
     }
 
@@ -79,8 +86,12 @@ package final class HTTPTransport: APITransport {
         let lead = "\(error.url): "
         let reason = text.hasPrefix(lead) ? String(text.dropFirst(lead.count)) : text
         switch error.problem {
+        case .notTrusted:
+            return .unreachable(reason + "; name the cluster's authority by --authority-file")
+        case .broken where error.url.hasPrefix("http://"):
+            return .cut(reason + "; if the master serves HTTPS, write https://")
         case .malformedURL, .unsupportedScheme, .unsendable, .cannotResolve, .cannotConnect,
-            .connectTimedOut, .forbiddenAddress, .notTrusted, .unusableCertificate:
+            .connectTimedOut, .forbiddenAddress, .unusableCertificate:
             return .unreachable(reason)
         case .timedOut, .tooLarge, .tooManyRedirects, .broken, .cancelled:
             return .cut(reason)

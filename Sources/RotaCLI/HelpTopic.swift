@@ -37,6 +37,8 @@ enum HelpTopic: String, CaseIterable {
           ROTA_TENANT      the tenant to act in
           ROTA_TOKEN_FILE  a file of mode 0600 with the token
           ROTA_TOKEN       the token itself; a file is safer
+          ROTA_AUTHORITY_FILE
+                           a file with the authority by which masters are trusted
           TZ               the zone times are shown in
           NO_COLOR         no colours; CLICOLOR_FORCE and FORCE_COLOR force colours
           VISUAL, EDITOR   the editor of job edit

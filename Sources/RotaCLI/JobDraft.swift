@@ -1,5 +1,6 @@
 // A job's text on its way through the editor, kept with what it was made from.
 
+internal import ClusterAccess
 internal import Vocabulary
 
 /// The text of one job, and the spec it was made from, in two files beside one another.
@@ -49,7 +50,7 @@ struct JobDraft {
         hash.add(session.settings.cluster.key)
         // No name has a plus, so no two names make one.
         let file = "edit-\(name.replacing("/", with: "+"))-\(String(hash.value, radix: 16)).yaml"
-        path = "\(Folders.state(in: session.world))/\(file)"
+        path = "\(UserFolders(session.world.environment).state)/\(file)"
     }
 
     private var basePath: String { path + ".base" }

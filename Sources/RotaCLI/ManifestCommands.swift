@@ -1,5 +1,6 @@
 // Making the list what files say, and files what the list says.
 
+internal import ClusterAccess
 internal import CommandTable
 internal import Platform
 internal import Vocabulary

@@ -38,6 +38,32 @@ enum Nodes {
         return try await act("undrain", name, done: "runs jobs again", session)
     }
 
+    static func remove(_ session: Session) async throws(Failure) -> ExitCode {
+        let name = session.invocation.argument("NODE") ?? ""
+        try session.confirm("Remove \(name) for good, and change the cluster's keys")
+        if session.canAsk { session.note("Closing its runs and changing the keys …") }
+        let (node, _) = try await session.patientAPI.change(
+            "DELETE",
+            "/v1/nodes/\(name.percentEncoded)"
+        )
+        let lost = Int(node["lost_runs"]?.integer ?? 0)
+        let runs = lost == 0 ? "" : "; \(lost.counted("open run")) closed as lost"
+        session.report(
+            "node/\(name) removed\(runs); key \(node["key"]?.integer ?? 0) is in use",
+            revision: nil,
+            object: node,
+            as: ["node/\(name)"]
+        )
+        for other in (node["same_host"]?.array ?? []).compactMap(\.string) {
+            session.note("Its host still gets keys as \(other.plain): rota node rm \(other.plain)")
+        }
+        session.note("If others have its disk, change the store's password and the secrets it had.")
+        if node["knew_authority"] == true {
+            session.note("It had the authority's key, too: rota-master authority generate --help")
+        }
+        return .done
+    }
+
     private static func act(
         _ verb: String,
         _ name: String,

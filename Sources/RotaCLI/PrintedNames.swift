@@ -1,5 +1,6 @@
 // Names as `-o name` prints them, `job/etl/orders`, taken wherever a name is.
 
+internal import ClusterAccess
 internal import CommandTable
 internal import Platform
 internal import Vocabulary

@@ -1,5 +1,6 @@
 // Reading one's own writes: the last revision made here, kept for a minute.
 
+internal import ClusterAccess
 internal import Platform
 internal import Vocabulary
 
@@ -16,7 +17,7 @@ struct RevisionMemory: Sendable {
 
     init(settings: Settings, world: World) {
         self.world = world
-        path = Folders.state(in: world) + "/revisions.json"
+        path = UserFolders(world.environment).state + "/revisions.json"
         key = settings.cluster.key
     }
 

@@ -1,5 +1,6 @@
 // `rota` from its words to its exit code.
 
+internal import ClusterAccess
 internal import CommandTable
 internal import Platform
 internal import Vocabulary

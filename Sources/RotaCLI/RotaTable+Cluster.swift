@@ -20,6 +20,31 @@ extension RotaTable {
             ]
         ),
         Command(
+            "cluster invite",
+            "Print the line that makes another host a member",
+            details: """
+                Any number of hosts can join by it until it runs out, or until the cluster's key \
+                is changed. The line for a client holds no secret: it only says where the \
+                master is, and by which authority it is recognised.
+                """,
+            options: [
+                .text(
+                    "role",
+                    "ROLE",
+                    "What the host becomes; a node unless told",
+                    from: .choices(["node", "master", "client"])
+                ),
+                .duration("ttl", "DURATION", "How long it holds, 24h at most (15m)"),
+            ],
+            examples: [
+                Example("rota cluster invite", "Paste the line on the new host."),
+                Example(
+                    "rota cluster invite | ssh web2 sudo rota-node join -",
+                    "Or send it there."
+                ),
+            ]
+        ),
+        Command(
             "cluster key list",
             "List the keys, and who has them",
             details: """

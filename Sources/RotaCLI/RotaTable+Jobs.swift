@@ -349,7 +349,7 @@ extension RotaTable {
         .text("dir", "PATH", "Its working folder; '~' in quotes: the home of its user"),
         .repeated("env", "KEY=VALUE", "A variable of its environment"),
         .text("input", "TEXT", "The command's standard input"),
-        .text("user", "NAME", "The user to run as; the node's own user if not given"),
+        .text("user", "NAME", "The user to run as; the node's task-user if not given"),
         .text("umask", "MODE", "Octal bits that new files lack, such as 027"),
         .number("nice", "N", "From -20 to 19; higher means lower priority", in: -20...19),
         .repeated("limit", "KEY=VALUE", "At most: memory, cpu, processes, files, file_size"),

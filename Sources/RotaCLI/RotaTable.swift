@@ -34,6 +34,7 @@ package enum RotaTable {
             .text("url", "URL", "Masters to ask, in order, divided by commas"),
             .text("tenant", "NAME", "Whose jobs"),
             .text("token-file", "FILE", "Sign in with the token in it; - reads it", from: .files),
+            .text("authority-file", "FILE", "Trust masters by this authority", from: .files),
             .text("zone", "ZONE", "Show times in this time zone"),
             .flag("utc", "Show times in UTC"),
             .flag("iso", "Show whole times instead of \"in 5m\""),
@@ -74,6 +75,27 @@ package enum RotaTable {
             "The cluster on one screen",
             details: "How many nodes are alive, what needs you, what runs and what starts next.",
             examples: [Example("rota status", "Is everything all right?")]
+        ),
+        Command(
+            "doctor",
+            "Check clocks, store, certificates, ports and disks",
+            details: """
+                Every check ends in OK, WARN or FAIL, and names the command that mends it. Each \
+                member checks its own host. Exits with 1 if a check fails.
+                """,
+            options: [
+                .flag("local", "Check the members of this host, without a master or a token"),
+                .text(
+                    "config-folder",
+                    "FOLDER",
+                    "The same, with settings in this folder",
+                    from: .files
+                ),
+            ],
+            examples: [
+                Example("rota doctor", "Is anything wrong in the fleet?"),
+                Example("rota doctor --local", "As root: why does this host's node not start?"),
+            ]
         ),
         Command(
             "next",
@@ -125,6 +147,17 @@ package enum RotaTable {
             "Let a drained node run jobs again",
             arguments: [Argument("NODE", "The node's name", from: .names(of: "node"))],
             examples: [Example("rota node undrain n2", "After it.")]
+        ),
+        Command(
+            "node rm",
+            "Remove a node or master that has gone for good",
+            details: """
+                Closes its open runs as lost, changes the keys that it knew, and takes it off \
+                every list. Stop it first. Its host can come back only by a new invitation.
+                """,
+            arguments: [Argument("NODE", "The member's name", from: .names(of: "node"))],
+            options: [confirmed],
+            examples: [Example("rota node rm n2 --yes", "Its machine was given back.")]
         ),
     ]
 
@@ -187,6 +220,7 @@ package enum RotaTable {
             details: "The masters are given by --url and the token by --token-file, which is read "
                 + "once and kept in a file that only you can read.",
             arguments: [Argument("NAME", "A name of your choice")],
+            options: [.text("invitation", "TEXT", "Take master and authority from cluster invite")],
             examples: [
                 Example(
                     "rota context add acme --url https://m1:8470,https://m2:8470 --token-file -",

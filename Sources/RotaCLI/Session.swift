@@ -54,6 +54,11 @@ struct Session: Sendable {
         return session
     }
 
+    /// The API, for requests at which a master waits for other members.
+    var patientAPI: APIClient {
+        APIClient(settings: settings, world: world, timeout: .seconds(300))
+    }
+
     /// Prints data.
     func print(_ text: String) {
         world.terminal.write(Array(text.utf8), to: .output)

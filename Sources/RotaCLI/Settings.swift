@@ -1,5 +1,6 @@
 // Flags before environment before context file before defaults.
 
+internal import ClusterAccess
 internal import CommandTable
 internal import CronEval
 internal import Platform
@@ -53,12 +54,30 @@ struct Settings: Sendable {
             if !Set(given).isSubset(of: cluster.urls) {
                 cluster.token = nil
                 cluster.tokenFile = nil
+                if named == nil { cluster.authority = nil }
             }
             cluster.urls = given
         }
         cluster.tenant =
             invocation.text("tenant") ?? world.variable("ROTA_TENANT") ?? cluster.tenant
+        if let path = invocation.text("authority-file") ?? world.variable("ROTA_AUTHORITY_FILE") {
+            cluster.authority = try authority(in: path, world)
+        }
         return (name, cluster)
+    }
+
+    private static func authority(in path: String, _ world: World) throws(Failure) -> String {
+        let bytes = try world.input(path)
+        guard let text = try? SavedText.read(bytes), text.contains("-BEGIN CERTIFICATE-"),
+            !text.contains("PRIVATE KEY-")
+        else {
+            throw Failure(
+                .failed,
+                "\(path.plain) is no file of certificates in PEM",
+                next: "the file /etc/rota/authority.pem of any member"
+            )
+        }
+        return text
     }
 
     private static func token(

@@ -7,7 +7,7 @@ internal import Vocabulary
 extension World {
     /// The world of this process; masters are reached through `transport`.
     package static func thisMachine(transport: any APITransport) -> Self {
-        Self(
+        var world = Self(
             environment: Terminal.environment,
             terminal: ProcessTerminal(),
             files: DiskFiles(),
@@ -15,6 +15,16 @@ extension World {
             users: MachineUsers(),
             transport: transport
         )
+        world.output = { program, words in
+            // The one beside this program is of the same release.
+            let beside = Machine.programPath.map {
+                String($0.reversed().drop { $0 != "/" }.reversed()) + program
+            }
+            let path = beside.flatMap { FileStore.exists($0) ? $0 : nil } ?? program
+            let line = ([path] + words).map(\.shellQuoted).joined(separator: " ")
+            return (try? Terminal.output(of: line + " 2>/dev/null")) ?? []
+        }
+        return world
     }
 }
 

@@ -11,6 +11,8 @@ package struct World: Sendable {
     package let clock: any CommandClock
     package let users: any CommandUsers
     package let transport: any APITransport
+    /// Runs one of Rota's other programs, and answers its output; empty if it is not installed.
+    package var output: @Sendable (_ program: String, _ words: [String]) -> [UInt8] = { _, _ in [] }
 
     package init(
         environment: [String: String],
@@ -101,6 +103,16 @@ package struct APICall: Sendable {
     package let body: [UInt8]
     /// For the whole exchange; `nil`, of a stream, is for ever.
     package let timeout: Duration?
+    package var trust = Trust.system
+
+    /// Which servers an encrypted connection is made to.
+    package enum Trust: Equatable, Sendable {
+        case system
+        /// Those of these authorities, in PEM, and no others.
+        case authority(String)
+        /// Only for fetching what is then checked by its fingerprint.
+        case anybody
+    }
 }
 
 /// What a master answered.

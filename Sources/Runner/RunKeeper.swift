@@ -209,7 +209,7 @@ package actor RunKeeper {
         }
     }
 
-    /// The node is here, and serves HTTP there.
+    /// The node is here, and serves at `host:port`, or at `https://host:port`.
     package func nodeCame(servingAt address: String) {
         nodeAddress = address.isEmpty ? nil : address
     }
@@ -330,7 +330,8 @@ package actor RunKeeper {
     private func makeCallback(of run: RunID) -> CallbackAddress? {
         guard let nodeAddress else { return nil }
         let token = CallbackAddress.makeToken()
-        let url = "http://\(nodeAddress)/v1/runs/\(run.text)/callback/\(token)"
+        let origin = nodeAddress.hasPrefix("https://") ? nodeAddress : "http://" + nodeAddress
+        let url = "\(origin)/v1/runs/\(run.text)/callback/\(token)"
         return CallbackAddress(url: url, token: token)
     }
 

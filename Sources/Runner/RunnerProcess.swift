@@ -26,13 +26,20 @@ package enum RunnerProcess {
             RunnerPlace.processFile(in: settings.dataFolder),
             with: Array("\(Machine.processID)\n".utf8)
         )
+        try FileStore.remove(RunnerPlace.outdatedFile(in: settings.dataFolder))
         let stopping = StopSignals()
         let loop = EventLoop(name: "rota-runner")
         defer { loop.stop() }
         let sink = try settings.logStore.sink()
         let host = try host(settings, log)
         defer { host.cgroups?.remove() }
-        let door = RunnerServer(loop: loop, settings: settings, sink: sink, log: log)
+        let door = RunnerServer(
+            loop: loop,
+            settings: settings,
+            sink: sink,
+            cgroups: host.cgroups,
+            log: log
+        )
         try ChildReaper.adoptOrphans()
         let keeper = try RunKeeper(
             loop: loop,
@@ -51,14 +58,21 @@ package enum RunnerProcess {
             group.addTask { await door.ended() }
             group.addTask {
                 for await _ in stopping.requests { break }
-                if !Task.isCancelled { await keeper.stopAll(grace: .zero) }
+                guard !Task.isCancelled else { return }
+                await door.refuseStarts()
+                await keeper.stopAll(grace: settings.service?.grace ?? .zero)
             }
+            async let _ = settings.service == nil ? () : report(on: keeper)
             await group.next()
             group.cancelAll()
         }
         await door.close()
         log.info("runner.stopped", ["unrecorded": "\(await keeper.reported.count)"])
         return 0
+    }
+
+    private static func report(on keeper: RunKeeper) async {
+        await ServiceManager.report { "\(await keeper.active.count) running" }
     }
 
     private static func host(_ settings: RunnerSettings, _ log: DaemonLog) throws -> TaskHost {
@@ -70,14 +84,21 @@ package enum RunnerProcess {
             host.secrets = SecretResolver(folders: settings.host.secretFolders)
         }
         host.addresses = try AddressRule(settings.host.addresses)
+        host.taskUser = settings.host.taskUser
         do throws(SystemError) {
-            let cgroups = try CgroupRoot(named: "rota-\(settings.name)", of: settings.dataFolder)
+            let company: CgroupRoot.Company = settings.service == nil ? .shared : .alone
+            let cgroups = try CgroupRoot(
+                named: "rota-\(settings.name)",
+                of: settings.dataFolder,
+                company
+            )
             host.cgroups = cgroups
             try FileStore.rewrite(
                 RunnerPlace.cgroupFile(in: settings.dataFolder),
                 with: Array("\(cgroups.path)\n".utf8)
             )
         } catch {
+            try? FileStore.remove(RunnerPlace.cgroupFile(in: settings.dataFolder))
             log.info("runner.no-cgroups", ["error": "\(error)"])
         }
         return host

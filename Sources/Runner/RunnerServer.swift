@@ -9,6 +9,7 @@ package actor RunnerServer {
     private let loop: EventLoop
     private let settings: RunnerSettings
     private let sink: any LogSink
+    private let cgroups: CgroupRoot?
     private let log: DaemonLog
     private var keeper: RunKeeper?
     private var listener: Socket?
@@ -20,13 +21,22 @@ package actor RunnerServer {
     /// Every run is reported.
     private var hasStopped = false
     private var isLeaving = false
+    private var isOutdated = false
+    private var takesStarts = true
     private var waiter: CheckedContinuation<Void, Never>?
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe loop.asUnownedSerialExecutor()
     }
 
-    package init(loop: EventLoop, settings: RunnerSettings, sink: any LogSink, log: DaemonLog) {
+    package init(
+        loop: EventLoop,
+        settings: RunnerSettings,
+        sink: any LogSink,
+        cgroups: CgroupRoot? = nil,
+        log: DaemonLog
+    ) {
+        self.cgroups = cgroups
         self.loop = loop
         self.settings = settings
         self.sink = sink
@@ -52,6 +62,11 @@ package actor RunnerServer {
         } onCancel: {
             loop.call { self.assumeIsolated { $0.leave() } }
         }
+    }
+
+    /// Leaves further runs to the next runner: the node orders again what that one does not know.
+    func refuseStarts() {
+        takesStarts = false
     }
 
     package func close() {
@@ -83,12 +98,12 @@ package actor RunnerServer {
         channel.start { [weak self, weak channel] event in
             self?.assumeIsolated { door in
                 guard let channel, door.node === channel else { return }
-                door.take(event)
+                door.receive(event)
             }
         }
     }
 
-    private func take(_ event: LineChannel.Event) {
+    private func receive(_ event: LineChannel.Event) {
         switch event {
         case .ended:
             node = nil
@@ -108,14 +123,15 @@ package actor RunnerServer {
         guard let keeper else { return }
         if case .hello(let spoken, let address) = request {
             keeper.assumeIsolated { $0.nodeCame(servingAt: address) }
-            return greet(spoken, keeper)
+            greet(spoken, keeper)
+            return checkWhetherOutdated()
         }
         guard hasGreeted else { return }
         switch request {
         case .hello: break
-        case .hold(let path): take(hold: path)
+        case .hold(let path): lock(hold: path)
         case .rely(let trust): keeper.assumeIsolated { $0.rely(on: trust) }
-        case .start(let order): keeper.assumeIsolated { $0.start(order) }
+        case .start(let order): if takesStarts { keeper.assumeIsolated { $0.start(order) } }
         case .kill(let order): keeper.assumeIsolated { $0.kill(order) }
         case .recorded(let run): keeper.assumeIsolated { $0.recorded(run) }
         case .callback(let number, let run, let token, let outcome):
@@ -150,7 +166,7 @@ package actor RunnerServer {
 
     // MARK: What it is asked
 
-    private func take(hold path: String) {
+    private func lock(hold path: String) {
         guard hold?.path != path else { return }
         do throws(SystemError) {
             let lock = try FileLock(path: path)
@@ -191,7 +207,29 @@ package actor RunnerServer {
 
     // MARK: Leaving
 
+    /// Only when a node has come: it has just proved that the new program and settings work.
+    private func checkWhetherOutdated() {
+        guard !isOutdated, settings.service?.isOutdated() == true else { return }
+        isOutdated = true
+        log.info("runner.outdated")
+        try? FileStore.rewrite(RunnerPlace.outdatedFile(in: settings.dataFolder), with: [])
+        leaveOnceIdle()
+    }
+
+    /// systemd ends whatever is left in the unit, also what runs have left behind on purpose.
+    private func leaveOnceIdle() {
+        if isIdle, cgroups?.hasLeftovers != true { return leave() }
+        loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(230))) { [weak self] in
+            self?.assumeIsolated { $0.leaveOnceIdle() }
+        }
+    }
+
+    private var isIdle: Bool {
+        keeper?.assumeIsolated { $0.active.isEmpty && !$0.isWriting } ?? true
+    }
+
     private func lookAroundLater() {
+        guard settings.service == nil else { return }
         loop.call(at: SystemClock.monotonic.advanced(by: settings.patience)) { [weak self] in
             self?.assumeIsolated { $0.lookAround() }
         }
@@ -201,14 +239,12 @@ package actor RunnerServer {
     /// is on the disk.
     private func lookAround() {
         guard node == nil, !isLeaving else { return }
-        guard keeper?.assumeIsolated({ $0.active.isEmpty && !$0.isWriting }) ?? true else {
-            return lookAroundLater()
-        }
-        leave()
+        if isIdle { leave() } else { lookAroundLater() }
     }
 
     private func leave() {
         isLeaving = true
+        refuseStarts()
         waiter?.resume()
         waiter = nil
     }

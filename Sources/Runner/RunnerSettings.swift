@@ -1,6 +1,6 @@
 // What a runner is told when it starts.
 
-internal import LogSink
+package import LogSink
 internal import Platform
 package import Vocabulary
 
@@ -14,6 +14,8 @@ package struct RunnerSettings: Sendable {
     package var host = RunnerHost()
     /// The versions of its words with the node that it speaks.
     package var words = runnerWords
+    /// `nil`: its node has started it.
+    package var service: RunnerService?
 
     package init(name: NodeName, dataFolder: String) {
         self.name = name
@@ -23,6 +25,7 @@ package struct RunnerSettings: Sendable {
     /// The log store that the node has named, else its own file.
     var logStore: LogStoreURL {
         get throws(LogError) {
+            if let service { return service.logStore ?? .local(in: dataFolder) }
             let path = RunnerPlace.logStoreFile(in: dataFolder)
             guard let bytes = try? FileStore.read(path, limit: 4_096), !bytes.isEmpty else {
                 return .local(in: dataFolder)
@@ -33,6 +36,28 @@ package struct RunnerSettings: Sendable {
 
     /// Where it is found, and what says that it is there.
     var doorFolder: String { RunnerPlace.folder(in: dataFolder) }
+}
+
+/// What is different about a runner that systemd starts, in a unit of its own.
+///
+/// It stays without a node, and it ends whenever it is outdated and idle, to be started anew.
+package struct RunnerService: Sendable {
+    /// It starts before its node, which therefore cannot tell it; `nil`: its own file.
+    let logStore: LogStoreURL?
+    /// How long runs may finish when it is told to stop.
+    let grace: Duration
+    /// Whether its program or its settings have been replaced since it started.
+    let isOutdated: @Sendable () -> Bool
+
+    package init(
+        logStore: LogStoreURL?,
+        grace: Duration,
+        isOutdated: @escaping @Sendable () -> Bool
+    ) {
+        self.logStore = logStore
+        self.grace = grace
+        self.isOutdated = isOutdated
+    }
 }
 
 /// What the host's owner has said about tasks, as words of a command line.
@@ -46,6 +71,8 @@ package struct RunnerHost: Equatable, Sendable {
     package var secretFolders: [String] = []
     /// Networks that HTTP tasks may not reach, or may after all; empty: the standard ones.
     package var addresses = ""
+    /// As whom tasks run that name no user; `nil`: as the runner's own.
+    package var taskUser: String?
 
     package init() {}
 
@@ -79,8 +106,13 @@ package enum RunnerPlace {
     }
 
     /// Names the cgroup below which its runs have theirs, for people and for what cleans up.
-    static func cgroupFile(in dataFolder: String) -> String {
+    package static func cgroupFile(in dataFolder: String) -> String {
         folder(in: dataFolder) + "/cgroup"
+    }
+
+    /// Is there while an outdated runner waits for a moment without runs.
+    package static func outdatedFile(in dataFolder: String) -> String {
+        folder(in: dataFolder) + "/outdated"
     }
 
     /// The log store's address, as the node was told it: it may hold a password.

@@ -272,7 +272,7 @@ final class TestCluster {
     static let otherBuild = ProcessInfo.processInfo.environment["ROTA_OTHER_BUILD"]
         .map { URL(filePath: $0) }
 
-    private static func findBinaries() throws -> URL {
+    static func findBinaries() throws -> URL {
         let own = URL(
             filePath: try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
         )
@@ -298,7 +298,7 @@ final class TestCluster {
         throw CocoaError(.fileNoSuchFile)
     }
 
-    private static func canBind(_ port: Int, _ type: __socket_type) -> Bool {
+    static func canBind(_ port: Int, _ type: __socket_type) -> Bool {
         let descriptor = socket(AF_INET, Int32(type.rawValue), 0)
         defer { close(descriptor) }
         var address = sockaddr_in()

@@ -49,6 +49,13 @@ import Vocabulary
         WhyQuestion(try asked.map(at), at: try at(now), along: try timeline())
     }
 
+    @Test func `means the whole second itself if the job is due then and again within it`() throws {
+        let timeline = try timeline(since: "@every 200ms")
+        let asked = try at("2026-01-01T07:00:00Z")
+        let question = WhyQuestion(asked, at: try at("2026-01-01T08:00:00Z"), along: timeline)
+        #expect(question.at == asked && question.calling == .due)
+    }
+
     @Test func `without one is about the newest instant, or the first to come`() throws {
         #expect(try question(nil).at == at("2026-01-01T08:00:00Z"))
         #expect(try question(nil, now: "2026-01-01T00:00:30Z").at == at("2026-01-01T01:00:00Z"))
@@ -160,12 +167,5 @@ import Vocabulary
     )
     func `that makes no sense is refused with a sentence`(_ document: Value, _ sentence: String) {
         #expect(refusal(document) == sentence)
-    }
-
-    @Test func `means the whole second itself if the job is due then and again within it`() throws {
-        let timeline = try timeline(since: "@every 200ms")
-        let asked = try at("2026-01-01T07:00:00Z")
-        let question = WhyQuestion(asked, at: try at("2026-01-01T08:00:00Z"), along: timeline)
-        #expect(question.at == asked && question.calling == .due)
     }
 }

@@ -102,6 +102,35 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
+    @Test func `an outdated runner leaves when its runs are over, and starts nothing then`()
+        async throws
+    {
+        let (replaced, gate) = (folder + "/replaced", folder + "/gate")
+        let service = RunnerService(logStore: nil, grace: .zero) { FileStore.exists(replaced) }
+        let runner = try await RunnerFixture(folder: folder, service: service)
+        let former = await link()
+        await former.start(.shell("until [ -e \(gate) ]; do sleep 0.02; done; exit 4"))
+        try await requireEventually { await !runner.world.keeper.active.isEmpty }
+        await former.close()
+        try FileStore.rewrite(replaced, with: [])
+        let link = await link()
+        await link.start(.shell("touch \(gate); exit 4"))
+        await runner.waitUntilItLeaves()
+        try await requireEventually { reports.map(\.exit) == [.code(4), .code(4)] }
+        let late = RunOrder.shell("exit 5")
+        await link.start(late)
+        // It answers in order: by now it has heard the order.
+        _ = await link.callback(
+            late.grant.run,
+            token: "",
+            outcome: try CallbackOutcome(body: Array(#"{"state":"failed"}"#.utf8))
+        )
+        #expect(await runner.world.keeper.active.isEmpty && reports.count == 2)
+        #expect(await link.runs == [late.grant.run])
+        await link.close()
+        await runner.end()
+    }
+
     @Test func `an order that a runner never got is given again`() async throws {
         let first = try await RunnerFixture(folder: folder)
         let link = await link()
@@ -197,8 +226,14 @@ final class RunnerFixture: Sendable {
     let world: RunFixture
     private let relay: ReportRelay
     private let words: SpokenVersions
+    private let service: RunnerService?
 
-    init(folder: String, words: SpokenVersions = runnerWords) async throws {
+    init(
+        folder: String,
+        words: SpokenVersions = runnerWords,
+        service: RunnerService? = nil
+    ) async throws {
+        self.service = service
         self.words = words
         let relay = ReportRelay()
         self.relay = relay
@@ -214,6 +249,7 @@ final class RunnerFixture: Sendable {
     func mend() async throws {
         var settings = RunnerSettings(name: NodeName("n1"), dataFolder: world.folder)
         settings.words = words
+        settings.service = service
         let door = RunnerServer(
             loop: world.loop,
             settings: settings,
@@ -230,6 +266,8 @@ final class RunnerFixture: Sendable {
         relay.door = nil
         try? FileManager.default.removeItem(atPath: world.folder + "/runner/door")
     }
+
+    func waitUntilItLeaves() async { await relay.door?.ended() }
 
     var isStopping: Bool {
         get async { await relay.door?.isStopping ?? false }

@@ -57,7 +57,7 @@ struct ClusterRoutes: Sendable {
     }
 
     private func cluster(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let members = master.gossip.members
+        let members = await master.listedMembers()
         var states: [String: Value] = [:]
         for state in ["alive", "suspect", "failed", "left"] {
             let count = members.count { $0.role == .node && "\($0.state)" == state }

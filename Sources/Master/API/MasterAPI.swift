@@ -9,17 +9,28 @@ internal import Synchronization
 /// Puts the routes of all resources together.
 enum MasterAPI {
     static func routes(_ master: MasterParts) -> [Route] {
-        JobRoutes(master: master).routes + JobChangeRoutes(master: master).routes
-            + PauseRoutes(master: master).routes + TriggerRoutes(master: master).routes
-            + RunRoutes(master: master).routes
-            + LogRoutes(master.logs).routes
-            + WhyRoutes(master: master).routes + BackfillRoutes(master: master).routes
-            + NextRoutes(master: master).routes
-            + NodeRoutes(master: master).routes
-            + ApplyRoutes(master: master).routes + ScheduleRoutes(master: master).routes
-            + ClusterRoutes(master: master).routes + CalendarRoutes(master: master).routes
-            + KeyRoutes(master: master).routes + MemberRoutes(master: master).routes
-            + [MemberRoute.route(master.settings.name, master.keys.keys)]
+        let tables: [[Route]] = [
+            JobRoutes(master: master).routes,
+            JobChangeRoutes(master: master).routes,
+            PauseRoutes(master: master).routes,
+            TriggerRoutes(master: master).routes,
+            RunRoutes(master: master).routes,
+            LogRoutes(master.logs).routes,
+            WhyRoutes(master: master).routes,
+            BackfillRoutes(master: master).routes,
+            NextRoutes(master: master).routes,
+            NodeRoutes(master: master).routes,
+            ApplyRoutes(master: master).routes,
+            ScheduleRoutes(master: master).routes,
+            ClusterRoutes(master: master).routes,
+            CalendarRoutes(master: master).routes,
+            KeyRoutes(master: master).routes,
+            MemberRoutes(master: master).routes,
+            InvitationRoutes(master: master).routes,
+            DoctorRoutes(master: master).routes,
+            [MemberRoute.route(master.settings.name, master.keys.keys)],
+        ]
+        return tables.flatMap(\.self)
     }
 
     static func router(
@@ -31,7 +42,7 @@ enum MasterAPI {
             identify: identify,
             hasTenant: { await master.replica.hasTenant($0) }
         ) { request, response in
-            master.requests.note(request.method, response.status)
+            master.requests.count(request.method, response.status)
             return response
         }
     }
@@ -47,7 +58,7 @@ final class RequestCounters: Sendable {
     private static let methods: Set = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"]
     private let counts = Mutex<[Key: Int]>([:])
 
-    func note(_ method: String, _ status: Int) {
+    func count(_ method: String, _ status: Int) {
         // An invented method must not make a series of its own.
         let known = Self.methods.contains(method) ? method : "other"
         counts.withLock { $0[Key(method: known, status: status), default: 0] += 1 }

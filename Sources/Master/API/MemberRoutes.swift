@@ -26,7 +26,7 @@ struct MemberRoutes: Sendable {
     private func all() async -> Value {
         let views = (try? await master.store.sessions()) ?? []
         let sight = await MemberSight(master)
-        let members = master.gossip.members.sorted { $0.name < $1.name }
+        let members = await master.listedMembers()
         let items = members.map { member in
             sight.view(of: member, session: views.last { $0.node.name == member.name && $0.isLive })
         }
@@ -54,7 +54,7 @@ struct MemberSight: Sendable {
     /// Further off, a node is out of the race for what is due to the second.
     static let clockLimit = Duration.seconds(1)
     /// So many revisions behind is no longer a matter of what is on its way.
-    private static let lagLimit: UInt64 = 10
+    static let lagLimit: UInt64 = 10
 
     let ring: KeyRing
     let head: Position
@@ -107,6 +107,11 @@ struct MemberSight: Sendable {
                 troubles(member, position, key).map { .string($0) }
             ),
         ]
+    }
+
+    func clockOffset(of member: Member) -> Duration? { clocks.offset(of: member) }
+    func lag(of member: Member) -> Int64? {
+        member.name == me ? 0 : behind(member.position).integer
     }
 
     /// How many revisions its list is behind ours; `null` if the two have nothing in common.

@@ -28,6 +28,11 @@ struct NodeRoutes: Sendable {
                 call async throws(Problem) in
                 try await setDrain(call, false)
             },
+            Route("DELETE", "/v1/nodes/{name}", .role(.admin)) { call async throws(Problem) in
+                try call.demandAllTenants(for: "nodes serve all of them")
+                let remover = MemberRemover(master: master, name: NodeName(call.capture("name")))
+                return .json(try await remover.remove(by: call.principal.name))
+            },
         ]
     }
 
@@ -36,7 +41,7 @@ struct NodeRoutes: Sendable {
             try await store.sessions()
         }
         let sight = await MemberSight(master)
-        let members = master.gossip.members.sorted { $0.name < $1.name }
+        let members = await master.listedMembers()
         let items = members.map { member in
             sight.view(of: member, session: views.last { $0.node.name == member.name && $0.isLive })
         }

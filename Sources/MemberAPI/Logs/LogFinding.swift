@@ -4,6 +4,7 @@ internal import Gossip
 internal import LockLease
 internal import LogSink
 internal import Manifests
+internal import Membership
 internal import Platform
 internal import Vocabulary
 
@@ -38,22 +39,27 @@ struct LogFinding {
 
     /// The node that ran `run`, by gossip, or by the sessions in the store.
     private func holder(of run: RunRecord) async throws(Problem) -> RemoteLog {
-        let known = origin.members().first { $0.name == run.node }?.httpAddress
-        if let known { return remoteLog(of: run, at: known) }
-        let views: [SessionView]
+        let known = origin.members().first { $0.name == run.node }
+        if let known, known.isPresent { return remoteLog(of: run, at: known.httpAddress) }
+        var address: String?
         do throws(StoreError) {
-            views = try await origin.store.sessions()
+            // A call would hand today's member token to whoever has a removed host now.
+            if MemberRemoval(try await origin.store.object(MemberDocument.key(of: run.node))) == nil
+            {
+                let session = try await origin.store.sessions().last { $0.node.name == run.node }
+                address = known?.httpAddress ?? session?.node.address
+            }
         } catch {
             throw Problem(error)
         }
-        guard let view = views.last(where: { $0.node.name == run.node }) else {
+        guard let address else {
             throw Problem(
                 .nodeDown,
                 "The log of run \(run.id) is on \(run.node), which is not in the cluster.",
                 hint: "rota node list"
             )
         }
-        return remoteLog(of: run, at: view.node.address)
+        return remoteLog(of: run, at: address)
     }
 
     private func remoteLog(of run: RunRecord, at address: String) -> RemoteLog {

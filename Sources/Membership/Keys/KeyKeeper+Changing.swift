@@ -53,9 +53,23 @@ extension KeyKeeper {
         }
     }
 
+    /// Marks the member `name` as removed, and in the same commit adds a key that it is not given.
+    ///
+    /// - Returns: The ring as it is now; its last key is the new one, and is not in use yet.
+    package func remove(
+        _ name: NodeName,
+        at now: Instant,
+        by author: String
+    ) async throws(KeyChangeError) -> KeyRing {
+        try await exchange(forgetting: [], removing: name) { ring, _ throws(KeyRingError) in
+            try ring.replacingWaiting(with: .random(), at: now, by: author).ring
+        }
+    }
+
     /// `change` is also told to whom the ring has been sealed.
     private func exchange(
         forgetting: Set<NodeName>,
+        removing removed: NodeName? = nil,
         _ change: (KeyRing, Set<NodeName>) throws(KeyRingError) -> KeyRing
     ) async throws(KeyChangeError) -> KeyRing {
         for _ in 0..<Self.attemptLimit {
@@ -66,7 +80,9 @@ extension KeyKeeper {
             do throws(KeyRingError) { next = try change(ring, given) } catch { throw .ring(error) }
             if next == ring, forgetting.isEmpty { return ring }
             do throws(StoreError) {
-                try await commit(try await edits(next, over: record, forgetting: forgetting))
+                try await commit(
+                    try await edits(next, over: record, forgetting: forgetting, removing: removed)
+                )
                 install(next)
                 return next
             } catch {
@@ -98,7 +114,8 @@ extension KeyKeeper {
     private func edits(
         _ ring: KeyRing,
         over record: ObjectRecord?,
-        forgetting: Set<NodeName>
+        forgetting: Set<NodeName>,
+        removing removed: NodeName?
     ) async throws(StoreError) -> [ObjectEdit] {
         var members = try await registered().mapValues(\.identity)
         var edits: [ObjectEdit] = []
@@ -109,6 +126,18 @@ extension KeyKeeper {
                     expecting: .any,
                     uid: Self.newUID(),
                     change: .delete
+                )
+            )
+        }
+        if let removed {
+            members[removed] = nil
+            let body = MemberRemoval(ringVersion: ring.version - 1).body
+            edits.append(
+                ObjectEdit(
+                    key: MemberDocument.key(of: removed),
+                    expecting: .any,
+                    uid: Self.newUID(),
+                    change: .put(body: body, gate: nil)
                 )
             )
         }

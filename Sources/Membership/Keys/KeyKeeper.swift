@@ -40,6 +40,7 @@ package final class KeyKeeper: Sendable {
     let log: DaemonLog
     private let complaints = Mutex(ComplaintLimiter())
     private let isDone = Mutex(false)
+    private let isBarred = Mutex(false)
 
     package init(
         place: Place,
@@ -59,6 +60,9 @@ package final class KeyKeeper: Sendable {
         self.log = log
     }
 
+    /// Whether this member has found out that it was removed from the cluster; it must stop then.
+    package var isRemoved: Bool { isBarred.withLock(\.self) }
+
     private var me: Member? { gossip.members.first { $0.name == place.name } }
     private var isMaster: Bool { me?.role == .master }
 
@@ -71,6 +75,7 @@ package final class KeyKeeper: Sendable {
         do throws(StoreError) {
             try await fetch()
             try await register()
+            guard !isRemoved else { return }
             try await findOthers()
             if isMaster { try await sealToNewcomers() }
             isDone.withLock { $0 = true }
@@ -81,10 +86,10 @@ package final class KeyKeeper: Sendable {
         }
     }
 
-    /// Looks whenever the list says that there is something new, until cancelled.
+    /// Looks whenever the list says that there is something new, until cancelled or removed.
     package func run() async {
         let kinds: Set<ObjectKind> = isMaster ? [.keyring, .member] : [.keyring]
-        while !Task.isCancelled {
+        while !Task.isCancelled, !isRemoved {
             let cursor = feed.cursor(since: nil, filter: FeedFilter(kinds: kinds))
             await withTaskCancellationHandler {
                 await follow(cursor)
@@ -96,7 +101,7 @@ package final class KeyKeeper: Sendable {
 
     private func follow(_ cursor: FeedCursor) async {
         do throws(FeedError) {
-            while true {
+            while !isRemoved {
                 let items = try await cursor.next(timeout: Self.retryPeriod)
                 let isNews = items.contains { item in
                     switch item {
@@ -180,10 +185,16 @@ package final class KeyKeeper: Sendable {
         let key = MemberDocument.key(of: place.name)
         let record = try await store.object(key)
         if let record, !record.isDeleted, record.body == document.body { return }
+        guard MemberRemoval(record)?.bars(keys.ring) != true else {
+            log.error("member.removed", ["why": "\(MemberRemoval.refusal(of: place.name))"])
+            return isBarred.withLock { $0 = true }
+        }
+        // Not over a removal that has come since.
+        let expected = record.flatMap { $0.isDeleted ? nil : EditExpectation.version($0.version) }
         try await commit([
             ObjectEdit(
                 key: key,
-                expecting: .any,
+                expecting: expected ?? .absent,
                 uid: Self.newUID(),
                 change: .put(body: document.body, gate: nil)
             )

@@ -96,6 +96,12 @@ package struct KeyRing: Equatable, Sendable {
 
     package subscript(id: KeyID) -> Entry? { entries.first { $0.id == id } }
 
+    /// The key that seals.
+    package var usedKey: SecretKey {
+        guard let entry = self[used] else { preconditionFailure("key \(used) is not in its ring") }
+        return entry.key
+    }
+
     package func duty(of id: KeyID) -> Duty? {
         guard let place = entries.firstIndex(where: { $0.id == id }),
             let current = entries.firstIndex(where: { $0.id == used })

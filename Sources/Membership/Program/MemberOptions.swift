@@ -2,14 +2,18 @@
 
 package import CommandTable
 package import Platform
-internal import Vocabulary
+package import Vocabulary
 
 /// What every member of a cluster is told when it starts; each setting is found here, too.
 @dynamicMemberLookup
 package struct MemberOptions: Sendable {
     package static let shared: [Option] =
         storeOptions + [
-            .text("name", "NAME", "This member's name, unique in the cluster (the host's name)"),
+            .text(
+                "name",
+                "NAME",
+                "This member's name, unique in the cluster; {host} is the host's name ({host})"
+            ),
             .text(
                 "data",
                 "FOLDER",
@@ -21,7 +25,7 @@ package struct MemberOptions: Sendable {
             .text(
                 "advertise",
                 "HOST:PORT",
-                "Where others find this member's gossip, in numbers, if not at --gossip"
+                "Where others find this member's gossip, in numbers; auto takes the host's address"
             ),
             .repeated(
                 "join",
@@ -40,13 +44,21 @@ package struct MemberOptions: Sendable {
                 "debug, info, warning or error (info)",
                 from: .choices(["debug", "info", "warning", "error"])
             ),
-        ]
+        ] + TLSSettings.options
 
     /// Where the store is: in plain sight, or in a file if there is a password in it.
     package static let storeOptions: [Option] = [
+        configOption,
         .text("store", "URL", "The shared store, as in sqlite:///var/lib/rota/store.db"),
         .text("store-file", "FILE", "A file with that URL, for one with a password", from: .files),
     ]
+
+    package static let configOption = Option.text(
+        "config",
+        "FILE",
+        "A file of settings, NAME = VALUE; this host's own unless a store is named",
+        from: .files
+    )
 
     package let settings: MemberSettings
     package let logLevel: DaemonLog.Level
@@ -57,12 +69,7 @@ package struct MemberOptions: Sendable {
 
     /// Reads and checks the shared options.
     package init(_ invocation: Invocation) throws(MemberError) {
-        let name = invocation.text("name") ?? Machine.hostName
-        guard ObjectKey.isValid(name: name), name.utf8.count <= 63 else {
-            throw MemberError(
-                "--name is \"\(name)\". Write a-z, 0-9 and . _ / - , at most 63 characters"
-            )
-        }
+        let name = try Self.name(invocation.text("name"))
         let dataFolder = try Self.needed("data", "as in --data /var/lib/rota", invocation)
         let storeURL = try Self.storeURL(invocation)
         let listen = try Self.address("listen", invocation)
@@ -75,16 +82,51 @@ package struct MemberOptions: Sendable {
             )
         )
         var settings = MemberSettings(
-            name: NodeName(name),
+            name: name,
             dataFolder: dataFolder,
             storeURL: storeURL,
             keyRing: keyRing
         )
         (settings.listen, settings.gossip) = (listen, gossip)
+        guard SocketAddress(gossip) != nil else {
+            throw MemberError(
+                "--gossip is \(gossip.quoted). Write it in numbers, as in 0.0.0.0:8473"
+            )
+        }
         settings.join = invocation.texts("join")
-        settings.advertise = invocation.text("advertise")
+        if let odd = settings.join.first(where: { SocketAddress.split($0) == nil }) {
+            throw MemberError("--join is \(odd.quoted). Write HOST:PORT, as in web1:8473")
+        }
+        settings.advertise = try invocation.text("advertise").map(Self.advertised)
+        settings.tls = try TLSSettings(invocation)
         self.settings = settings
         logLevel = invocation.text("log-level").flatMap(DaemonLog.Level.init(word:)) ?? .info
+    }
+
+    /// The name that `--name` stands for on this host.
+    package static func name(_ given: String?) throws(MemberError) -> NodeName {
+        let name = (given ?? "{host}").replacing("{host}", with: Machine.hostName.lowercased())
+        guard ObjectKey.isValid(name: name), name.utf8.count <= 63 else {
+            throw MemberError(
+                "--name is \"\(name)\". Write a-z, 0-9 and . _ / - , at most 63 characters"
+            )
+        }
+        return NodeName(name)
+    }
+
+    private static func advertised(_ text: String) throws(MemberError) -> String {
+        guard text == "auto" else {
+            if SocketAddress(text) != nil { return text }
+            throw MemberError(
+                "--advertise is \(text.quoted). Write auto, or numbers as in 192.0.2.7:8473"
+            )
+        }
+        guard let address = Machine.addresses.first else {
+            throw MemberError(
+                "--advertise is auto, and this host has no address yet. See ip address"
+            )
+        }
+        return address.description
     }
 
     /// The setting of ``storeOptions``.
@@ -163,5 +205,17 @@ package struct MemberError: Error, Equatable, Sendable, CustomStringConvertible 
 
     package init(_ description: String) {
         self.description = description
+    }
+
+    /// Does `work`, and blames its failure on `option`, so that a file's line can be named.
+    package static func blaming<Result>(
+        _ option: String,
+        _ work: () throws -> Result
+    ) throws(MemberError) -> Result {
+        do {
+            return try work()
+        } catch {
+            throw MemberError("--\(option): \(error)")
+        }
     }
 }

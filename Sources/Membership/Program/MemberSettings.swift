@@ -19,6 +19,8 @@ package struct MemberSettings: Sendable {
     package var join: [String] = []
     /// Where others find its gossip, if not where it is spoken.
     package var advertise: String?
+    /// `nil`: it serves plain HTTP.
+    package var tls: TLSSettings?
 
     package init(name: NodeName, dataFolder: String, storeURL: String, keyRing: KeyRing) {
         self.name = name

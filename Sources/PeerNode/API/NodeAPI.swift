@@ -37,6 +37,7 @@ struct NodeAPI: Sendable {
                 HTTPResponse.text(await NodeMetrics.text(of: node))
             },
             MemberRoute.route(node.settings.member.name, node.keys.keys),
+            node.doctor.route { await node.findings() },
             Route("GET", "/v1/node", .role(.reader)) { _ in
                 HTTPResponse.json(await status())
             },

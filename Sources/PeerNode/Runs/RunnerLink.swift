@@ -31,7 +31,7 @@ package actor RunnerLink {
     private let patience: Duration
     private let tell: @Sendable (News) -> Void
     private var channel: LineChannel?
-    private var isReady = false
+    private(set) var isReady = false
     /// Whether the runner that is there shares no version of the words with this node.
     private(set) var hasOtherWords = false
     private var isClosed = false
@@ -220,14 +220,14 @@ package actor RunnerLink {
         channel.start { [weak self, weak channel] event in
             self?.assumeIsolated { link in
                 guard let channel, link.channel === channel else { return }
-                link.take(event)
+                link.receive(event)
             }
         }
         let hello = RunnerRequest.hello(runnerWords, address: address)
         channel.send(hello.line)
     }
 
-    private func take(_ event: LineChannel.Event) {
+    private func receive(_ event: LineChannel.Event) {
         switch event {
         case .ended:
             let wasReady = isReady
@@ -247,11 +247,11 @@ package actor RunnerLink {
                 log.error("runner.unknown-news", ["bytes": "\(line.count)"])
                 return
             }
-            take(news)
+            receive(news)
         }
     }
 
-    private func take(_ news: RunnerNews) {
+    private func receive(_ news: RunnerNews) {
         switch news {
         case .hello(let spoken):
             hasOtherWords = spoken.common(with: runnerWords) == nil

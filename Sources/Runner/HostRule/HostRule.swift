@@ -9,7 +9,7 @@ package import Vocabulary
 package struct HostRule: Equatable, Sendable {
     /// Where it was read, for messages; `nil`: there is none, and this is the standard one.
     package var origin: String?
-    /// As whom tasks may run; `nil`: only as the node's own user.
+    /// As whom tasks may run; `nil`: only as the node's task user.
     package var users: [String]?
     /// Paths of programs, or of folders of such, which end with `/`; `nil`: any program.
     package var programs: [String]?
@@ -46,7 +46,7 @@ extension HostRule {
     /// - Parameters:
     ///   - task: As the list has it.
     ///   - secrets: The variables it has besides its own.
-    ///   - own: The name of the node's own user.
+    ///   - own: As whom tasks run that name no user.
     /// - Returns: As whom it runs, and within which limits.
     /// - Throws: ``HostRefusal`` naming what is not allowed, and what is.
     package func permit(

@@ -31,6 +31,8 @@ package struct TaskHost: Equatable, Sendable {
     package var secrets: SecretResolver
     /// Which addresses HTTP tasks may reach.
     package var addresses: AddressRule
+    /// As whom tasks run that name no user; `nil`: as the runner's own.
+    package var taskUser: String?
 
     package init(
         rules: RuleSource = .fixed(HostRule()),
@@ -56,9 +58,10 @@ extension TaskHost {
     ) throws(SpawnError) -> (ChildCommand, HostRule.Permit) {
         let own = HostUser.own
         var task = spec
+        task.user = spec.user ?? taskUser
         if spec.directory == ShellTask.home {
             // Where that is only this host knows; its rule judges what it is.
-            let user = try spec.user.map { name throws(SpawnError) in try lookUp(name, own: own) }
+            let user = try task.user.map { name throws(SpawnError) in try lookUp(name, own: own) }
             let home = (user ?? own).home
             task.directory = home.isEmpty ? "/" : home
         }
@@ -70,7 +73,7 @@ extension TaskHost {
         }
         let permit: HostRule.Permit
         do throws(HostRefusal) {
-            permit = try rule.permit(task, secrets: Array(secrets.keys), own: own.name)
+            permit = try rule.permit(task, secrets: Array(secrets.keys), own: taskUser ?? own.name)
         } catch {
             throw .forbidden("\(error)")
         }

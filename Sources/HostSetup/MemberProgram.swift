@@ -2,17 +2,30 @@
 
 package import CommandTable
 internal import Glibc
+internal import Membership
 internal import Platform
 internal import Vocabulary
 
-/// Runs one invocation of a daemon's program.
-package enum MemberProgram {
+/// One of the two daemons' programs.
+package enum MemberProgram: String, CaseIterable, Sendable {
+    case master
+    case node
+
+    /// As it is typed, and as its unit is called.
+    package var name: String { "rota-\(rawValue)" }
+
+    /// Runs one invocation; `run` finds the settings of the program's file among its options.
+    ///
     /// - Returns: 0 done, 1 failed, 2 the command line was wrong.
-    package static func main(
+    package func main(
         _ words: [String],
         table: CommandTable,
         run: (Invocation) async throws -> Int32
     ) async -> Int32 {
+        guard words != [CommandTable.manualWord] else {
+            print(table.manualPage(section: 8), terminator: "")
+            return 0
+        }
         do throws(UsageError) {
             switch try table.parse(words) {
             case .help(let path):
@@ -22,7 +35,13 @@ package enum MemberProgram {
                 print("\(table.program) \(table.version)")
                 return 0
             case .run(let invocation):
-                return await attempt(table.program) { try await run(invocation) }
+                let options = table.command(at: invocation.path)?.options ?? []
+                return await attempt(table.program) {
+                    guard options.contains(MemberOptions.configOption) else {
+                        return try await run(invocation)
+                    }
+                    return try await withSettings(invocation, for: options, run)
+                }
             }
         } catch {
             say("\(error)")
@@ -30,7 +49,7 @@ package enum MemberProgram {
         }
     }
 
-    private static func attempt(_ program: String, _ run: () async throws -> Int32) async -> Int32 {
+    private func attempt(_ program: String, _ run: () async throws -> Int32) async -> Int32 {
         do {
             return try await run()
         } catch {
@@ -42,7 +61,7 @@ package enum MemberProgram {
         }
     }
 
-    private static func say(_ text: String) {
+    private func say(_ text: String) {
         let bytes = Array((text + "\n").utf8)
         _ = unsafe write(STDERR_FILENO, bytes, bytes.count)
     }

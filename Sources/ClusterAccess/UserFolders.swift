@@ -1,0 +1,24 @@
+// Where Rota keeps the files of one user.
+
+/// A user's folders.
+///
+/// - SeeAlso: XDG Base Directory Specification, 0.8.
+package struct UserFolders: Sendable {
+    package let configuration: String
+    package let state: String
+
+    /// The folders that the variables of `environment` name.
+    package init(_ environment: [String: String]) {
+        let home = environment["HOME"].flatMap { $0.isEmpty ? nil : $0 } ?? "."
+        func base(_ variable: String, _ standard: String) -> String {
+            // A relative path in the variable is to be ignored, says the specification.
+            if let set = environment[variable], set.hasPrefix("/") { return "\(set)/rota" }
+            return "\(home)/\(standard)/rota"
+        }
+        configuration = base("XDG_CONFIG_HOME", ".config")
+        state = base("XDG_STATE_HOME", ".local/state")
+    }
+
+    /// Where the ``ContextFile`` is.
+    package var contextFile: String { configuration + "/contexts.json" }
+}

@@ -1,0 +1,174 @@
+// Writes a host's files and starts its members: what `init` and `join` have in common.
+
+internal import CommandTable
+internal import Membership
+internal import Platform
+internal import Vocabulary
+
+/// Carries out a ``HostPlan``.
+struct HostInstaller {
+    static let options: [Option] =
+        MemberOptions.storeOptions.filter { $0 != MemberOptions.configOption } + [
+            .text("name", "NAME", "The node's name; the master's is NAME-master (the host's name)"),
+            .text("address", "ADDRESS", "Where other hosts find this one, in numbers (looked up)"),
+            .number("port", "PORT", "The first of the host's four ports (8470)", in: 1...65_532),
+            .text(
+                "config-folder",
+                "FOLDER",
+                "Where settings and keys go (/etc/rota; without root ~/.config/rota)",
+                from: .files
+            ),
+            .text(
+                "data",
+                "FOLDER",
+                "Where data goes (/var/lib/rota; without root ~/.local/state/rota)",
+                from: .files
+            ),
+            .flag("no-start", "Write the files, and leave it to you to start the members"),
+        ]
+
+    private(set) var plan = HostPlan()
+    /// The store that the command line names, if it does.
+    let givenStore: String?
+    private let programs: [MemberProgram]
+    /// As whom the members will run.
+    private var user = HostUser.own
+    private let mayStart: Bool
+
+    /// Checks what `invocation` says; a master's host has a node as well.
+    init(_ invocation: Invocation, for program: MemberProgram) throws {
+        programs = program == .master ? [.master, .node] : [.node]
+        givenStore =
+            invocation.flag("store") || invocation.flag("store-file")
+            ? try MemberOptions.storeURL(invocation) : nil
+        let standard = HostLayout.ofCaller
+        plan.layout.settingsFolder = Self.absolute(
+            invocation.text("config-folder") ?? standard.settingsFolder
+        )
+        plan.layout.dataFolder = Self.absolute(invocation.text("data") ?? standard.dataFolder)
+        plan.name = invocation.text("name") ?? plan.name
+        plan.port = invocation.number("port") ?? plan.port
+        if let text = invocation.text("address") {
+            guard let address = SocketAddress(SocketAddress.join(text, 0)), !address.isWildcard
+            else {
+                throw MemberError(
+                    "--address is \(text.quoted). Write it in numbers and without a port"
+                )
+            }
+            plan.address = address
+        }
+        let isSystem =
+            plan.layout.settingsFolder == HostLayout.system.settingsFolder && HostUser.ownID == 0
+        mayStart = isSystem && ServiceManager.isPresent && !invocation.flag("no-start")
+        if isSystem, let service = try HostUser.named("rota") {
+            user = service
+        } else {
+            plan.taskUser = nil
+        }
+        _ = try (names, settingsTexts())
+    }
+
+    private static func absolute(_ path: String) -> String {
+        let whole = path.hasPrefix("/") ? path : "\(FileStore.realPath(".") ?? ".")/\(path)"
+        return "/" + whole.split(separator: "/").joined(separator: "/")
+    }
+
+    /// What the members of this host will be called.
+    var names: [NodeName] {
+        get throws { try programs.map { try MemberOptions.name(plan.name(of: $0)) } }
+    }
+
+    /// Settles where others find this host, unless the command line has.
+    ///
+    /// `seen`: The address from which a master saw this host come.
+    mutating func chooseAddress(seen: String = "") {
+        guard plan.address == nil else { return }
+        let own = Machine.addresses + ["127.0.0.1:0", "[::1]:0"].compactMap { SocketAddress($0) }
+        let chosen = own.first { $0.host == seen } ?? own[0]
+        if chosen != own[0] || chosen.isLoopback || chosen.host.contains(":") {
+            plan.address = chosen
+        }
+    }
+
+    /// Makes both folders; those that are there stay as they are.
+    func makeFolders() throws {
+        try FileStore.makeFolder(plan.layout.settingsFolder)
+        guard !FileStore.exists(plan.layout.dataFolder) else { return }
+        try FileStore.makePrivateFolder(plan.layout.dataFolder)
+        try FileStore.give(
+            plan.layout.dataFolder,
+            to: user.userID,
+            group: user.groupID,
+            mode: 0o700
+        )
+    }
+
+    /// Does `work` as the user of the members: what fails here would fail there.
+    func asMember<Result>(_ work: () async throws -> Result) async throws -> Result {
+        try await user.act(work)
+    }
+
+    /// Writes secrets and settings.
+    ///
+    /// The key comes last: until it is there, all can be done again.
+    func write(_ secrets: ClusterSecrets) throws {
+        let layout = plan.layout
+        let secret: UInt32 = user.userID == HostUser.ownID ? 0o600 : 0o640
+        for (path, text) in try settingsTexts() {
+            try write(text, to: path, mode: FileStore.mode(of: path) ?? 0o644)
+        }
+        try write(secrets.authority, to: layout.authorityFile, mode: 0o644)
+        if let key = secrets.authorityKey {
+            try write(key, to: layout.authorityKeyFile, mode: secret)
+        }
+        try write(secrets.storeURL + "\n", to: layout.storeFile, mode: secret)
+        try write(secrets.ring.text, to: layout.keyFile, mode: secret)
+        try FileStore.sync(layout.settingsFolder)
+        print("✓ settings and keys are in \(layout.settingsFolder)")
+    }
+
+    private func settingsTexts() throws -> [(path: String, text: String)] {
+        try programs.map { program in
+            let path = plan.layout.settingsFile(of: program)
+            let present = FileStore.exists(path) ? try MemberProgram.text(at: path) : nil
+            return (path, try plan.settingsText(of: program, over: present))
+        }
+    }
+
+    private func write(_ text: String, to path: String, mode: UInt32) throws {
+        try FileStore.replace(path, with: Array(text.utf8))
+        try FileStore.give(path, to: HostUser.ownID, group: user.groupID, mode: mode)
+    }
+
+    /// Has systemd start the members, now and at every boot; or says how they are started.
+    func start() throws {
+        for program in programs {
+            guard mayStart else {
+                let path = plan.layout.settingsFile(of: program).shellQuoted
+                print(
+                    "Start: \(program.name)\(program == .master ? " serve" : "") --config \(path)"
+                )
+                continue
+            }
+            guard
+                try Terminal.run("systemctl cat $1 >/dev/null 2>&1", arguments: [program.name]) == 0
+            else {
+                print(
+                    "\(program.name) is not installed. Once it is: systemctl enable --now \(program.name)"
+                )
+                continue
+            }
+            guard
+                try Terminal.run(
+                    "systemctl enable --quiet $1 && systemctl restart $1",
+                    arguments: [program.name]
+                ) == 0
+            else {
+                throw MemberError(
+                    "this host is set up, but \(program.name) does not start. See rota doctor --local"
+                )
+            }
+            print("✓ \(program.name) runs, and starts at every boot")
+        }
+    }
+}

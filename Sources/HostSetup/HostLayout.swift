@@ -1,0 +1,30 @@
+// Where a host keeps its settings, keys and data.
+
+internal import ClusterAccess
+internal import Platform
+
+/// The two folders of a host, and the files in them.
+package struct HostLayout: Equatable, Sendable {
+    /// That of the packages.
+    package static let system = Self(settingsFolder: "/etc/rota", dataFolder: "/var/lib/rota")
+
+    /// The system's for root, and one below the home folder for everybody else.
+    static var ofCaller: Self {
+        guard HostUser.ownID != 0 else { return .system }
+        let folders = UserFolders(Terminal.environment)
+        return Self(settingsFolder: folders.configuration, dataFolder: folders.state)
+    }
+
+    var settingsFolder: String
+    var dataFolder: String
+
+    var storeFile: String { settingsFolder + "/store.url" }
+    var keyFile: String { settingsFolder + "/cluster.key" }
+    var authorityFile: String { settingsFolder + "/authority.pem" }
+    var authorityKeyFile: String { settingsFolder + "/authority.key" }
+
+    func settingsFile(of program: MemberProgram) -> String {
+        "\(settingsFolder)/\(program.rawValue).conf"
+    }
+    func folder(of program: MemberProgram) -> String { "\(dataFolder)/\(program.rawValue)" }
+}

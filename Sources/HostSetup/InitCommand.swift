@@ -1,0 +1,138 @@
+// `rota-master init`: the first host of a new cluster.
+
+internal import Certificates
+internal import ClusterAccess
+package import CommandTable
+package import LockLease
+internal import Membership
+internal import Platform
+package import Sealing
+internal import Vocabulary
+
+/// Makes a cluster.
+package enum InitCommand {
+    package static let command = Command(
+        "init",
+        "Makes a new cluster with this host as its first, and starts it",
+        details: """
+            Makes the store, the cluster's key and certificate authority, the settings of a master \
+            and a node, and an admin's token, which it saves as a context of rota. On a terminal \
+            it asks for the store. SQLite, the standard one, carries this host only.
+            """,
+        options: HostInstaller.options,
+        examples: [
+            Example("rota-master init", "As root, after the packages were installed"),
+            Example(
+                "rota-master init --store postgres://rota@db1/rota",
+                "The first host of a fleet"
+            ),
+        ]
+    )
+
+    /// Runs the command; `makeToken` writes an admin's token into the store.
+    package static func run(
+        _ invocation: Invocation,
+        makeToken: (any LeaseStore) async throws -> AccessToken
+    ) async throws -> Int32 {
+        var host = try HostInstaller(invocation, for: .master)
+        let layout = host.plan.layout
+        guard !FileStore.exists(layout.keyFile) else {
+            throw MemberError(
+                "this host is set up already: \(layout.keyFile) is there. See how it is: rota doctor --local"
+            )
+        }
+        let url = try host.givenStore ?? askForStore() ?? "sqlite://\(layout.dataFolder)/store.db"
+        _ = try StoreURL(url)
+        host.chooseAddress()
+        try host.makeFolders()
+        let token = try await host.asMember {
+            let store = try openStore(url)
+            try await demandUnused(store)
+            return try await makeToken(store)
+        }
+        print("✓ the store is made")
+        let ring = KeyRing(first: .random())
+        let authority = try AuthorityCommand.makeAuthority()
+        let trusted = authority.certificate.pem
+        try await save(
+            ClusterContext(urls: [masterURL(host.plan)], token: token.text, authority: trusted)
+        )
+        try host.write(
+            ClusterSecrets(
+                ring: ring,
+                storeURL: url,
+                authority: trusted,
+                authorityKey: authority.key.pem
+            )
+        )
+        try host.start()
+        let isAlone = url.hasPrefix("sqlite:") || host.plan.address?.isLoopback == true
+        print(
+            isAlone
+                ? "This cluster is for one host. Next: rota status" : "Next: rota cluster invite"
+        )
+        return 0
+    }
+
+    private static func askForStore() throws -> String? {
+        guard Terminal.isTerminal(.input), Terminal.isTerminal(.errors) else { return nil }
+        let question = """
+            Which store shall the cluster share?
+              for a fleet    postgres://USER:PASSWORD@HOST/DATABASE or etcd://HOST:2379/rota
+              for one host   just press Enter
+            Store:\u{20}
+            """
+        Terminal.write(Array(question.utf8), to: .errors)
+        let answer = String(try SavedText.read(try Terminal.read(limit: 4_096)).trimmed)
+        return answer.isEmpty ? nil : answer
+    }
+
+    /// Two keys on one store would be two halves of a cluster that never hear of each other.
+    private static func demandUnused(_ store: any LeaseStore) async throws {
+        _ = try await store.identify()
+        let start = MemberDocument.key(of: NodeName(""))
+        let first = try await store.snapshot(after: start, limit: 1).records.first?.key
+        guard let first, first.tenant == start.tenant, first.kind == start.kind else { return }
+        throw MemberError(
+            "a cluster uses this store already; \(first.name) is a member. Name another store, "
+                + "or join that cluster: rota cluster invite --role master"
+        )
+    }
+
+    /// By loopback, which stays right when the host gets another address.
+    private static func masterURL(_ plan: HostPlan) -> String {
+        let host = plan.address.flatMap { $0.isLoopback ? $0.host : nil } ?? "127.0.0.1"
+        return "https://" + SocketAddress.join(host, plan.port)
+    }
+
+    /// Saves the context for the caller, and under sudo also for the person who typed it.
+    private static func save(_ context: ClusterContext) async throws {
+        var environment = Terminal.environment
+        environment["HOME"] = environment["HOME"] ?? HostUser.own.home
+        let person =
+            HostUser.ownID == 0 ? try environment["SUDO_USER"].flatMap(HostUser.named) : nil
+        // `sudo -E` keeps the person's home, where a file of root's would be in the way.
+        let folders = UserFolders(person == nil ? environment : ["HOME": HostUser.own.home])
+        try save(context, in: folders)
+        guard let person, person.userID != 0 else { return }
+        do {
+            try await person.act { try save(context, in: UserFolders(["HOME": person.home])) }
+        } catch {
+            print("! \(person.name) has got no context: \(error). Use sudo rota")
+        }
+    }
+
+    private static func save(_ context: ClusterContext, in folders: UserFolders) throws {
+        let path = folders.contextFile
+        guard
+            var file = FileStore.exists(path)
+                ? ContextFile(try FileStore.read(path)) : ContextFile()
+        else {
+            throw MemberError("\(path) is not the JSON that rota wrote. Move it away")
+        }
+        let name = file.add(context, like: "local")
+        try FileStore.makeFolder(folders.configuration, mode: 0o700)
+        try FileStore.replace(path, with: file.bytes)
+        print("✓ an admin's token is in \(path), as context \(name)")
+    }
+}

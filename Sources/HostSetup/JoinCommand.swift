@@ -1,0 +1,125 @@
+// `rota-node join` and `rota-master join`: a further host, by an invitation.
+
+internal import ClusterAccess
+package import CommandTable
+internal import Documents
+internal import HTTPClient
+internal import LockLease
+internal import Membership
+internal import Platform
+internal import Vocabulary
+
+/// Makes this host a member; it writes nothing until master and store have both answered.
+package enum JoinCommand {
+    /// The command as `program` has it.
+    package static func command(of program: MemberProgram) -> Command {
+        Command(
+            "join",
+            "Makes this host a \(program.rawValue) of the cluster that has invited it, and starts it",
+            details: """
+                Checks the master's certificate by the invitation, fetches the keys and the \
+                store's address, tries the store, and writes the settings. Name a store only if \
+                this host reaches the cluster's store at another address than the master does.
+                """,
+            arguments: [
+                Argument("INVITATION", "From rota cluster invite; - reads it from standard input")
+            ],
+            options: HostInstaller.options,
+            examples: [
+                Example(
+                    "\(program.name) join -",
+                    "As root; other users of the host never see the invitation"
+                )
+            ]
+        )
+    }
+
+    /// Runs the command.
+    package static func run(
+        _ invocation: Invocation,
+        as program: MemberProgram
+    ) async throws -> Int32 {
+        let word = invocation.argument("INVITATION") ?? ""
+        let invitation = try Invitation(
+            word == "-" ? try SavedText.oneLine(try Terminal.read(limit: 4_096)) : word
+        )
+        guard let ticket = invitation.ticket, ticket.role.rawValue == program.rawValue else {
+            throw MemberError(
+                "this invitation is not for a \(program.rawValue). Ask for one: rota cluster invite --role \(program.rawValue)"
+            )
+        }
+        var host = try HostInstaller(invocation, for: program)
+        let answer = try await redeem(ticket, of: invitation, for: try host.names)
+        var secrets = try ClusterSecrets(answer["secrets"] ?? .null)
+        secrets.storeURL = host.givenStore ?? secrets.storeURL
+        try demandNoOtherCluster(than: secrets.ring, in: host.plan.layout)
+        try await host.asMember {
+            try await demandStore(answer["store_id"]?.string, at: secrets.storeURL)
+        }
+        print("✓ the master at \(invitation.address) and the store answer")
+        host.chooseAddress(seen: answer["seen_at"]?.string ?? "")
+        try host.makeFolders()
+        try host.write(secrets)
+        try host.start()
+        return 0
+    }
+
+    private static func redeem(
+        _ ticket: Ticket,
+        of invitation: Invitation,
+        for names: [NodeName]
+    ) async throws -> Value {
+        let client = HTTPClient()
+        var first = HTTPCall(
+            url: invitation.url + Invitation.authorityPath,
+            maximumResponse: 1 << 20,
+            proxy: .none
+        )
+        first.identity.trustsAnybody = true
+        var call = HTTPCall(method: "POST", url: invitation.url + Invitation.joinPath, proxy: .none)
+        call.identity.authorityText = try invitation.authority(
+            in: try await client.send(first).body
+        )
+        call.body = JSON.bytes([
+            "ticket": .string(ticket.text), "names": .array(names.map { .string($0.text) }),
+        ])
+        let answer = try await client.send(call)
+        let value = (try? JSON.parse(answer.body)) ?? .null
+        guard answer.status == 200 else {
+            let detail = value["detail"]?.string ?? "The master answers \(answer.status)."
+            throw MemberError((detail + (value["hint"]?.string.map { " Try: \($0)" } ?? "")).plain)
+        }
+        return value
+    }
+
+    private static func demandNoOtherCluster(than ring: KeyRing, in layout: HostLayout) throws {
+        guard FileStore.exists(layout.keyFile) else { return }
+        let present = try KeyRing(
+            file: try FileStore.read(layout.keyFile, limit: KeyRing.fileLimit)
+        )
+        guard present.clusterID != ring.clusterID else { return }
+        throw MemberError(
+            "this host belongs to another cluster, \(present.clusterFingerprint). Stop its members, "
+                + "and move \(layout.keyFile) and all in \(layout.dataFolder) away"
+        )
+    }
+
+    /// A host with a store of its own would start every run a second time.
+    private static func demandStore(_ id: String?, at url: String) async throws {
+        let advice =
+            url.hasPrefix("sqlite:")
+            ? "SQLite carries one host. Move to PostgreSQL or etcd: rota cluster backup --help"
+            : "Say where this host finds it: --store URL"
+        let found: StoreIdentity
+        do {
+            found = try await openStore(url, isThere: true).identify()
+        } catch {
+            throw MemberError("this host does not reach the cluster's store: \(error). \(advice)")
+        }
+        guard found.id == id else {
+            throw MemberError(
+                "this host finds another store than the cluster's at that address. \(advice)"
+            )
+        }
+    }
+}

@@ -1,0 +1,109 @@
+// One daemon's part of `rota doctor --local`.
+
+package import CommandTable
+internal import Documents
+internal import LockLease
+internal import MemberAPI
+package import Membership
+internal import Platform
+internal import Vocabulary
+
+/// Checks a member from its own host, whether it runs or not, and needs no master.
+///
+/// The daemon's own program does it, so that settings are judged as they are at a start.
+package enum LocalDoctor {
+    package static let command = Command(
+        "doctor",
+        "Prints what rota doctor --local shows of this program, as JSON",
+        options: [.text("config", "FILE", "The settings to check", from: .files)],
+        visibility: .hidden
+    )
+
+    /// Prints the findings; `read` checks the settings.
+    package static func run(
+        _ invocation: Invocation,
+        as program: MemberProgram,
+        read: (Invocation) throws -> MemberSettings
+    ) async -> Int32 {
+        let items: [Value]
+        do {
+            items = try await program.withSettings(invocation, for: program.options) { given in
+                guard let user = user(of: given) else { return notSetUp(program) }
+                return try await user.act { try await examine(read(given), program) }
+            }
+        } catch {
+            let mend =
+                "\(error)".contains("Permission denied") && HostUser.ownID != 0
+                ? "sudo rota doctor --local" : "mend it, then systemctl restart \(program.name)"
+            let faults = "\(error)".split(separator: "\n").map {
+                Finding.fail(.settings, String($0), mend: mend)
+            }
+            items = faults.values(of: program.name)
+        }
+        Terminal.write(JSON.bytes(["items": .array(items)]) + [0x0A], to: .output)
+        return 0
+    }
+
+    /// With whose rights the member's files are looked at; `nil` if it was never set up.
+    private static func user(of given: Invocation) -> HostUser? {
+        guard let folder = given.text("data") else { return nil }
+        let keys = ["cluster-key-file", "tls-authority-key"].compactMap(given.text)
+        guard FileStore.exists(folder) || keys.allSatisfy(FileStore.exists) else { return nil }
+        return HostUser.ownID == 0 ? HostUser.owner(of: folder) ?? .own : .own
+    }
+
+    private static func notSetUp(_ program: MemberProgram) -> [Value] {
+        let finding = Finding.warn(
+            .settings,
+            "it is not set up on this host",
+            mend: "rota-master init, or the line from rota cluster invite"
+        )
+        return ([finding] + Finding.ofHost(folder: "/var/lib")).values(of: program.name)
+    }
+
+    private static func examine(
+        _ settings: MemberSettings,
+        _ program: MemberProgram
+    ) async throws -> [Value] {
+        let name = settings.name.text
+        let keeper = try CertificateKeeper.of(settings, log: DaemonLog(name: name, lowest: .error))
+        let keys = GossipKeys(
+            try KeyFiles.ring(given: settings.keyRing, folder: settings.dataFolder)
+        )
+        let client = MemberClient(certificates: keeper) { keys.memberToken }
+        let port = SocketAddress.split(settings.listen)?.port ?? 0
+        let address = SocketAddress.join(MemberAddress.host(of: settings), port)
+        var findings = [Finding.ok(.settings, "its settings are right")]
+        if port == 0 {
+            findings.append(
+                .warn(
+                    .members,
+                    "it listens at any port, and cannot be asked",
+                    mend: "set listen = HOST:PORT"
+                )
+            )
+        } else if let answer = try? await client.send(
+            "GET",
+            MemberDoctor.path,
+            to: address,
+            within: MemberDoctor.patience
+        ),
+            let own = MemberDoctor.findings(in: answer)
+        {
+            return (findings + [.ok(.members, "it runs")]).values(of: name) + own
+        } else {
+            findings.append(
+                .fail(
+                    .members,
+                    "it does not answer at \(address)",
+                    mend: "systemctl start \(program.name); journalctl -u \(program.name)"
+                )
+            )
+        }
+        findings +=
+            Finding.ofHost(folder: settings.dataFolder)
+            + Finding.certificates(keeper, at: SystemClock.wall)
+        findings.append(await .store { try openStore(settings.storeURL, isThere: true) })
+        return findings.values(of: name)
+    }
+}

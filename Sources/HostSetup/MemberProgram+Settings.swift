@@ -1,0 +1,102 @@
+// What each daemon can be told, by flags or in its file.
+
+package import CommandTable
+internal import Membership
+internal import Platform
+internal import Vocabulary
+
+extension MemberProgram {
+    private static let nodeOptions: [Option] = [
+        .repeated("tag", "KEY=VALUE", "A tag that jobs may select by"),
+        .number("slots", "N", "Runs taken at once (64)", in: 1...100_000),
+        .number(
+            "catch-up-rate",
+            "N",
+            "Missed runs made up for in a second, behind on-time work (20)",
+            in: 1...100_000
+        ),
+        .text(
+            "host-rule",
+            "FILE",
+            "What this host allows tasks (/etc/rota/host.rule)",
+            from: .files
+        ),
+        .repeated(
+            "secrets",
+            "FOLDER",
+            "Where jobs may find secrets (/etc/rota/secrets)"
+        ),
+        .text(
+            "task-addresses",
+            "RULE",
+            "What HTTP tasks may reach, as in deny 10.0.0.0/8, allow 10.1.2.3"
+        ),
+        .text("task-user", "USER", "As whom tasks run that name no user (the node's own)"),
+        .text(
+            "runner",
+            "HOW",
+            "child: the node starts its runner; service: systemd does (child)",
+            from: .choices(["child", "service"])
+        ),
+        .text("log-store", "URL", "Where output is kept (a file in --data)"),
+        .text(
+            "log-store-file",
+            "FILE",
+            "A file with that URL, for one with a password",
+            from: .files
+        ),
+        .duration("session-term", "DURATION", "Life of an unrenewed session (10s)"),
+        .duration("grace", "DURATION", "How long runs may finish on a stop (20s)"),
+    ]
+
+    /// The flags of the running daemon.
+    package var options: [Option] {
+        switch self {
+        case .master: MemberOptions.shared + TLSSettings.issuerOptions
+        case .node: MemberOptions.shared + Self.nodeOptions
+        }
+    }
+
+    /// The flags that may stand in its file.
+    package var settings: [Option] { options.filter { $0 != MemberOptions.configOption } }
+
+    /// The file of settings that `invocation` names, or else this host's own, if it has one.
+    ///
+    /// A command line that says where store or data are needs no file, and is given none unasked.
+    package func settingsPath(for invocation: Invocation) -> String? {
+        if let path = invocation.text("config") { return path }
+        guard !["store", "store-file", "data"].contains(where: invocation.flag) else { return nil }
+        return [HostLayout.ofCaller, .system].map { $0.settingsFile(of: self) }.first(
+            where: FileStore.exists
+        )
+    }
+
+    /// Calls `work` with `invocation` and the file's settings of `options`.
+    ///
+    /// - Throws: What is wrong with the file; what `work` throws, with the line of the setting.
+    package func withSettings<Result>(
+        _ invocation: Invocation,
+        for options: [Option],
+        _ work: (Invocation) async throws -> Result
+    ) async throws -> Result {
+        guard let path = settingsPath(for: invocation) else { return try await work(invocation) }
+        var file = try SettingsFile(try Self.text(at: path), path: path, options: settings)
+        // `token create --name` is another option than a master's `--name`.
+        file.keep(settings.filter(options.contains))
+        do {
+            return try await work(invocation.completed(by: &file))
+        } catch {
+            guard let place = file.place(of: "\(error)") else { throw error }
+            throw MemberError("\(place): \(error)")
+        }
+    }
+
+    static func text(at path: String) throws -> String {
+        let bytes = try FileStore.read(path, limit: SettingsFile.byteLimit)
+        do {
+            return try SavedText.read(bytes)
+        } catch {
+            throw MemberError("\(path): \(error)")
+        }
+    }
+}

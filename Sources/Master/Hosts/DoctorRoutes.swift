@@ -1,0 +1,87 @@
+// `rota doctor` for a whole cluster.
+
+internal import Gossip
+internal import HTTPClient
+internal import HTTPService
+internal import LockLease
+internal import MemberAPI
+internal import Membership
+internal import Platform
+internal import Vocabulary
+
+/// `GET /v1/cluster/checks`: what this master sees, and what every member finds by itself.
+struct DoctorRoutes: Sendable {
+    let master: MasterParts
+
+    var routes: [Route] {
+        [
+            MemberDoctor(
+                master.settings,
+                store: master.store,
+                gossip: master.gossip,
+                client: master.client
+            ).route(),
+            Route("GET", "/v1/cluster/checks", .role(.operator)) { call async throws(Problem) in
+                try call.demandAllTenants(for: "the hosts are everybody's")
+                return .json(["items": .array(await findings()), "next": .null])
+            },
+        ]
+    }
+
+    private func findings() async -> [Value] {
+        let members = await master.listedMembers()
+        async let asked = master.client.ask(
+            members.filter(\.isPresent),
+            MemberDoctor.path,
+            within: MemberDoctor.patience
+        )
+        let sight = await MemberSight(master)
+        let sessions = (try? await master.store.sessions()) ?? []
+        var items =
+            (FleetFindings.of(members, racing: sessions.filter(\.isLive).map(\.node.name))
+            + (await store())).values(of: "")
+        let replies = await asked
+        for member in members {
+            var seen = FleetFindings.of(
+                member,
+                clockOffset: sight.clockOffset(of: member),
+                lag: sight.lag(of: member)
+            )
+            switch replies[member.name] {
+            case .failure(let error): seen.append(.unreached(member.name, error))
+            case .success(let answer):
+                guard let own = MemberDoctor.findings(in: answer) else {
+                    seen.append(
+                        .warn(
+                            .versions,
+                            "it does not check itself (HTTP \(answer.status))",
+                            mend: FleetFindings.update
+                        )
+                    )
+                    break
+                }
+                items += own
+            case nil: break
+            }
+            items += seen.values(of: member.name.text)
+        }
+        return items
+    }
+
+    private func store() async -> [Finding] {
+        let mend = "rota-master store show"
+        do {
+            var findings = try await master.store.examine().map {
+                Finding.warn(.store, $0, mend: mend)
+            }
+            if case .sqlite(let path) = try StoreURL(master.settings.storeURL),
+                let (free, total) = DiskRoom.bytes(at: path)
+            {
+                findings += [Finding.disk(path, free: free, of: total)].filter { $0.status != .ok }
+            }
+            return findings.isEmpty ? [.ok(.store, "the store reports no trouble")] : findings
+        } catch {
+            return [.fail(.store, "\(error)", mend: mend)]
+        }
+    }
+}

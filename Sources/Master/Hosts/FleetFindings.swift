@@ -1,0 +1,103 @@
+// The checks that compare members with one another.
+
+internal import Gossip
+internal import MemberAPI
+internal import Membership
+internal import Vocabulary
+
+/// Judges members by what gossip says of them.
+enum FleetFindings {
+    static let update = "apt install the newest packages, one host at a time"
+
+    /// The cluster as a whole; `racing` are the nodes that have a session in the store.
+    static func of(_ members: [Member], racing: [NodeName]) -> [Finding] {
+        let present = members.filter(\.isPresent)
+        var findings = [
+            agreement(.versions, on: "release", \.release, among: present, mend: update),
+            agreement(
+                .tzdata,
+                on: "time zone data",
+                \.zoneData,
+                among: present.aliveNodes,
+                mend: "apt update && apt install tzdata"
+            ),
+        ].compactMap(\.self)
+        if racing.isEmpty, present.aliveNodes.isEmpty {
+            findings.append(
+                .fail(
+                    .members,
+                    "there is no node: no job starts",
+                    mend: "systemctl start rota-node, or rota cluster invite"
+                )
+            )
+        }
+        for name in racing where !members.contains(where: { $0.name == name }) {
+            findings.append(
+                .fail(
+                    .ports,
+                    "\(name) reaches the store, but its gossip is not heard",
+                    mend: "open the gossip ports, UDP and TCP, both ways"
+                )
+            )
+        }
+        return findings
+    }
+
+    private static func agreement(
+        _ check: Finding.Check,
+        on what: String,
+        _ value: (Member) -> String,
+        among members: [Member],
+        mend: String
+    ) -> Finding? {
+        let groups = Dictionary(grouping: members, by: value).sorted { $0.key < $1.key }
+        guard groups.count > 1 else {
+            return groups.first.map { .ok(check, "\(what) \($0.key) everywhere") }
+        }
+        let parts = groups.map { value, members in
+            let more = members.count > 3 ? " and \(members.count - 3) more" : ""
+            return
+                "\(value) on \(members.prefix(3).map(\.name.text).joined(separator: ", "))\(more)"
+        }
+        return .warn(check, "\(what) \(parts.joined(separator: "; "))", mend: mend)
+    }
+
+    /// One member, whose list is `lag` revisions behind; `nil`: it is of another history.
+    static func of(_ member: Member, clockOffset: Duration?, lag: Int64?) -> [Finding] {
+        let mend = "systemctl start rota-\(member.role), or rota node rm \(member.name)"
+        switch member.state {
+        case .failed: return [.fail(.members, "it does not answer", mend: mend)]
+        case .left: return [.warn(.members, "it was stopped", mend: mend)]
+        case .alive, .suspect: break
+        }
+        let zones = member.missingZones.map {
+            Finding.fail(
+                .tzdata,
+                "it \(ZonePackage.words(lacking: $0))",
+                mend: "apt update && apt install tzdata"
+            )
+        }
+        return [.ok(.members, "it runs"), replica(of: member, lag: lag)] + zones
+            + [clockOffset.map(clock)].compactMap(\.self)
+    }
+
+    private static func replica(of member: Member, lag: Int64?) -> Finding {
+        let mend = "rota doctor --local"
+        if member.isStale { return .fail(.replica, "its list is too old to decide by", mend: mend) }
+        guard let lag else { return .warn(.replica, "its list is of another history", mend: mend) }
+        return lag > MemberSight.lagLimit
+            ? .warn(.replica, "its list is \(lag) revisions behind", mend: mend)
+            : .ok(.replica, "its list is up to date")
+    }
+
+    private static func clock(_ offset: Duration) -> Finding {
+        guard offset.magnitude > MemberSight.clockWarning else {
+            return .ok(.clock, "its clock agrees with the others")
+        }
+        let (detail, mend) = (
+            "its clock is \(EditClock.words(offset)) the others'", "timedatectl set-ntp true"
+        )
+        return offset.magnitude > MemberSight.clockLimit
+            ? .fail(.clock, detail, mend: mend) : .warn(.clock, detail, mend: mend)
+    }
+}

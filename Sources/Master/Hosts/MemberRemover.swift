@@ -1,0 +1,175 @@
+// Takes a member out of the cluster for good.
+
+internal import Gossip
+internal import LockLease
+internal import Manifests
+internal import MemberAPI
+internal import Membership
+internal import Platform
+internal import Vocabulary
+
+/// `rota node rm`: closes the member's runs, marks it as removed, and changes the keys.
+///
+/// Every step may be done again, so a removal that was cut short is finished by asking once more.
+struct MemberRemover: Sendable {
+    /// How long the others may take for each step of the keys.
+    private static let patience = Duration.seconds(20)
+    private static let interval = Duration.milliseconds(200)
+
+    let master: MasterParts
+    let name: NodeName
+
+    /// Removes the member, and answers what was done.
+    func remove(by author: String) async throws(Problem) -> Value {
+        let role = try await demandGone()
+        let lost = try await closeRuns()
+        let ring = try await changeKeys { keys async throws(KeyChangeError) in
+            try await keys.remove(name, at: master.clock.now, by: author)
+        }
+        await master.gossip.dismiss(name)
+        let key = ring.entries[ring.entries.count - 1].id
+        try await retire(ring.entries.dropLast().map(\.id), for: key)
+        master.log.info("member.removed", ["name": name.text, "by": author, "key": "\(key)"])
+        return [
+            "name": .string(name.text), "removed": true, "lost_runs": .integer(Int64(lost)),
+            "key": .integer(Int64(key.rawValue)),
+            "same_host": .array(await othersOfItsHost().map { .string($0) }),
+            "knew_authority": .bool(
+                role == .master && master.settings.tls?.authorityKeyFile != nil
+            ),
+        ]
+    }
+
+    /// Answers the member's role, as far as it is still known.
+    private func demandGone() async throws(Problem) -> MemberRole? {
+        let member = master.gossip.members.first { $0.name == name }
+        guard member?.isPresent != true else { throw stillThere("is in the cluster") }
+        let record = try await master.ask { store async throws(StoreError) in
+            try await store.object(MemberDocument.key(of: name))
+        }
+        guard member != nil || record?.isDeleted == false else {
+            let near = name.text.nearest(among: master.gossip.members.map(\.name.text))
+            throw Problem(
+                .notFound,
+                "There is no node \(name).",
+                hint: near.map { "Did you mean \($0)?" } ?? "rota node list"
+            )
+        }
+        return member?.role ?? record.flatMap { MemberDocument($0.body)?.role }
+    }
+
+    /// The other member that `init` or `join` has set up with it, if that is away as well.
+    private func othersOfItsHost() async -> [String] {
+        await master.listedMembers().filter { !$0.isPresent }.map(\.name.text).filter {
+            $0 == "\(name)-master" || "\($0)-master" == name.text
+        }
+    }
+
+    private func stillThere(_ sign: String) -> Problem {
+        Problem(
+            .conflict,
+            "\(name) \(sign). Stop it first; a host that has just died is given up within seconds.",
+            hint: "on its host: systemctl disable --now rota-node rota-master"
+        )
+    }
+
+    // MARK: Runs
+
+    /// Does what nodes do for a dead one, since there may be none left; answers how many were lost.
+    private func closeRuns() async throws(Problem) -> Int {
+        for session in try await sessions() where session.isLive {
+            // Its runs may go on, unseen, for as long as it may trust its session.
+            if !session.isGone { try await pause(session.term * 1.2) }
+            _ = try await master.ask { store async throws(StoreError) in
+                try await store.expire(session.id, observed: session.beat)
+            }
+        }
+        let left = try await sessions()
+        guard !left.contains(where: \.isLive) else {
+            throw stillThere("still renews its session in the store")
+        }
+        let busy = left.filter { $0.openRuns > 0 }.map(\.id)
+        guard !busy.isEmpty else { return 0 }
+        return try await master.ask { store async throws(StoreError) in
+            try await takeOver(busy, in: store)
+        }
+    }
+
+    private func sessions() async throws(Problem) -> [SessionView] {
+        try await master.ask { store async throws(StoreError) in try await store.sessions() }.filter
+        { $0.node.name == name }
+    }
+
+    /// Only a session can take runs over.
+    ///
+    /// It has the removed node's name, so that the next try ends it if this master dies meanwhile.
+    private func takeOver(
+        _ dead: [SessionID],
+        in store: any LeaseStore
+    ) async throws(StoreError) -> Int {
+        let heir = NodeIdentity(
+            name: name,
+            bootID: BootIdentity.current,
+            processID: Machine.processID,
+            address: master.address
+        )
+        let own = try await store.openSession(heir, term: .seconds(10))
+        var count = 0
+        for session in dead {
+            while case let lost = try await store.takeOver(session, by: own, limit: 100),
+                !lost.isEmpty
+            { count += lost.count }
+        }
+        try await store.closeSession(own)
+        return count
+    }
+
+    // MARK: Keys
+
+    /// The steps of `rota cluster key use` and `rm`, each as soon as all members are ready for it.
+    private func retire(_ old: [KeyID], for new: KeyID) async throws(Problem) {
+        try await waitForAll { $0.lacking(new) }
+        _ = try await changeKeys { keys async throws(KeyChangeError) in
+            try await keys.change { ring throws(KeyRingError) in try ring.using(new) }
+        }
+        for id in old {
+            try await waitForAll { $0.maySeal(with: id) }
+            _ = try await changeKeys { keys async throws(KeyChangeError) in
+                try await keys.change { ring throws(KeyRingError) in
+                    ring[id] == nil ? ring : try ring.removing(id)
+                }
+            }
+        }
+    }
+
+    private func waitForAll(_ late: (KeyHolders) -> [NodeName]) async throws(Problem) {
+        let deadline = SystemClock.monotonic.advanced(by: Self.patience)
+        while case let holders = await KeyHolders.ask(master), !late(holders).isEmpty {
+            guard SystemClock.monotonic < deadline else {
+                throw Problem(
+                    .conflict,
+                    "\(name) is removed, but its key still holds: the new one waits for "
+                        + "\(holders.words(late(holders))).",
+                    hint: "rota doctor, then rota node rm \(name) again"
+                )
+            }
+            try await pause(Self.interval)
+        }
+    }
+
+    private func changeKeys(
+        _ change: (KeyKeeper) async throws(KeyChangeError) -> KeyRing
+    ) async throws(Problem) -> KeyRing {
+        do {
+            return try await change(master.keys)
+        } catch {
+            throw Problem(error)
+        }
+    }
+
+    private func pause(_ time: Duration) async throws(Problem) {
+        guard (try? await Task.sleep(for: time)) != nil else {
+            throw Problem(.unavailable, "The removal was cut short.", hint: "rota node rm \(name)")
+        }
+    }
+}

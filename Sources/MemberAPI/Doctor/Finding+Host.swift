@@ -1,0 +1,115 @@
+// The checks of one host: where each draws its lines.
+
+internal import Certificates
+package import LockLease
+internal import Membership
+internal import Platform
+package import Vocabulary
+
+extension Finding {
+    private static let day = Duration.seconds(86_400)
+
+    /// Clock, time zone data and the disk of `folder`, as they are on this host now.
+    package static func ofHost(folder: String) -> [Self] {
+        let zones = ["Europe/Berlin", "America/New_York", "Asia/Shanghai"]
+        let lacking = zones.first { ZoneInfoFiles.bytes(named: $0) == nil }
+        return [
+            Machine.isClockSynchronized.map(clock(isSynchronized:)),
+            zoneData(ZoneInfoFiles.version, lacking: lacking, at: SystemClock.wall),
+            DiskRoom.bytes(at: folder).map { disk(folder, free: $0.free, of: $0.total) },
+        ].compactMap(\.self)
+    }
+
+    private static func clock(isSynchronized: Bool) -> Self {
+        isSynchronized
+            ? .ok(.clock, "a time service keeps its clock")
+            : .warn(
+                .clock,
+                "no time service keeps its clock",
+                mend: "apt install systemd-timesyncd"
+            )
+    }
+
+    /// Warns of a `release`, such as `2024b`, from before last year.
+    package static func zoneData(_ release: String, lacking zone: String?, at now: Instant) -> Self
+    {
+        let mend = "apt update && apt install tzdata"
+        if let zone { return .fail(.tzdata, "the time zone \(zone) is missing", mend: mend) }
+        guard let year = Int(release.prefix(4)), let present = Int(now.description.prefix(4)),
+            year < present - 1
+        else { return .ok(.tzdata, "time zone data \(release)") }
+        return .warn(.tzdata, "time zone data \(release) may lack changes of the law", mend: mend)
+    }
+
+    /// Fails where output is no longer kept; warns below both a tenth and 5 GiB.
+    package static func disk(_ folder: String, free: Int64, of total: Int64) -> Self {
+        let room = free >= 10 << 30 ? "\(free >> 30) GiB free" : "\(free >> 20) MiB free"
+        let mend = "df -h \(folder.shellQuoted), and make room there"
+        if DiskRoom.isScarce(free: free, of: total) {
+            return .fail(.disk, "\(room) in \(folder)", mend: mend)
+        }
+        return free < min(total / 10, 5 << 30)
+            ? .warn(.disk, "\(room) in \(folder)", mend: mend) : .ok(.disk, room)
+    }
+
+    /// The certificate of a member that has `keeper`, and the authority behind it.
+    package static func certificates(_ keeper: CertificateKeeper?, at now: Instant) -> [Self] {
+        guard let keeper else {
+            return [
+                .warn(
+                    .certificate,
+                    "it serves plain HTTP",
+                    mend: "rota-master authority generate FOLDER, then set tls-authority"
+                )
+            ]
+        }
+        let mend =
+            keeper.settings.ownFiles.map { "put a new one into \($0.certificate)" }
+            ?? "systemctl start rota-master, on a host that has authority.key"
+        guard let own = keeper.certificate else {
+            return [.fail(.certificate, "it has no certificate yet", mend: mend)]
+        }
+        // Issued ones are renewed with two thirds left; others' tools act later.
+        let margin = keeper.settings.ownFiles == nil ? own.life / 2 : min(day * 14, own.life / 4)
+        let authorities = keeper.trusted.filter(own.isIssued).map {
+            validity(
+                of: $0,
+                called: "its authority",
+                margin: day * 180,
+                at: now,
+                mend: "rota-master authority generate FOLDER"
+            )
+        }
+        return [validity(of: own, called: "its certificate", margin: margin, at: now, mend: mend)]
+            + authorities.filter { $0.status != .ok }
+    }
+
+    private static func validity(
+        of certificate: Certificate,
+        called name: String,
+        margin: Duration,
+        at now: Instant,
+        mend: String
+    ) -> Self {
+        let end = certificate.notAfter
+        guard now < end else { return .fail(.certificate, "\(name) ran out at \(end)", mend: mend) }
+        guard now.duration(to: end) >= margin else {
+            return .warn(.certificate, "\(name) runs out at \(end)", mend: mend)
+        }
+        return .ok(.certificate, "\(name) holds until \(end.description.prefix(10))")
+    }
+
+    /// Whether this host reaches the store that `open` answers.
+    package static func store(_ open: () throws -> any LeaseStore) async -> Self {
+        do {
+            _ = try await open().identify()
+            return .ok(.store, "it reaches the store")
+        } catch {
+            return .fail(
+                .store,
+                "\(error)",
+                mend: "look at the store's server, and at /etc/rota/store.url"
+            )
+        }
+    }
+}

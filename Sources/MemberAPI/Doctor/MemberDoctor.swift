@@ -1,0 +1,90 @@
+// The checks that a running member does on itself.
+
+internal import Documents
+internal import Gossip
+package import HTTPClient
+internal import HTTPService
+package import LockLease
+package import Membership
+internal import Platform
+package import Vocabulary
+
+/// Looks at one member's host, and at the store and the others as they are seen from there.
+package struct MemberDoctor: Sendable {
+    /// Where members answer their findings to one another.
+    package static let path = "/v1/member/checks"
+    /// How long an answer may take: a store that is away is waited for.
+    package static let patience = Duration.seconds(20)
+    /// Each member calls on so many others, so that a large fleet's calls grow with its size only.
+    private static let peerLimit = 16
+
+    private let settings: MemberSettings
+    private let store: any LeaseStore
+    private let gossip: GossipDriver
+    private let client: MemberClient
+
+    package init(
+        _ settings: MemberSettings,
+        store: any LeaseStore,
+        gossip: GossipDriver,
+        client: MemberClient
+    ) {
+        self.settings = settings
+        self.store = store
+        self.gossip = gossip
+        self.client = client
+    }
+
+    /// The route that answers the findings of every member, and `more` of this one.
+    package func route(_ more: @escaping @Sendable () async -> [Finding] = { [] }) -> Route {
+        Route("GET", Self.path, .cluster) { _ in
+            async let ports = ports()
+            let own =
+                Finding.ofHost(folder: settings.dataFolder)
+                + Finding.certificates(client.certificates, at: SystemClock.wall)
+            let findings = await own + [Finding.store { store }] + more() + ports
+            return .json(["items": .array(findings.values(of: settings.name.text))])
+        }
+    }
+
+    /// The findings in an answer of ``route(_:)``; `nil` if it is none.
+    package static func findings(in answer: HTTPAnswer) -> [Value]? {
+        answer.status == 200 ? (try? JSON.parse(answer.body))?["items"]?.array : nil
+    }
+
+    private func ports() async -> [Finding] {
+        let present = gossip.members.filter(\.isPresent)
+        let ring =
+            present.filter { $0.name > settings.name } + present.filter { $0.name < settings.name }
+        let peers = Array(ring.prefix(Self.peerLimit))
+        let replies = await client.ask(peers, "/healthz", within: .seconds(5))
+        let faults = peers.compactMap { peer -> Finding? in
+            if case .failure(let error) = replies[peer.name] { return .unreached(peer.name, error) }
+            guard peer.state == .suspect else { return nil }
+            return .warn(
+                .ports,
+                "the gossip of \(peer.name) has not answered lately",
+                mend: "open \(peer.address), UDP and TCP"
+            )
+        }
+        return faults.isEmpty ? [.ok(.ports, "it reaches the other members")] : faults
+    }
+}
+
+extension Finding {
+    /// A call to the member `name` has failed.
+    package static func unreached(_ name: NodeName, _ error: HTTPClientError) -> Self {
+        guard case .notTrusted = error.problem else {
+            return .fail(
+                .ports,
+                "\(name) does not answer: \(error)",
+                mend: "open that port; on \(name): rota doctor --local"
+            )
+        }
+        return .fail(
+            .certificate,
+            "\(name) is refused: \(error)",
+            mend: "give all members the same tls-authority"
+        )
+    }
+}

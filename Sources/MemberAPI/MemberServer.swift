@@ -1,0 +1,71 @@
+// The HTTP or HTTPS server of a member.
+
+internal import HTTPService
+package import Membership
+package import Platform
+
+/// Listens before the rest of the member is made, since others must be told of its port.
+package struct MemberServer: Sendable {
+    /// Requests are answered once it is opened.
+    package let gate = RouterGate()
+    /// Where others dial this member, `host:port`.
+    package let address: String
+    /// `nil`: it serves plain HTTP.
+    package let certificates: CertificateKeeper?
+    private let server: HTTPServer
+
+    /// Reads the certificates' files, and listens.
+    package init(_ settings: MemberSettings, log: DaemonLog) async throws {
+        certificates = try CertificateKeeper.of(settings, log: log)
+        if settings.tls == nil {
+            log.warning(
+                "http.unencrypted",
+                [
+                    "listen": settings.listen,
+                    "mend": "tokens and logs travel in the clear; see --tls-authority",
+                ]
+            )
+        } else if settings.tls?.authorityKeyFile != nil {
+            // A master with the key needs nobody, and serves from its first moment.
+            try FileStore.makePrivateFolder(settings.dataFolder)
+            try await certificates?.refresh(at: SystemClock.wall) { _ in throw CancellationError() }
+        }
+        server = try HTTPServer(
+            settings: HTTPServerSettings(listen: settings.listen),
+            certificates: certificates
+        ) { [gate] in
+            await gate.answer($0)
+        }
+        address = SocketAddress.join(MemberAddress.host(of: settings), server.port)
+    }
+
+    package var port: Int { server.port }
+
+    /// Keeps the certificate fresh, by the masters that `gossip` knows, until it is cancelled.
+    package func renewCertificates(by client: MemberClient, _ gossip: GossipDriver) async {
+        await certificates?.run { try await $0.send(to: gossip.members, by: client) }
+    }
+
+    /// Ends every connection; blocks for two seconds at most.
+    package func stop() { server.stop() }
+}
+
+extension CertificateKeeper {
+    /// The keeper of a member with these settings; `nil` if it serves plain HTTP.
+    package static func of(
+        _ member: MemberSettings,
+        log: DaemonLog
+    ) throws(MemberError) -> CertificateKeeper? {
+        guard let tls = member.tls else { return nil }
+        let hosts =
+            [MemberAddress.host(of: member), Machine.hostName, "localhost", "127.0.0.1", "::1"]
+            + tls.names
+        return try CertificateKeeper(
+            tls,
+            name: member.name,
+            hosts: Set(hosts).filter(TLSSettings.isHost).sorted(),
+            folder: member.dataFolder,
+            log: log
+        )
+    }
+}

@@ -1,0 +1,162 @@
+// Keeps a member's certificate fresh while it serves.
+
+package import Certificates
+internal import HTTPService
+package import Membership
+package import Platform
+internal import Synchronization
+package import Vocabulary
+
+/// Holds the certificate that new connections get, and the authorities that this member trusts.
+///
+/// The owner's files are read again every ten seconds. A certificate of the cluster's authority is
+/// renewed, with a new key, after a third of its life, and kept in the data folder. Whatever fails
+/// meanwhile, the last good certificate stays.
+package final class CertificateKeeper: CertificateSource {
+    /// Has a master issue a certificate, in PEM.
+    package typealias Issuer = @Sendable (CertificateRequest) async throws -> String
+
+    private static let interval = Duration.seconds(10)
+    private static let fileLimit = 1 << 20
+
+    package let settings: TLSSettings
+    private let name: NodeName
+    private let hosts: [String]
+    private let keptPath: String
+    private let log: DaemonLog
+    private let credentials = Mutex<Credentials?>(nil)
+    private let authorities = Mutex<[Certificate]>([])
+
+    /// Reads the files of `settings`, and writes none.
+    ///
+    /// `hosts`: The names and addresses that an issued certificate must have.
+    package init(
+        _ settings: TLSSettings,
+        name: NodeName,
+        hosts: [String],
+        folder: String,
+        log: DaemonLog
+    ) throws(MemberError) {
+        self.settings = settings
+        self.name = name
+        self.hosts = hosts
+        self.log = log
+        keptPath = folder + "/certificate.pem"
+        if let kept = try? Self.text(at: keptPath) {
+            credentials.withLock { $0 = try? Credentials(chain: kept, key: PrivateKey(pem: kept)) }
+        }
+        try readFiles()
+        _ = try authority()
+    }
+
+    /// What this member shows now; `nil` until a master has issued its first.
+    package var certificate: Certificate? { credentials.withLock { $0?.certificate } }
+    /// The authorities that this member trusts; empty: the system's.
+    package var trusted: [Certificate] { authorities.withLock(\.self) }
+
+    package func certify(_ session: OpaquePointer) -> AnyObject? {
+        let current = credentials.withLock(\.self)
+        unsafe current?.attach(to: session)
+        return current
+    }
+
+    /// The cluster's authority as its files have it now; `nil` if this member has not its key.
+    package func authority() throws(MemberError) -> Authority? {
+        guard let path = settings.authorityKeyFile else { return nil }
+        return try MemberError.blaming("tls-authority-key") {
+            try Authority(among: trusted, key: PrivateKey(pem: Self.text(at: path)))
+        }
+    }
+
+    /// A certificate for `request`, in PEM; `nil` if this member has not the authority's key.
+    package func issue(_ request: CertificateRequest, at now: Instant) throws -> String? {
+        try authority()?.issue(
+            to: request.name,
+            hosts: request.hosts,
+            publicKey: request.publicKey,
+            at: now,
+            lifetime: settings.lifetime
+        ).pem
+    }
+
+    /// Refreshes until it is cancelled.
+    package func run(_ issuer: Issuer) async {
+        var failures = 0
+        while !Task.isCancelled {
+            var pause = Self.interval
+            do {
+                try await refresh(at: SystemClock.wall, issuer)
+                failures = 0
+            } catch {
+                // Gossip needs a moment to find a master: try again soon, and complain later.
+                failures += 1
+                pause = min(pause, .milliseconds(100) * failures)
+                if failures % 360 == 10 {
+                    log.warning("certificate.not-renewed", ["why": "\(error)"])
+                }
+            }
+            if let life = certificate?.life, life > .zero { pause = min(pause, life / 12) }
+            try? await Task.sleep(for: pause)
+        }
+    }
+
+    /// Reads the files again, and renews an issued certificate if it is due at `now`.
+    package func refresh(at now: Instant, _ issuer: Issuer) async throws {
+        try readFiles()
+        guard settings.ownFiles == nil, isDue(at: now) else { return }
+        let key = try PrivateKey.random()
+        let request = CertificateRequest(name: name.text, hosts: hosts, publicKey: key.publicPEM)
+        let pem =
+            if let own = try issue(request, at: now) { own } else { try await issuer(request) }
+        install(try Credentials(chain: pem, key: key))
+        // One file: no crash leaves a certificate beside another one's key.
+        try FileStore.replace(keptPath, with: Array((pem + key.pem).utf8))
+    }
+
+    private func isDue(at now: Instant) -> Bool {
+        guard let certificate else { return true }
+        return now < certificate.notBefore
+            || now.duration(to: certificate.notAfter) < certificate.life * 2 / 3
+            || !hosts.allSatisfy(certificate.names)
+            || !trusted.contains(where: certificate.isIssued)
+    }
+
+    private func readFiles() throws(MemberError) {
+        if let path = settings.authorityFile {
+            let found = try MemberError.blaming("tls-authority") {
+                try Certificate.all(in: Self.text(at: path))
+            }
+            authorities.withLock { $0 = found }
+        }
+        guard let files = settings.ownFiles else { return }
+        let key = try MemberError.blaming("tls-key") {
+            try PrivateKey(pem: Self.text(at: files.key))
+        }
+        install(
+            try MemberError.blaming("tls-certificate") {
+                try Credentials(chain: Self.text(at: files.certificate), key: key)
+            }
+        )
+    }
+
+    private func install(_ next: Credentials) {
+        if next.certificate != certificate {
+            log.info("certificate.installed", ["until": "\(next.certificate.notAfter)"])
+        }
+        credentials.withLock { $0 = next }
+    }
+
+    private static func text(at path: String) throws -> String {
+        try SavedText.read(try FileStore.read(path, limit: fileLimit))
+    }
+}
+
+extension Certificate {
+    /// From when it was issued to its end.
+    var life: Duration { notBefore.duration(to: notAfter) - Authority.backdating }
+}
+
+extension [Certificate] {
+    /// All of them in one text; `nil` for none.
+    package var pem: String? { isEmpty ? nil : map(\.pem).joined() }
+}

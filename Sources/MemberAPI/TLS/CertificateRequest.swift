@@ -1,0 +1,59 @@
+// How a member asks a master for a certificate.
+
+internal import Documents
+internal import Gossip
+internal import HTTPClient
+internal import Membership
+package import Vocabulary
+
+/// What a certificate is to say; the private key never leaves the member.
+package struct CertificateRequest: Sendable {
+    /// Where masters take it.
+    package static let path = "/v1/member/certificates"
+
+    package let name: String
+    package let hosts: [String]
+    let publicKey: String
+
+    /// Asks the masters among `members` in turn, and answers the first certificate, in PEM.
+    func send(to members: [Member], by client: MemberClient) async throws(MemberError) -> String {
+        let body: Value = [
+            "name": .string(name), "hosts": .array(hosts.map { .string($0) }),
+            "public_key": .string(publicKey),
+        ]
+        var reason = "no master is there. Start one"
+        for master in members.shuffled() where master.role == .master && master.isPresent {
+            do {
+                let answer = try await client.send(
+                    "POST",
+                    Self.path,
+                    to: master.httpAddress,
+                    body: body,
+                    within: .seconds(10)
+                )
+                if answer.status == 200 { return String(decoding: answer.body, as: UTF8.self) }
+                reason = "\(master.name): \((try JSON.parse(answer.body))["detail"]?.string ?? "")"
+            } catch {
+                reason = "\(master.name): \(error)"
+            }
+        }
+        throw MemberError(reason)
+    }
+}
+
+extension CertificateRequest {
+    /// Reads what a member has sent.
+    package init(_ value: Value) throws(Problem) {
+        let hosts = (value["hosts"]?.array ?? []).compactMap(\.string)
+        guard let name = value["name"]?.string, ObjectKey.isValid(name: name),
+            let key = value["public_key"]?.string, key.utf8.count <= 4_096,
+            (1...TLSSettings.hostLimit).contains(hosts.count), hosts.allSatisfy(TLSSettings.isHost)
+        else {
+            throw Problem(
+                .badRequest,
+                "Send name, public_key, and 1 to \(TLSSettings.hostLimit) hosts."
+            )
+        }
+        self.init(name: name, hosts: hosts, publicKey: key)
+    }
+}

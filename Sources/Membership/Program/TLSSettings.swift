@@ -1,0 +1,101 @@
+// What a member is told about HTTPS.
+
+package import CommandTable
+internal import Platform
+internal import Vocabulary
+
+/// The settings of a member that serves HTTPS, and calls others by it.
+package struct TLSSettings: Sendable {
+    package static let options: [Option] = [
+        .text(
+            "tls-authority",
+            "FILE",
+            "Turns HTTPS on: the authorities by which members trust one another",
+            from: .files
+        ),
+        .text(
+            "tls-certificate",
+            "FILE",
+            "Turns HTTPS on with a certificate of yours, instead of one from a master",
+            from: .files
+        ),
+        .text("tls-key", "FILE", "The key of that certificate", from: .files),
+        .repeated(
+            "tls-name",
+            "HOST",
+            "A further name or address under which this member is called"
+        ),
+    ]
+
+    /// Those of a master that issues certificates.
+    package static let issuerOptions: [Option] = [
+        .text(
+            "tls-authority-key",
+            "FILE",
+            "The authority's key, with which this master issues certificates",
+            from: .files
+        ),
+        .duration(
+            "tls-lifetime",
+            "DURATION",
+            "How long they hold; each is renewed after a third of it (90d)"
+        ),
+    ]
+
+    /// The most names and addresses in one certificate.
+    package static let hostLimit = 32
+
+    /// `nil`: members trust the system's authorities.
+    package var authorityFile: String?
+    package var authorityKeyFile: String?
+    /// The owner's certificate; `nil`: the cluster's authority issues one.
+    package var ownFiles: (certificate: String, key: String)?
+    package var names: [String] = []
+    package var lifetime = Duration.seconds(90 * 86_400)
+
+    package init() {}
+
+    /// Reads and checks the options; `nil` if none is given, and plain HTTP is served.
+    init?(_ invocation: Invocation) throws(MemberError) {
+        guard
+            let given = (Self.options + Self.issuerOptions).first(where: {
+                invocation.flag($0.name)
+            })
+        else { return nil }
+        authorityFile = invocation.text("tls-authority")
+        authorityKeyFile = invocation.text("tls-authority-key")
+        names = invocation.texts("tls-name")
+        lifetime = invocation.duration("tls-lifetime") ?? lifetime
+        switch (invocation.text("tls-certificate"), invocation.text("tls-key")) {
+        case (let certificate?, let key): ownFiles = (certificate, key ?? certificate)
+        case (nil, _?):
+            throw MemberError("--tls-key needs --tls-certificate. Name both, or neither")
+        case (nil, nil): break
+        }
+        guard authorityFile != nil || (ownFiles != nil && authorityKeyFile == nil) else {
+            throw MemberError("--\(given.name) needs --tls-authority. Name the authority's file")
+        }
+        if let odd = names.first(where: { !Self.isHost($0) }) {
+            throw MemberError("--tls-name is \(odd.quoted). Write a name or address without a port")
+        }
+        guard names.count <= Self.hostLimit / 2 else {
+            throw MemberError(
+                "--tls-name is given \(names.count) times. Keep \(Self.hostLimit / 2)"
+            )
+        }
+        guard (.seconds(5)...Duration.seconds(825 * 86_400)).contains(lifetime) else {
+            throw MemberError(
+                "--tls-lifetime is \(DurationText.format(lifetime)). Write 5s to 825d"
+            )
+        }
+    }
+
+    /// Whether `text` is an address, or the name of one host.
+    package static func isHost(_ text: String) -> Bool {
+        let isName = text.allSatisfy {
+            $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0))
+        }
+        return (isName && (1...253).contains(text.count))
+            || SocketAddress(SocketAddress.join(text, 0)) != nil
+    }
+}

@@ -1,0 +1,66 @@
+import Gossip
+import MemberAPI
+import Testing
+import Vocabulary
+
+@testable import Master
+
+@Suite struct `The doctor` {
+    private func node(
+        _ name: String,
+        _ state: MemberState = .alive,
+        release: String = "0.2.0"
+    ) -> Member {
+        Member(
+            name: NodeName(name),
+            role: .node,
+            address: PeerAddress("10.0.0.1:8473"),
+            standing: Standing(bootEpoch: 1, incarnation: 0, state: state),
+            release: release,
+            zoneData: "2026a"
+        )
+    }
+
+    private func troubles(_ findings: [Finding]) -> [String] {
+        findings.filter { $0.status != .ok }.map { "\($0.status.rawValue) \($0.check)" }
+    }
+
+    @Test func `compares the members that are there`() {
+        #expect(
+            troubles(FleetFindings.of([node("a"), node("b", .left, release: "0.1.0")], racing: []))
+                == []
+        )
+        #expect(
+            troubles(FleetFindings.of([node("a"), node("b", release: "0.1.0")], racing: [])) == [
+                "WARN versions"
+            ]
+        )
+        #expect(troubles(FleetFindings.of([node("a")], racing: [NodeName("b")])) == ["FAIL ports"])
+        #expect(troubles(FleetFindings.of([], racing: [])) == ["FAIL members"])
+    }
+
+    @Test func `judges a member's clock and list`() {
+        func judge(_ milliseconds: Int, lag: Int64?) -> [String] {
+            troubles(
+                FleetFindings.of(node("a"), clockOffset: .milliseconds(milliseconds), lag: lag)
+            )
+        }
+        #expect(judge(250, lag: 10) == [])
+        #expect(judge(-251, lag: 11) == ["WARN replica", "WARN clock"])
+        #expect(judge(1_001, lag: nil) == ["WARN replica", "FAIL clock"])
+    }
+
+    @Test func `judges a host's disk and time zone data`() {
+        let free: [Int64] = [6 << 30, 4 << 30, 60 << 20]
+        #expect(
+            free.map { Finding.disk("/", free: $0, of: 1 << 40).status } == [.ok, .warn, .fail]
+        )
+        let in2027 = Instant(unixSeconds: 1_800_000_000)
+        #expect(
+            ["2026a", "2025c"].map { Finding.zoneData($0, lacking: nil, at: in2027).status } == [
+                .ok, .warn,
+            ]
+        )
+        #expect(Finding.zoneData("2027a", lacking: "Asia/Shanghai", at: in2027).status == .fail)
+    }
+}
