@@ -1,13 +1,21 @@
 # Every target is one line; what it runs can be typed by hand.
-.PHONY: build test check lint tidy tsan release soak test-upgrade soak-sleep soak-store bench-store bench-gossip bench-list bench-race bench-takeover bench-runs soak-runner test-systemd bench-scheduler prove-cron verify-cron bench-cron sim sim-cluster bench-sim fuzz up down clean packages
+.PHONY: build test check lint tidy tsan release install deb images test-containers soak test-upgrade soak-sleep soak-store bench-store bench-gossip bench-list bench-race bench-takeover bench-runs soak-runner test-systemd bench-scheduler prove-cron verify-cron bench-cron sim sim-cluster bench-sim fuzz up down clean packages
 
 packages: ; @./testnet/packages
 build: packages ; swift build
 test: packages ; ./testnet/test
-lint: ; swift format lint --strict --recursive Package.swift Sources Tests Benchmarks Fuzzing
+lint: ; ./testnet/lint
 tidy: ; swift test --filter TidyTests
 tsan: packages ; TSAN_OPTIONS="suppressions=$(CURDIR)/testnet/tsan.supp" swift test --no-parallel --sanitize thread --build-path .build-tsan --skip ClusterTests --skip TidyTests
 release: packages ; ./testnet/build
+# Into /usr/local, or PREFIX=FOLDER.
+install: release ; ./packaging/install
+# The three Debian packages, into dist/.
+deb: ; ./packaging/deb
+# Images of node, master and a PostgreSQL for the compose file, by podman.
+images: deb ; ./packaging/containers/build
+# The compose file: a container is killed, and all go down and up.
+test-containers: images ; ./testnet/containers
 check: packages lint build test tsan
 # With ROTA_OTHER_BUILD=FOLDER the second node is of another build, as in a cluster that is half upgraded.
 soak: packages ; ROTA_SOAK_SECONDS=$${ROTA_SOAK_SECONDS:-600} ./testnet/test --filter ClusterTests
@@ -29,8 +37,8 @@ bench-race: packages ; ./Benchmarks/run/race bench
 bench-takeover: packages ; ./Benchmarks/run/race takeover
 # A task that prints a gigabyte beside a bare pipe; 5,000 short runs a minute for ten minutes.
 bench-runs: packages ; ./Benchmarks/run/race runs
-# The units of docs/tasks.md, and a crontab beside Debian's cron, in an emulated machine with systemd.
-test-systemd: ; ./testnet/systemd/test
+# The packages from install to purge, and a crontab beside Debian's cron, in an emulated machine with systemd.
+test-systemd: deb ; ./testnet/systemd/test
 # A thousand kills of a node under two hundred tasks.
 soak-runner: packages ; ROTA_NODE_KILLS=$${ROTA_NODE_KILLS:-1000} ./testnet/test --filter 'node that is killed'
 # Ten million jobs in the scheduler's index, beside sorting as many numbers; and a node with a million.
@@ -48,4 +56,4 @@ bench-sim: ; swift build -c release --product simulate-gossip && .build/release/
 fuzz: ; ./Fuzzing/run $${ROTA_FUZZ_SECONDS:-60}
 up: ; ./testnet/up
 down: ; ./testnet/down
-clean: ; rm -rf .build .build-tsan .build-fuzz bin
+clean: ; rm -rf .build .build-tsan .build-fuzz bin dist
