@@ -28,8 +28,8 @@ struct RunUpkeep {
         return lookedAt ?? now.advanced(by: .zero - Self.first)
     }
 
-    /// Takes note of the slice behind ``last``; answers it with the jobs that have run, each once.
-    mutating func take(_ slice: [String], active: [String]) -> [ArraySlice<String>] {
+    /// Moves past the slice behind ``last``; answers it with the jobs that have run, each once.
+    mutating func advance(over slice: [String], active: [String]) -> [ArraySlice<String>] {
         last = slice.count < Self.slice ? "" : slice.last ?? ""
         let jobs = Set(active).union(slice).sorted()
         return stride(from: 0, to: jobs.count, by: Self.step).map { start in

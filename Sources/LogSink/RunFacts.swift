@@ -30,7 +30,7 @@ package struct RunFacts: Equatable, Sendable {
     package var isEmpty: Bool { progress == nil && results.isEmpty }
 
     /// Takes what a ``ProgressReader`` has read.
-    package mutating func take(_ lines: [ProgressLine]) {
+    package mutating func update(with lines: [ProgressLine]) {
         for line in lines {
             switch line {
             case .progress(let percent, let text):

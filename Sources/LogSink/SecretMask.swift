@@ -163,7 +163,7 @@ package struct SecretFilter: Sendable {
     }
 
     /// Filters what comes next; answers what can be let go.
-    package mutating func take(_ bytes: [UInt8]) -> [UInt8] {
+    package mutating func redact(_ bytes: [UInt8]) -> [UInt8] {
         guard !mask.isEmpty else { return bytes }
         var output: [UInt8] = []
         output.reserveCapacity(bytes.count + held.count)

@@ -50,7 +50,7 @@ package struct OutputCollector: Sendable {
             split(bytes, from: stream, at: now)
             return
         }
-        let clean = filters[stream, default: SecretFilter(mask)].take(bytes)
+        let clean = filters[stream, default: SecretFilter(mask)].redact(bytes)
         split(clean, from: stream, at: now)
     }
 

@@ -124,7 +124,7 @@ struct RunLog {
     func covered(_ text: String) -> String {
         guard !mask.isEmpty else { return text }
         var filter = SecretFilter(mask)
-        return String(decoding: filter.take(Array(text.utf8)) + filter.end(), as: UTF8.self)
+        return String(decoding: filter.redact(Array(text.utf8)) + filter.end(), as: UTF8.self)
     }
 
     /// No more output comes.
@@ -167,7 +167,7 @@ struct RunLog {
     private mutating func read(_ batch: LogBatch) {
         let lines = progress.read(batch)
         guard !lines.isEmpty else { return }
-        facts.take(lines)
+        facts.update(with: lines)
         hasNews = true
     }
 

@@ -13,7 +13,10 @@ import Vocabulary
         var upkeep = RunUpkeep()
         var seen: Set<String> = []
         for turn in 0..<3 {
-            let steps = upkeep.take(slice(after: upkeep.last, of: jobs), active: ["job-14999"])
+            let steps = upkeep.advance(
+                over: slice(after: upkeep.last, of: jobs),
+                active: ["job-14999"]
+            )
             #expect(steps.allSatisfy { $0.count <= RunUpkeep.step && !$0.isEmpty })
             let all = steps.flatMap(\.self)
             #expect(Set(all).count == all.count && all.contains("job-14999"), "turn \(turn)")

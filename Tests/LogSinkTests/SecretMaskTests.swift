@@ -11,7 +11,7 @@ import Vocabulary
         var output: [UInt8] = []
         var rest = Array(text.utf8)[...]
         while !rest.isEmpty {
-            output += filter.take(Array(rest.prefix(piece)))
+            output += filter.redact(Array(rest.prefix(piece)))
             rest = rest.dropFirst(piece)
         }
         return String(decoding: output + filter.end(), as: UTF8.self)
@@ -43,10 +43,10 @@ import Vocabulary
 
     @Test func `a line is let go at its end, and what cannot be a secret at once`() {
         var filter = SecretFilter(SecretMask([Array("hunter2".utf8)]))
-        #expect(filter.take(Array("say hunt".utf8)) == Array("say ".utf8))
-        #expect(filter.take(Array("ing\n".utf8)) == Array("hunting\n".utf8))
-        #expect(filter.take(Array("hunter2".utf8)) == Array("".utf8))
-        #expect(filter.take(Array("\n".utf8)) == Array("***\n".utf8))
+        #expect(filter.redact(Array("say hunt".utf8)) == Array("say ".utf8))
+        #expect(filter.redact(Array("ing\n".utf8)) == Array("hunting\n".utf8))
+        #expect(filter.redact(Array("hunter2".utf8)) == Array("".utf8))
+        #expect(filter.redact(Array("\n".utf8)) == Array("***\n".utf8))
     }
 
     @Test(.tags(.randomized)) func `masking is what comparing at every place makes of it`() {
@@ -65,7 +65,7 @@ import Vocabulary
             while !rest.isEmpty {
                 let piece = rest.prefix(Int(random.next() % 9) + 1)
                 rest = rest.dropFirst(piece.count)
-                found += filter.take(Array(piece))
+                found += filter.redact(Array(piece))
             }
             #expect(found + filter.end() == Self.covered(text, secrets), "seed \(seed)")
         }
@@ -118,7 +118,7 @@ import Vocabulary
         let mask = SecretMask(secrets)
         var filter = SecretFilter(mask)
         let text = Array(repeating: UInt8(0x61), count: 200_000)
-        #expect((filter.take(text) + filter.end()).count == 200_000)
-        #expect(filter.take(secrets[79] + [LogLine.newline]) == Array("***\n".utf8))
+        #expect((filter.redact(text) + filter.end()).count == 200_000)
+        #expect(filter.redact(secrets[79] + [LogLine.newline]) == Array("***\n".utf8))
     }
 }

@@ -83,7 +83,7 @@ extension PostgresLeaseStore {
                 AND (is_good OR own_place>least(keep_runs, \(RunUpkeep.keptFailures))))
             """
         var count = 0
-        for jobs in runUpkeep.take(slice, active: active) {
+        for jobs in runUpkeep.advance(over: slice, active: active) {
             let ids = try link.read(sql, [.instant(now), .texts(Array(jobs))])
                 .all("a run") { $0.text() }
             for start in stride(from: 0, to: ids.count, by: 1_000) {

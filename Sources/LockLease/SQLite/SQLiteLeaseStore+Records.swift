@@ -84,7 +84,7 @@ extension SQLiteLeaseStore {
             [.text(runUpkeep.last)]
         ) { $0.text(0) }
         var count = 0
-        for jobs in runUpkeep.take(slice, active: active) {
+        for jobs in runUpkeep.advance(over: slice, active: active) {
             count += try file().pruneRuns(of: jobs, at: now)
             await Task.yield()
         }

@@ -20,7 +20,7 @@ extension SQLiteLeaseStore {
                 }
                 // The lock is there before anybody can see the session and look for it.
                 opened = id
-                try locks.take(id)
+                try locks.acquire(id)
                 return id
             }
         } catch {
@@ -53,7 +53,7 @@ extension SQLiteLeaseStore {
         )
         guard let view = living.first else { throw .sessionLost }
         // A lock that cannot be had is held by a process that still lives.
-        guard locks.retake(session) else { throw .nodeNameInUse(view) }
+        guard locks.reacquire(session) else { throw .nodeNameInUse(view) }
         do throws(StoreError) {
             _ = try await renew(session)
         } catch {

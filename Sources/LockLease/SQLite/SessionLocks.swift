@@ -21,7 +21,7 @@ struct SessionLocks: ~Copyable {
     }
 
     /// Takes the lock of a session that nobody else knows of yet.
-    mutating func take(_ session: SessionID) throws(StoreError) {
+    mutating func acquire(_ session: SessionID) throws(StoreError) {
         do throws(SystemError) {
             try FileStore.makeFolder(folder, mode: 0o700)
             let lock = try FileLock(path: file(of: session))
@@ -35,7 +35,7 @@ struct SessionLocks: ~Copyable {
     }
 
     /// Takes the lock of a session that a process before this one had; answers whether it is ours.
-    mutating func retake(_ session: SessionID) -> Bool {
+    mutating func reacquire(_ session: SessionID) -> Bool {
         if held[session] != nil { return true }
         guard let lock = try? FileLock(path: file(of: session)), (try? lock.tryLock()) == true
         else { return false }

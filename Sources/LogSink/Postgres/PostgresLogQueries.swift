@@ -80,7 +80,7 @@ enum PostgresLogQueries {
         )
     }
 
-    static func note(_ facts: RunFacts, of run: RunID) -> Step {
+    static func update(_ facts: RunFacts, of run: RunID) -> Step {
         Step(
             "UPDATE log SET facts = $2 WHERE run = $1 RETURNING id",
             [.text(run.text), .text(facts.text)]

@@ -71,7 +71,7 @@ package actor PostgresLogSink: LogSink {
     }
 
     package func note(_ facts: RunFacts, of run: RunID) async throws(LogError) {
-        let answer = try link.repeated([PostgresLogQueries.note(facts, of: run)])[0]
+        let answer = try link.repeated([PostgresLogQueries.update(facts, of: run)])[0]
         guard answer.first != nil else { throw .noSuchLog(run) }
     }
 

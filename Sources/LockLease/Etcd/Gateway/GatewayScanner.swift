@@ -30,7 +30,7 @@ struct GatewayScanner {
     ) throws(GatewayFault) {
         try enter(UInt8(ascii: "{"), "an object")
         defer { depth -= 1 }
-        if take(UInt8(ascii: "}")) { return }
+        if pass(UInt8(ascii: "}")) { return }
         while true {
             let name = String(decoding: try rawText(), as: UTF8.self)
             try require(UInt8(ascii: ":"))
@@ -38,7 +38,7 @@ struct GatewayScanner {
             let before = position
             try member(&self, name)
             if position == before { try skipValue() }
-            if take(UInt8(ascii: "}")) { return }
+            if pass(UInt8(ascii: "}")) { return }
             try require(UInt8(ascii: ","))
         }
     }
@@ -49,10 +49,10 @@ struct GatewayScanner {
     ) throws(GatewayFault) {
         try enter(UInt8(ascii: "["), "a list")
         defer { depth -= 1 }
-        if take(UInt8(ascii: "]")) { return }
+        if pass(UInt8(ascii: "]")) { return }
         while true {
             try item(&self)
-            if take(UInt8(ascii: "]")) { return }
+            if pass(UInt8(ascii: "]")) { return }
             try require(UInt8(ascii: ","))
         }
     }
@@ -69,8 +69,8 @@ struct GatewayScanner {
 
     private mutating func number() throws(GatewayFault) -> UInt64 {
         skipSpace()
-        let isQuoted = take(UInt8(ascii: "\""))
-        let isNegative = take(UInt8(ascii: "-"))
+        let isQuoted = pass(UInt8(ascii: "\""))
+        let isNegative = pass(UInt8(ascii: "-"))
         let start = position
         var value: UInt64 = 0
         while position < bytes.count, bytes[position] &- UInt8(ascii: "0") < 10 {
@@ -82,7 +82,7 @@ struct GatewayScanner {
             position += 1
         }
         guard position > start else { throw fault("a number") }
-        guard !isQuoted || take(UInt8(ascii: "\"")) else { throw fault("the end of a number") }
+        guard !isQuoted || pass(UInt8(ascii: "\"")) else { throw fault("the end of a number") }
         guard isNegative else { return value }
         guard value <= UInt64(Int64.max) else { throw fault("a number of 64 bits") }
         return UInt64(bitPattern: -Int64(value))
@@ -90,8 +90,8 @@ struct GatewayScanner {
 
     mutating func flag() throws(GatewayFault) -> Bool {
         skipSpace()
-        if takeWord("true") { return true }
-        if takeWord("false") { return false }
+        if pass(word: "true") { return true }
+        if pass(word: "false") { return false }
         throw fault("true or false")
     }
 
@@ -152,23 +152,23 @@ struct GatewayScanner {
 
     private mutating func enter(_ byte: UInt8, _ what: String) throws(GatewayFault) {
         skipSpace()
-        guard take(byte) else { throw fault(what) }
+        guard pass(byte) else { throw fault(what) }
         depth += 1
         guard depth <= Self.depthLimit else { throw fault("less than \(Self.depthLimit) levels") }
     }
 
     private mutating func require(_ byte: UInt8) throws(GatewayFault) {
-        guard take(byte) else { throw fault("`\(Character(Unicode.Scalar(byte)))`") }
+        guard pass(byte) else { throw fault("`\(Character(Unicode.Scalar(byte)))`") }
     }
 
-    private mutating func take(_ byte: UInt8) -> Bool {
+    private mutating func pass(_ byte: UInt8) -> Bool {
         skipSpace()
         guard position < bytes.count, bytes[position] == byte else { return false }
         position += 1
         return true
     }
 
-    private mutating func takeWord(_ word: String) -> Bool {
+    private mutating func pass(word: String) -> Bool {
         guard bytes[position...].starts(with: word.utf8) else { return false }
         position += word.utf8.count
         return true

@@ -24,9 +24,9 @@ extension EtcdLeaseStore {
                 throw .incompatible("request \(id) was used for something else before")
             case nil: break
             }
-            try note(counters: first.answers[1], in: &slice)
+            try add(counters: first.answers[1], in: &slice)
             try reading("\(order.job)") { () throws(UnreadableValue) in
-                try slice.note(object: order.job, at: object, first.answers[0])
+                try slice.add(object: order.job, at: object, first.answers[0])
             }
             if let record = slice.model.objects[order.job], !record.isDeleted {
                 try await load(order, of: record.uid, at: first.revision, into: &slice)
@@ -56,7 +56,7 @@ extension EtcdLeaseStore {
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
         let reading = try await read([.all(under: keys.job(uid))], at: revision)
-        try note([uid], reading.answers, in: &slice)
+        try add([uid], reading.answers, in: &slice)
         guard let first = order.instants.first, let last = order.instants.last else { return }
         var wanted = try await openRuns(of: uid, in: slice, at: revision)
         try await pages(under: keys.closed(of: uid), at: revision, size: 1_000) {

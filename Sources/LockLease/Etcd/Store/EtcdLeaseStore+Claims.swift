@@ -147,7 +147,7 @@ extension EtcdLeaseStore {
             return
         }
         let revision = answer.header.revision ?? 0
-        let lost = cache.note(jobs, form.steps(of: answer, after: beat.count), at: revision)
+        let lost = cache.remember(jobs, form.steps(of: answer, after: beat.count), at: revision)
         if lost.count < jobs.count || form.alwaysBeats { attempt.place = (places[0], revision) }
         attempt.settle(decided) { !lost.contains($0.job) }
     }
@@ -166,12 +166,12 @@ extension EtcdLeaseStore {
     private func cachedSlice(for attempt: ClaimAttempt) -> EtcdSlice? {
         guard let session = cache.sessions[attempt.session] else { return nil }
         var slice = slice()
-        slice.note(session: attempt.session, session)
+        slice.add(session: attempt.session, session)
         for item in attempt.openItems {
             guard let room = cache[item.job], let gate = room.gate,
                 let cursor = room.cursor, item.needsNothingMore(of: cursor, gate)
             else { return nil }
-            slice.note(room, of: item.job)
+            slice.add(room, of: item.job)
             for mark in item.calendars {
                 let name = ObjectKey(tenant: gate.name.tenant, kind: .calendar, name: mark.name)
                 let key = keys.object(name)
@@ -195,12 +195,12 @@ extension EtcdLeaseStore {
         )
         var slice = slice()
         try self.reading("session \(attempt.session)") { () throws(UnreadableValue) in
-            try slice.note(session: attempt.session, reading.answers[0].entries.first)
+            try slice.add(session: attempt.session, reading.answers[0].entries.first)
         }
         cache.sessions[attempt.session] = slice.sessions[attempt.session]
-        try note(counters: reading.answers[1], in: &slice)
+        try add(counters: reading.answers[1], in: &slice)
         let kept = try remembered(places, reading.answers[2..<4], in: &slice)
-        try note(jobs, Array(reading.answers[4...]), in: &slice)
+        try add(jobs, Array(reading.answers[4...]), in: &slice)
         let runs = kept == nil ? [] : attempt.openItems.flatMap(\.runIDs)
         try await load(restOf: items, runs, at: reading.revision, into: &slice)
         // The first time only: later it is what this very call has written.
@@ -281,15 +281,15 @@ extension EtcdLeaseStore {
         if !ranges.isEmpty {
             let reading = try await read(ranges, at: revision)
             for entry in reading.answers[..<triggers.count].compactMap(\.entries.first) {
-                try note(waiting: entry, in: &slice)
+                try add(waiting: entry, in: &slice)
             }
             for (name, answer) in zip(calendars, reading.answers[triggers.count...]) {
                 let place = keys.object(name)
                 try self.reading("\(name)") { () throws(UnreadableValue) in
-                    try slice.note(object: name, at: place, answer)
+                    try slice.add(object: name, at: place, answer)
                 }
                 guard let record = slice.model.objects[name] else { continue }
-                cache.note(record, at: place, revision: slice.revisions[place] ?? 0)
+                cache.remember(record, at: place, revision: slice.revisions[place] ?? 0)
             }
         }
         try await load(runs: wanted, at: revision, into: &slice)
@@ -299,7 +299,7 @@ extension EtcdLeaseStore {
         try await ready()
         var slice = slice()
         let reading = try await read(jobs.map { .all(under: keys.job($0)) })
-        try note(jobs, reading.answers, in: &slice)
+        try add(jobs, reading.answers, in: &slice)
         return slice.model.jobs.filter { !$1.cursor.isDeleted }.mapValues(\.cursor.at)
     }
 }

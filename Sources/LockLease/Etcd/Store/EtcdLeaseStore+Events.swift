@@ -61,7 +61,7 @@ extension EtcdLeaseStore {
     private func epoch(_ answer: RangeAnswer) throws(StoreError) -> UInt32 {
         var slice = slice()
         try reading("the list's head") { () throws(UnreadableValue) in
-            try slice.note(head: keys.head, answer)
+            try slice.add(head: keys.head, answer)
         }
         return slice.head.epoch
     }

@@ -82,7 +82,7 @@ extension EtcdLeaseStore {
             return nil
         }
         let revision = answer.header.revision ?? 0
-        return cache.note(jobs, answer.answers[first...], at: revision)
+        return cache.remember(jobs, answer.answers[first...], at: revision)
     }
 
     private func cachedSlice(for reports: [Completion]) -> EtcdSlice? {
@@ -92,7 +92,7 @@ extension EtcdLeaseStore {
                 return nil
             }
             let uid = run.record.key.job
-            if slice.rooms[uid] == nil { slice.note(room, of: uid) }
+            if slice.rooms[uid] == nil { slice.add(room, of: uid) }
             slice.model.add(run)
         }
         return slice
@@ -102,7 +102,7 @@ extension EtcdLeaseStore {
         let fixed: [KeyRange] = [.one(keys.counters)]
         let first = try await read(fixed + reports.map { .one(keys.run($0.run)) })
         var slice = slice()
-        try note(counters: first.answers[0], in: &slice)
+        try add(counters: first.answers[0], in: &slice)
         try await load(runs: zip(reports, first.answers[1...]), at: first.revision, into: &slice)
         return slice
     }
@@ -116,12 +116,12 @@ extension EtcdLeaseStore {
         for (report, answer) in found {
             if let entry = answer.entries.first { entries.append((report.run, entry)) }
         }
-        try await take(runs: entries, at: revision, into: &slice)
+        try await loadJobs(ofRuns: entries, at: revision, into: &slice)
     }
 
     /// Takes in runs that were read, and loads their jobs.
-    private func take(
-        runs entries: [(RunID, KeyEntry)],
+    private func loadJobs(
+        ofRuns entries: [(RunID, KeyEntry)],
         at revision: Int64,
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
@@ -134,10 +134,10 @@ extension EtcdLeaseStore {
         }
         let order = jobs.sorted()
         let reading = try await read(order.map { .all(under: keys.job($0)) }, at: revision)
-        try note(order, reading.answers, in: &slice)
+        try add(order, reading.answers, in: &slice)
         for (id, entry) in entries {
             try self.reading("run \(id)") { () throws(UnreadableValue) in
-                try slice.note(run: id, entry)
+                try slice.add(run: id, entry)
             }
         }
         try await load(aWaitingOf: order, at: revision, into: &slice)
@@ -157,9 +157,9 @@ extension EtcdLeaseStore {
             var slice = try await load(openRunsOf: dead, limit: min(90, limit - lost.count))
             let living = try await read([.one(keys.living(session)), .one(keys.dead(dead))])
             try reading("session \(session)") { () throws(UnreadableValue) in
-                try slice.note(session: session, living.answers[0].entries.first)
+                try slice.add(session: session, living.answers[0].entries.first)
                 if session != dead || slice.sessions[dead] == nil {
-                    try slice.note(session: dead, living.answers[1].entries.first)
+                    try slice.add(session: dead, living.answers[1].entries.first)
                 }
             }
             var model = slice.model
@@ -191,14 +191,14 @@ extension EtcdLeaseStore {
         if limit <= 0 { index.what = .countOnly }
         let first = try await read([.one(keys.counters), index])
         var slice = slice()
-        try note(counters: first.answers[0], in: &slice)
+        try add(counters: first.answers[0], in: &slice)
         let ids = first.answers[1].entries.map { RunID(keys.lastPart($0.key)) }
         guard !ids.isEmpty else { return slice }
         let runs = try await read(ids.map { .one(keys.run($0)) }, at: first.revision)
         let entries = zip(ids, runs.answers).compactMap { id, answer in
             answer.entries.first.map { (id, $0) }
         }
-        try await take(runs: entries, at: first.revision, into: &slice)
+        try await loadJobs(ofRuns: entries, at: first.revision, into: &slice)
         return slice
     }
 
@@ -223,7 +223,7 @@ extension EtcdLeaseStore {
             }
             var living = value
             living.end = nil
-            slice.note(session: session, living, beat: Beat(entry.version - 1))
+            slice.add(session: session, living, beat: Beat(entry.version - 1))
             var model = slice.model
             try model.closeSession(session, at: gateway.clock)
             let beat = Beat(entry.version - 1)

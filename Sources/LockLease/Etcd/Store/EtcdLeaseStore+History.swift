@@ -12,7 +12,7 @@ extension EtcdLeaseStore {
         )
         var slice = slice()
         let head = try reading("the list's head") { () throws(UnreadableValue) in
-            try slice.note(head: keys.head, answer.ranges.first ?? RangeAnswer())
+            try slice.add(head: keys.head, answer.ranges.first ?? RangeAnswer())
             return slice.head.head
         }
         reach.restore()
@@ -100,7 +100,7 @@ extension EtcdLeaseStore {
         let reading = try await read([.one(keys.head)])
         var slice = slice()
         try self.reading("the list's head") { () throws(UnreadableValue) in
-            try slice.note(head: keys.head, reading.answers[0])
+            try slice.add(head: keys.head, reading.answers[0])
         }
         let epoch = max(slice.model.epoch, slice.model.head.revision.epoch)
         var jobs: [UID] = []
@@ -180,10 +180,10 @@ extension EtcdLeaseStore {
             ])
             var slice = slice()
             slice.model.counters.sessions = try counted(reading.answers[2].entries.first)
-            slice.note(keys.sessionCount, reading.answers[2])
+            slice.add(keys.sessionCount, reading.answers[2])
             try self.reading("the list's head") { () throws(UnreadableValue) in
-                try slice.note(head: keys.head, reading.answers[0])
-                try slice.note(counters: keys.counters, reading.answers[1])
+                try slice.add(head: keys.head, reading.answers[0])
+                try slice.add(counters: keys.counters, reading.answers[1])
             }
             var model = slice.model
             _ = model.acceptHistory(at: gateway.clock)

@@ -63,13 +63,13 @@ extension EtcdLeaseStore {
             fixed + places.map(KeyRange.one) + names.map { .one(keys.object($0)) }
         )
         try reading("the list's head") { () throws(UnreadableValue) in
-            try slice.note(head: keys.head, first.answers[0])
+            try slice.add(head: keys.head, first.answers[0])
         }
-        try note(counters: first.answers[1], in: &slice)
+        try add(counters: first.answers[1], in: &slice)
         if let kept = try remembered(places, first.answers[2..<4], in: &slice) { return kept }
         for (name, answer) in zip(names, first.answers[4...]) {
             try reading("\(name)") { () throws(UnreadableValue) in
-                try slice.note(object: name, at: keys.object(name), answer)
+                try slice.add(object: name, at: keys.object(name), answer)
             }
         }
         try await load(jobsOf: names, edits, at: first.revision, into: &slice)
@@ -86,7 +86,7 @@ extension EtcdLeaseStore {
         let reading = try await read(jobs.map { .all(under: keys.job($0)) }, at: revision)
         for (uid, answer) in zip(jobs, reading.answers) {
             try self.reading("job \(uid)") { () throws(UnreadableValue) in
-                try slice.note(job: uid, answer)
+                try slice.add(job: uid, answer)
             }
             guard slice.model.jobs[uid] != nil else {
                 throw .corrupt("etcd, prefix \(settings.prefix): job \(uid) has no cursor")
@@ -172,7 +172,7 @@ extension EtcdLeaseStore {
         let reading = try await read([.one(keys.head)])
         var slice = slice()
         try self.reading("the list's head") { () throws(UnreadableValue) in
-            try slice.note(head: keys.head, reading.answers[0])
+            try slice.add(head: keys.head, reading.answers[0])
         }
         // Refuses what goes back too far, and has no batches yet.
         _ = try slice.model.changes(after: revision, limit: 0)
@@ -205,7 +205,7 @@ extension EtcdLeaseStore {
         let reading = try await read([.one(keys.head)])
         var slice = slice()
         try self.reading("the list's head") { () throws(UnreadableValue) in
-            try slice.note(head: keys.head, reading.answers[0])
+            try slice.add(head: keys.head, reading.answers[0])
         }
         let limit = bounded(limit)
         var records: [ObjectRecord] = []

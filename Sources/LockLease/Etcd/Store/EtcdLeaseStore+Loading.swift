@@ -10,7 +10,7 @@ extension EtcdLeaseStore {
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
         let reading = try await read(jobs.map { .all(under: keys.job($0)) })
-        try note(jobs, reading.answers, in: &slice)
+        try add(jobs, reading.answers, in: &slice)
         guard isWhole else { return }
         for uid in jobs {
             let open = try await openRuns(of: uid, in: slice, at: reading.revision)
@@ -22,16 +22,16 @@ extension EtcdLeaseStore {
     }
 
     /// Takes in jobs that were read as `answers`, and remembers them for later claims.
-    func note(
+    func add(
         _ jobs: [UID],
         _ answers: [RangeAnswer],
         in slice: inout EtcdSlice
     ) throws(StoreError) {
         for (uid, answer) in zip(jobs, answers) {
             try reading("job \(uid)") { () throws(UnreadableValue) in
-                try slice.note(job: uid, answer)
+                try slice.add(job: uid, answer)
             }
-            if let room = slice.rooms[uid] { cache.note(room, of: uid) }
+            if let room = slice.rooms[uid] { cache.remember(room, of: uid) }
         }
     }
 
@@ -45,7 +45,7 @@ extension EtcdLeaseStore {
         for (id, answer) in zip(ids, reading.answers) {
             guard let entry = answer.entries.first else { continue }
             try self.reading("run \(id)") { () throws(UnreadableValue) in
-                try slice.note(run: id, entry)
+                try slice.add(run: id, entry)
             }
         }
     }
@@ -77,12 +77,12 @@ extension EtcdLeaseStore {
             entries += page
             return true
         }
-        for entry in entries { try note(waiting: entry, in: &slice) }
+        for entry in entries { try add(waiting: entry, in: &slice) }
     }
 
-    func note(waiting entry: KeyEntry, in slice: inout EtcdSlice) throws(StoreError) {
+    func add(waiting entry: KeyEntry, in slice: inout EtcdSlice) throws(StoreError) {
         try reading("a trigger") { () throws(UnreadableValue) in
-            try slice.note(trigger: TriggerID(try keys.lastNumber(entry.key)), entry)
+            try slice.add(trigger: TriggerID(try keys.lastNumber(entry.key)), entry)
         }
     }
 
@@ -98,14 +98,14 @@ extension EtcdLeaseStore {
         let ranges = busy.map { KeyRange.all(under: keys.waiting(of: $0), limit: 1) }
         for answer in try await read(ranges, at: revision).answers {
             guard let entry = answer.entries.first else { continue }
-            try note(waiting: entry, in: &slice)
+            try add(waiting: entry, in: &slice)
         }
     }
 
     /// Loads the counters that triggers and pulses are numbered by.
-    func note(counters answer: RangeAnswer, in slice: inout EtcdSlice) throws(StoreError) {
+    func add(counters answer: RangeAnswer, in slice: inout EtcdSlice) throws(StoreError) {
         try reading("the counters") { () throws(UnreadableValue) in
-            try slice.note(counters: keys.counters, answer)
+            try slice.add(counters: keys.counters, answer)
         }
     }
 
@@ -135,7 +135,7 @@ extension EtcdLeaseStore {
     ) throws(StoreError) -> RememberedValue? {
         var found: RememberedValue?
         for (key, answer) in zip(places, answers) {
-            guard let entry = slice.note(key, answer), found == nil else { continue }
+            guard let entry = slice.add(key, answer), found == nil else { continue }
             found = try reading("a remembered request") { () throws(UnreadableValue) in
                 try RememberedValue(entry.value)
             }

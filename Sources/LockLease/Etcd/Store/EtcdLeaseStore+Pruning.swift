@@ -178,7 +178,7 @@ extension EtcdLeaseStore {
         let reading = try await read([.one(keys.head)])
         var slice = slice()
         var head = try self.reading("the list's head") { () throws(UnreadableValue) in
-            try slice.note(head: keys.head, reading.answers[0])
+            try slice.add(head: keys.head, reading.answers[0])
             return slice.head
         }
         head.fenceFloor = max(head.fenceFloor, fence)
@@ -219,7 +219,7 @@ extension EtcdLeaseStore {
             let reading = try await read([.one(keys.head)])
             var slice = slice()
             var head = try self.reading("the list's head") { () throws(UnreadableValue) in
-                try slice.note(head: keys.head, reading.answers[0])
+                try slice.add(head: keys.head, reading.answers[0])
                 return slice.head
             }
             let first = Int64(clamping: head.head.revision.sequence) - Int64(max(1, kept))

@@ -49,7 +49,7 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [RunRecord] {
         let first = try await read([.all(under: keys.job(job))])
         var slice = slice()
-        try note([job], first.answers, in: &slice)
+        try add([job], first.answers, in: &slice)
         var open = try await openRuns(of: job, in: slice, at: first.revision).sorted(by: >)
         var found: [RunRecord] = []
         try await pages(

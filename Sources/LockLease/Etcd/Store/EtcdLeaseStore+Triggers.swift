@@ -24,9 +24,9 @@ extension EtcdLeaseStore {
                 throw .incompatible("request \(id) was used for something else before")
             case nil: break
             }
-            try note(counters: first.answers[1], in: &slice)
+            try add(counters: first.answers[1], in: &slice)
             try reading("\(job)") { () throws(UnreadableValue) in
-                try slice.note(object: job, at: object, first.answers[0])
+                try slice.add(object: job, at: object, first.answers[0])
             }
             let now = gateway.clock
             if let record = slice.model.objects[job], !record.isDeleted, job.kind == .job {
@@ -56,7 +56,7 @@ extension EtcdLeaseStore {
         into slice: inout EtcdSlice
     ) async throws(StoreError) {
         let reading = try await read([.all(under: keys.job(uid))], at: revision)
-        try note([uid], reading.answers, in: &slice)
+        try add([uid], reading.answers, in: &slice)
         var wanted = try await openRuns(of: uid, in: slice, at: revision)
         try await pages(under: keys.closed(of: uid), at: revision, size: 1_000) {
             entries throws(StoreError) in
@@ -87,10 +87,10 @@ extension EtcdLeaseStore {
                 try StoredRun(order.run, entry.value)
             }
             var slice = slice()
-            try note(counters: first.answers[1], in: &slice)
+            try add(counters: first.answers[1], in: &slice)
             let uid = run.record.key.job
             let room = try await read([.all(under: keys.job(uid))], at: first.revision)
-            try note([uid], room.answers, in: &slice)
+            try add([uid], room.answers, in: &slice)
             guard slice.model.jobs[uid] != nil else { return run.record }
             try await load(runs: [order.run], at: first.revision, into: &slice)
             if (slice.rooms[uid]?.cursor?.waiting ?? 0) > 0 {
@@ -168,11 +168,11 @@ extension EtcdLeaseStore {
         let rooms = try await read(order.map { .all(under: keys.job($0)) }, at: revision)
         for (uid, answer) in zip(order, rooms.answers) {
             try reading("job \(uid)") { () throws(UnreadableValue) in
-                try slice.note(job: uid, answer)
+                try slice.add(job: uid, answer)
             }
         }
         for answer in try await read(places.map(KeyRange.one), at: revision).answers {
-            if let entry = answer.entries.first { try note(waiting: entry, in: &slice) }
+            if let entry = answer.entries.first { try add(waiting: entry, in: &slice) }
         }
     }
 
@@ -180,7 +180,7 @@ extension EtcdLeaseStore {
         try await ready()
         var slice = slice()
         let reading = try await read([.all(under: keys.job(job))])
-        try note([job], reading.answers, in: &slice)
+        try add([job], reading.answers, in: &slice)
         try await load(allWaitingFor: job, at: reading.revision, into: &slice)
         return slice.model.pending.values.map(\.trigger)
             .sorted { ($0.key.instant, $0.id) < ($1.key.instant, $1.id) }
@@ -214,8 +214,8 @@ extension EtcdLeaseStore {
         while true {
             let first = try await read([.all(under: keys.job(job)), .one(keys.counters)])
             var slice = slice()
-            try note([job], [first.answers[0]], in: &slice)
-            try note(counters: first.answers[1], in: &slice)
+            try add([job], [first.answers[0]], in: &slice)
+            try add(counters: first.answers[1], in: &slice)
             guard slice.model.jobs[job] != nil else { return nil }
             try await load(allWaitingFor: job, at: first.revision, into: &slice)
             var model = slice.model
@@ -257,8 +257,8 @@ extension EtcdLeaseStore {
         let reading = try await read([.one(keys.head), .one(keys.counters)])
         var slice = slice()
         try self.reading("the store's own keys") { () throws(UnreadableValue) in
-            try slice.note(head: keys.head, reading.answers[0])
-            try slice.note(counters: keys.counters, reading.answers[1])
+            try slice.add(head: keys.head, reading.answers[0])
+            try slice.add(counters: keys.counters, reading.answers[1])
         }
         let pulse = StorePulse(
             head: slice.head.head,

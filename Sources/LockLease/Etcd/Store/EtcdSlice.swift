@@ -39,41 +39,41 @@ struct EtcdSlice {
 extension EtcdSlice {
     /// Takes in one key; answers its entry, if it is there.
     @discardableResult
-    mutating func note(_ key: EtcdKey, _ answer: RangeAnswer) -> KeyEntry? {
+    mutating func add(_ key: EtcdKey, _ answer: RangeAnswer) -> KeyEntry? {
         let entry = answer.entries.first
         revisions[key] = entry?.modified ?? 0
         return entry
     }
 
-    mutating func note(head key: EtcdKey, _ answer: RangeAnswer) throws(UnreadableValue) {
-        if let entry = note(key, answer) { head = try HeadValue(entry.value) }
+    mutating func add(head key: EtcdKey, _ answer: RangeAnswer) throws(UnreadableValue) {
+        if let entry = add(key, answer) { head = try HeadValue(entry.value) }
         model.epoch = head.epoch
         model.head = head.head
         model.floor = head.floor
         model.counters.fenceFloor = head.fenceFloor
     }
 
-    mutating func note(counters key: EtcdKey, _ answer: RangeAnswer) throws(UnreadableValue) {
-        if let entry = note(key, answer) { counters = try CounterValue(entry.value) }
+    mutating func add(counters key: EtcdKey, _ answer: RangeAnswer) throws(UnreadableValue) {
+        if let entry = add(key, answer) { counters = try CounterValue(entry.value) }
         model.counters.triggers = counters.triggers
         model.counters.triggerPulse = counters.triggerPulse
         model.counters.killPulse = counters.killPulse
     }
 
-    mutating func note(session id: SessionID, _ entry: KeyEntry?) throws(UnreadableValue) {
+    mutating func add(session id: SessionID, _ entry: KeyEntry?) throws(UnreadableValue) {
         guard let entry else { return }
         let value = try SessionValue(entry.value)
-        note(session: id, value, beat: Beat(entry.version - 1))
+        add(session: id, value, beat: Beat(entry.version - 1))
     }
 
-    mutating func note(session id: SessionID, _ value: SessionValue, beat: Beat = Beat(0)) {
+    mutating func add(session id: SessionID, _ value: SessionValue, beat: Beat = Beat(0)) {
         sessions[id] = value
         let view = value.view(id, beat: beat, openRuns: 0)
         model.sessions[id] = StoreModel.Session(view: view, endedAt: value.end?.at)
     }
 
     /// Takes in a job from the range over its two keys.
-    mutating func note(job uid: UID, _ answer: RangeAnswer) throws(UnreadableValue) {
+    mutating func add(job uid: UID, _ answer: RangeAnswer) throws(UnreadableValue) {
         var room = Room()
         for entry in answer.entries {
             switch entry.key.bytes.last {
@@ -86,32 +86,32 @@ extension EtcdSlice {
             case _: throw UnreadableValue()
             }
         }
-        note(room, of: uid)
+        add(room, of: uid)
     }
 
     /// Takes in a job, without its runs.
-    mutating func note(_ room: Room, of uid: UID) {
+    mutating func add(_ room: Room, of uid: UID) {
         rooms[uid] = room
         guard let gate = room.gate, let cursor = room.cursor else { return }
         model.add(JobCursor(uid, gate, cursor))
     }
 
-    mutating func note(run id: RunID, _ entry: KeyEntry) throws(UnreadableValue) {
+    mutating func add(run id: RunID, _ entry: KeyEntry) throws(UnreadableValue) {
         model.add(try StoredRun(id, entry.value))
     }
 
-    mutating func note(trigger id: TriggerID, _ entry: KeyEntry) throws(UnreadableValue) {
+    mutating func add(trigger id: TriggerID, _ entry: KeyEntry) throws(UnreadableValue) {
         let waiting = try PendingTrigger(id, entry.value)
         // Of a deleted job nothing waits; a race with its deletion may have left one.
         guard model.jobs[waiting.trigger.key.job]?.cursor.isDeleted != true else { return }
         model.add(waiting)
     }
 
-    mutating func note(
+    mutating func add(
         object key: ObjectKey,
         at place: EtcdKey,
         _ answer: RangeAnswer
     ) throws(UnreadableValue) {
-        if let entry = note(place, answer) { model.objects[key] = try ObjectRecord(entry.value) }
+        if let entry = add(place, answer) { model.objects[key] = try ObjectRecord(entry.value) }
     }
 }

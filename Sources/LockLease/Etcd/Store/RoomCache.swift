@@ -45,7 +45,7 @@ struct RoomCache {
     }
 
     /// Takes in a room that was read.
-    mutating func note(_ room: EtcdSlice.Room, of uid: UID) {
+    mutating func remember(_ room: EtcdSlice.Room, of uid: UID) {
         guard room.gate != nil, room.cursor != nil else {
             jobs[uid] = nil
             return
@@ -64,7 +64,7 @@ struct RoomCache {
     }
 
     /// Takes in what became of `jobs`; answers those of which others were faster.
-    mutating func note(
+    mutating func remember(
         _ jobs: [JobWrite],
         _ steps: ArraySlice<OperationAnswer>,
         at revision: Int64
@@ -72,7 +72,7 @@ struct RoomCache {
         var lost: Set<UID> = []
         for (job, step) in zip(jobs, steps) {
             if case .nested(isSuccess: true, _) = step {
-                note(job, at: revision)
+                remember(job, at: revision)
             } else {
                 forget(job.job)
                 lost.insert(job.job)
@@ -82,7 +82,7 @@ struct RoomCache {
     }
 
     /// Takes in a room that was written at `revision`; nobody else has written it before that.
-    private mutating func note(_ write: JobWrite, at revision: Int64) {
+    private mutating func remember(_ write: JobWrite, at revision: Int64) {
         var room = write.after
         room.cursorRevision = revision
         if jobs[write.job] == nil {
@@ -96,7 +96,7 @@ struct RoomCache {
         for run in write.closed { runs[run] = nil }
     }
 
-    mutating func note(_ calendar: ObjectRecord, at key: EtcdKey, revision: Int64) {
+    mutating func remember(_ calendar: ObjectRecord, at key: EtcdKey, revision: Int64) {
         if calendars.count >= 1_000 { calendars = [:] }
         var record = calendar
         record.body = []
