@@ -108,13 +108,14 @@ struct Changes<Key: Hashable & Comparable, Value: Equatable>: Equatable {
             (put, removed) = ([], [])
             return
         }
-        // Only the keys are sorted: values are large.
-        let changed = after.compactMap { key, whole in
-            before[key].map { part($0) == part(whole) } == true ? nil : key
+        // Each key is hashed once, and only places are sorted: keys are long texts, values large.
+        var changed: [Entry] = []
+        changed.reserveCapacity(after.count)
+        for (key, whole) in after {
+            let (value, old) = (part(whole), before[key].map(part))
+            if value != old { changed.append(Entry(key: key, value: value, isNew: old == nil)) }
         }
-        put = changed.sorted().compactMap { key in
-            after[key].map { Entry(key: key, value: part($0), isNew: before[key] == nil) }
-        }
+        put = changed.indices.sorted { changed[$0].key < changed[$1].key }.map { changed[$0] }
         // A call that only adds, which is nearly every one, need not look for what is gone.
         let old = put.count { !$0.isNew }
         removed =

@@ -35,6 +35,9 @@ extension StoreModel {
         if case .claim(let kept) = requests[id] { return kept }
         let claim = Claim(session: session, node: view.node.name, now: now, tolerance: tolerance)
         let triggersBefore = counters.triggers
+        // A table that grows hashes all of its keys again, eight times in a batch of 250.
+        runs.reserveCapacity(runs.count + items.count)
+        openRuns.reserveCapacity(openRuns.count + items.count)
         var hasKilled = false
         let outcomes = items.map { decide($0, for: claim, &hasKilled) }
         guard outcomes.contains(where: \.isWon) else { return outcomes }

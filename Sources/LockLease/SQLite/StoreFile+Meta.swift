@@ -163,10 +163,10 @@ extension StoreFile {
     /// Tells "no row" (outer `nil`) from "a row that makes no sense" (inner `nil`).
     private func known<Result>(
         _ result: Result??,
-        what: String
+        what: @autoclosure () -> String
     ) throws(StoreError) -> Result? {
         guard let found = result else { return nil }
-        guard let found else { throw .corrupt("\(path): the row of \(what) makes no sense") }
+        guard let found else { throw .corrupt("\(path): the row of \(what()) makes no sense") }
         return found
     }
 
