@@ -53,7 +53,15 @@ package protocol LeaseStore: Sendable {
     /// restored state is unknown, and a skip is better than a second run: every session ends, open
     /// runs are lost without a next attempt, nothing waits any longer, and every cursor moves to
     /// the store's clock with a skip of reason `history`.
-    func acceptHistory() async throws(StoreError) -> StoreIdentity
+    ///
+    /// The new epoch comes after the store's own, and after `past`.
+    func acceptHistory(beyond past: UInt32) async throws(StoreError) -> StoreIdentity
+    /// Records the runs and skips of a backup, before their jobs are committed.
+    ///
+    /// A run that was open is lost and has no next attempt. A run that the store has already stays
+    /// as it is, so a caller repeats a call that failed, and may have done a part. The feed of
+    /// events tells nothing. Until its job arrives, a record is kept like one of a deleted job.
+    func restore(past: [RunEvent]) async throws(StoreError)
 
     /// Looks after the store's own health; answers, in sentences, what people should know.
     ///
@@ -250,6 +258,11 @@ package protocol LeaseStore: Sendable {
 }
 
 extension LeaseStore {
+    /// Accepts the store as it is, and begins its next epoch.
+    package func acceptHistory() async throws(StoreError) -> StoreIdentity {
+        try await acceptHistory(beyond: 0)
+    }
+
     /// For a store in which a session is nothing but a row with a beat.
     package func resumeSession(
         _ session: SessionID,

@@ -131,6 +131,8 @@ package struct ObjectEdit: Equatable, Sendable {
     /// Taken if the object is new; an existing one keeps its own.
     package let uid: UID
     package let change: Change
+    /// What the object was in the cluster that it is restored from; `nil` for any other edit.
+    var origin: ObjectOrigin?
 
     package init(key: ObjectKey, expecting: EditExpectation, uid: UID, change: Change) {
         self.key = key

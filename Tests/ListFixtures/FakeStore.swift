@@ -74,7 +74,8 @@ extension FakeStore {
     private var nothing: StoreError { .unavailable("this store only has a list") }
 
     package func identify() throws(StoreError) -> StoreIdentity { throw nothing }
-    package func acceptHistory() throws(StoreError) -> StoreIdentity { throw nothing }
+    package func restore(past: [RunEvent]) throws(StoreError) { throw nothing }
+    package func acceptHistory(beyond: UInt32) throws(StoreError) -> StoreIdentity { throw nothing }
     package func openSession(_: NodeIdentity, term: Duration) throws(StoreError) -> SessionID {
         throw nothing
     }

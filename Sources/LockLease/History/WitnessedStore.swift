@@ -77,7 +77,7 @@ extension StoreError {
 extension WitnessedStore {
     package func identify() async throws(StoreError) -> StoreIdentity { try await look() }
 
-    package func acceptHistory() async throws(StoreError) -> StoreIdentity {
+    package func acceptHistory(beyond past: UInt32) async throws(StoreError) -> StoreIdentity {
         let view = witness.view
         // Another store altogether is not accepted by accepting its history.
         let found = HistoryMark(try await store.identify())
@@ -85,10 +85,16 @@ extension WitnessedStore {
             throw .anotherStore(seen: seen, found: found)
         }
         let identity = try await noticing { store async throws(StoreError) in
-            try await store.acceptHistory()
+            try await store.acceptHistory(beyond: past)
         }
         try witness.admit(HistoryMark(identity), since: view)
         return identity
+    }
+
+    package func restore(past: [RunEvent]) async throws(StoreError) {
+        try await writing { store async throws(StoreError) in
+            try await store.restore(past: past)
+        }
     }
 
     package func renew(_ session: SessionID) async throws(StoreError) -> Renewal {

@@ -60,6 +60,7 @@ struct DeltaWriter {
         writer.putObjects()
         writer.putCursors()
         writer.putRuns()
+        writer.putRestoredRuns()
         writer.putTriggers()
         writer.putSkips()
         writer.putEvents(at: slice.now)
@@ -149,7 +150,7 @@ struct DeltaWriter {
 
     private mutating func putCursors() {
         let cursors = delta.cursors.put.map(\.value)
-        guard delta.batches.isEmpty else {
+        guard delta.batches.isEmpty, !delta.cursors.put.contains(where: { $0.isNew }) else {
             if !cursors.isEmpty { add(Self.putCursor, "job_state", cursors.map(\.row)) }
             return
         }
@@ -193,8 +194,30 @@ struct DeltaWriter {
             """
     }()
 
+    private static let restoreRun: String = {
+        let columns = StoredRun.postgresColumns.names()
+        return """
+            INSERT INTO closed_run(\(columns)) SELECT \(columns) FROM unnest($1::new_run[]) AS o
+            JOIN unnest($2::run_end[]) AS e USING (id, state)
+            JOIN unnest($3::run_kill[]) AS k USING (id)
+            """
+    }()
+
+    /// Runs that have ended in another cluster.
+    private mutating func putRestoredRuns() {
+        let runs = delta.runs.put.filter { $0.isNew && !$0.value.record.state.isOpen }.map(\.value)
+        guard !runs.isEmpty else { return }
+        add(
+            Self.restoreRun,
+            [
+                types.rows("new_run", runs.map(\.opening)),
+                types.rows("run_end", runs.map(\.ending)), types.rows("run_kill", runs.map(\.kill)),
+            ]
+        )
+    }
+
     private mutating func putRuns() {
-        let opened = delta.runs.put.filter { $0.isNew }.map(\.value)
+        let opened = delta.runs.put.filter { $0.isNew && $0.value.record.state.isOpen }.map(\.value)
         let changed = delta.runs.put.filter { !$0.isNew }.map(\.value)
         let closed = changed.filter { !$0.record.state.isOpen }
         let killed = changed.filter { $0.record.state.isOpen }

@@ -40,7 +40,7 @@ extension PostgresLeaseStore {
         return identity
     }
 
-    package func acceptHistory() throws(StoreError) -> StoreIdentity {
+    package func acceptHistory(beyond past: UInt32) throws(StoreError) -> StoreIdentity {
         let deadline = link.deadline(settings.sweepLimit)
         do throws(LinkFailure) {
             try link.prepare(until: deadline)
@@ -55,7 +55,8 @@ extension PostgresLeaseStore {
                 until: deadline
             )
             let now = Instant(unixMilliseconds: rows[3].first?.integer(0) ?? 0)
-            let begun = try link.round([Self.beginEpoch], until: deadline)
+            let beginning = Step(Self.beginEpoch, [.integer(Int64(past))])
+            let begun = try link.round([beginning], until: deadline)
             let epoch = UInt32(clamping: begun[0].first?.integer(0) ?? 0)
             let numbers = StoreHistory.firstNumber(ofEpoch: epoch)
             _ = try link.commit(Self.acceptance(at: now, numbers), until: deadline)
@@ -67,13 +68,11 @@ extension PostgresLeaseStore {
         return try identity()
     }
 
-    private static let beginEpoch = Step(
-        """
-        UPDATE meta SET epoch=greatest(epoch, head_epoch)+1,
-        head_epoch=greatest(epoch, head_epoch)+1, floor=sequence, writes=writes+1,
+    private static let beginEpoch = """
+        UPDATE meta SET epoch=greatest(epoch, head_epoch, $1)+1,
+        head_epoch=greatest(epoch, head_epoch, $1)+1, floor=sequence, writes=writes+1,
         triggers=triggers+1, kills=kills+1 RETURNING epoch
         """
-    )
 
     private static func acceptance(at now: Instant, _ numbers: Int64) -> [Step] {
         let columns = StoredRun.postgresColumns.names()

@@ -23,6 +23,7 @@ package struct EditStamp {
         _ edit: ObjectEdit,
         to current: ObjectRecord?
     ) throws(StoreError) -> ObjectRecord {
+        if let origin = edit.origin { return try origin.record(in: revision, replacing: current) }
         let living = current?.isDeleted == false ? current : nil
         let isExpected =
             switch edit.expecting {

@@ -61,8 +61,12 @@ package actor InMemoryLeaseStore: LeaseStore {
         )
     }
 
-    package func acceptHistory() -> StoreIdentity {
-        model.acceptHistory(at: clock())
+    package func acceptHistory(beyond past: UInt32 = 0) -> StoreIdentity {
+        model.acceptHistory(beyond: past, at: clock())
+    }
+
+    package func restore(past: [RunEvent]) {
+        model.restore(past: past, at: clock())
     }
 
     package func openSession(

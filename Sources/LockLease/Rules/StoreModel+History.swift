@@ -7,8 +7,8 @@ extension StoreModel {
         StoreIdentity(id: storeID, schema: 1, head: head, writes: counters.writes, clock: now)
     }
 
-    mutating func acceptHistory(at now: Instant) -> StoreIdentity {
-        epoch = max(epoch, head.revision.epoch) + 1
+    mutating func acceptHistory(beyond past: UInt32 = 0, at now: Instant) -> StoreIdentity {
+        epoch = max(epoch, head.revision.epoch, past) + 1
         floor = head.revision.sequence
         head = Position(
             revision: Revision(epoch: epoch, sequence: floor),

@@ -35,7 +35,11 @@ extension StoreModel {
         }
         var moved = false
         for (index, edit) in edits.enumerated() where edit.key.kind == .job {
-            moved = putJob(edit, records[index], replacing: previous[index]) || moved
+            if let origin = edit.origin {
+                restoreJob(records[index], from: origin, at: now)
+            } else {
+                moved = putJob(edit, records[index], replacing: previous[index]) || moved
+            }
         }
         objects.merge(staged) { $1 }
         let batch = ChangeBatch(after: head, revision: revision, records: records)

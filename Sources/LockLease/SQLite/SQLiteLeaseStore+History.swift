@@ -8,11 +8,11 @@ extension SQLiteLeaseStore {
         try identity(of: file().meta())
     }
 
-    package func acceptHistory() throws(StoreError) -> StoreIdentity {
+    package func acceptHistory(beyond past: UInt32) throws(StoreError) -> StoreIdentity {
         let file = try file()
         let now = settings.clock()
         try file.write { () throws(StoreError) in
-            let epoch = try file.beginEpoch()
+            let epoch = try file.beginEpoch(beyond: past)
             try file.raiseNumbers(to: StoreHistory.firstNumber(ofEpoch: epoch))
             try file.run("UPDATE session SET live=0, ended_at=? WHERE live=1", [.instant(now)])
             // Whoever follows the events has to list the runs now.
@@ -33,6 +33,21 @@ extension SQLiteLeaseStore {
         return try identify()
     }
 
+    package func restore(past: [RunEvent]) throws(StoreError) {
+        let file = try file()
+        try file.write { () throws(StoreError) in
+            let now = settings.clock()
+            try file.decide(at: now) { model throws(StoreError) in
+                for job in past.jobs { try file.load(job: job, into: &model) }
+                for id in past.runIDs {
+                    if let run = try file.storedRun(id) { model.add(run) }
+                }
+            } call: { model in
+                model.restore(past: past, at: now)
+            }
+        }
+    }
+
     private func identity(of meta: StoreMeta) -> StoreIdentity {
         StoreIdentity(
             id: meta.storeID,
@@ -45,8 +60,11 @@ extension SQLiteLeaseStore {
 }
 
 extension StoreFile {
-    fileprivate func beginEpoch() throws(StoreError) -> UInt32 {
-        try run("UPDATE meta SET epoch=max(epoch, head_epoch)+1, floor=sequence")
+    fileprivate func beginEpoch(beyond past: UInt32) throws(StoreError) -> UInt32 {
+        try run(
+            "UPDATE meta SET epoch=max(epoch, head_epoch, ?)+1, floor=sequence",
+            [.integer(Int64(past))]
+        )
         try run("UPDATE meta SET head_epoch=epoch")
         return try meta().epoch
     }

@@ -58,10 +58,15 @@ extension StoreFile {
         try putList(delta)
         for entry in delta.cursors.put {
             // Only edits change more of a job than claims do.
-            if delta.batches.isEmpty { try move(entry.value) } else { try put(entry.value) }
+            let isMoved = delta.batches.isEmpty && !entry.isNew
+            if isMoved { try move(entry.value) } else { try put(entry.value) }
         }
         for entry in delta.runs.put {
-            if entry.isNew { try open(entry.value) } else { try update(entry.value) }
+            switch (entry.isNew, entry.value.record.state.isOpen) {
+            case (true, true): try open(entry.value)
+            case (true, false): try restore(entry.value)
+            case (false, _): try update(entry.value)
+            }
         }
         for id in delta.triggers.removed {
             try run("DELETE FROM pending WHERE id=?", [.integer(id.rawValue)])
@@ -137,6 +142,17 @@ extension StoreFile {
     private func open(_ run: StoredRun) throws(StoreError) {
         try claiming { statements throws(SQLiteError) in try statements.open(run) }
         noteChange()
+    }
+
+    /// Writes a run that has ended in another cluster.
+    private func restore(_ saved: StoredRun) throws(StoreError) {
+        // A backup has no lineage, and only that keeps two runs of one key apart in `run_key`.
+        let twin = try first(
+            "SELECT 1 FROM run WHERE uid=? AND instant=? AND shard=? AND shards=? AND attempt=?",
+            saved.record.key.values
+        ) { $0.integer(0) }
+        try open(StoredRun(record: saved.record, lineage: Lineage(isByHand: twin != nil)))
+        try update(saved)
     }
 
     /// Writes what may change of a run: its order to end, and how it ended.

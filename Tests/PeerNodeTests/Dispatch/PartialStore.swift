@@ -11,7 +11,8 @@ extension PartialStore {
 
     func identify() async throws(StoreError) -> StoreIdentity { throw nothing }
     func pulse() async throws(StoreError) -> StorePulse { throw nothing }
-    func acceptHistory() async throws(StoreError) -> StoreIdentity { throw nothing }
+    func restore(past: [RunEvent]) async throws(StoreError) { throw nothing }
+    func acceptHistory(beyond: UInt32) async throws(StoreError) -> StoreIdentity { throw nothing }
     func openSession(_: NodeIdentity, term: Duration) async throws(StoreError) -> SessionID {
         throw nothing
     }

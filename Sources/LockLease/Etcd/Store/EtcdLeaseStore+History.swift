@@ -92,7 +92,7 @@ extension EtcdLeaseStore {
     ///
     /// The first one ends every session and keeps new ones from opening, so nothing can be claimed
     /// until the last one begins the epoch. Whoever calls again after a failure in between goes on.
-    package func acceptHistory() async throws(StoreError) -> StoreIdentity {
+    package func acceptHistory(beyond past: UInt32) async throws(StoreError) -> StoreIdentity {
         try await ready()
         cache.forgetAll()
         let now = gateway.clock
@@ -102,7 +102,7 @@ extension EtcdLeaseStore {
         try self.reading("the list's head") { () throws(UnreadableValue) in
             try slice.add(head: keys.head, reading.answers[0])
         }
-        let epoch = max(slice.model.epoch, slice.model.head.revision.epoch)
+        let epoch = max(slice.model.epoch, slice.model.head.revision.epoch, past)
         var jobs: [UID] = []
         try await pages(under: keys.jobs, at: reading.revision, .keysOnly) {
             entries throws(StoreError) in
@@ -112,7 +112,7 @@ extension EtcdLeaseStore {
             return true
         }
         for uid in jobs { try await accept(uid, of: epoch, at: now) }
-        try await beginEpoch()
+        try await beginEpoch(beyond: past)
         return try await identify()
     }
 
@@ -172,7 +172,7 @@ extension EtcdLeaseStore {
         }
     }
 
-    private func beginEpoch() async throws(StoreError) {
+    private func beginEpoch(beyond past: UInt32) async throws(StoreError) {
         var attempt = 0
         while true {
             let reading = try await read([
@@ -186,7 +186,7 @@ extension EtcdLeaseStore {
                 try slice.add(counters: keys.counters, reading.answers[1])
             }
             var model = slice.model
-            _ = model.acceptHistory(at: gateway.clock)
+            _ = model.acceptHistory(beyond: past, at: gateway.clock)
             var transaction = EtcdTransaction(
                 conditions: [slice.unchanged(keys.head), slice.unchanged(keys.sessionCount)],
                 success: [

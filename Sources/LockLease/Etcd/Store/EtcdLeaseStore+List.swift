@@ -239,15 +239,18 @@ extension EtcdSlice {
         }
     }
 
-    /// What a commit writes of its jobs: their gates; the cursors of new ones; and what waited for
-    /// deleted ones.
-    fileprivate func gateWrites(_ delta: StoreDelta, _ keys: StoreKeys) -> [KeyOperation] {
+    /// What a commit writes of its jobs: their gates; the cursors of new ones; the skips of
+    /// restored ones; and what waited for deleted ones.
+    func gateWrites(_ delta: StoreDelta, _ keys: StoreKeys) -> [KeyOperation] {
         var operations: [KeyOperation] = []
         for entry in delta.cursors.put {
             operations.append(.put(keys.gate(entry.key), entry.value.gateValue.bytes))
             guard entry.isNew else { continue }
             let cursor = CursorValue(at: entry.value.at, fence: entry.value.fence)
             operations.append(.put(keys.cursor(entry.key), cursor.bytes))
+        }
+        operations += delta.skips.map {
+            .put(keys.skip(of: $0.job, through: $0.skip.range.through), $0.skip.bytes)
         }
         var emptied: Set<UID> = []
         for id in delta.triggers.removed {

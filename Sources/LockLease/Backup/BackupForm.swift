@@ -1,0 +1,70 @@
+// Objects, runs and skips as text in a backup.
+
+internal import Vocabulary
+
+/// Writes records in the bytes that stores keep, in Base64; every later release reads those.
+package enum BackupForm {
+    /// The text that ``objects(in:)`` reads.
+    package static func text(of objects: [SavedObject]) -> String {
+        var writer = CompactWriter()
+        writer.put(each: objects) { writer, object in
+            writer.put(object.record.bytes)
+            writer.put(object.cursor)
+        }
+        return Base64Codec.text(writer.bytes)
+    }
+
+    /// The text that ``past(in:)`` reads.
+    package static func text(of past: [RunEvent]) -> String { Base64Codec.text(past.bytes) }
+
+    /// The objects in `text`; `nil` if no backup can hold one of them.
+    package static func objects(in text: String) -> [SavedObject]? {
+        guard let bytes = Base64Codec.bytes(ArraySlice(text.utf8)) else { return nil }
+        var reader = CompactReader(bytes)
+        let objects = try? reader.list { reader throws(UnreadableValue) in
+            SavedObject(try ObjectRecord(try reader.data()), cursor: try reader.instant())
+        }
+        guard let objects, reader.isAtEnd, objects.allSatisfy(isSound) else { return nil }
+        return objects
+    }
+
+    /// The runs and skips in `text`; `nil` if no backup can hold one of them.
+    package static func past(in text: String) -> [RunEvent]? {
+        guard let bytes = Base64Codec.bytes(ArraySlice(text.utf8)),
+            let past = try? [RunEvent](bytes), past.allSatisfy(isSound)
+        else { return nil }
+        return past
+    }
+
+    /// Every member would refuse a commit whose body is not that of its digest.
+    private static func isSound(_ object: SavedObject) -> Bool {
+        let record = object.record
+        return record.key.kind.isBackedUp && isID(record.uid.text)
+            && record.digest == ChainDigest.digest(ofBody: record.body)
+            && (!record.isDeleted || record.body.isEmpty)
+            && (1..<Int64.max / 2).contains(record.version.rawValue)
+            && [record.createdAt, record.updatedAt, object.cursor].allSatisfy(isTime)
+    }
+
+    private static func isSound(_ event: RunEvent) -> Bool {
+        guard isID(event.job.text) else { return false }
+        switch event {
+        case .claimed(let run), .ended(let run):
+            let times = [run.key.instant, run.claimedAt, run.finishedAt, run.kill?.requestedAt]
+            return isID(run.id.text) && (1..<Int.max / 2).contains(run.key.attempt)
+                && times.compactMap { $0 }.allSatisfy(isTime)
+        case .skipped(_, _, let range): return isTime(range.from) && isTime(range.through)
+        }
+    }
+
+    /// Whether `text` can be a part of a store's key.
+    static func isID(_ text: String) -> Bool {
+        (1...64).contains(text.utf8.count)
+            && text.utf8.allSatisfy { $0 > 0x20 && $0 != UInt8(ascii: "/") }
+    }
+
+    /// The years 1 to 9999.
+    private static func isTime(_ instant: Instant) -> Bool {
+        (-62_135_596_800_000...253_402_300_799_999).contains(instant.unixMilliseconds)
+    }
+}

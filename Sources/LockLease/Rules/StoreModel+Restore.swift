@@ -1,0 +1,117 @@
+// What the objects, runs and skips of a backup become in another store.
+
+internal import Vocabulary
+
+/// Where a restored object comes from.
+struct ObjectOrigin: Equatable, Sendable {
+    let saved: SavedObject
+    /// Of a job that is not deleted.
+    let gate: JobGate?
+    let backup: BackupMark
+
+    /// The object as it was, in a revision of this store.
+    ///
+    /// - Throws: A conflict if the store knows the name, even as a deleted one: a restore that is
+    ///   run again must neither undo an edit nor take a cursor back.
+    func record(
+        in revision: Revision,
+        replacing current: ObjectRecord?
+    ) throws(StoreError) -> ObjectRecord {
+        var record = saved.record
+        guard current == nil else {
+            throw .conflict(EditConflict(key: record.key, expected: .absent, current: current))
+        }
+        record.revision = revision
+        return record
+    }
+}
+
+extension StoreModel {
+    /// Gives a restored job its cursor, behind every instant that the old cluster may have run.
+    mutating func restoreJob(_ record: ObjectRecord, from origin: ObjectOrigin, at now: Instant) {
+        var job = JobCursor(absent: record.uid, record.key, since: record.updatedAt)
+        // This store's clock may be behind the old one's.
+        job.at = max(now, origin.backup.madeAt, origin.saved.cursor)
+        job.fence = max(counters.fenceFloor, origin.backup.fenceFloor(at: now))
+        job.revision = record.revision
+        job.digest = record.digest
+        if let gate = origin.gate { (job.gate, job.deletedAt) = (gate, nil) }
+        jobs[job.uid, default: Job(cursor: job)].cursor = job
+        guard !job.isDeleted, origin.saved.cursor < job.at else { return }
+        let unknown = StoreHistory.unknown(from: origin.saved.cursor, through: job.at)
+        jobs[job.uid]?.skips[job.at] = StoredSkip(range: unknown, at: now)
+    }
+
+    /// See ``LeaseStore/restore(past:)``.
+    mutating func restore(past: [RunEvent], at now: Instant) {
+        for event in past {
+            if jobs[event.job] == nil { add(JobCursor(absent: event.job, event.name, since: now)) }
+            switch event {
+            case .claimed(let run), .ended(let run): restore(run, at: now)
+            case .skipped(let job, _, let range):
+                jobs[job]?.skips[range.through] = StoredSkip(range: range, at: now)
+            }
+        }
+        if !past.isEmpty { count() }
+    }
+
+    private mutating func restore(_ saved: RunRecord, at now: Instant) {
+        guard runs[saved.id] == nil else { return }
+        var run = saved
+        if run.state.isOpen {
+            run.state = .lost
+            run.reason = "it was under way when the cluster was backed up"
+            run.finishedAt = max(now, run.claimedAt)
+        }
+        add(StoredRun(record: run, lineage: Lineage()))
+    }
+}
+
+extension JobCursor {
+    /// The row of a job that has records and is not in the list: not yet, or no longer.
+    ///
+    /// Nobody can claim it. Pruning leaves its records alone until it removes them with the row.
+    fileprivate init(absent uid: UID, _ name: ObjectKey, since: Instant) {
+        self.init(
+            uid: uid,
+            name: name,
+            revision: .zero,
+            gate: .closed,
+            digest: .zero,
+            at: since,
+            fence: Fence(0),
+            open: 0,
+            deletedAt: since
+        )
+    }
+}
+
+extension JobGate {
+    /// Starts nothing and keeps everything: for a job whose own wishes are not known.
+    static var closed: Self {
+        var keep = Retention()
+        keep.runs = Int(Int32.max)
+        keep.age = .seconds(3_650 * 86_400)
+        return Self(
+            isEnabled: false,
+            overlap: .forbid,
+            retries: RetryPolicy(),
+            nodeLoss: .lost,
+            keep: keep
+        )
+    }
+}
+
+extension [RunEvent] {
+    /// The jobs that the events are about, each once and in order.
+    var jobs: [UID] { Set(map(\.job)).sorted() }
+
+    var runIDs: [RunID] {
+        compactMap { event in
+            switch event {
+            case .claimed(let run), .ended(let run): run.id
+            case .skipped: nil
+            }
+        }
+    }
+}
