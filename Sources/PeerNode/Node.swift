@@ -290,6 +290,7 @@ extension NodeParts {
             do {
                 await runner.prune(policy)
                 _ = try await copies?.prune(at: policy.now)
+                try await restoredLogs.prune(policy)
                 // One node at a time is enough for the store: the first of the tailers.
                 let alive = gossip.members.filter { $0.state == .alive }.map(\.name)
                 let rows =

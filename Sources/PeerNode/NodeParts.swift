@@ -38,6 +38,7 @@ struct NodeParts: Sendable {
     let sessions: SessionKeeper
     let counters: RunCounters
     let newsQueue: NewsQueue
+    let restoredFile = RestoredLogs.File()
     let health = NodeHealth()
     let noted = SavedSession()
     let triggerErrand = Errand<Void>()

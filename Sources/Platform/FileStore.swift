@@ -82,7 +82,7 @@ package enum FileStore {
         guard unsafe rename(draft, path) == 0 else { throw .last(while: "rename \(draft)") }
     }
 
-    private static func writeAll(
+    static func writeAll(
         _ bytes: [UInt8],
         to descriptor: Int32,
         path: String

@@ -40,6 +40,8 @@ enum Commands {
         "cluster key add": ClusterKeys.add,
         "cluster key use": ClusterKeys.use,
         "cluster key rm": ClusterKeys.remove,
+        "cluster backup": ClusterBackup.backUp,
+        "cluster restore": ClusterBackup.restore,
         "apply": ManifestCommands.apply,
         "diff": ManifestCommands.diff,
         "export": ManifestCommands.export,

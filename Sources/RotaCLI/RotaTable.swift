@@ -19,7 +19,7 @@ package enum RotaTable {
             CommandGroup("calendar", "Days on which jobs may be due"),
             CommandGroup("context", "The clusters you talk to"),
         ],
-        commands: overview + jobs + jobActions + runs + nodes + clusters + calendars
+        commands: overview + jobs + jobActions + runs + nodes + clusters + backups + calendars
             + manifests + own,
         globalOptions: [
             .text(

@@ -26,6 +26,8 @@ import Vocabulary
         case .editCalendar:
             _ = try await operations.putCalendar("c", [:], expecting: .absent, as: caller)
         case .applyManifests: _ = try await operations.apply([], as: caller)
+        case .backUpCluster: _ = try operations.backup(as: caller)
+        case .restoreCluster: _ = try operations.restore(as: caller)
         }
     }
 

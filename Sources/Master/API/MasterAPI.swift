@@ -13,6 +13,7 @@ enum MasterAPI {
             + PauseRoutes(master: master).routes + TriggerRoutes(master: master).routes
             + RunRoutes(master: master).routes
             + LogRoutes(master.logs).routes
+            + BackupRoutes(master: master).routes + RestoreRoutes(master: master).routes
             + WhyRoutes(master: master).routes + BackfillRoutes(master: master).routes
             + NextRoutes(master: master).routes
             + NodeRoutes(master: master).routes

@@ -67,7 +67,7 @@ struct LogFinding {
     }
 
     /// Asks the other nodes, those first that are the likeliest to have a copy.
-    private func copy(of run: RunRecord) async -> (log: RemoteLog, page: LogPage)? {
+    func copy(of run: RunRecord) async -> (log: RemoteLog, page: LogPage)? {
         let nodes = origin.members().aliveNodes
         for name in CopyChoice.ranked(nodes.map(\.name), for: run.node).prefix(Self.copyLimit) {
             guard let address = nodes.first(where: { $0.name == name })?.httpAddress else {
@@ -87,8 +87,9 @@ struct LogFinding {
 
     /// What `run` has said of itself; `nil` if its node does not say so within a second.
     func facts(of run: RunRecord) async -> RunFacts? {
-        guard let log = try? await holder(of: run) else { return nil }
-        return try? await log.facts(of: run.id)
+        if let log = try? await holder(of: run) { return try? await log.facts(of: run.id) }
+        // The node of a restored run may never have been in this cluster.
+        return try? await copy(of: run)?.log.facts(of: run.id)
     }
 
     static func problem(_ error: LogError, of run: RunRecord) -> Problem {

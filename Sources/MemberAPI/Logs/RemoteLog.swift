@@ -104,7 +104,11 @@ struct RemoteLog: LogReader {
     }
 
     func facts(of run: RunID) async throws(LogError) -> RunFacts {
-        guard let facts = RunFacts(try await value(of: run, "facts", .seconds(1))) else {
+        try await facts(of: run, patience: .seconds(1))
+    }
+
+    func facts(of run: RunID, patience: Duration) async throws(LogError) -> RunFacts {
+        guard let facts = RunFacts(try await value(of: run, "facts", patience)) else {
             throw .unavailable("\(address) answered no facts of a run")
         }
         return facts
@@ -150,9 +154,20 @@ struct RemoteLog: LogReader {
     ) async throws(LogError) -> HTTPAnswer {
         let folder = place == .own ? "member/runs" : "copies"
         let path = "/v1/\(folder)/\(PercentCoding.encode(run.text))/\(query)"
-        var call = HTTPCall(method: "GET", url: "http://\(address)\(path)")
+        return try await send("GET", path, patience: patience)
+    }
+
+    /// Calls the node as a member of its cluster.
+    func send(
+        _ method: String,
+        _ path: String,
+        body: [UInt8] = [],
+        patience: Duration
+    ) async throws(LogError) -> HTTPAnswer {
+        var call = HTTPCall(method: method, url: "http://\(address)\(path)")
         call.headers = [(name: "Authorization", value: "Bearer \(token)")]
         call.timeout = patience
+        call.body = body
         do {
             return try await client.send(call)
         } catch {

@@ -15,6 +15,8 @@ package enum Permission: CaseIterable, Sendable {
     case editJob
     case editCalendar
     case applyManifests
+    case backUpCluster
+    case restoreCluster
 
     /// The least role that has it; whatever lets people in by their role asks here.
     package var role: Role {
@@ -23,6 +25,7 @@ package enum Permission: CaseIterable, Sendable {
             .drainNode:
             .operator
         case .editJob, .editCalendar, .applyManifests: .editor
+        case .backUpCluster, .restoreCluster: .admin
         }
     }
 }

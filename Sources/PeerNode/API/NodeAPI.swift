@@ -65,7 +65,10 @@ struct NodeAPI: Sendable {
                 try await search(call, node.logs)
             },
             Route("GET", "/v1/member/runs/{id}/facts", .cluster) { call async throws(Problem) in
-                try await facts(call)
+                try await facts(call, node.logs)
+            },
+            Route("GET", "/v1/copies/{id}/facts", .cluster) { call async throws(Problem) in
+                try await facts(call, node.shared)
             },
             Route("GET", "/v1/copies/{id}/log", .cluster) { call async throws(Problem) in
                 try await log(call, node.shared)
@@ -80,7 +83,7 @@ struct NodeAPI: Sendable {
                 call async throws(Problem) in
                 try await callback(call)
             },
-        ] + LogRoutes(node.origin).routes
+        ] + LogRoutes(node.origin).routes + [node.restoredLogs.route]
     }
 
     /// Whether this node takes part: its session is trusted and its list has been loaded.
@@ -134,6 +137,7 @@ struct NodeAPI: Sendable {
         let offset = Int64(try call.number("offset", default: 0, in: 0...Int.max))
         let limit = try call.number("limit", default: 65_536, in: 0...1_048_576)
         let wait = try call.number("wait", default: 0, in: 0...30_000)
+        let logs = await node.restoredLogs.reader(of: run) ?? logs
         if wait > 0 {
             await logs.wait(for: run, beyond: offset, timeout: .milliseconds(wait))
         }
@@ -152,6 +156,7 @@ struct NodeAPI: Sendable {
             limit: try call.number("limit", default: 200, in: LogQuestion.limits)
         )
         let run = RunID(call.capture("id"))
+        let logs = await node.restoredLogs.reader(of: run) ?? logs
         do throws(LogError) {
             let hits = try await logs.search(run, for: question.needle, limit: question.limit)
             return .json(hits.value)
@@ -184,9 +189,11 @@ struct NodeAPI: Sendable {
     }
 
     /// What a run has said of itself.
-    private func facts(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func facts(_ call: Call, _ logs: any LogReader) async throws(Problem) -> HTTPResponse {
+        let run = RunID(call.capture("id"))
+        let logs = await node.restoredLogs.reader(of: run) ?? logs
         do throws(LogError) {
-            return .json(try await node.logs.facts(of: RunID(call.capture("id"))).value)
+            return .json(try await logs.facts(of: run).value)
         } catch {
             throw Problem(error)
         }

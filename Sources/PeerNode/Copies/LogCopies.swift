@@ -38,25 +38,11 @@ struct LogCopies: Sendable {
         job: UID,
         keep wish: Retention
     ) async throws(LogError) -> Int64? {
-        guard let pieces = page.pieces else { return nil }
         var keep = Retention()
         keep.runs = .max
         keep.age = min(wish.age, Self.age)
         keep.logBytes = min(wish.logBytes, Self.logLimit)
-        try await sink.open(run, job: job, keep: keep)
-        let present = try await sink.read(run, from: 0, limit: 1)
-        var end = present.end
-        guard !present.isComplete, offset <= end else { return end }
-        for (start, batch) in pieces {
-            if start > end { try await sink.skip(run, to: start) }
-            end = try await sink.append(batch, to: run, at: start)
-        }
-        if page.next > end {
-            try await sink.skip(run, to: page.next)
-            end = page.next
-        }
-        if page.isComplete, end == page.end { try await sink.close(run) }
-        return end
+        return try await sink.copy(page, from: offset, of: run, job: job, keep: keep)
     }
 
     /// Removes old copies; answers how many went.

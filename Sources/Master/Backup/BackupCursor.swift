@@ -1,0 +1,68 @@
+// Where the next page of a backup begins.
+
+internal import Documents
+internal import Operations
+internal import Vocabulary
+
+/// A place in a backup; the client hands it back as text.
+enum BackupCursor: Equatable {
+    case objects(after: ObjectKey?, since: Revision)
+    case skips(Backup.SkipPlace)
+    case runs(before: RunID?)
+    /// In the middle of a long log; older runs follow it.
+    case log(RunID, rest: Range<Int64>)
+
+    var text: String {
+        let value: Value =
+            switch self {
+            case .objects(let key, let start):
+                ["in": "objects", "key": Self.value(of: key), "since": .string("\(start)")]
+            case .skips(let place):
+                [
+                    "in": "skips", "key": Self.value(of: place.job),
+                    "from": place.from.map { .integer($0.unixMilliseconds) } ?? .null,
+                ]
+            case .runs(let run): ["in": "runs", "run": run.map { .string($0.text) } ?? .null]
+            case .log(let run, let rest):
+                [
+                    "in": "log", "run": .string(run.text), "from": .integer(rest.lowerBound),
+                    "to": .integer(rest.upperBound),
+                ]
+            }
+        return Base64Codec.text(JSON.bytes(value))
+    }
+
+    /// Reads what ``text`` wrote, or `nil` for anything else.
+    init?(_ text: String) {
+        guard let bytes = Base64Codec.bytes(ArraySlice(text.utf8)),
+            let value = try? JSON.parse(bytes)
+        else { return nil }
+        let (key, from) = (Self.key(in: value["key"]), value["from"]?.integer)
+        let run = value["run"]?.string.map { RunID($0) }
+        switch value["in"]?.string {
+        case "objects":
+            guard let start = Revision(value["since"]?.string ?? "") else { return nil }
+            self = .objects(after: key, since: start)
+        case "skips":
+            self = .skips(.init(job: key, from: from.map { Instant(unixMilliseconds: $0) }))
+        case "runs": self = .runs(before: run)
+        case "log":
+            guard let run, let from, let end = value["to"]?.integer, 0 <= from, from < end else {
+                return nil
+            }
+            self = .log(run, rest: from..<end)
+        case _: return nil
+        }
+    }
+
+    private static func value(of key: ObjectKey?) -> Value {
+        guard let key else { return .null }
+        return [.string(key.tenant), .string(key.kind.rawValue), .string(key.name)]
+    }
+
+    private static func key(in value: Value?) -> ObjectKey? {
+        let parts = value?.array?.compactMap(\.string) ?? []
+        guard parts.count == 3, let kind = ObjectKind(rawValue: parts[1]) else { return nil }
+        return ObjectKey(tenant: parts[0], kind: kind, name: parts[2])
+    }
+}

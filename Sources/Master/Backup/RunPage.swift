@@ -1,0 +1,122 @@
+// A page of a backup with runs and their logs.
+
+internal import Documents
+internal import LockLease
+internal import LogSink
+internal import MemberAPI
+internal import Platform
+internal import Vocabulary
+
+/// Gathers runs and their logs until it is large enough, or its client has waited long enough.
+struct RunPage {
+    /// A log with its first page, or why there is none.
+    private typealias Opening = Result<(log: LogBackup, first: SavedLog), Problem>
+
+    /// So many logs are asked for at once, so a silent node costs one wait and not one for each.
+    static let runLimit = 32
+    private static let byteLimit = 1 << 20
+    private static let timeLimit = Duration.seconds(3)
+
+    private let origin: LogOrigin
+    private let begunAt = SystemClock.monotonic
+    private var runs: [RunRecord] = []
+    private var logs: [Value] = []
+    private var missing: [Value] = []
+    private var counts: [String: Int64] = [:]
+    private var byteCount = 0
+
+    init(origin: LogOrigin) {
+        self.origin = origin
+    }
+
+    var value: Value {
+        let past = runs.map { $0.state.isOpen ? RunEvent.claimed($0) : .ended($0) }
+        return [
+            "past": .string(BackupForm.text(of: past)), "logs": .array(logs),
+            "missing": .array(missing), "counts": .object(counts.mapValues { .integer($0) }),
+        ]
+    }
+
+    /// Adds as many of `candidates` as fit; answers where to go on, or `nil` if there are none.
+    mutating func fill(with candidates: [RunRecord]) async -> BackupCursor? {
+        let openings = await withTaskGroup(of: (Int, Opening).self) { [origin] group in
+            for (place, run) in candidates.enumerated() {
+                group.addTask { (place, await Self.open(run, rest: nil, origin)) }
+            }
+            var found: [(Int, Opening)] = []
+            for await opening in group { found.append(opening) }
+            return found.sorted { $0.0 < $1.0 }.map { $0.1 }
+        }
+        for (run, opening) in zip(candidates, openings) where byteCount < Self.byteLimit {
+            runs.append(run)
+            counts["runs", default: 0] += 1
+            if case .failure(let problem) = opening, problem.kind == .notFound {
+                counts["logs_expired", default: 0] += 1
+            } else if let rest = await read(opening, of: run.id) {
+                return .log(run.id, rest: rest)
+            }
+        }
+        return runs.last.map { .runs(before: $0.id) }
+    }
+
+    /// Goes on with a long log; `run` is `nil` if its record has been pruned meanwhile.
+    mutating func fill(
+        with rest: Range<Int64>,
+        of id: RunID,
+        _ run: RunRecord?
+    ) async -> BackupCursor {
+        guard let run else {
+            miss(id, because: "Run \(id) was pruned while its log was read.")
+            return .runs(before: id)
+        }
+        let left = await read(await Self.open(run, rest: rest, origin), of: id)
+        return left.map { .log(id, rest: $0) } ?? .runs(before: id)
+    }
+
+    private static func open(
+        _ run: RunRecord,
+        rest: Range<Int64>?,
+        _ origin: LogOrigin
+    ) async -> Opening {
+        do throws(Problem) {
+            var log = try await LogBackup(of: run, rest: rest, origin)
+            let first = try await log.next()
+            return .success((log, first))
+        } catch {
+            return .failure(error)
+        }
+    }
+
+    /// Adds pages of one log; answers what is left for the next request.
+    private mutating func read(_ opening: Opening, of run: RunID) async -> Range<Int64>? {
+        do throws(Problem) {
+            let opened = try opening.get()
+            var log = opened.log
+            add(opened.first)
+            while !log.rest.isEmpty {
+                let isLate = begunAt.duration(to: SystemClock.monotonic) > Self.timeLimit
+                guard byteCount < Self.byteLimit, !isLate else { return log.rest }
+                add(try await log.next())
+            }
+            if let why = log.shortfall {
+                miss(run, because: why)
+            } else {
+                counts["logs", default: 0] += 1
+            }
+        } catch {
+            miss(run, because: error.detail)
+        }
+        return nil
+    }
+
+    private mutating func add(_ log: SavedLog) {
+        let value = log.value
+        logs.append(value)
+        byteCount += JSON.bytes(value).count
+    }
+
+    private mutating func miss(_ run: RunID, because why: String) {
+        missing.append(["run": .string(run.text), "why": .string(why)])
+        counts["logs_missing", default: 0] += 1
+    }
+}

@@ -1,0 +1,90 @@
+// Reads the log of one run for a backup, from whichever node has it.
+
+internal import Gossip
+package import LogSink
+package import Vocabulary
+
+/// A log that has been found, and how much of it is still to be read.
+package struct LogBackup: Sendable {
+    /// A page of empty lines is some fifty times as long in a document.
+    private static let pageBytes = 32_768
+    private static let patience = Duration.seconds(5)
+
+    /// The offsets that are left; what an open run prints later is not among them.
+    package private(set) var rest: Range<Int64>
+    /// Why the end of the log is lacking, if only an unfinished copy was found.
+    package private(set) var shortfall: String?
+    private let run: RunRecord
+    private let remote: RemoteLog
+
+    /// Finds the log of `run`, to read all of it, or the `rest` that an earlier reader left.
+    ///
+    /// - Throws: `notFound` if its node no longer keeps it; else why nobody could be asked.
+    package init(
+        of run: RunRecord,
+        rest: Range<Int64>? = nil,
+        _ origin: LogOrigin
+    ) async throws(Problem) {
+        let (remote, page) = try await Self.find(run, origin)
+        self.run = run
+        self.remote = remote
+        self.rest = rest ?? 0..<page.end
+        if remote.place != .own, !page.isComplete {
+            shortfall = """
+                The log of run \(run.id) is on \(run.node), which does not answer; \
+                \(remote.node) has a copy up to byte \(page.end).
+                """
+        }
+    }
+
+    /// Does not wait for a node that is known to be gone: it may have had thousands of runs.
+    private static func find(
+        _ run: RunRecord,
+        _ origin: LogOrigin
+    ) async throws(Problem) -> (log: RemoteLog, page: LogPage) {
+        let finding = LogFinding(origin: origin)
+        let isGone = origin.members().contains { $0.name == run.node && !$0.isPresent }
+        guard isGone else { return try await finding.find(run) }
+        if let copy = await finding.copy(of: run) { return copy }
+        throw Problem(.nodeDown, "The log of run \(run.id) is on \(run.node), which is down.")
+    }
+
+    /// The next page; call it once, and again until ``rest`` is empty.
+    package mutating func next() async throws(Problem) -> SavedLog {
+        let offset = rest.lowerBound
+        do throws(LogError) {
+            let page = try await remote.stored(
+                run.id,
+                from: offset,
+                limit: Self.pageBytes,
+                patience: Self.patience
+            )
+            guard page.next > offset || rest.isEmpty else {
+                throw .unavailable("\(remote.node) has only \(page.end) bytes of it")
+            }
+            let isLast = page.next >= rest.upperBound
+            let kept = LogPage(
+                lines: page.lines,
+                next: page.next,
+                end: page.next,
+                isComplete: isLast,
+                missing: 0..<0
+            )
+            var saved = SavedLog(of: run, from: offset, kept)
+            if offset == 0 { saved.facts = try await facts() }
+            rest = min(page.next, rest.upperBound)..<rest.upperBound
+            return saved
+        } catch {
+            throw LogFinding.problem(error, of: run)
+        }
+    }
+
+    private func facts() async throws(LogError) -> RunFacts {
+        do throws(LogError) {
+            return try await remote.facts(of: run.id, patience: Self.patience)
+        } catch .noSuchLog {
+            // The run has printed nothing yet.
+            return RunFacts()
+        }
+    }
+}

@@ -1,0 +1,151 @@
+// Reads all that the store keeps, a page at a time, while the cluster goes on.
+
+package import LockLease
+internal import Manifests
+package import Vocabulary
+
+extension Operations {
+    /// Lets an admin of all tenants read a backup.
+    package func backup(as caller: Caller) throws(Problem) -> Backup {
+        try caller.demand(.backUpCluster)
+        try caller.demandAllTenants(for: "a backup holds all of them")
+        return Backup(operations: self)
+    }
+}
+
+/// The store's part of a backup; it holds nothing between pages, so any master reads the next.
+///
+/// Read the objects first, then the skips, then the runs. Then every instant up to a job's saved
+/// cursor has its verdict in the backup, whatever runs meanwhile.
+package struct Backup: Sendable {
+    /// Where a page of skips begins.
+    package struct SkipPlace: Equatable, Sendable {
+        /// The last object that has been looked at; `nil`: none.
+        package let job: ObjectKey?
+        /// That job has more skips, from here on.
+        package let from: Instant?
+
+        package init(job: ObjectKey?, from: Instant? = nil) {
+            self.job = job
+            self.from = from
+        }
+    }
+
+    private static let objectLimit = 200
+    private static let skipLimit = 1_000
+    /// A page is restored in one commit, which holds each body twice; etcd takes 1.5 MiB.
+    private static let pageBytes = 256 << 10
+    private static let endOfTime = Instant(unixSeconds: 253_402_300_799)
+
+    let operations: Operations
+
+    /// Names a new backup.
+    ///
+    /// - Throws: That a restore is not finished: the backup would look whole and be a part.
+    package func begin() async throws(Problem) -> BackupMark {
+        if let unfinished = try await operations.unfinishedRestore() {
+            throw .unfinished(unfinished.mark)
+        }
+        let identity = try await operations.ask { store async throws(StoreError) in
+            try await store.identify()
+        }
+        return BackupMark(
+            id: RequestID.random.text,
+            madeAt: operations.clock.now,
+            revision: identity.head.revision
+        )
+    }
+
+    /// The objects behind `key`, and the key to go on behind; `nil`: there are no more.
+    ///
+    /// `start`: The head of the list when the backup began.
+    package func objects(
+        after key: ObjectKey?,
+        since start: Revision
+    ) async throws(Problem) -> (objects: [SavedObject], next: ObjectKey?) {
+        try await operations.ask { store async throws(StoreError) in
+            var (page, size) = ([ObjectRecord](), 0)
+            for record in try await store.snapshot(after: key, limit: Self.objectLimit).records {
+                size += record.body.count
+                guard page.isEmpty || size <= Self.pageBytes else { break }
+                page.append(record)
+            }
+            // A deleted job still has its runs.
+            let records = page.filter {
+                $0.isDeleted ? $0.key.kind == .job : $0.key.kind.isBackedUp
+            }
+            let jobs = records.filter { $0.key.kind == .job }
+            let cursors = try await store.cursors(of: jobs.map(\.uid))
+            let calendars = try await newCalendars(of: jobs, since: start).filter { calendar in
+                !records.contains { $0.key == calendar.key }
+            }
+            let objects = (calendars + records).map {
+                SavedObject($0, cursor: cursors[$0.uid] ?? $0.updatedAt)
+            }
+            return (objects, page.last?.key)
+        }
+    }
+
+    /// A job that was edited during the backup may name a calendar that no earlier page has.
+    private func newCalendars(
+        of jobs: [ObjectRecord],
+        since start: Revision
+    ) async throws(StoreError) -> [ObjectRecord] {
+        var keys: Set<ObjectKey> = []
+        for record in jobs where record.revision > start {
+            for name in JobDocument.salvage(record.body)?.job.spec.rules.calendar?.names ?? [] {
+                keys.insert(ObjectKey(tenant: record.key.tenant, kind: .calendar, name: name))
+            }
+        }
+        var calendars: [ObjectRecord] = []
+        for key in keys.sorted() {
+            guard let record = try await operations.store.object(key) else { continue }
+            if !record.isDeleted, record.revision > start { calendars.append(record) }
+        }
+        return calendars
+    }
+
+    /// The skips from `place` on, and where to go on; `nil`: there are no more.
+    ///
+    /// An instant that waits for its start counts as skipped.
+    package func skips(
+        at place: SkipPlace
+    ) async throws(Problem) -> (skips: [RunEvent], next: SkipPlace?) {
+        try await operations.ask { store async throws(StoreError) in
+            if let key = place.job, let from = place.from, let job = try await store.object(key) {
+                let rest = try await skips(of: job, from: from)
+                return (rest.skips, rest.next)
+            }
+            let page = try await store.snapshot(after: place.job, limit: Self.objectLimit).records
+            var found: [RunEvent] = []
+            for job in page where job.key.kind == .job {
+                found += try await store.waitingTriggers(of: job.uid).compactMap(\.savedSkip)
+                let first = try await skips(of: job, from: .epoch)
+                found += first.skips
+                if found.count >= Self.skipLimit { return (found, first.next) }
+            }
+            return (found, page.last.map { SkipPlace(job: $0.key) })
+        }
+    }
+
+    private func skips(
+        of job: ObjectRecord,
+        from: Instant
+    ) async throws(StoreError) -> (skips: [RunEvent], next: SkipPlace) {
+        let ranges = try await operations.store
+            .skips(of: job.uid, from: from, through: Self.endOfTime, limit: Self.skipLimit)
+        let last = ranges.count == Self.skipLimit ? ranges.last?.through : nil
+        let next = SkipPlace(job: job.key, from: last?.advanced(by: .milliseconds(1)))
+        return (ranges.map { .skipped(job.uid, job.key, $0) }, next)
+    }
+
+    /// At most `limit` runs of all tenants that are older than `run`, newest first.
+    package func runs(before run: RunID?, limit: Int) async throws(Problem) -> [RunRecord] {
+        var filter = RunFilter()
+        filter.before = run
+        filter.limit = limit
+        return try await operations.ask { store async throws(StoreError) in
+            try await store.runs(filter)
+        }
+    }
+}

@@ -1,0 +1,159 @@
+// Puts a backup into a new cluster, a page at a time, while its members run.
+
+internal import Documents
+internal import JobList
+package import LockLease
+internal import Manifests
+package import Vocabulary
+
+extension Operations {
+    /// Lets an admin of all tenants restore a backup.
+    package func restore(as caller: Caller) throws(Problem) -> Restore {
+        try caller.demand(.restoreCluster)
+        try caller.demandAllTenants(for: "a backup holds all of them")
+        return Restore(operations: self, caller: caller)
+    }
+
+    /// The backup whose restore has begun and not ended, and the object that says so.
+    func unfinishedRestore() async throws(Problem) -> (mark: BackupMark, record: ObjectRecord)? {
+        let record = try await ask { store async throws(StoreError) in
+            try await store.object(Restore.key)
+        }
+        guard let record, let body = try? JSON.parse(record.body), let mark = BackupMark(body)
+        else { return nil }
+        return (mark, record)
+    }
+}
+
+/// The store's part of a restore; every step may be made again, through any master.
+///
+/// Add the runs and skips first, and then the objects in the order of the backup: a job starts as
+/// soon as it is there.
+package struct Restore: Sendable {
+    /// Is there while a restore lasts; every release reads its kind, and no backup holds it.
+    static let key = ObjectKey(tenant: "system", kind: .keyring, name: "restore")
+    /// What a cluster has before anybody has used it.
+    private static let kindsOfNewClusters: Set<ObjectKind> = [.token, .node, .member, .keyring]
+
+    let operations: Operations
+    let caller: Caller
+
+    /// Begins to restore `backup`, or goes on with it, in an epoch that its cluster never had.
+    ///
+    /// - Throws: That the cluster is not empty, or that it holds a part of another backup.
+    package func begin(_ backup: BackupMark) async throws(Problem) {
+        if let unfinished = try await operations.unfinishedRestore() {
+            guard unfinished.mark == backup else { throw .unfinished(unfinished.mark) }
+        } else {
+            try await demandEmptiness()
+            let edit = ObjectEdit(
+                key: Self.key,
+                expecting: .absent,
+                uid: Editor.newUID(),
+                change: .put(body: JSON.bytes(backup.value), gate: nil)
+            )
+            _ = try await operations.editor.change(edit, as: caller, .once)
+        }
+        try await operations.ask { store async throws(StoreError) in
+            // Accepting twice would lose the runs of the jobs that are back already.
+            guard try await store.identify().head.revision.epoch <= backup.lastEpoch else { return }
+            _ = try await store.acceptHistory(beyond: backup.lastEpoch)
+        }
+        _ = await operations.tailer.catchUp()
+    }
+
+    private func demandEmptiness() async throws(Problem) {
+        var last: ObjectKey?
+        repeat {
+            let page = try await operations.ask { store async throws(StoreError) in
+                try await store.snapshot(after: last, limit: 200).records
+            }
+            if let used = page.first(where: { !Self.kindsOfNewClusters.contains($0.key.kind) }) {
+                let has = used.isDeleted ? "remembers the deleted" : "has the"
+                throw Problem(
+                    .conflict,
+                    """
+                    This cluster is not empty: it \(has) \
+                    \(used.key.kind.rawValue) \(used.key.name) of tenant \(used.key.tenant). \
+                    A backup is restored only into a new cluster.
+                    """,
+                    hint: "start a cluster on a new store; rota context show says which one this is"
+                )
+            }
+            last = page.last?.key
+        } while last != nil
+    }
+
+    /// The backup called `id`.
+    ///
+    /// - Throws: That its restore has not begun, or is over.
+    package func backup(_ id: String) async throws(Problem) -> BackupMark {
+        guard let mark = try await operations.unfinishedRestore()?.mark, mark.id == id else {
+            throw Problem(
+                .conflict,
+                "No restore of this backup is under way.",
+                hint: "rota cluster restore FILE"
+            )
+        }
+        return mark
+    }
+
+    /// Records runs and skips; see ``LeaseStore/restore(past:)``.
+    package func add(_ past: [RunEvent]) async throws(Problem) {
+        try await operations.ask { store async throws(StoreError) in
+            try await store.restore(past: past)
+        }
+    }
+
+    /// Commits those of `objects` that the cluster has not got yet, in one revision.
+    ///
+    /// - Returns: The names that other objects have taken in this cluster; those objects stay.
+    package func add(
+        _ objects: [SavedObject],
+        from backup: BackupMark
+    ) async throws(Problem) -> [ObjectKey] {
+        var edits: [ObjectEdit] = []
+        var taken: [ObjectKey] = []
+        for object in objects {
+            let record = object.record
+            let present = try await operations.ask { store async throws(StoreError) in
+                try await store.object(record.key)
+            }
+            if let present {
+                if present.uid != record.uid, !record.isDeleted { taken.append(record.key) }
+                continue
+            }
+            let job = record.key.kind == .job ? JobDocument.salvage(record.body)?.job : nil
+            edits.append(object.edit(from: backup, gate: job.map { JobGate($0) }))
+        }
+        guard !edits.isEmpty else { return taken }
+        // A job that nobody could read in the old cluster must not keep the others out.
+        let faults = edits.flatMap { StoredForm.faults(of: $0) }
+        _ = try await operations.editor.change(edits, as: caller, .once, knowing: faults)
+        return taken
+    }
+
+    /// Ends the restore of the backup called `id`, if it lasts; answers the head of the list.
+    package func finish(_ id: String) async throws(Problem) -> Revision {
+        if let (mark, record) = try await operations.unfinishedRestore() {
+            guard mark.id == id else { throw .unfinished(mark) }
+            let edit = Editor.delete(record, expecting: .version(record.version))
+            _ = try await operations.editor.change(edit, as: caller, .once)
+        }
+        _ = await operations.tailer.catchUp()
+        return try await operations.ask { store async throws(StoreError) in
+            try await store.identify().head.revision
+        }
+    }
+}
+
+extension Problem {
+    /// The refusal of what has to wait for the end of a restore.
+    static func unfinished(_ backup: BackupMark) -> Self {
+        Self(
+            .conflict,
+            "The restore of backup \(backup.id), made at \(backup.madeAt), is not finished.",
+            hint: "rota cluster restore FILE, with the file of that backup"
+        )
+    }
+}

@@ -1,0 +1,90 @@
+// The logs of a backup, in a file of their own.
+
+internal import HTTPService
+internal import LogSink
+internal import MemberAPI
+internal import Membership
+internal import Platform
+internal import Synchronization
+internal import Vocabulary
+
+/// Keeps the logs that a restore hands to this node.
+///
+/// They are apart from the copies of neighbours, which go after a week and when room is short: a
+/// restored log has no original.
+struct RestoredLogs: Sendable {
+    /// The open file; most nodes never have one.
+    final class File: Sendable {
+        private let opened = Mutex<SQLiteLogSink?>(nil)
+
+        fileprivate func sink(at path: String) throws(LogError) -> SQLiteLogSink {
+            try opened.withLock { opened throws(LogError) in
+                let sink = if let opened { opened } else { try SQLiteLogSink(path: path) }
+                opened = sink
+                return sink
+            }
+        }
+    }
+
+    let path: String
+    let file: File
+
+    /// Where a master hands logs over.
+    var route: Route {
+        Route("POST", LogRestore.path, .cluster, body: .bytes) { call async throws(Problem) in
+            guard let logs = SavedLog.all(in: try call.document()["logs"] ?? .null) else {
+                throw Problem(.badRequest, "These are no logs of a backup.")
+            }
+            do throws(LogError) {
+                for log in logs { try await add(log) }
+            } catch {
+                throw Problem(.unavailable, "\(error)")
+            }
+            return .json([:])
+        }
+    }
+
+    /// What reads the log of `run`, if it was restored here.
+    func reader(of run: RunID) async -> (any LogReader)? {
+        guard FileStore.exists(path), let sink = try? file.sink(at: path),
+            (try? await sink.facts(of: run)) != nil
+        else { return nil }
+        return sink
+    }
+
+    /// Removes the logs that were restored longer ago than `policy` keeps any log.
+    func prune(_ policy: LogRetention) async throws(LogError) {
+        guard FileStore.exists(path) else { return }
+        let sink = try file.sink(at: path)
+        try await sink.close(openedBefore: policy.now.advanced(by: .zero - policy.age))
+        _ = try await sink.prune(
+            LogRetention(age: policy.age, runsPerJob: .max, totalBytes: .max, now: policy.now)
+        )
+    }
+
+    private func add(_ log: SavedLog) async throws(LogError) {
+        // The job's limits have cut the log already.
+        var keep = Retention()
+        keep.runs = .max
+        keep.logBytes = 1 << 40
+        let sink = try file.sink(at: path)
+        let end = try await sink.copy(
+            log.page,
+            from: log.offset,
+            of: log.run,
+            job: log.job,
+            keep: keep
+        )
+        guard let end, end >= log.page.next else {
+            throw .gap(log.run, from: end ?? 0, to: log.offset)
+        }
+        if !log.facts.isEmpty { try await sink.note(log.facts, of: log.run) }
+    }
+}
+
+extension NodeParts {
+    /// The logs of a backup, as far as they are on this node.
+    var restoredLogs: RestoredLogs {
+        RestoredLogs(path: settings.member.dataFolder + "/restored.db", file: restoredFile)
+    }
+}

@@ -1,0 +1,43 @@
+// A file of any size, read a line at a time.
+
+internal import CLinux
+internal import Glibc
+
+/// Reads the lines of one file, again and again, also if another file takes its name meanwhile.
+package final class LineFile {
+    private let path: String
+    private let descriptor: Int32
+    /// Where the next line begins, in bytes; set it to read from elsewhere.
+    package var offset = 0
+
+    package init(path: String) throws(SystemError) {
+        // Without NONBLOCK, opening a pipe would wait for a writer.
+        let descriptor = unsafe clinux_open(path, O_RDONLY | O_NONBLOCK, 0)
+        guard descriptor >= 0 else { throw .last(while: "open \(path)") }
+        self.path = path
+        self.descriptor = descriptor
+    }
+
+    deinit {
+        close(descriptor)
+    }
+
+    /// The next line with its newline; empty at the end of the file.
+    ///
+    /// A line has no newline if the file ends before one, or if it is cut at `limit` bytes.
+    package func next(limit: Int) throws(SystemError) -> [UInt8] {
+        var line: [UInt8] = []
+        var buffer = [UInt8](repeating: 0, count: 65_536)
+        while line.last != 0x0A, line.count < limit {
+            let wanted = min(buffer.count, limit - line.count)
+            let count = unsafe pread(descriptor, &buffer, wanted, offset)
+            if count < 0, errno == EINTR { continue }
+            guard count >= 0 else { throw .last(while: "read \(path)") }
+            if count == 0 { break }
+            let end = buffer.firstIndex(of: 0x0A, in: 0..<count).map { $0 + 1 } ?? count
+            line += buffer[..<end]
+            offset += end
+        }
+        return line
+    }
+}

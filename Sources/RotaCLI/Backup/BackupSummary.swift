@@ -1,0 +1,53 @@
+// What a backup holds and what it lacks, for people and for programs.
+
+internal import Vocabulary
+
+/// Adds up what the pages of a backup say of themselves.
+struct BackupSummary {
+    private static let nouns = ["job", "calendar", "token", "run", "log"]
+    /// So many missing logs are named to programs and to people; the file names all of them.
+    private static let (namedLimit, shownLimit) = (1_000, 3)
+
+    private var mark = Value.null
+    private var counts: [String: Int] = [:]
+    private var missing: [Value] = []
+
+    var id: String { mark.text("id") }
+    var made: String { mark.text("made") }
+
+    mutating func add(_ page: Value) {
+        if let backup = page["backup"] { mark = backup }
+        for (name, count) in page["counts"]?.object ?? [:] {
+            counts[name, default: 0] &+= Int(count.integer ?? 0)
+        }
+        missing += (page["missing"]?.array ?? []).prefix(Self.namedLimit - missing.count)
+    }
+
+    /// As in `3 jobs, 1 calendar, 2 tokens, 40 runs, 40 logs`.
+    var words: String {
+        let held = Self.nouns.map { counts[$0 + "s", default: 0].counted($0) }
+        let expired = counts["logs_expired"].map { " (\($0) more no longer kept by the nodes)" }
+        return held.joined(separator: ", ") + (expired ?? "")
+    }
+
+    /// The logs that could not be fetched, in a few lines; `nil` if there are none.
+    var warning: String? {
+        guard let count = counts["logs_missing"] else { return nil }
+        let shown = missing.prefix(Self.shownLimit).map { "\n  " + $0.text("why").plain }
+        let more = count > shown.count ? "\n  -o json names more of them." : ""
+        return "The backup lacks \(count.counted("log")), wholly or in part:" + shown.joined()
+            + more
+    }
+
+    /// The members of the document that programs read.
+    func members(file: String) -> [String: Value] {
+        var members: [String: Value] = [
+            "file": .string(file), "id": .string(id), "made": .string(made),
+            "missing": .array(missing),
+        ]
+        for name in Self.nouns.map({ $0 + "s" }) + ["skips", "logs_expired", "logs_missing"] {
+            members[name] = .integer(Int64(counts[name, default: 0]))
+        }
+        return members
+    }
+}

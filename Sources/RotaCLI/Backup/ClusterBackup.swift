@@ -1,0 +1,161 @@
+// `rota cluster backup` and `rota cluster restore`: pages from a master into a file, and back.
+
+internal import CommandTable
+internal import Platform
+internal import Vocabulary
+
+/// Commands that carry a whole cell; only masters know what is in a page.
+enum ClusterBackup {
+    private static let restores = "/v1/cluster/restores"
+    /// How often a page is tried while masters, store or nodes are away, and the pause between.
+    private static let attemptLimit = 4
+    private static let pause = Duration.seconds(1)
+
+    static func backUp(_ session: Session) async throws(Failure) -> ExitCode {
+        let path = try path(session)
+        // Whoever meant to type restore would lose the backup.
+        if FileStore.exists(path) { try session.confirm("Replace \(path) by a new backup") }
+        let summary = try await fetch(into: path, session)
+        session.report(
+            "\(path) holds \(summary.words)",
+            revision: nil,
+            object: .object(summary.members(file: path)),
+            as: ["backup/\(summary.id)"]
+        )
+        if let warning = summary.warning {
+            session.warn(warning + "\n  Try: rota node list, and back up again when all are alive")
+        }
+        return .done
+    }
+
+    private static func fetch(
+        into path: String,
+        _ session: Session
+    ) async throws(Failure) -> BackupSummary {
+        defer { session.showProgress("") }
+        var file = try BackupWriter(path: path)
+        var summary = BackupSummary()
+        var cursor: String?
+        repeat {
+            let query = cursor.map { [("cursor", $0)] } ?? []
+            let answer = try await persisting(session) { () async throws(Failure) in
+                try await session.api.get("/v1/cluster/backup", query)
+            }
+            guard let page = answer["page"], answer["next"]?.string != cursor else {
+                throw Failure(
+                    .failed,
+                    "The master answered no page of a backup",
+                    next: "rota context show"
+                )
+            }
+            try file.add(page)
+            summary.add(page)
+            session.showProgress("Backing up: \(summary.words)")
+            cursor = answer["next"]?.string
+        } while cursor != nil
+        try file.finish()
+        return summary
+    }
+
+    static func restore(_ session: Session) async throws(Failure) -> ExitCode {
+        let path = try path(session)
+        defer { session.showProgress("") }
+        session.showProgress("Checking \(path.plain)")
+        let file = try BackupReader(path: path)
+        let summary = file.summary
+        _ = try await post(file.head, to: restores, session)
+        let (taken, revision) = try await send(file, at: path, session)
+        session.showProgress("")
+        var members = summary.members(file: path)
+        members["taken"] = .array(taken)
+        members["rev"] = .string(revision)
+        session.report(
+            "restored \(summary.words)",
+            revision: revision,
+            object: .object(members),
+            as: ["backup/\(summary.id)"]
+        )
+        session.note("What was due since \(summary.made.plain) is skipped. Next: rota status")
+        if let warning = summary.warning { session.warn(warning) }
+        for name in taken.compactMap(\.string) {
+            session.warn("\(name.plain) is not restored: this cluster has its own of that name.")
+        }
+        return .done
+    }
+
+    /// Sends every page and ends the restore; answers the names that the cluster had given away.
+    private static func send(
+        _ file: BackupReader,
+        at path: String,
+        _ session: Session
+    ) async throws(Failure) -> (taken: [Value], revision: String) {
+        let restore = "\(restores)/\(file.summary.id.percentEncoded)"
+        var taken: [Value] = []
+        do throws(Failure) {
+            for (number, offset) in file.offsets.enumerated() {
+                session.showProgress("Restoring: page \(number + 1) of \(file.offsets.count)")
+                let answer = try await post(
+                    try file.page(at: offset),
+                    to: restore + "/pages",
+                    session
+                )
+                taken += answer["taken"]?.array ?? []
+            }
+            return (taken, try await post([:], to: restore + ":finish", session).text("rev"))
+        } catch {
+            throw Failure(
+                error.code,
+                "The restore is not finished",
+                why: "\(error.what). \(error.why)",
+                next: "rota cluster restore \(path.plain) once more; it keeps what is back already"
+            )
+        }
+    }
+
+    private static func path(_ session: Session) throws(Failure) -> String {
+        let path = session.invocation.argument("FILE") ?? ""
+        guard path != "-", !path.isEmpty else {
+            throw .usage("a backup is a file, and no standard stream. Name one, as in rota.backup")
+        }
+        return path
+    }
+
+    private static func post(
+        _ body: Value,
+        to path: String,
+        _ session: Session
+    ) async throws(Failure) -> Value {
+        try await persisting(session) { () async throws(Failure) in
+            try await session.api.change("POST", path, body: body).object
+        }
+    }
+
+    /// Asks again after a short outage, which must not cost the work of an hour.
+    private static func persisting(
+        _ session: Session,
+        _ request: () async throws(Failure) -> Value
+    ) async throws(Failure) -> Value {
+        for _ in 1..<attemptLimit {
+            do throws(Failure) { return try await request() } catch {
+                guard error.code == .unreachable else { throw error }
+            }
+            await session.world.clock.wait(pause)
+        }
+        return try await request()
+    }
+}
+
+extension Session {
+    /// Writes over the last line of a terminal; an empty text clears it.
+    fileprivate func showProgress(_ text: String) {
+        guard world.terminal.isTerminal(.errors), settings.verbosity != .quiet else { return }
+        let line = text.prefix(max(20, world.terminal.width ?? 80) - 1)
+        world.terminal.write(Array("\r\u{1B}[K\(line)".utf8), to: .errors)
+    }
+
+    /// Says what nobody may overlook, also under `--quiet`.
+    fileprivate func warn(_ text: String) {
+        let line = settings.paint.apply(.warning, "!") + " \(text)\n"
+        world.terminal.write(Array(line.utf8), to: .errors)
+    }
+}

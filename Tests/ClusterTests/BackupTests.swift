@@ -1,0 +1,167 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// Real clusters that are backed up, destroyed, and restored into others.
+@Suite(.serialized) final class `A cluster that is restored from a backup` {
+    /// For how many starts, one a second, the old cluster goes on after its backup.
+    private static let pause =
+        ProcessInfo.processInfo.environment["ROTA_BACKUP_PAUSE_SECONDS"].flatMap { Int($0) } ?? 3
+    /// Each kind of store is backed up once, and restored into once.
+    private static let ways: [[ClusterStore]] = [
+        [.sqlite, .postgres], [.postgres, .etcd], [.etcd, .sqlite],
+    ]
+
+    /// Outlives both clusters.
+    let folder = FileManager.default.temporaryDirectory.path + "/rota-backup-" + UUID().uuidString
+    var file: String { folder + "/backup" }
+
+    init() throws {
+        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+    }
+
+    deinit {
+        try? FileManager.default.removeItem(atPath: folder)
+    }
+
+    @Test(.tags(.integration), .timeLimit(.minutes(5)), arguments: ways)
+    func `has all that the old one kept, and runs nothing twice`(_ way: [ClusterStore]) async throws
+    {
+        let (kept, token) = try await backUpAndDestroy(way[0])
+        let before = ticks
+        // It has no n2, which ran most of the runs.
+        let new = try await TestCluster(nodes: 1, masters: 2, store: way[1], old: [])
+        defer { new.end() }
+        let restored = try new.document(of: "cluster restore \(file)")
+        #expect(restored["jobs"] as? Int == 4 && restored["tokens"] as? Int == 1)
+        for (question, answer) in try answers(of: new) {
+            let isSame = kept[question] == answer
+            #expect(
+                isSame,
+                "\(question): \(answer.prefix(900)) was \(kept[question]?.prefix(900) ?? "")"
+            )
+        }
+        let open = try new.items(of: "run list --job long")
+        #expect(open.map { $0["state"] as? String } == ["lost"])
+        #expect(try new.output(of: "run logs \(open.first?["id"] ?? "")") == "begun\n")
+
+        await eventually("it runs again") { ticks.count > before.count + 1 }
+        let all = ticks
+        #expect(Set(all.map(\.instant)).count == all.count, "started twice: \(all)")
+        let oldFence = try #require(before.map(\.fence).max())
+        #expect(all.dropFirst(before.count).allSatisfy { $0.fence > oldFence })
+        let why = try new.output(of: "why tick --at \(before[before.count - 1].instant)")
+        #expect(why.contains("the store was restored"), "\(why)")
+        #expect(try new.output(of: "why tick --at \(before[0].instant)").contains("succeeded"))
+
+        let again = try new.rota("cluster", "restore", file)
+        #expect(again.code == 5 && again.err.contains("This cluster is not empty"), "\(again.err)")
+        // The other master has followed, and the old cluster's token is good there.
+        new.crash("m1")
+        try new.write(token, to: "token")
+        #expect(try new.items(of: "job list").count == 4)
+    }
+
+    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    func `was told which logs no node could hand over`() async throws {
+        let cluster = try await TestCluster(nodes: 1)
+        defer { cluster.end() }
+        try cluster.output(of: "job add hello --shell date")
+        let run = try cluster.document(of: "job run hello --wait")["id"] as? String
+        cluster.crash("n1")
+        let saved = try cluster.document(of: "cluster backup \(file)")
+        let missing = saved["missing"] as? [[String: String]]
+        #expect(missing?.map { $0["run"] } == [run])
+        #expect(saved["runs"] as? Int == 1 && saved["logs"] as? Int == 0)
+    }
+
+    private func backUpAndDestroy(
+        _ store: ClusterStore
+    ) async throws -> (answers: [String: String], token: String) {
+        let old = try await TestCluster(nodes: 2, store: store)
+        defer { old.end() }
+        try old.output(of: "apply -f - --yes", input: manifests)
+        try old.output(of: "job run long")
+        for name in ["report", "gone", "loud"] { try old.output(of: "job run \(name) --follow") }
+        try old.output(of: "job pause report --reason audit")
+        try old.output(of: "job rm gone --yes")
+        try await eventually("runs have ended, and one is under way") {
+            guard ticks.count >= 3, let long = try old.items(of: "run list --job long").first
+            else { return false }
+            return try old.output(of: "run logs \(long["id"] ?? "")") == "begun\n"
+        }
+        let kept = try answers(of: old)
+        #expect(kept.values.contains { $0.contains(#""rows""#) })
+        #expect(try old.document(of: "cluster backup \(file)")["logs_missing"] as? Int == 0)
+        let count = ticks.count + Self.pause
+        await eventually("it goes on", within: .seconds(Self.pause + 20)) { ticks.count >= count }
+        return (kept, old.read("token"))
+    }
+
+    /// The log of `loud` takes more than a page of the backup, and has lost its middle.
+    private var manifests: String {
+        """
+        kind: calendar
+        name: freeze
+        spec: {include: [2020-01-01]}
+        ---
+        kind: job
+        name: tick
+        spec:
+          schedule: "* * * * * *"
+          shell: echo "$ROTA_SCHEDULED_AT $ROTA_FENCE" >> \(folder)/ticks
+          misfire: all(1000)
+          overlap: allow
+        ---
+        kind: job
+        name: report
+        spec:
+          schedule: "0 0 29 2 *"
+          calendar: {except: [freeze]}
+          where: {nodes: [n2]}
+          shell: echo ::set rows=12; echo oops >&2; printf 'no newline \\377'
+        ---
+        kind: job
+        name: loud
+        spec: {shell: seq -f %0999g 2000, keep: {log: 1200KiB}, where: {nodes: [n2]}}
+        ---
+        kind: job
+        name: gone
+        spec: {shell: echo farewell, where: {nodes: [n1]}}
+        ---
+        kind: job
+        name: long
+        spec:
+          shell: echo begun; while [ -d \(folder) ]; do sleep 1; done
+        """
+    }
+
+    /// What must be the same before and after, by question.
+    private func answers(of cluster: TestCluster) throws -> [String: String] {
+        var answers = ["export": try cluster.output(of: "export")]
+        for list in ["job list", "calendar list"] {
+            let fields = ["name", "uid", "version", "created", "updated", "updated_by"]
+            answers[list] = try cluster.items(of: list)
+                .flatMap { item in fields.map { "\(item[$0] ?? "")" } }.joined(separator: " ")
+        }
+        for run in try cluster.items(of: "run list --limit 1000")
+        where ["report", "loud", "gone"].contains(run["job"] as? String) {
+            for command in ["show", "logs", "logs --grep e"] {
+                let question = "run \(command) \(run["id"] ?? "") -o json"
+                let words = question.split(separator: " ").map(String.init)
+                answers[question] = try cluster.run("rota", words).out
+            }
+        }
+        #expect(answers.count == 12 && !answers.values.contains(""))
+        return answers
+    }
+
+    /// The starts of `tick` in both clusters, as the task wrote them down.
+    private var ticks: [(instant: String, fence: Int)] {
+        let text = (try? String(contentsOfFile: folder + "/ticks", encoding: .utf8)) ?? ""
+        return text.split(separator: "\n").map { line in
+            let words = line.split(separator: " ")
+            return (String(words[0]), words.last.flatMap { Int($0) } ?? 0)
+        }
+    }
+}

@@ -1,0 +1,90 @@
+import LockLease
+import Operations
+import Testing
+import Vocabulary
+
+@Suite struct `The pages of a backup` {
+    let admin = Caller(name: "root", tenant: "default", role: .admin, isOfAllTenants: true)
+    let old: Workshop
+    let new: Workshop
+    let backup: Backup
+    let restore: Restore
+
+    init() throws {
+        (old, new) = (try Workshop(), try Workshop())
+        backup = try old.operations.backup(as: admin)
+        restore = try new.operations.restore(as: admin)
+    }
+
+    @Test func `are not for the admin of one tenant`() {
+        #expect(throws: Problem.self) { try old.operations.backup(as: .stranger) }
+        #expect(throws: Problem.self) { try old.operations.restore(as: .stranger) }
+    }
+
+    @Test func `hold every skip once, also of a job that has more than a page`() async throws {
+        var all: [RunEvent] = []
+        for (name, count) in [("a", Int64(2_000)), ("b", 3), ("c", 1_001)] {
+            let job = try await old.make(name)
+            for number in 1...count {
+                let range = SkipRange(
+                    from: Instant(unixSeconds: number - 1),
+                    through: Instant(unixSeconds: number),
+                    count: 1,
+                    reason: .overlap
+                )
+                all.append(.skipped(job.uid, job.key, range))
+            }
+        }
+        await old.store.restore(past: all)
+        var found: [RunEvent] = []
+        var next: Backup.SkipPlace? = .init(job: nil)
+        while let place = next {
+            let page = try await backup.skips(at: place)
+            found += page.skips
+            next = page.next
+        }
+        let isSame = found == all
+        #expect(isSame, "\(found.count) of \(all.count)")
+    }
+
+    @Test func `bring the calendar of a job that was made meanwhile`() async throws {
+        try await old.make("a")
+        let start = try await backup.begin().revision
+        let first = try await backup.objects(after: nil, since: start)
+        _ = try await old.operations.putCalendar("days", [:], expecting: .absent, as: .editor)
+        try await old.make(
+            "b",
+            ["shell": "true", "schedule": "0 * * * *", "calendar": ["except": ["days"]]]
+        )
+        let second = try await backup.objects(after: first.next, since: start)
+        #expect(second.objects.map(\.record.key.name) == ["days", "b"])
+    }
+
+    @Test func `go on after an interruption, and undo nothing that was done meanwhile`()
+        async throws
+    {
+        for name in ["a", "b", "c"] { try await old.make(name) }
+        let mark = try await backup.begin()
+        let objects = try await backup.objects(after: nil, since: mark.revision).objects
+        try await restore.begin(mark)
+        _ = try await restore.add([objects[0]], from: mark)
+        let run = try await new.claim(new.operations.start("a", as: .editor)).grant.run
+        let own = try await new.make("b")
+        try await restore.begin(mark)
+        #expect(try await restore.add(objects, from: mark) == [own.key])
+        #expect(await new.store.run(run)?.state == .open)
+        #expect(await new.store.object(own.key) == own)
+        #expect(await new.store.object(objects[2].record.key)?.uid == objects[2].record.uid)
+    }
+
+    @Test func `are not mixed with another backup, or saved again before the end`() async throws {
+        let (mark, other) = (try await backup.begin(), try await backup.begin())
+        try await restore.begin(mark)
+        await #expect(throws: Problem.self) { try await restore.begin(other) }
+        await #expect(throws: Problem.self) { try await restore.backup(other.id) }
+        await #expect(throws: Problem.self) { try await new.operations.backup(as: admin).begin() }
+        _ = try await restore.finish(mark.id)
+        await #expect(throws: Problem.self) { try await restore.backup(mark.id) }
+        _ = try await new.operations.backup(as: admin).begin()
+    }
+}

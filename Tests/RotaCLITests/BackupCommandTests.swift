@@ -1,0 +1,88 @@
+import Foundation
+import Platform
+import RotaCLI
+import Testing
+
+/// A backup is too large for the files of a fake world, so these are on the disk.
+@Suite final class `The file of a backup` {
+    private static let pages = [
+        "GET /v1/cluster/backup": Canned.json(
+            #"{"page":{"backup":{"id":"b1","made":"2026-11-20T11:00:00Z"}},"next":"a"}"#
+        ),
+        "GET /v1/cluster/backup?cursor=a": Canned.json(
+            #"{"page":{"objects":"LIST","counts":{"jobs":2}},"next":"b"}"#
+        ),
+        "GET /v1/cluster/backup?cursor=b": Canned.json(
+            #"{"page":{"past":"RUNS","counts":{"runs":1,"logs_missing":1},"#
+                + #""missing":[{"run":"R1","why":"n2 is down."}]},"next":null}"#
+        ),
+        "POST /v1/cluster/restores": Canned.json(#"{"rev":"11.9"}"#),
+    ]
+
+    let folder = FileManager.default.temporaryDirectory.path + "/backup-" + UUID().uuidString
+    var path: String { folder + "/file" }
+
+    init() async throws {
+        try FileStore.makeFolder(folder)
+        #expect(await fake().rota("cluster", "backup", path) == .done)
+    }
+
+    deinit {
+        try? FileManager.default.removeItem(atPath: folder)
+    }
+
+    private func fake(
+        failing route: String = "none",
+        terminals: Set<Terminal.Stream> = []
+    ) -> FakeWorld {
+        let routes = Self.pages.merging([route: Canned.problem(503, "Away")]) { $1 }
+        return FakeWorld(terminals: terminals, answer: Canned.routes(routes))
+    }
+
+    @Test func `is private, and is replaced only by a whole one after a yes`() async throws {
+        let before = try FileStore.read(path)
+        #expect(FileStore.mode(of: path) == 0o600)
+        #expect(await fake().rota("cluster", "backup", path) == .refused)
+        let broken = fake(failing: "GET /v1/cluster/backup?cursor=b")
+        #expect(await broken.rota("cluster", "backup", path, "--yes") == .unreachable)
+        #expect(try FileStore.read(path) == before)
+        #expect(FileStore.names(in: folder) == ["file"])
+    }
+
+    @Test func `is refused before any request, wherever it is cut or damaged`() async throws {
+        let whole = try FileStore.read(path)
+        for place in whole.indices {
+            var damaged = whole
+            damaged[place] ^= 1
+            for bytes in [Array(whole[..<place]), damaged] {
+                try FileStore.rewrite(path, with: bytes)
+                let fake = fake()
+                let code = await fake.rota("cluster", "restore", path)
+                try #require(code == .failed && fake.calls.isEmpty, "byte \(place)")
+            }
+        }
+    }
+
+    @Test func `is restored with the list last, and shows progress on a terminal`() async {
+        let fake = fake(terminals: [.errors])
+        #expect(await fake.rota("cluster", "restore", path) == .done)
+        let bodies = fake.calls.map { String(decoding: $0.body, as: UTF8.self) }
+        #expect(bodies.map { $0.contains("LIST") } == [false, false, true, false])
+        #expect(fake.errors.contains("Restoring: page 2 of 2"))
+    }
+
+    @Test(arguments: ["backup --yes", "restore"])
+    func `names the logs that it lacks, even under --quiet`(_ command: String) async {
+        let fake = fake()
+        #expect(await fake.rota(line: "cluster \(command) \(path) --quiet") == .done)
+        #expect(
+            fake.errors.hasPrefix("! The backup lacks 1 log, wholly or in part:\n  n2 is down.")
+        )
+    }
+
+    @Test func `is asked for again after an interruption`() async {
+        let fake = fake(failing: "POST /v1/cluster/restores/b1/pages")
+        #expect(await fake.rota("cluster", "restore", path) == .unreachable)
+        #expect(fake.errors.contains("Try: rota cluster restore \(path) once more"))
+    }
+}
