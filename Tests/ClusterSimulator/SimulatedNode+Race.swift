@@ -202,9 +202,17 @@ extension SimulatedNode {
                 }
                 return .won(grants)
             }
-            guard !found.isEmpty else { return handle(.failed(id, isUnknown: false)) }
-            handle(.claimed(id, outcomes))
+            handle(.claimed(id, found.isEmpty ? items.map(Self.unmoved) : outcomes))
         }
+    }
+
+    /// Has the scheduler plan `item` anew; after a mere refusal it would send the same claim again,
+    /// which is no mistake.
+    private static func unmoved(_ item: ClaimItem) -> ClaimOutcome {
+        guard case .instants(let from, _, _, _) = item.subject else {
+            return .taken(cursor: .epoch)
+        }
+        return .taken(cursor: from)
     }
 
     private func isFirst(_ item: ClaimItem) -> Bool {

@@ -121,7 +121,7 @@ extension World {
             return fail(call, .unavailable("connection lost"), soon: true)
         }
         store.contacts[sender] = store.life
-        if happens(store.unknownBefore) { return fail(call, .unknown("lost"), soon: false) }
+        if happens(store.unknownBefore) { return lose(call) }
         // A packet may be held up for longer than its sender waits, or lives.
         let isStraggler = setup.has(.delay) && draw(0...99) == 0
         let delay =
@@ -165,6 +165,15 @@ extension World {
     private func fail(_ call: Call, _ error: StoreError, soon: Bool) {
         let rest = max(1, call.sentAt + Self.patience - now)
         after(soon ? draw(1...min(50, rest)) : rest, "fail") { call.finish(.failed(error)) }
+    }
+
+    /// The call is lost, or only its connection: then it arrives after its sender has given up.
+    ///
+    /// Whoever reads in between finds nothing of a call that is yet to be applied.
+    private func lose(_ call: Call) {
+        guard happens(50) else { return fail(call, .unknown("lost"), soon: false) }
+        fail(call, .unknown("connection reset"), soon: true)
+        after(draw(20...150), "arrive") { [unowned self] in arrive(call) }
     }
 
     private func arrive(_ call: Call) {

@@ -52,7 +52,7 @@ import Testing
         .tags(.randomized),
         arguments: [
             Mutant.cursorNotCompared, .fenceNotRaised, .finishWithoutFence, .unknownIsRefused,
-            .overlapIsLocal, .onlyFirstClaims, .silentSkip, .noTakeover,
+            .unknownIsRead, .overlapIsLocal, .onlyFirstClaims, .silentSkip, .noTakeover,
         ]
     )
     func `notice a mistake made on purpose`(_ mutant: Mutant) {
