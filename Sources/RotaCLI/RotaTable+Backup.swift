@@ -28,7 +28,7 @@ extension RotaTable {
                 skipped, because it may have run. If a restore is interrupted, run it again.
                 """,
             arguments: [Argument("FILE", "What rota cluster backup has written", from: .files)],
-            examples: [Example("rota cluster restore rota.backup", "The jobs start again at once.")]
+            examples: [Example("rota cluster restore rota.backup", "No member needs a restart.")]
         ),
     ]
 }

@@ -47,6 +47,23 @@ import Vocabulary
         #expect(isSame, "\(found.count) of \(all.count)")
     }
 
+    @Test func `hold an instant that waits in a queue as skipped`() async throws {
+        let job = try await old.make("a", ["shell": "true", "overlap": "queue"])
+        let session = try await old.claim(old.operations.start("a", as: .editor)).session
+        let due = Workshop.start.advanced(by: .milliseconds(1))
+        let run = PlannedRun(instant: due, run: RunID("queued"), cause: .schedule)
+        let item = ClaimItem(
+            job: job.uid,
+            revision: job.revision,
+            subject: .instants(from: Workshop.start, to: due, runs: [run], skips: [])
+        )
+        _ = try await old.store.claim(session, id: RequestID("queue"), items: [item])
+        let skip = SkipRange(from: Workshop.start, through: due, count: 1, reason: .history)
+        #expect(
+            try await backup.skips(at: .init(job: nil)).skips == [.skipped(job.uid, job.key, skip)]
+        )
+    }
+
     @Test func `bring the calendar of a job that was made meanwhile`() async throws {
         try await old.make("a")
         let start = try await backup.begin().revision

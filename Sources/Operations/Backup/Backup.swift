@@ -35,6 +35,8 @@ package struct Backup: Sendable {
     private static let skipLimit = 1_000
     /// A page is restored in one commit, which holds each body twice; etcd takes 1.5 MiB.
     private static let pageBytes = 256 << 10
+    /// Each job's skips are a call of their own, and a client does not wait for ever.
+    private static let timeLimit = Duration.seconds(3)
     private static let endOfTime = Instant(unixSeconds: 253_402_300_799)
 
     let operations: Operations
@@ -118,11 +120,17 @@ package struct Backup: Sendable {
             }
             let page = try await store.snapshot(after: place.job, limit: Self.objectLimit).records
             var found: [RunEvent] = []
+            let deadline = operations.clock.now.advanced(by: Self.timeLimit)
+            let isAnyWaiting = try await !store.waitingTriggers(in: nil, limit: 1).isEmpty
             for job in page where job.key.kind == .job {
-                found += try await store.waitingTriggers(of: job.uid).compactMap(\.savedSkip)
+                if isAnyWaiting {
+                    found += try await store.waitingTriggers(of: job.uid).compactMap(\.savedSkip)
+                }
                 let first = try await skips(of: job, from: .epoch)
                 found += first.skips
-                if found.count >= Self.skipLimit { return (found, first.next) }
+                guard found.count < Self.skipLimit, operations.clock.now < deadline else {
+                    return (found, first.next)
+                }
             }
             return (found, page.last.map { SkipPlace(job: $0.key) })
         }

@@ -114,13 +114,11 @@ package struct Restore: Sendable {
     ) async throws(Problem) -> [ObjectKey] {
         var edits: [ObjectEdit] = []
         var taken: [ObjectKey] = []
+        let present = try await uids(of: objects.map(\.record.key))
         for object in objects {
             let record = object.record
-            let present = try await operations.ask { store async throws(StoreError) in
-                try await store.object(record.key)
-            }
-            if let present {
-                if present.uid != record.uid, !record.isDeleted { taken.append(record.key) }
+            if let uid = present[record.key] {
+                if uid != record.uid, !record.isDeleted { taken.append(record.key) }
                 continue
             }
             let job = record.key.kind == .job ? JobDocument.salvage(record.body)?.job : nil
@@ -131,6 +129,22 @@ package struct Restore: Sendable {
         let faults = edits.flatMap { StoredForm.faults(of: $0) }
         _ = try await operations.editor.change(edits, as: caller, .once, knowing: faults)
         return taken
+    }
+
+    /// What the store has under `keys`; those of a page lie together, so a few reads find all.
+    private func uids(of keys: [ObjectKey]) async throws(Problem) -> [ObjectKey: UID] {
+        try await operations.ask { store async throws(StoreError) in
+            var found: [ObjectKey: UID] = [:]
+            var rest = keys.sorted()[...]
+            while let first = rest.first {
+                found[first] = try await store.object(first)?.uid
+                let behind = try await store.snapshot(after: first, limit: rest.count).records
+                for record in behind { found[record.key] = record.uid }
+                guard let last = behind.last?.key else { break }
+                rest = rest.drop { $0 <= last }
+            }
+            return found
+        }
     }
 
     /// Ends the restore of the backup called `id`, if it lasts; answers the head of the list.
