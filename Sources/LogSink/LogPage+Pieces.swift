@@ -37,7 +37,7 @@ extension LogPage {
     }
 
     /// Far beyond every log, and far from where numbers end.
-    private static let lastOffset: Int64 = 1 << 60
+    static let lastOffset: Int64 = 1 << 60
     /// In milliseconds, the years 1 to 9999.
-    private static let times: ClosedRange<Int64> = -62_135_596_800_000...253_402_300_799_999
+    static let times: ClosedRange<Int64> = -62_135_596_800_000...253_402_300_799_999
 }

@@ -1,32 +1,44 @@
-// A stretch of a log on its way into a backup and out of it.
+// A part of a log on its way into a backup and out of it.
 
 package import Vocabulary
 
-/// One page of a run's log as a backup holds it; the last page of each log is complete.
-package struct SavedLog: Equatable, Sendable {
+/// A part of a run's log as a backup holds it.
+///
+/// Lines that were printed together stay one stretch of bytes, so short lines cost nothing extra.
+package struct SavedLog: Sendable {
     package let run: RunID
     package let job: UID
     /// The node that ran it; its name says where members look for the log.
     package let node: NodeName
-    /// Where the page was read from.
-    package let offset: Int64
-    package let page: LogPage
-    /// What the run said of itself; only the first page has it.
+    package let part: LogPart
+    /// What the run said of itself; only the first part has it.
     package var facts = RunFacts()
 
-    package init(of run: RunRecord, from offset: Int64, _ page: LogPage) {
+    package init(of run: RunRecord, _ part: LogPart) {
         self.run = run.id
         job = run.key.job
         node = run.node
-        self.offset = offset
-        self.page = page
+        self.part = part
     }
 
-    /// The page as a document.
+    /// The part as a document; a stretch is its offset, stream, time, and text in Base64.
     package var value: Value {
-        [
+        var stretches: [Value] = []
+        for (start, batch) in part.pieces {
+            var place = 0
+            for stretch in batch.stretches {
+                let text = Base64Codec.text(Array(batch.text[place..<place + stretch.size]))
+                stretches.append([
+                    .integer(start + Int64(place)), .string(stretch.stream.rawValue),
+                    .integer(stretch.at.unixMilliseconds), .string(text),
+                ])
+                place += stretch.size
+            }
+        }
+        return [
             "run": .string(run.text), "job": .string(job.text), "node": .string(node.text),
-            "from": .integer(offset), "page": page.value, "facts": facts.value,
+            "from": .integer(part.offset), "next": .integer(part.next), "last": .bool(part.isLast),
+            "stretches": .array(stretches), "facts": facts.value,
         ]
     }
 
@@ -40,14 +52,34 @@ package struct SavedLog: Equatable, Sendable {
     private init?(_ value: Value) {
         guard let run = value["run"]?.string, let job = value["job"]?.string,
             let node = value["node"]?.string, let offset = value["from"]?.integer,
-            let page = value["page"].flatMap({ LogPage($0) }),
+            let next = value["next"]?.integer, (0...LogPage.lastOffset).contains(next),
+            let isLast = value["last"]?.bool, let stretches = value["stretches"]?.array,
+            let pieces = Self.pieces(of: stretches, before: next),
             let facts = value["facts"].flatMap({ RunFacts($0) })
         else { return nil }
         self.run = RunID(run)
         self.job = UID(job)
         self.node = NodeName(node)
-        self.offset = offset
-        self.page = page
+        part = LogPart(offset: offset, pieces: pieces, next: next, isLast: isLast)
         self.facts = facts
+    }
+
+    /// `nil` unless the stretches are in order and lie before `end`.
+    private static func pieces(of stretches: [Value], before end: Int64) -> [LogPart.Piece]? {
+        var pieces: [LogPart.Piece] = []
+        var reached: Int64 = 0
+        for stretch in stretches {
+            guard let fields = stretch.array, fields.count == 4, let start = fields[0].integer,
+                let stream = fields[1].string.flatMap({ LogStream(rawValue: $0) }),
+                let time = fields[2].integer, LogPage.times.contains(time),
+                let text = fields[3].string.flatMap({ Base64Codec.bytes(ArraySlice($0.utf8)) }),
+                reached <= start, start <= end - Int64(text.count)
+            else { return nil }
+            if start > reached || pieces.isEmpty { pieces.append((start, LogBatch())) }
+            let at = Instant(unixMilliseconds: time)
+            pieces[pieces.count - 1].batch.append(text, in: text.indices, from: stream, at: at)
+            reached = start + Int64(text.count)
+        }
+        return pieces
     }
 }

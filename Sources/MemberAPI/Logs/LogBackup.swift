@@ -6,7 +6,7 @@ package import Vocabulary
 
 /// A log that has been found, and how much of it is still to be read.
 package struct LogBackup: Sendable {
-    /// A page of empty lines is some fifty times as long in a document.
+    /// A page of empty lines is some fifty times as long on the wire.
     private static let pageBytes = 32_768
     private static let patience = Duration.seconds(5)
 
@@ -59,18 +59,11 @@ package struct LogBackup: Sendable {
                 limit: Self.pageBytes,
                 patience: Self.patience
             )
-            guard page.next > offset || rest.isEmpty else {
+            guard page.next > offset || rest.isEmpty, var part = LogPart(page, from: offset) else {
                 throw .unavailable("\(remote.node) has only \(page.end) bytes of it")
             }
-            let isLast = page.next >= rest.upperBound
-            let kept = LogPage(
-                lines: page.lines,
-                next: page.next,
-                end: page.next,
-                isComplete: isLast,
-                missing: 0..<0
-            )
-            var saved = SavedLog(of: run, from: offset, kept)
+            part.isLast = page.next >= rest.upperBound
+            var saved = SavedLog(of: run, part)
             if offset == 0 { saved.facts = try await facts() }
             rest = min(page.next, rest.upperBound)..<rest.upperBound
             return saved

@@ -38,11 +38,12 @@ struct LogCopies: Sendable {
         job: UID,
         keep wish: Retention
     ) async throws(LogError) -> Int64? {
+        guard let part = LogPart(page, from: offset) else { return nil }
         var keep = Retention()
         keep.runs = .max
         keep.age = min(wish.age, Self.age)
         keep.logBytes = min(wish.logBytes, Self.logLimit)
-        return try await sink.copy(page, from: offset, of: run, job: job, keep: keep)
+        return try await sink.copy(part, of: run, job: job, keep: keep)
     }
 
     /// Removes old copies; answers how many went.

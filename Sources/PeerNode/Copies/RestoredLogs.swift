@@ -68,16 +68,8 @@ struct RestoredLogs: Sendable {
         keep.runs = .max
         keep.logBytes = 1 << 40
         let sink = try file.sink(at: path)
-        let end = try await sink.copy(
-            log.page,
-            from: log.offset,
-            of: log.run,
-            job: log.job,
-            keep: keep
-        )
-        guard let end, end >= log.page.next else {
-            throw .gap(log.run, from: end ?? 0, to: log.offset)
-        }
+        let end = try await sink.copy(log.part, of: log.run, job: log.job, keep: keep)
+        guard end >= log.part.next else { throw .gap(log.run, from: end, to: log.part.offset) }
         if !log.facts.isEmpty { try await sink.note(log.facts, of: log.run) }
     }
 }
