@@ -38,6 +38,7 @@ struct NodeParts: Sendable {
     let counters: RunCounters
     let newsQueue: NewsQueue
     let client: MemberClient
+    let restoredFile = RestoredLogs.File()
     let health = NodeHealth()
     let noted = SavedSession()
     let triggerErrand = Errand<Void>()

@@ -27,17 +27,17 @@ import Vocabulary
     private func parts(runner: RunnerLink? = nil) async throws -> NodeParts {
         let name = NodeName("n1")
         try FileStore.makeFolder(folder)
+        let member = MemberSettings(
+            name: name,
+            dataFolder: folder,
+            storeURL: "sqlite://\(folder)/store.db",
+            keyRing: KeyRing(keyless: "test")
+        )
+        let log = DaemonLog(name: "test", lowest: .error)
         let parts = try await NodeParts.make(
-            NodeSettings(
-                MemberSettings(
-                    name: name,
-                    dataFolder: folder,
-                    storeURL: "sqlite://\(folder)/store.db",
-                    keyRing: KeyRing(keyless: "test")
-                )
-            ),
-            address: "127.0.0.1:9",
-            log: DaemonLog(name: "test", lowest: .error)
+            NodeSettings(member),
+            server: MemberServer(member, log: log),
+            log: log
         )
         return NodeParts(
             settings: parts.settings,
@@ -59,7 +59,8 @@ import Vocabulary
             keys: parts.keys,
             sessions: parts.sessions,
             counters: parts.counters,
-            newsQueue: parts.newsQueue
+            newsQueue: parts.newsQueue,
+            client: parts.client
         )
     }
 
@@ -137,11 +138,8 @@ import Vocabulary
                 tell: { _ in }
             )
         )
-        let gate = RouterGate()
-        let server = try HTTPServer(settings: HTTPServerSettings(listen: "127.0.0.1:0")) {
-            await gate.answer($0)
-        }
-        let node = Node(parts: parts, server: server, gate: gate)
+        let server = try await MemberServer(parts.settings.member, log: parts.log)
+        let node = Node(parts: parts, server: server)
         let (stopping, stop) = AsyncStream.makeStream(of: Void.self)
         let hasEnded = Mutex(false)
         let running = Task {

@@ -27,6 +27,8 @@ enum MasterAPI {
             KeyRoutes(master: master).routes,
             MemberRoutes(master: master).routes,
             InvitationRoutes(master: master).routes,
+            BackupRoutes(master: master).routes,
+            RestoreRoutes(master: master).routes,
             DoctorRoutes(master: master).routes,
             [MemberRoute.route(master.settings.name, master.keys.keys)],
         ]

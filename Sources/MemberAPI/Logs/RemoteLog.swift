@@ -102,7 +102,11 @@ struct RemoteLog: LogReader {
     }
 
     func facts(of run: RunID) async throws(LogError) -> RunFacts {
-        guard let facts = RunFacts(try await value(of: run, "facts", .seconds(1))) else {
+        try await facts(of: run, patience: .seconds(1))
+    }
+
+    func facts(of run: RunID, patience: Duration) async throws(LogError) -> RunFacts {
+        guard let facts = RunFacts(try await value(of: run, "facts", patience)) else {
             throw .unavailable("\(address) answered no facts of a run")
         }
         return facts
@@ -148,8 +152,18 @@ struct RemoteLog: LogReader {
     ) async throws(LogError) -> HTTPAnswer {
         let folder = place == .own ? "member/runs" : "copies"
         let path = "/v1/\(folder)/\(PercentCoding.encode(run.text))/\(query)"
+        return try await send("GET", path, patience: patience)
+    }
+
+    /// Calls the node as a member of its cluster.
+    func send(
+        _ method: String,
+        _ path: String,
+        body: Value? = nil,
+        patience: Duration
+    ) async throws(LogError) -> HTTPAnswer {
         do {
-            return try await client.send("GET", path, to: address, within: patience)
+            return try await client.send(method, path, to: address, body: body, within: patience)
         } catch {
             throw .unavailable("\(error)")
         }
