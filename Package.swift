@@ -358,7 +358,7 @@ let package = Package(
         tests(of: "CommandTable", on: ["Vocabulary"], exclude: ["Golden"]),
         tests(of: "CronEval", on: ["CronProof", "Vocabulary", "Platform"], exclude: ["Golden"]),
         tests(of: "ClusterAccess", on: ["Sealing", "Vocabulary"]),
-        tests(of: "HostSetup", on: ["Platform", "Vocabulary"]),
+        tests(of: "HostSetup", on: ["LockLease", "Platform", "Vocabulary"]),
         tests(of: "CronJudge", on: ["CronEval", "Platform"], exclude: ["Golden"]),
         tests(of: "ClusterSimulator", on: ["LockLease", "Manifests", "Vocabulary"]),
         tests(of: "Gossip", on: ["GossipSimulator", "Vocabulary"]),

@@ -89,7 +89,7 @@ package enum InitCommand {
 
     /// Two keys on one store would be two halves of a cluster that never hear of each other.
     private static func demandUnused(_ store: any LeaseStore) async throws {
-        _ = try await store.identify()
+        _ = try await patiently { try await store.identify() }
         let start = MemberDocument.key(of: NodeName(""))
         let first = try await store.snapshot(after: start, limit: 1).records.first?.key
         guard let first, first.tenant == start.tenant, first.kind == start.kind else { return }

@@ -112,7 +112,8 @@ package enum JoinCommand {
             : "Say where this host finds it: --store URL"
         let found: StoreIdentity
         do {
-            found = try await openStore(url, isThere: true).identify()
+            let store = try openStore(url, isThere: true)
+            found = try await patiently { try await store.identify() }
         } catch {
             throw MemberError("this host does not reach the cluster's store: \(error). \(advice)")
         }

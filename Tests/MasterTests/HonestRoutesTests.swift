@@ -46,7 +46,10 @@ struct `The API` {
         for route in routes.compactMap(\.string) {
             let parts = route.split(separator: " ")
             let (method, pattern) = (String(parts[0]), parts[1])
-            let isForeign = ["/healthz", "/readyz", "/version", "/v1/member"].contains(pattern)
+            let isForeign = [
+                "/healthz", "/readyz", "/version", "/v1/member", "/v1/member/checks",
+                "/v1/cluster/authority", "/v1/cluster/members:join",
+            ].contains(pattern)
             let path = pattern.split(separator: "/").map { segment in
                 segment.hasPrefix("{") ? "a" + segment.drop { $0 != "}" }.dropFirst() : segment
             }.joined(separator: "/")

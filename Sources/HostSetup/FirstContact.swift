@@ -1,0 +1,19 @@
+// The first question of `init` and `join` to a store.
+
+internal import LockLease
+
+/// Asks up to five times: a database that has just been installed answers slowly at first.
+func patiently<Answer>(
+    pausing pause: Duration = .seconds(1),
+    _ ask: () async throws -> Answer
+) async throws -> Answer {
+    for attempt in 1..<5 {
+        do {
+            return try await ask()
+        } catch StoreError.unavailable(let why), StoreError.unknown(let why) {
+            if attempt == 1 { print("… waiting for the store: \(why)") }
+            try await Task.sleep(for: pause)
+        }
+    }
+    return try await ask()
+}

@@ -1,0 +1,20 @@
+import LockLease
+import Testing
+
+@testable import HostSetup
+
+@Suite struct `The first question to a store` {
+    @Test(arguments: [
+        (StoreError.unavailable("slow"), 5), (.unknown("cut"), 5), (.corrupt("x"), 1),
+    ])
+    func `is repeated only while there is hope`(error: StoreError, tries: Int) async {
+        var count = 0
+        await #expect(throws: error) {
+            try await patiently(pausing: .zero) {
+                count += 1
+                throw error
+            }
+        }
+        #expect(count == tries)
+    }
+}
