@@ -393,7 +393,7 @@ let package = Package(
             of: "Runner",
             on: [
                 "Vocabulary", "Platform", "HTTPClient", "HTTPService", "LockLease", "LogSink",
-                "RunnerFixtures",
+                "RunnerFixtures", "Documents",
             ]
         ),
         tests(

@@ -154,7 +154,8 @@ struct HostInstaller {
                 try Terminal.run("systemctl cat $1 >/dev/null 2>&1", arguments: [program.name]) == 0
             else {
                 print(
-                    "\(program.name) is not installed. Once it is: systemctl enable --now \(program.name)"
+                    "\(program.name) is not installed. Once it is: "
+                        + "systemctl enable --now \(program.name)"
                 )
                 continue
             }
@@ -165,7 +166,8 @@ struct HostInstaller {
                 ) == 0
             else {
                 throw MemberError(
-                    "this host is set up, but \(program.name) does not start. See rota doctor --local"
+                    "this host is set up, but \(program.name) does not start. "
+                        + "See rota doctor --local"
                 )
             }
             print("✓ \(program.name) runs, and starts at every boot")

@@ -38,7 +38,8 @@ package enum InitCommand {
         let layout = host.plan.layout
         guard !FileStore.exists(layout.keyFile) else {
             throw MemberError(
-                "this host is set up already: \(layout.keyFile) is there. See how it is: rota doctor --local"
+                "this host is set up already: \(layout.keyFile) is there. See how it is: "
+                    + "rota doctor --local"
             )
         }
         let url = try host.givenStore ?? askForStore() ?? "sqlite://\(layout.dataFolder)/store.db"

@@ -15,7 +15,8 @@ package enum JoinCommand {
     package static func command(of program: MemberProgram) -> Command {
         Command(
             "join",
-            "Makes this host a \(program.rawValue) of the cluster that has invited it, and starts it",
+            "Makes this host a \(program.rawValue) of the cluster that has invited it, and "
+                + "starts it",
             details: """
                 Checks the master's certificate by the invitation, fetches the keys and the \
                 store's address, tries the store, and writes the settings. Name a store only if \
@@ -45,7 +46,8 @@ package enum JoinCommand {
         )
         guard let ticket = invitation.ticket, ticket.role.rawValue == program.rawValue else {
             throw MemberError(
-                "this invitation is not for a \(program.rawValue). Ask for one: rota cluster invite --role \(program.rawValue)"
+                "this invitation is not for a \(program.rawValue). Ask for one: "
+                    + "rota cluster invite --role \(program.rawValue)"
             )
         }
         var host = try HostInstaller(invocation, for: program)
@@ -99,7 +101,8 @@ package enum JoinCommand {
         )
         guard present.clusterID != ring.clusterID else { return }
         throw MemberError(
-            "this host belongs to another cluster, \(present.clusterFingerprint). Stop its members, "
+            "this host belongs to another cluster, \(present.clusterFingerprint). "
+                + "Stop its members, "
                 + "and move \(layout.keyFile) and all in \(layout.dataFolder) away"
         )
     }

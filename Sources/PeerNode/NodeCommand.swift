@@ -22,9 +22,9 @@ package enum NodeCommand {
                 "",
                 "Runs a node until it is told to stop",
                 details: """
-                    TERM and INT end it in good order: it claims nothing more, lets runs finish for \
-                    --grace, ends the rest, and records every outcome. HUP ends it at once and \
-                    leaves its runs to the node that is started next.
+                    TERM and INT end it in good order: it claims nothing more, lets runs finish \
+                    for --grace, ends the rest, and records every outcome. HUP ends it at once \
+                    and leaves its runs to the node that is started next.
                     """,
                 options: MemberProgram.node.options,
                 examples: [

@@ -19,7 +19,8 @@ final class TestHosts {
 
     /// The options that put a host's files into its home folder, and give it ports of its own.
     func place(_ host: String) -> String {
-        "--name \(host) --address 127.0.0.1 --port \(port(of: host)) --config-folder etc --data data"
+        "--name \(host) --address 127.0.0.1 --port \(port(of: host)) --config-folder etc "
+            + "--data data"
     }
 
     /// The first of its four, where its master listens; its node's is the next.

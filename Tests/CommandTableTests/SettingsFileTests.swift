@@ -35,7 +35,8 @@ import Testing
 
     @Test func `names every wrong line, and shows no password`() throws {
         let text =
-            "slot = 4\nslots = many\n\nslots = 3\nstore postgres://a:secret@b?c=d\ntag = # x\nstore = \"a\n"
+            "slot = 4\nslots = many\n\nslots = 3\nstore postgres://a:secret@b?c=d\ntag = # "
+            + "x\nstore = \"a\n"
         let error = try #require(throws: SettingsError.self) { try read(text) }
         try expectGolden("\(error)\n", named: "settings-faults.txt")
         #expect(!"\(error)".contains("secret"))

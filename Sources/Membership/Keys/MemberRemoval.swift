@@ -17,7 +17,8 @@ package struct MemberRemoval: Equatable, Sendable {
 
     static func refusal(of name: NodeName) -> MemberError {
         MemberError(
-            "\(name) was removed from the cluster. To come back it needs today's keys: rota cluster invite"
+            "\(name) was removed from the cluster. To come back it needs today's keys: "
+                + "rota cluster invite"
         )
     }
 }
