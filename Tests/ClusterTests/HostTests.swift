@@ -11,7 +11,10 @@ import Testing
         try hosts.must("test -e ../b/etc/authority.key && test ! -e ../c/etc/authority.key")
         try hosts.must("rota job add count --shell 'seq 20000' && rota job run count --wait")
         try hosts.must("cmp <(rota run logs count -f) <(seq 20000)")
-        try hosts.must("rota doctor -o json | grep -q '\"member\": \"c\"' && rota doctor")
+        try await requireEventually {
+            try hosts.type("rota doctor -o jsonl").out.contains(#""member":"c""#)
+        }
+        try hosts.must("rota doctor")
         #expect(
             try hosts.type("curl -m 9 http://127.0.0.1:\(hosts.port(of: "a"))/healthz").code != 0
         )

@@ -18,6 +18,8 @@ package func eventually(
         if try await condition() { return true }
         try? await Task.sleep(for: .milliseconds(10))
     }
+    // The time may have gone by while this task waited for a thread.
+    if try await condition() { return true }
     Issue.record("not within \(limit): \(what)", sourceLocation: sourceLocation)
     return false
 }
