@@ -110,7 +110,7 @@ let package = Package(
             "Operations",
             on: [
                 "Vocabulary", "Sealing", "Documents", "CronEval", "LockLease", "Manifests",
-                "JobList",
+                "JobList", "Platform",
             ]
         ),
 
@@ -124,7 +124,14 @@ let package = Package(
             ]
         ),
 
-        // Floor 8: how a host is set up.
+        // Floor 8: how people sign in, and how a host is set up.
+        module(
+            "SignIn",
+            on: [
+                "CommandTable", "Documents", "HTTPClient", "HTTPService", "LockLease", "Manifests",
+                "MemberAPI", "Membership", "Operations", "Platform", "Sealing", "Vocabulary",
+            ]
+        ),
         module(
             "HostSetup",
             on: [
@@ -148,7 +155,7 @@ let package = Package(
                 "Vocabulary", "Platform", "HTTPService", "HTTPClient", "Sealing", "Documents",
                 "CommandTable", "CronEval", "Gossip", "LockLease", "LogSink", "Manifests",
                 "JobList", "Membership", "Operations", "MemberAPI", "Certificates", "ClusterAccess",
-                "HostSetup",
+                "HostSetup", "Crontab", "SignIn",
             ]
         ),
         module(
@@ -357,6 +364,10 @@ let package = Package(
         tests(of: "Documents", on: ["Vocabulary"], exclude: ["Golden"]),
         tests(of: "CommandTable", on: ["Vocabulary"], exclude: ["Golden"]),
         tests(of: "CronEval", on: ["CronProof", "Vocabulary", "Platform"], exclude: ["Golden"]),
+        tests(
+            of: "SignIn",
+            on: ["CommandTable", "Documents", "HostSetup", "Manifests", "Sealing", "Vocabulary"]
+        ),
         tests(of: "ClusterAccess", on: ["Sealing", "Vocabulary"]),
         tests(of: "HostSetup", on: ["LockLease", "Platform", "Vocabulary"]),
         tests(of: "CronJudge", on: ["CronEval", "Platform"], exclude: ["Golden"]),
@@ -405,7 +416,10 @@ let package = Package(
         ),
         tests(
             of: "Operations",
-            on: ["Vocabulary", "Platform", "CronEval", "JobList", "LockLease", "ListFixtures"]
+            on: [
+                "Vocabulary", "Platform", "CronEval", "JobList", "LockLease", "ListFixtures",
+                "Manifests",
+            ]
         ),
         tests(
             of: "MemberAPI",

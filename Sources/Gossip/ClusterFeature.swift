@@ -29,10 +29,12 @@ package struct Release: Comparable, Sendable, CustomStringConvertible {
 package enum ClusterFeature: CaseIterable, Sendable {
     /// The store is told what becomes of every run.
     case runEvents
+    /// Claims obey a tenant's quotas, and skips may have them as their reason.
+    case runQuotas
 
     package var since: Release {
         switch self {
-        case .runEvents: Release(0, 2, 0)
+        case .runEvents, .runQuotas: Release(0, 2, 0)
         }
     }
 }

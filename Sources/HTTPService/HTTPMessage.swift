@@ -11,7 +11,7 @@ package struct HTTPRequest: Sendable {
     package let headers: [(name: String, value: String)]
     package let body: [UInt8]
     /// The peer's address, without a port.
-    package let peer: String
+    package var peer: String
 
     package init(
         method: String,

@@ -29,10 +29,10 @@ package enum InitCommand {
         ]
     )
 
-    /// Runs the command; `makeToken` writes an admin's token into the store.
+    /// Runs the command; `makeAdmin` writes the first token and user, for a master at a URL.
     package static func run(
         _ invocation: Invocation,
-        makeToken: (any LeaseStore) async throws -> AccessToken
+        makeAdmin: (any LeaseStore, String) async throws -> (token: AccessToken, link: String?)
     ) async throws -> Int32 {
         var host = try HostInstaller(invocation, for: .master)
         let layout = host.plan.layout
@@ -46,10 +46,14 @@ package enum InitCommand {
         _ = try StoreURL(url)
         host.chooseAddress()
         try host.makeFolders()
-        let token = try await host.asMember {
+        let address = SocketAddress.join(
+            host.plan.address?.host ?? Machine.hostName,
+            host.plan.port
+        )
+        let (token, link) = try await host.asMember {
             let store = try openStore(url)
             try await demandUnused(store)
-            return try await makeToken(store)
+            return try await makeAdmin(store, "https://\(address)")
         }
         print("✓ the store is made")
         let ring = KeyRing(first: .random())
@@ -67,6 +71,7 @@ package enum InitCommand {
             )
         )
         try host.start()
+        if let link { print("Sign in as admin, once: \(link)") }
         let isAlone = url.hasPrefix("sqlite:") || host.plan.address?.isLoopback == true
         print(
             isAlone

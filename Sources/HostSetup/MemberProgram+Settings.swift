@@ -49,10 +49,42 @@ extension MemberProgram {
         .duration("grace", "DURATION", "How long runs may finish on a stop (20s)"),
     ]
 
+    private static let masterOptions: [Option] = [
+        .text(
+            "public-url",
+            "URL",
+            "What browsers call, if not this master itself; links begin with it"
+        ),
+        .repeated("trusted-proxy", "ADDRESS", "A reverse proxy whose X-Forwarded-For is believed"),
+        .number(
+            "token-rate",
+            "N",
+            "Requests a second of one token or user; 0: any (2000)",
+            in: 0...1_000_000
+        ),
+        .number(
+            "tenant-rate",
+            "N",
+            "Requests a second about one tenant; 0: any (5000)",
+            in: 0...1_000_000
+        ),
+        .duration("audit-age", "DURATION", "How long the audit log is kept (365d)"),
+        .text("oidc-issuer", "URL", "Turns single sign-on on, with this OpenID Connect provider"),
+        .text("oidc-client-id", "ID", "What Rota is called at the provider (rota)"),
+        .text("oidc-client-secret-file", "FILE", "A file with its secret there", from: .files),
+        .repeated(
+            "oidc-role",
+            "GROUP=ROLE@TENANT",
+            "What a group may do; the tenant * is the whole cluster"
+        ),
+        .text("oidc-groups-claim", "NAME", "The claim that lists the groups (groups)"),
+        .text("oidc-scopes", "WORDS", "What the provider is asked for (openid profile email)"),
+    ]
+
     /// The flags of the running daemon.
     package var options: [Option] {
         switch self {
-        case .master: MemberOptions.shared + TLSSettings.issuerOptions
+        case .master: MemberOptions.shared + TLSSettings.issuerOptions + Self.masterOptions
         case .node: MemberOptions.shared + Self.nodeOptions
         }
     }

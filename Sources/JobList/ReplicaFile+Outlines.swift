@@ -125,6 +125,17 @@ extension Connection {
         try counts.write(to: self)
     }
 
+    /// Makes the columns anew if release 0.1.0 has written some: it left most tenants out.
+    func addTenantsToOutlines() throws(SQLiteError) {
+        // The tenant comes last, and no other member ends in a quotation mark.
+        let sql = "SELECT EXISTS(SELECT 1 FROM outline WHERE substr(body, -2, 1)<>x'22')"
+        guard try integer(sql) == 1 else { return }
+        try inTransaction { () throws(SQLiteError) in
+            try execute("DELETE FROM outline")
+            try enterAll()
+        }
+    }
+
     fileprivate func addOutline(_ bytes: [UInt8], _ digest: Digest) throws(SQLiteError) -> Int64 {
         let sql = "INSERT INTO outline(digest, users, body) VALUES (?, 1, ?)"
         try prepare(sql).run {

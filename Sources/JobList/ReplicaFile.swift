@@ -131,6 +131,7 @@ final class ReplicaFile {
                 try connection.enterAll()
             }
         }
+        try connection.addTenantsToOutlines()
         let end = try connection.lastLogged()
         guard let end, end.number >= meta.nextLogged else {
             guard (end?.position ?? meta.floor) == meta.position else { return .damaged }

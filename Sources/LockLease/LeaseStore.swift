@@ -25,6 +25,9 @@ package import Vocabulary
 ///    store, and ``WitnessedStore`` looks at its history before anything is decided by it. A store
 ///    whose file cannot be exchanged under it need not do so.
 ///
+/// A call with `posting` makes those writes to the ledger in its own commit, if it changes anything
+/// itself. So a repetition posts nothing.
+///
 /// Requests are remembered for a quarter of an hour. A claim that won nothing has changed nothing,
 /// so its repetition is decided afresh.
 ///
@@ -130,7 +133,8 @@ package protocol LeaseStore: Sendable {
     func commit(
         _ edits: [ObjectEdit],
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) async throws(StoreError) -> ChangeBatch
     /// The current state; deleted objects are answered too, as long as their tombstone is kept.
     func object(_ key: ObjectKey) async throws(StoreError) -> ObjectRecord?
@@ -146,6 +150,19 @@ package protocol LeaseStore: Sendable {
         after key: ObjectKey?,
         limit: Int
     ) async throws(StoreError) -> (records: [ObjectRecord], position: Position)
+
+    // MARK: The ledger
+
+    /// The values of those keys that have one, as of one moment.
+    func ledger(keys: [String]) async throws(StoreError) -> [String: [UInt8]]
+
+    /// The first `limit` entries in `range`, in order.
+    func ledger(in range: LedgerRange, limit: Int) async throws(StoreError) -> [LedgerEntry]
+
+    /// Makes `writes` in one commit; after an unknown outcome, read what there is.
+    ///
+    /// - Throws: ``StoreError/ledgerChanged(_:)``.
+    func post(_ writes: [LedgerWrite]) async throws(StoreError)
 
     // MARK: Runs
 
@@ -180,7 +197,8 @@ package protocol LeaseStore: Sendable {
     func trigger(
         _ job: ObjectKey,
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger
     /// Gives past instants of a job a run after all: one trigger each, in their order, all in one
     /// commit; answers what becomes of each instant, in the same order.
@@ -196,7 +214,8 @@ package protocol LeaseStore: Sendable {
     func backfill(
         _ order: BackfillOrder,
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) async throws(StoreError) -> [BackfillVerdict]
     /// Triggers that may be claimed now, oldest first: due by the store's clock, and not waiting
     /// for another run of their job.
@@ -210,7 +229,11 @@ package protocol LeaseStore: Sendable {
     /// Takes back a trigger of `job` that nobody has claimed; `nil`: there is none.
     ///
     /// An instant of the schedule that waited keeps the verdict `overlap`: that is why it had to.
-    func cancel(_ trigger: TriggerID, of job: UID) async throws(StoreError) -> Trigger?
+    func cancel(
+        _ trigger: TriggerID,
+        of job: UID,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> Trigger?
     /// When the next trigger that is not due yet will be, on the store's clock.
     func nextTrigger() async throws(StoreError) -> Instant?
 
@@ -219,10 +242,16 @@ package protocol LeaseStore: Sendable {
     /// Records an order to end `run`; a trigger that waits to retry it is removed as well.
     ///
     /// Repeating the order changes nothing. Answers the run as it stands; `nil`: there is none.
-    func kill(_ order: KillOrder) async throws(StoreError) -> RunRecord?
+    func kill(
+        _ order: KillOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> RunRecord?
     func run(_ id: RunID) async throws(StoreError) -> RunRecord?
     /// Run records, newest first.
     func runs(_ filter: RunFilter) async throws(StoreError) -> [RunRecord]
+    /// Of each job its open runs and its newest `count` closed ones, in one question.
+    func recentRuns(of jobs: [UID], count: Int) async throws(StoreError) -> RecentRuns
+
     /// The newest run of each job of `tenant` that has ended, where it ended as one of
     /// ``RunState/troubles``; newest first, deleted jobs left out.
     ///
@@ -295,5 +324,41 @@ extension LeaseStore {
             pulse = try await self.pulse()
         }
         return pulse
+    }
+}
+
+// MARK: - The same calls, with nothing to post
+
+extension LeaseStore {
+    package func commit(
+        _ edits: [ObjectEdit],
+        id: RequestID,
+        author: String
+    ) async throws(StoreError) -> ChangeBatch {
+        try await commit(edits, id: id, author: author, posting: [])
+    }
+
+    package func trigger(
+        _ job: ObjectKey,
+        id: RequestID,
+        author: String
+    ) async throws(StoreError) -> Trigger {
+        try await trigger(job, id: id, author: author, posting: [])
+    }
+
+    package func backfill(
+        _ order: BackfillOrder,
+        id: RequestID,
+        author: String
+    ) async throws(StoreError) -> [BackfillVerdict] {
+        try await backfill(order, id: id, author: author, posting: [])
+    }
+
+    package func cancel(_ trigger: TriggerID, of job: UID) async throws(StoreError) -> Trigger? {
+        try await cancel(trigger, of: job, posting: [])
+    }
+
+    package func kill(_ order: KillOrder) async throws(StoreError) -> RunRecord? {
+        try await kill(order, posting: [])
     }
 }

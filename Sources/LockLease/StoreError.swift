@@ -13,6 +13,8 @@ package enum StoreError: Error, Equatable, Sendable {
     case nodeNameInUse(SessionView)
     /// An edit expected another version; nothing was applied.
     case conflict(EditConflict)
+    /// This key of the ledger has not the value that was expected; nothing was changed.
+    case ledgerChanged(String)
     /// The wanted history is gone; start from a snapshot.
     case compacted(floor: Revision)
     case noSuchJob(ObjectKey)
@@ -58,6 +60,7 @@ extension StoreError: CustomStringConvertible {
             """
         case .conflict(let conflict):
             "\(conflict.key) is not at the expected \(conflict.expected). Read it again, then retry"
+        case .ledgerChanged(let key): "others are changing \(key) (nothing was changed); try again"
         case .compacted(let floor):
             "history before \(floor) is gone; list again and watch from the list's revision"
         case .noSuchJob(let key): "there is no job \(key.name)"

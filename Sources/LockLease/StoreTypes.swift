@@ -244,6 +244,8 @@ package enum ClaimOutcome: Equatable, Sendable {
     case early(clock: Instant)
     /// The job is deleted or was never there.
     case gone
+    /// Its runs would exceed the tenant's ``RunQuota``: nothing starts, the cursor did not move.
+    case overQuota
 }
 
 /// Permission to start one run.
@@ -317,6 +319,22 @@ package struct RunFilter: Equatable, Sendable {
     package var limit = 50
 
     package init() {}
+}
+
+/// The latest runs of some jobs.
+package struct RecentRuns: Equatable, Sendable {
+    /// Newest first.
+    package let runs: [UID: [RunRecord]]
+    /// Those of them that are open, and whose session has ended.
+    package let lost: Set<RunID>
+
+    init(_ found: [RunRecord], sessions: [SessionView]) {
+        let living = Set(sessions.filter { $0.isLive && !$0.isGone }.map(\.id))
+        runs = Dictionary(grouping: found, by: \.key.job).mapValues {
+            $0.count == 1 ? $0 : $0.sorted { $0.id > $1.id }
+        }
+        lost = Set(found.filter { $0.state.isOpen && !living.contains($0.session) }.map(\.id))
+    }
 }
 
 /// How long closed things stay.

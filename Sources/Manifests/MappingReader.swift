@@ -127,6 +127,28 @@ struct MappingReader {
         return instant
     }
 
+    func role(_ name: String) -> Role? {
+        guard let value = fields[name] else { return nil }
+        let role = value.string.flatMap(Role.init(word:))
+        if role == nil { wrong(name, value, write: "reader, operator, editor or admin") }
+        return role
+    }
+
+    /// What `read` makes of a request's mapping of `known` names, or all faults at once.
+    static func read<Result>(
+        _ value: Value,
+        at pointer: String = "#",
+        known: [String],
+        _ read: (Self) -> Result
+    ) throws(Problem) -> Result {
+        let faults = FaultList()
+        let result = Self(value, at: "#", known: known, faults: faults).map(read)
+        guard let result, faults.faults.isEmpty else {
+            throw Problem(DocumentFaults(faults.faults), pointer: pointer)
+        }
+        return result
+    }
+
     /// A list of texts, none empty, none twice.
     func texts(_ name: String, count: Int, limit: Int) -> [String]? {
         guard let value = fields[name] else { return nil }

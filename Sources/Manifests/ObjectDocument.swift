@@ -5,6 +5,11 @@ package import Vocabulary
 
 /// Turns records into what people and programs read.
 package enum ObjectDocument {
+    /// What the cluster says of an object; whoever sends back what he got may leave these in.
+    package static let readOnlyFields = [
+        "uid", "rev", "created", "updated", "updated_by", "status",
+    ]
+
     /// `{kind, tenant, name, uid, version, rev, created, updated, updated_by, spec, …}`.
     ///
     /// A job's `pause` stands beside its `spec`; its past eras are not shown. A deleted object has

@@ -22,25 +22,21 @@ package enum OutlineForm {
         var scanner = FieldScanner(body)
         var outline = Array("{".utf8)
         outline.reserveCapacity(256)
-        var (hasSpec, hasCalendar) = (false, false)
+        var hasSpec = false
         let isSound = scanner.forEachField { key, scanner in
             switch key {
             case "eras", "pause":
                 guard let value = scanner.value() else { return false }
                 append(key, body[value], to: &outline)
-                hasCalendar = hasCalendar || mentionsCalendar(body[value])
                 return true
             case "spec":
                 hasSpec = true
-                let start = outline.count
-                guard appendSpec(&scanner, body, to: &outline) else { return false }
-                hasCalendar = hasCalendar || mentionsCalendar(outline[start...])
-                return true
+                return appendSpec(&scanner, body, to: &outline)
             case _: return false
             }
         }
         guard isSound, hasSpec, scanner.isAtEnd else { return nil }
-        if hasCalendar { append("tenant", JSON.bytes(.string(tenant))[...], to: &outline) }
+        append("tenant", JSON.bytes(.string(tenant))[...], to: &outline)
         outline.append(UInt8(ascii: "}"))
         return outline
     }
@@ -78,17 +74,6 @@ package enum OutlineForm {
         object.append(UInt8(ascii: "\""))
         object.append(UInt8(ascii: ":"))
         object += value
-    }
-
-    /// Whether there may be a calendar in it; more words than calendars mention them.
-    private static func mentionsCalendar(_ bytes: ArraySlice<UInt8>) -> Bool {
-        let word = Array("\"calendar\"".utf8)
-        var place = bytes.startIndex
-        while let start = bytes[place...].firstIndex(of: word[0]) {
-            if bytes[start...].starts(with: word) { return true }
-            place = start + 1
-        }
-        return false
     }
 
     /// Reads what ``bytes(of:in:)`` has cut out.

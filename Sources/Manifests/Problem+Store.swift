@@ -4,6 +4,13 @@ package import LockLease
 package import Vocabulary
 
 extension Problem {
+    /// Others have changed what a write to the ledger was decided by.
+    package static let overtaken = Self(
+        .conflict,
+        "Others are changing the same; nothing was changed.",
+        hint: "the same again"
+    )
+
     /// The refusal of a run that is not there, or is another tenant's.
     package static func noRun(_ id: RunID) -> Self {
         Self(.notFound, "There is no run \(id).", hint: "rota run list")
@@ -15,6 +22,7 @@ extension Problem {
         case .unavailable, .unknown, .sessionLost, .nodeNameInUse, .historyRegressed, .anotherStore,
             .corrupt, .incompatible:
             self.init(.unavailable, error.description, hint: "rota status")
+        case .ledgerChanged: self = .overtaken
         case .conflict(let conflict): self.init(conflict)
         case .tooLarge: self.init(.tooLarge, error.description)
         case .compacted: self.init(.revisionExpired, error.description)
@@ -55,7 +63,10 @@ extension Problem {
                 (version \(version) → \(current.version)).
                 """,
                 hint: "rota \(noun) \(isNode ? "list" : "show \(name)"), then repeat your change",
-                extra: ["current_version": .integer(current.version.rawValue)]
+                extra: [
+                    "current_version": .integer(current.version.rawValue),
+                    "current": ObjectDocument.value(of: current),
+                ]
             )
         case .any:
             self.init(.notFound, "There is no \(noun) \(name).", hint: "rota \(noun) list")

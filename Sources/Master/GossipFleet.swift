@@ -12,6 +12,8 @@ struct GossipFleet: Fleet {
 
     var nodes: [NodeName] { gossip.members.filter { $0.role == .node }.map(\.name) }
 
+    var ignoringQuotas: [NodeName] { gossip.members.lacking(.runQuotas).map(\.name).sorted() }
+
     func tell(_ batch: ChangeBatch) { gossip.publish(batch) }
 
     func tell(_ order: KillOrder, to node: NodeName) async {

@@ -1,5 +1,6 @@
 // A running master: edits the list and issues kills, and holds nothing a node needs.
 
+internal import SignIn
 internal import CronEval
 internal import Gossip
 internal import JobList
@@ -16,7 +17,7 @@ package struct Master: Sendable {
     /// How long the store may be asked to wait for something new.
     private static let patience = Duration.seconds(1)
 
-    private let parts: MasterParts
+    let parts: MasterParts
     private let server: MemberServer
     /// Where the list stands, for gossip to tell.
     private let positions: AsyncStream<Position>
@@ -24,25 +25,26 @@ package struct Master: Sendable {
     /// Opens files and sockets.
     ///
     /// - Throws: The first thing that could not be opened, as a sentence.
-    package static func make(_ settings: MasterSettings, log: DaemonLog) async throws -> Master {
+    package static func make(
+        _ settings: MasterSettings,
+        api: APISettings = APISettings(),
+        log: DaemonLog
+    ) async throws -> Master {
         let server = try await MemberServer(settings, log: log)
         let (positions, queue) = AsyncStream.makeStream(
             of: Position.self,
             bufferingPolicy: .bufferingNewest(1)
         )
-        let parts = try await make(settings, server: server, log: log) { queue.yield($0) }
-        let authorizer = Authorizer(replica: parts.replica, keys: parts.keys.keys)
-        let router = MasterAPI.router(parts) { request async throws(Problem) in
-            try await authorizer.principal(of: request)
-        }
+        let parts = try await make(settings, api, server: server, log: log) { queue.yield($0) }
         // Tokens are in the list: without it nobody could sign in.
         _ = await parts.tailer.catchUp()
-        server.gate.open(router)
+        server.gate.open(MasterAPI.router(parts))
         return Master(parts: parts, server: server, positions: positions)
     }
 
     private static func make(
         _ settings: MasterSettings,
+        _ api: APISettings,
         server: MemberServer,
         log: DaemonLog,
         moved: @escaping @Sendable (Position) -> Void
@@ -64,8 +66,26 @@ package struct Master: Sendable {
             fleet: GossipFleet(gossip: services.gossip)
         )
         let schedules = JobSchedules(calendars: operations.calendars, zones: zones)
+        let scheme = settings.tls == nil ? "http" : "https"
+        let sessions = Sessions(
+            site: .init(
+                master: settings.name.text,
+                ownURL: "\(scheme)://\(server.address)",
+                publicURL: api.publicURL
+            ),
+            operations: operations,
+            authorizer: Authorizer(
+                replica: services.replica,
+                keys: services.keys.keys,
+                store: services.store
+            ),
+            provider: api.provider
+        )
         return MasterParts(
             settings: settings,
+            api: api,
+            sessions: sessions,
+            lastRuns: LastRuns(store: services.store),
             address: server.address,
             log: log,
             store: services.store,
@@ -119,6 +139,7 @@ package struct Master: Sendable {
         await withDiscardingTaskGroup { group in
             group.addTask { await follow() }
             group.addTask { await keepZones() }
+            group.addTask { await pruneLedger() }
             group.addTask { await server.renewCertificates(by: parts.client, parts.gossip) }
             group.addTask {
                 await ServiceManager.report {
@@ -126,6 +147,29 @@ package struct Master: Sendable {
                 }
             }
             for await position in positions { parts.gossip.listMoved(to: position) }
+        }
+    }
+
+    /// At a cluster's first start, makes its first user; answers the link by which he signs in.
+    func welcome() async -> String? {
+        let source = AuditSource(name: "rota-master", master: parts.settings.name.text)
+        return (try? await parts.operations.accounts.welcome(by: source)).map {
+            parts.sessions.site.link($0)
+        }
+    }
+
+    private func pruneLedger() async {
+        while (try? await Task.sleep(for: .seconds(300))) != nil {
+            do {
+                // The time that most members agree on: one wrong clock must not empty the log.
+                let now = parts.clock.now
+                try await parts.store.pruneLedger(at: now)
+                try await parts.store.pruneAudit(
+                    before: now.advanced(by: .zero - parts.api.auditAge)
+                )
+            } catch {
+                parts.log.warning("prune.failed", ["error": "\(error)"])
+            }
         }
     }
 

@@ -1,5 +1,7 @@
 // The command line of `rota-master`.
 
+internal import Operations
+internal import SignIn
 package import CommandTable
 internal import HostSetup
 internal import LockLease
@@ -18,6 +20,7 @@ package enum MasterCommand {
             CommandGroup("key", "The key that all members share"),
             CommandGroup("authority", "What members and clients trust certificates by"),
             CommandGroup("token", "Tokens for people and programs"),
+            CommandGroup("user", "People who sign in"),
             CommandGroup("store", "The store itself, whether or not members run"),
         ],
         commands: [
@@ -43,7 +46,7 @@ package enum MasterCommand {
                     Example("rota-master key generate", "Keep it in a file of mode 0600")
                 ]
             ),
-            AuthorityCommand.command,
+            AuthorityCommand.command, UserCommand.link,
         ] + TokenCommands.all + StoreCommands.all
     )
 
@@ -51,18 +54,14 @@ package enum MasterCommand {
     package static func main(_ words: [String]) async -> Int32 {
         await MemberProgram.master.main(words, table: table) { invocation in
             switch invocation.path {
-            case ["init"]:
-                return try await InitCommand.run(invocation) { store in
-                    try await TokenCommands.create(name: "admin", tenant: "*", role: .admin) {
-                        store
-                    }
-                }
+            case ["init"]: return try await InitCommand.run(invocation, makeAdmin: makeAdmin)
             case ["join"]: return try await JoinCommand.run(invocation, as: .master)
             case ["doctor"]:
                 return await LocalDoctor.run(invocation, as: .master) {
                     try MemberOptions($0).settings
                 }
             case ["authority", "generate"]: return try AuthorityCommand.run(invocation)
+            case ["user", "link"]: return try await UserCommand.run(invocation)
             case ["key", "generate"]:
                 print(SecretKey.random().base64)
                 return 0
@@ -79,7 +78,11 @@ package enum MasterCommand {
         let shared = try MemberOptions(invocation)
         let log = DaemonLog(name: shared.name.text, lowest: shared.logLevel)
         let stopping = StopSignals()
-        let master = try await Master.make(shared.settings, log: log)
+        let master = try await Master.make(
+            shared.settings,
+            api: try APISettings(invocation),
+            log: log
+        )
         log.info(
             "master.started",
             [
@@ -87,7 +90,23 @@ package enum MasterCommand {
                 "version": rotaVersion,
             ]
         )
+        if let link = await master.welcome() {
+            log.warning("user.first", ["name": "admin", "link": link])
+        }
         await master.run(until: stopping.requests)
         return 0
+    }
+
+    private static func makeAdmin(
+        in store: any LeaseStore,
+        at url: String
+    ) async throws -> (token: AccessToken, link: String?) {
+        let token = try await TokenCommands.create(name: "admin", tenant: "*", role: .admin) {
+            store
+        }
+        let code = try await Accounts(store: store) { SystemClock.wall }.welcome(
+            by: .command("init")
+        )
+        return (token, code.map { Sessions.Site(master: "", ownURL: url, publicURL: nil).link($0) })
     }
 }

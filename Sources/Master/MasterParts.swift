@@ -1,5 +1,6 @@
 // The parts of a running master, and small questions that several routes ask.
 
+internal import SignIn
 internal import CronEval
 internal import Gossip
 internal import HTTPService
@@ -16,6 +17,10 @@ internal import Vocabulary
 /// Everything a master consists of; none of it holds anything a node needs.
 struct MasterParts: Sendable {
     let settings: MasterSettings
+    let api: APISettings
+    let sessions: Sessions
+    let lastRuns: LastRuns
+    let jobTexts = JobTexts()
     /// Where others dial this master, `host:port`.
     let address: String
     let log: DaemonLog
@@ -79,5 +84,14 @@ struct MasterParts: Sendable {
     func liveSessions() async throws(Problem) -> Set<SessionID> {
         let views = try await ask { store async throws(StoreError) in try await store.sessions() }
         return Set(views.filter { $0.isLive && !$0.isGone }.map(\.id))
+    }
+
+    /// Who makes `call`, for operations.
+    func caller(_ call: Call) -> Caller { sessions.caller(of: call) }
+
+    /// The audit log's entry for what `call` does to the cluster.
+    func audit(_ action: String, _ subject: String, _ call: Call, diff: [String] = []) -> AuditEntry
+    {
+        AuditEntry(action, subject, by: caller(call).source, at: clock.now, diff: diff)
     }
 }

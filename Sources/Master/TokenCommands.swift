@@ -1,5 +1,6 @@
 // `rota-master token …`: who may call the cluster, and no longer.
 
+internal import Platform
 internal import CommandTable
 internal import Documents
 internal import LockLease
@@ -12,9 +13,7 @@ internal import Vocabulary
 
 /// Commands that write tokens into the store itself, so that they need no running master.
 enum TokenCommands {
-    /// Of a digest's 64 digits, those that people are shown.
-    private static let shownDigits = 12
-    /// Of those, the fewest that name a token.
+    /// Of an id's digits, the fewest that name a token.
     private static let fewestDigits = 6
     private static let pageLimit = 500
 
@@ -99,15 +98,7 @@ enum TokenCommands {
         in store: () throws -> any LeaseStore
     ) async throws -> AccessToken {
         let token = AccessToken.generate()
-        let edit = ObjectEdit(
-            key: Authorizer.key(of: token.digest),
-            expecting: .absent,
-            uid: Editor.newUID(),
-            change: .put(
-                body: Authorizer.body(name: name, tenant: tenant, role: role),
-                gate: nil
-            )
-        )
+        let edit = TokenScope(name: name, tenant: tenant, role: role).edit(for: token.digest)
         if let fault = StoredForm.faults(of: edit).first {
             throw MemberError("--name cannot be that: \(fault.detail)")
         }
@@ -124,8 +115,8 @@ enum TokenCommands {
     /// A table of `tokens`, its title first.
     static func lines(of tokens: [ObjectRecord]) -> [String] {
         let rows = tokens.map { record -> [String] in
-            let body = (try? JSON.parse(record.body)) ?? .null
-            let words = ["name", "tenant", "role"].map { body[$0]?.string ?? "?" }
+            let scope = TokenScope(record)
+            let words = [scope?.name, scope?.tenant, scope?.role.word].map { $0 ?? "?" }
             return [id(of: record)] + words.map(\.plain) + [record.createdAt.description]
         }
         let table = [["ID", "NAME", "TENANT", "ROLE", "MADE"]] + rows
@@ -147,7 +138,7 @@ enum TokenCommands {
             change: .delete
         )
         try await commit(edit, to: store, by: "token rm")
-        let name = (try? JSON.parse(token.body))?["name"]?.string ?? "?"
+        let name = TokenScope(token)?.name ?? "?"
         print("Token \(Self.id(of: token)) of \(name.plain) is taken back.")
         return 0
     }
@@ -173,7 +164,7 @@ enum TokenCommands {
     }
 
     private static func id(of record: ObjectRecord) -> String {
-        String(record.key.name.prefix(shownDigits))
+        TokenScope.id(of: record.key.name)
     }
 
     /// Every token that was not taken back, the oldest first.
@@ -195,7 +186,19 @@ enum TokenCommands {
         to store: any LeaseStore,
         by author: String
     ) async throws {
-        let id = RequestID(Hashing.digest(SecureRandom.bytes(16)).description)
-        _ = try await store.commit([edit], id: id, author: author)
+        let trail = EditTrail(by: .command(author), at: SystemClock.wall)
+        let writes = trail.writes(for: edit, replacing: try await store.object(edit.key))
+        _ = try await store.commit([edit], id: .random, author: author, posting: writes)
+    }
+}
+
+extension AuditSource {
+    /// Whoever has typed `rota-master words` on this host.
+    static func command(_ words: String) -> Self {
+        Self(
+            name: Terminal.environment["SUDO_USER"] ?? HostUser.own.name,
+            via: "rota-master \(words)",
+            master: Machine.hostName
+        )
     }
 }

@@ -1,48 +1,94 @@
 // Who asks, and what they may do.
 
+package import Manifests
 package import Vocabulary
 
-/// What a route asks of its caller.
+/// What a route asks of its caller, and so whose things it touches.
 package enum Access: Equatable, Sendable {
     /// Anybody, as for health.
     case open
+    /// Anybody who has signed in: it touches what is his own.
+    case signedIn
+    /// This role in the tenant that the request is about.
     case role(Role)
+    /// This role for the whole cluster: it touches what all tenants share.
+    case clusterRole(Role)
     /// Members of the cluster only.
     case cluster
+
+    /// As the API's description says it.
+    var words: String {
+        switch self {
+        case .open: "anybody"
+        case .signedIn: "signed in"
+        case .role(let role): "tenant \(role.word)"
+        case .clusterRole(let role): "cluster \(role.word)"
+        case .cluster: "member"
+        }
+    }
 }
 
 /// The caller of one request.
 package struct Principal: Equatable, Sendable {
     package let name: String
-    /// `*`: every tenant.
-    package let tenant: String
-    package let role: Role
+    /// By tenant.
+    package let roles: [String: Role]
+    /// Counts in every tenant, too.
+    package let clusterRole: Role?
     /// A node or master rather than a person.
     package let isMember: Bool
+    /// The digest of the token whose rights these are.
+    package internal(set) var token: String?
+    package internal(set) var scope: TokenScope?
+    /// The id of the browser's session.
+    package var session: String?
 
+    /// Somebody with one role; `tenant` is `*` if that is for the cluster.
     package init(name: String, tenant: String, role: Role, isMember: Bool = false) {
         self.name = name
-        self.tenant = tenant
-        self.role = role
+        roles = tenant == "*" || tenant.isEmpty ? [:] : [tenant: role]
+        clusterRole = tenant == "*" ? role : nil
         self.isMember = isMember
+    }
+
+    package init(_ user: User) {
+        (name, roles, clusterRole, isMember) = (user.name, user.roles, user.clusterRole, false)
     }
 
     package static let anonymous = Self(name: "", tenant: "", role: .reader)
 
-    /// Whether this caller may do what `access` guards.
-    package func may(_ access: Access) -> Bool {
-        switch access {
-        case .open: true
-        case .role(let needed): isMember || (!tenant.isEmpty && role >= needed)
-        case .cluster: isMember
-        }
+    /// The tenant of a request that names none.
+    package var home: String {
+        role(in: "default") == nil ? roles.keys.min() ?? "default" : "default"
     }
 
-    /// The tenant a request is about; `nil` if it is another's.
-    ///
-    /// `wanted`: The request's `tenant` parameter.
-    package func tenant(wanted: String?) -> String? {
-        guard let wanted else { return tenant == "*" ? "default" : tenant }
-        return tenant == "*" || tenant == wanted ? wanted : nil
+    /// `nil`: for this caller there is no such tenant.
+    package func role(in tenant: String) -> Role? {
+        [roles[tenant], clusterRole].compactMap(\.self).max()
+    }
+
+    /// Refuses a caller who may not do in `tenant` what `access` guards.
+    func demand(_ access: Access, in tenant: String) throws(Problem) {
+        if access == .open || access == .signedIn { return }
+        guard let role = role(in: tenant) else { throw .noTenant(tenant) }
+        switch access {
+        case .role(let needed) where role < needed:
+            throw .needs(needed, ofCluster: false, name, is: role, in: tenant)
+        case .clusterRole(let needed) where clusterRole.map({ $0 < needed }) ?? true:
+            throw .needs(needed, ofCluster: true, name, is: role, in: tenant)
+        case .cluster where !isMember:
+            throw Problem(
+                .notAllowed,
+                "\(name) is \(role.word); this needs a member of the cluster."
+            )
+        case .open, .signedIn, .role, .clusterRole, .cluster: break
+        }
+    }
+}
+
+extension Problem {
+    /// The refusal of a tenant that is not there, or is somebody else's.
+    package static func noTenant(_ name: String) -> Self {
+        Self(.notFound, "There is no tenant \(name.plain) here.", hint: "rota tenant list")
     }
 }

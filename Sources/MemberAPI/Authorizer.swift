@@ -1,5 +1,9 @@
 // Tells callers apart by their bearer token.
 
+internal import Synchronization
+internal import Platform
+internal import Manifests
+package import LockLease
 internal import Documents
 package import HTTPService
 package import JobList
@@ -8,23 +12,17 @@ internal import Sealing
 package import Vocabulary
 
 /// Knows the tokens of people, from the list, and those of the cluster's members.
-package struct Authorizer: Sendable {
+package final class Authorizer: Sendable {
     private let replica: Replica
     private let keys: GossipKeys
+    private let store: any LeaseStore
+    /// When the use of each token was last written down.
+    private let recorded = Mutex<[String: MonotonicInstant]>([:])
 
-    package init(replica: Replica, keys: GossipKeys) {
+    package init(replica: Replica, keys: GossipKeys, store: any LeaseStore) {
         self.replica = replica
         self.keys = keys
-    }
-
-    /// Where the token with this digest is kept in the list.
-    package static func key(of digest: Digest) -> ObjectKey {
-        ObjectKey(tenant: "system", kind: .token, name: digest.description)
-    }
-
-    /// The body of a token's object; the token itself is stored nowhere.
-    package static func body(name: String, tenant: String, role: Role) -> [UInt8] {
-        JSON.bytes(["name": .string(name), "tenant": .string(tenant), "role": .string(role.word)])
+        self.store = store
     }
 
     /// The caller of `request`; anonymous without a token.
@@ -46,10 +44,16 @@ package struct Authorizer: Sendable {
                 hint: "rota context show"
             )
         }
-        let record = try? await replica.record(Self.key(of: token.digest))
-        guard let record, !record.isDeleted, let body = try? JSON.parse(record.body),
-            let name = body["name"]?.string, let tenant = body["tenant"]?.string,
-            let role = body["role"]?.string.flatMap(Role.init(word:))
+        return try await principal(ofToken: token.digest.description, from: request.peer)
+    }
+
+    /// Whoever has the token with `digest`, and uses it from `address`.
+    package func principal(
+        ofToken digest: String,
+        from address: String
+    ) async throws(Problem) -> Principal {
+        guard let record = try? await replica.record(TokenScope.key(of: digest)),
+            let scope = TokenScope(record)
         else {
             throw Problem(
                 .notSignedIn,
@@ -57,6 +61,29 @@ package struct Authorizer: Sendable {
                 hint: "rota context show"
             )
         }
-        return Principal(name: name, tenant: tenant, role: role)
+        if let end = scope.expires, end <= SystemClock.wall {
+            throw Problem(
+                .notSignedIn,
+                "The token ran out at \(end).",
+                hint: "Ask an admin: rota token create"
+            )
+        }
+        recordUse(of: digest, from: address)
+        var principal = Principal(name: scope.name, tenant: scope.tenant, role: scope.role)
+        (principal.token, principal.scope) = (digest, scope)
+        return principal
+    }
+
+    /// Once a minute, and beside the request: a token works while the store is away.
+    private func recordUse(of digest: String, from address: String) {
+        let now = SystemClock.monotonic
+        let isDue = recorded.withLock { times in
+            if let last = times[digest], last.duration(to: now) < .seconds(60) { return false }
+            times[digest] = now
+            return true
+        }
+        guard isDue else { return }
+        let use = JSON.bytes(["at": .of(SystemClock.wall), "address": .string(address)])
+        Task { [store] in try? await store.post([.put(TokenScope.useKey(of: digest), use)]) }
     }
 }

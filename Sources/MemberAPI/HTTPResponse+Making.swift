@@ -25,4 +25,27 @@ extension HTTPResponse {
             body: .bytes(Array(text.utf8))
         )
     }
+
+    /// A page of a list.
+    package static func page(
+        _ items: [Value],
+        next: String? = nil,
+        _ more: [String: Value] = [:]
+    ) -> Self {
+        .json(Value.object(more).with(["items": .array(items), "next": .of(next)]))
+    }
+
+    /// The same document in YAML, for a request that names that first in `Accept`.
+    func asYAML(ifWantedBy request: HTTPRequest) -> Self {
+        guard request.header("accept")?.hasPrefix("application/yaml") == true,
+            headers.first?.value == "application/json", case .bytes(let bytes) = body,
+            let value = try? JSON.parse(bytes)
+        else { return self }
+        return Self(
+            status: status,
+            headers: [("Content-Type", "application/yaml"), ("Vary", "Accept")]
+                + headers.dropFirst(),
+            body: .bytes(Array(YAML.text(value, keyOrder: YAML.manifestOrder).utf8))
+        )
+    }
 }

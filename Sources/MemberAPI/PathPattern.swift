@@ -15,14 +15,23 @@ package struct PathPattern: Sendable {
     ///
     /// `path`: As sent, percent-encoded: an encoded slash stays inside its segment.
     package func match(_ path: String) -> [String: String]? {
-        let (theirs, theirVerb) = Self.split(path)
+        match(Self(path))
+    }
+
+    /// The same for a path that has been taken apart already.
+    func match(_ path: Self) -> [String: String]? {
+        let (theirs, theirVerb) = (path.segments, path.verb)
         guard theirs.count == segments.count, theirVerb == verb else { return nil }
         var captures: [String: String] = [:]
         for (pattern, text) in zip(segments, theirs) {
             if pattern.hasPrefix("{") {
                 let decoded = PercentCoding.decode(text)
-                // A broken escape, or bytes that are no UTF-8: no name holds either.
-                guard !decoded.contains("%"), !decoded.contains("\u{FFFD}") else { return nil }
+                // A broken escape, NUL, or bytes that are no UTF-8: no name holds any of these.
+                guard
+                    !decoded.unicodeScalars.contains(where: {
+                        ["%", "\u{FFFD}", "\0"].contains($0)
+                    })
+                else { return nil }
                 captures[String(pattern.dropFirst().dropLast())] = decoded
             } else if pattern != text {
                 return nil

@@ -8,7 +8,8 @@ extension Problem.Kind {
     package var status: Int {
         switch self {
         case .notSignedIn: 401
-        case .notAllowed: 403
+        case .notAllowed, .quota: 403
+        case .rateLimited: 429
         case .notFound: 404
         case .method: 405
         case .badRequest: 400
@@ -44,6 +45,8 @@ extension Problem.Kind {
         case .nodeDown: "The node does not answer"
         case .unavailable: "Not available just now"
         case .storageFull: "The disk is full"
+        case .quota: "Over a quota"
+        case .rateLimited: "Too many requests"
         case .range: "There are no such bytes"
         }
     }
@@ -70,7 +73,8 @@ extension Problem {
         var headers = [(name: "Content-Type", value: "application/problem+json")]
         switch kind {
         case .notSignedIn: headers.append((name: "WWW-Authenticate", value: "Bearer"))
-        case .unavailable, .nodeDown: headers.append((name: "Retry-After", value: "1"))
+        case .unavailable, .nodeDown, .rateLimited:
+            headers.append((name: "Retry-After", value: "\(extra["retry_after"]?.integer ?? 1)"))
         case _: break
         }
         return HTTPResponse(

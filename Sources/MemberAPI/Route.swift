@@ -16,12 +16,15 @@ package struct Route: Sendable {
     /// Every parameter it knows, but for `tenant`, which all do.
     package let parameters: [Parameter]
     package let body: BodyRule
-    package let answer: Answer
+    /// What the API's description says of it; `nil` for what is no part of the API.
+    package let about: RouteDescription?
+    package var answer: Answer
 
     package init(
         _ method: String,
         _ pattern: String,
         _ access: Access,
+        _ about: RouteDescription? = nil,
         takes parameters: [Parameter] = [],
         body: BodyRule = [],
         _ answer: @escaping Answer
@@ -29,6 +32,7 @@ package struct Route: Sendable {
         self.method = method
         self.pattern = pattern
         self.access = access
+        self.about = about
         self.parameters = parameters
         self.body = body
         self.answer = answer
@@ -44,7 +48,7 @@ package struct Route: Sendable {
     private var isStrict: Bool {
         switch access {
         case .open, .cluster: false
-        case .role: true
+        case .signedIn, .role, .clusterRole: true
         }
     }
 }
@@ -61,8 +65,7 @@ extension Route {
         try checkConditions(of: request)
         guard let members = body.members else { return nil }
         guard !request.body.isEmpty else { return [:] }
-        try Self.checkMediaType(of: request)
-        let document = try Call.document(request.body)
+        let document = try Self.read(request)
         for (name, reason) in body.missing.sorted(by: { $0.key < $1.key })
         where document[name] != nil {
             throw Problem(
@@ -81,6 +84,9 @@ extension Route {
         for (name, value) in request.query where !(name.isEmpty && value.isEmpty) {
             guard let parameter = known.first(where: { $0.name == name }) else {
                 throw unknown(name)
+            }
+            guard !value.utf8.contains(0) else {
+                throw Problem(.badRequest, "\(name) has a NUL in it; remove it.")
             }
             let isFirst = seen.insert(name).inserted
             guard isFirst || parameter.form == .words else {
@@ -124,6 +130,27 @@ extension Route {
             "There is no parameter \(shown) here\(near ?? ".")",
             hint: "\(method) \(pattern) takes \(names.joined(separator: ", "))"
         )
+    }
+
+    private static func read(_ request: HTTPRequest) throws(Problem) -> Value {
+        guard request.header("content-type")?.hasPrefix("application/yaml") == true else {
+            try checkMediaType(of: request)
+            return try Call.document(request.body)
+        }
+        let documents: [Value]
+        do throws(DocumentError) {
+            documents = try YAML.parse(request.body, texts: .ofManifests)
+        } catch {
+            throw Problem(.badRequest, "The body is not YAML: \(error)")
+        }
+        guard documents.count == 1, documents[0].object != nil else {
+            throw Problem(
+                .badRequest,
+                "The body is not one mapping.",
+                hint: "POST /v1/apply takes several under items"
+            )
+        }
+        return documents[0]
     }
 
     /// Refuses a body that is named as something else than JSON.

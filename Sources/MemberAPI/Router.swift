@@ -1,5 +1,6 @@
 // From a request to the one function that answers it, with authorisation on the way.
 
+internal import Manifests
 package import HTTPService
 internal import Vocabulary
 
@@ -8,6 +9,9 @@ package struct Router: Sendable {
     package typealias Identify = @Sendable (HTTPRequest) async throws(Problem) -> Principal
 
     package let routes: [Route]
+    /// The addresses of reverse proxies that say truly whom they pass a request on for.
+    package var trustedProxies: Set<String> = []
+    private let patterns: [PathPattern]
     private let identify: Identify
     private let hasTenant: @Sendable (String) async -> Bool
     private let finish: @Sendable (HTTPRequest, HTTPResponse) -> HTTPResponse
@@ -24,12 +28,21 @@ package struct Router: Sendable {
         finish: @escaping @Sendable (HTTPRequest, HTTPResponse) -> HTTPResponse
     ) {
         self.routes = routes
+        patterns = routes.map { PathPattern($0.pattern) }
         self.identify = identify
         self.hasTenant = hasTenant
         self.finish = finish
     }
 
     package func answer(_ request: HTTPRequest) async -> HTTPResponse {
+        var request = request
+        // Each proxy adds its client at the end; what stands before that, anybody may have written.
+        var hops = request.headers.filter { $0.name == "x-forwarded-for" }.flatMap {
+            $0.value.split { $0 == "," || $0 == " " }
+        }
+        while trustedProxies.contains(request.peer), let hop = hops.popLast() {
+            request.peer = String(hop.prefix(64))
+        }
         do throws(Problem) {
             return finish(request, try await dispatch(request))
         } catch {
@@ -40,8 +53,9 @@ package struct Router: Sendable {
     private func dispatch(_ request: HTTPRequest) async throws(Problem) -> HTTPResponse {
         let method = request.method == "HEAD" ? "GET" : request.method
         var others: Set<String> = []
-        for route in routes {
-            guard let captures = PathPattern(route.pattern).match(request.path) else { continue }
+        let path = PathPattern(request.path)
+        for (route, pattern) in zip(routes, patterns) {
+            guard let captures = pattern.match(path) else { continue }
             guard route.method == method else {
                 others.insert(route.method)
                 continue
@@ -66,50 +80,70 @@ package struct Router: Sendable {
             )
         }
         let principal = try await identify(request)
-        guard principal.may(route.access) else {
-            guard principal != .anonymous else { throw Self.notSignedIn }
-            throw Problem(
-                .notAllowed,
-                "\(principal.name) is \(principal.role.word); this needs \(route.access.words)."
-            )
-        }
-        let tenant = try await tenant(of: request, principal, route)
-        let body = try route.document(of: request)
-        return try await route.answer(
+        guard principal != .anonymous else { throw Self.notSignedIn }
+        let wanted = captures["tenant"] ?? request.parameter("tenant")
+        let tenant = wanted == "*" ? principal.home : wanted ?? principal.home
+        try principal.demand(route.access, in: tenant)
+        try Self.demandApp(of: principal, route, captures)
+        try await checkName(of: wanted, principal, route)
+        var response = try await route.answer(
             Call(
                 request: request,
                 principal: principal,
                 tenant: tenant,
-                isForAllTenants: request.parameter("tenant") == "*" && principal.tenant == "*",
+                isForAllTenants: wanted == "*" && principal.clusterRole != nil,
                 captures: captures,
-                body: body
+                body: try route.document(of: request)
             )
         )
+        if case .stream(let feed) = response.body, feed.isEndless, !principal.isMember {
+            response.body = .stream(
+                GuardedFeed(feed) { [identify] in
+                    do throws(Problem) { return try await identify(request) == principal } catch {
+                        return error.kind != .notSignedIn
+                    }
+                }
+            )
+        }
+        return response.asYAML(ifWantedBy: request)
     }
 
-    private func tenant(
-        of request: HTTPRequest,
+    /// A token of an app reaches its jobs by their names; whoever finds a run looks at its job.
+    private static func demandApp(
+        of principal: Principal,
+        _ route: Route,
+        _ captures: [String: String]
+    ) throws(Problem) {
+        guard let app = principal.scope?.app, route.access != .signedIn,
+            !route.pattern.hasPrefix("/v1/runs/{id}")
+        else { return }
+        guard route.pattern.hasPrefix("/v1/jobs/{name}"),
+            TokenScope.app(app, reaches: captures["name"] ?? "")
+        else {
+            throw Problem(
+                .notAllowed,
+                "This token is for the app \(app): it reaches the jobs \(app)/… and their runs."
+            )
+        }
+    }
+
+    private func checkName(
+        of tenant: String?,
         _ principal: Principal,
         _ route: Route
-    ) async throws(Problem) -> String {
-        let wanted = request.parameter("tenant")
-        if wanted == "*" {
-            guard route.listsAllTenants else {
-                throw Problem(
-                    .badRequest,
-                    "tenant=* stands for all tenants, and this is about one.",
-                    hint: "Write its name, or leave tenant out"
-                )
-            }
-            return principal.tenant(wanted: nil) ?? ""
+    ) async throws(Problem) {
+        guard let tenant, principal.roles[tenant] == nil, !ObjectKey.isValid(name: tenant) else {
+            return
         }
-        guard let tenant = principal.tenant(wanted: wanted) else {
-            throw Problem(.notFound, "There is no tenant \((wanted ?? "").plain) here.")
+        if tenant == "*" {
+            if route.listsAllTenants { return }
+            throw Problem(
+                .badRequest,
+                "tenant=* stands for all tenants, and this is about one.",
+                hint: "Write its name, or leave tenant out"
+            )
         }
         // Of a release that took any name, things may be left; they can be read and removed.
-        let isSound =
-            wanted == nil || tenant == principal.tenant || ObjectKey.isValid(name: tenant)
-        if isSound { return tenant }
         guard await hasTenant(tenant) else {
             throw Problem(
                 .badRequest,
@@ -117,7 +151,6 @@ package struct Router: Sendable {
                 hint: "Write a-z, 0-9, and . _ / - after the first letter"
             )
         }
-        return tenant
     }
 
     private static func wrongMethod(_ request: HTTPRequest, _ others: Set<String>) -> HTTPResponse {
@@ -139,14 +172,4 @@ package struct Router: Sendable {
         "Send a token: Authorization: Bearer rota_….",
         hint: "rota context add NAME --url URL --token-file FILE"
     )
-}
-
-extension Access {
-    var words: String {
-        switch self {
-        case .open: "nothing"
-        case .role(let role): role.word
-        case .cluster: "a member of the cluster"
-        }
-    }
 }

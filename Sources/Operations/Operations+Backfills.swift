@@ -114,7 +114,7 @@ extension Operations {
                 case .change(let request): RequestID("\(request.text)+\(start)")
                 case .trial: RequestID.random
                 }
-            verdicts += try await write(order, id: id, author: caller.name)
+            verdicts += try await write(order, id: id, as: caller)
         }
         return verdicts
     }
@@ -123,12 +123,19 @@ extension Operations {
     private func write(
         _ order: BackfillOrder,
         id: RequestID,
-        author: String
+        as caller: Caller
     ) async throws(Problem) -> [BackfillVerdict] {
+        let span = (order.instants.prefix(1) + order.instants.suffix(1)).map(\.description)
+        let entry = audit(
+            "job.backfill",
+            order.job.name,
+            by: caller,
+            diff: ["instants: \(span.joined(separator: " … "))"]
+        )
         var attempt = 0
         while true {
             do throws(StoreError) {
-                return try await store.backfill(order, id: id, author: author)
+                return try await store.backfill(order, id: id, author: caller.name, posting: entry)
             } catch {
                 attempt += 1
                 guard case .unknown = error, attempt < 5 else { throw Problem(error) }

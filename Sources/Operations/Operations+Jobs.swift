@@ -96,9 +96,11 @@ extension Operations {
         return try await editor.change(edit, as: caller, intent)
     }
 
-    private func putJob(
+    /// `former`: The version that `value` is of; then the tenant's defaults add nothing.
+    func putJob(
         _ name: String,
         _ value: Value,
+        restoring former: Value? = nil,
         expecting expectation: ObjectExpectation,
         as caller: Caller,
         _ intent: Intent
@@ -109,13 +111,19 @@ extension Operations {
         let expecting =
             try expectation.edit(of: key, on: present)
             ?? present.map { .version($0.version) } ?? .absent
+        let value =
+            former != nil
+            ? value : try await editor.tenant(key.tenant).completing(value, replacing: present)
         let spec = try await editor.spec(value, tenant: key.tenant)
         if case .version = expecting { _ = try await editor.record(key) }
         let moment = await clock.moment()
+        let pause = former?["pause"].map {
+            Pause(reason: $0.text("reason"), since: moment, until: $0["until"]?.instant)
+        }
         let job =
             if let present, expecting != .absent {
                 Editor.job(present, replacedBy: spec, at: moment)
-            } else { Job(spec: spec) }
+            } else { Job(spec: spec, pause: pause?.until ?? .endOfTime > moment ? pause : nil) }
         let edit = Editor.put(job, as: key, expecting: expecting)
         let record = try await editor.change(edit, as: caller, intent)
         return WrittenObject(record: record, isNew: present == nil)

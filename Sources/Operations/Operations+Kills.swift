@@ -32,7 +32,10 @@ extension Operations {
             requestedAt: clock.now
         )
         let marked = try await ask { store async throws(StoreError) in
-            try await store.kill(order)
+            try await store.kill(
+                order,
+                posting: audit("run.kill", run.name.name, by: caller, diff: ["run: \(id)"])
+            )
         }
         if run.state.isOpen { await fleet.tell(order, to: run.node) }
         return marked ?? run
@@ -41,7 +44,9 @@ extension Operations {
     /// The run called `id`, unless it is another tenant's.
     func run(_ id: RunID, of caller: Caller) async throws(Problem) -> RunRecord {
         let run = try await ask { store async throws(StoreError) in try await store.run(id) }
-        guard let run, run.name.tenant == caller.tenant else { throw .noRun(id) }
+        guard let run, run.name.tenant == caller.tenant,
+            TokenScope.app(caller.app, reaches: run.name.name)
+        else { throw .noRun(id) }
         return run
     }
 }

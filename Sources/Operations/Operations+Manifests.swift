@@ -41,7 +41,12 @@ extension Operations {
         try caller.demand(.applyManifests)
         guard manifests.count <= Self.manifestLimit else { throw .noManifests }
         let moment = await clock.moment()
-        var reader = ManifestReader(self, tenant: caller.tenant, moment: moment)
+        var reader = ManifestReader(
+            self,
+            tenant: caller.tenant,
+            defaults: try await editor.tenant(caller.tenant),
+            moment: moment
+        )
         var steps = try await reader.steps(of: manifests)
         if isPruning {
             let names = steps.filter { $0.kind == .job }.map(\.name)
@@ -62,21 +67,12 @@ extension Operations {
         keeping names: Set<String>
     ) async throws(Problem) -> [ManifestStep] {
         var steps: [ManifestStep] = []
-        var after: ObjectKey?
-        while true {
-            let page = try await editor.replica.page(
-                of: .job,
-                in: tenant,
-                after: after,
-                limit: 1_000
-            )
-            for record in page where !names.contains(record.key.name) {
-                let edit = Editor.delete(record, expecting: .version(record.version))
-                steps.append(ManifestStep(record.key, .delete, edit: edit))
-            }
-            guard let last = page.last else { return steps }
-            after = last.key
+        try await editor.replica.forEach(.job, in: tenant) { record in
+            guard !names.contains(record.key.name) else { return }
+            let edit = Editor.delete(record, expecting: .version(record.version))
+            steps.append(ManifestStep(record.key, .delete, edit: edit))
         }
+        return steps
     }
 }
 

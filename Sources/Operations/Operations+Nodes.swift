@@ -24,7 +24,6 @@ extension Operations {
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
         try caller.demand(.drainNode)
-        try caller.demandAllTenants(for: "nodes serve all of them")
         let nodes = fleet.nodes
         guard nodes.contains(name) else {
             let near = name.text.nearest(among: nodes.map(\.text))

@@ -75,7 +75,7 @@ extension Operations {
         let waiting = try await ask { store async throws(StoreError) in
             try await store.waitingTriggers(of: record.uid)
         }
-        return try await cancel(waiting)
+        return try await cancel(waiting, caller)
     }
 
     /// Takes back one start that waits; `id` is its number, as a list of them shows it.
@@ -90,7 +90,7 @@ extension Operations {
         let all = try await ask { store async throws(StoreError) in
             try await store.waitingTriggers(in: caller.tenant, limit: .max)
         }
-        let cancelled = try await cancel(all.filter { "\($0.id.rawValue)" == id })
+        let cancelled = try await cancel(all.filter { "\($0.id.rawValue)" == id }, caller)
         guard !cancelled.isEmpty else {
             throw Problem(
                 .notFound,
@@ -107,18 +107,30 @@ extension Operations {
         _ id: RequestID
     ) async throws(Problem) -> Trigger {
         let trigger = try await ask { store async throws(StoreError) in
-            try await store.trigger(job, id: id, author: caller.name)
+            try await store.trigger(
+                job,
+                id: id,
+                author: caller.name,
+                posting: audit("job.start", job.name, by: caller)
+            )
         }
         await fleet.tellOfStarts()
         return trigger
     }
 
     /// Takes back those of `triggers` that nobody has claimed yet.
-    private func cancel(_ triggers: [Trigger]) async throws(Problem) -> [Trigger] {
+    private func cancel(_ triggers: [Trigger], _ caller: Caller) async throws(Problem) -> [Trigger]
+    {
         var cancelled: [Trigger] = []
         for trigger in triggers {
+            let entry = audit(
+                "job.cancel",
+                trigger.name.name,
+                by: caller,
+                diff: ["instant: \(trigger.key.instant)"]
+            )
             let found = try await ask { store async throws(StoreError) in
-                try await store.cancel(trigger.id, of: trigger.key.job)
+                try await store.cancel(trigger.id, of: trigger.key.job, posting: entry)
             }
             if let found { cancelled.append(found) }
         }

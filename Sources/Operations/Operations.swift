@@ -34,7 +34,14 @@ package struct Operations: Sendable {
         clock: any EditTime,
         fleet: any Fleet
     ) {
-        editor = Editor(store: store, replica: replica, zones: zones, clock: clock, fleet: fleet)
+        editor = Editor(
+            store: store,
+            replica: replica,
+            tailer: tailer,
+            zones: zones,
+            clock: clock,
+            fleet: fleet
+        )
         calendars = CalendarCache(replica: replica)
         self.tailer = tailer
         self.fleet = fleet
@@ -42,6 +49,30 @@ package struct Operations: Sendable {
 
     var store: any LeaseStore { editor.store }
     var clock: any EditTime { editor.clock }
+
+    /// Who may sign in, and by what.
+    package var accounts: Accounts { Accounts(store: store) { clock.now } }
+
+    /// The audit log's entry for what `caller` does now, in his tenant.
+    func audit(
+        _ action: String,
+        _ subject: String,
+        by caller: Caller,
+        diff: [String] = []
+    ) -> [LedgerWrite] {
+        [
+            .audit(
+                AuditEntry(
+                    action,
+                    subject,
+                    in: caller.tenant,
+                    by: caller.source,
+                    at: clock.now,
+                    diff: diff
+                )
+            )
+        ]
+    }
 
     /// Calls the store, with its failures as refusals.
     func ask<Answer: Sendable>(
@@ -68,6 +99,9 @@ package protocol EditTime: Sendable {
 package protocol Fleet: Sendable {
     /// Every node that is known, also one that is down.
     var nodes: [NodeName] { get }
+
+    /// The members whose release would not obey a quota of runs.
+    var ignoringQuotas: [NodeName] { get }
 
     /// The list has changed.
     func tell(_ batch: ChangeBatch)

@@ -22,7 +22,11 @@ package struct Node: Sendable {
     package static func make(_ settings: NodeSettings, log: DaemonLog) async throws -> Node {
         let server = try await MemberServer(settings.member, log: log)
         let parts = try await NodeParts.make(settings, server: server, log: log)
-        let authorizer = Authorizer(replica: parts.replica, keys: parts.keys.keys)
+        let authorizer = Authorizer(
+            replica: parts.replica,
+            keys: parts.keys.keys,
+            store: parts.store
+        )
         server.gate.open(
             NodeAPI(node: parts).router { request async throws(Problem) in
                 try await authorizer.principal(of: request)
@@ -287,10 +291,12 @@ extension NodeParts {
                 _ = try await copies?.prune(at: policy.now)
                 try await restoredLogs.prune(policy)
                 // One node at a time is enough for the store: the first of the tailers.
-                let alive = gossip.members.filter { $0.state == .alive }.map(\.name)
-                let rows =
-                    TailerChoice.includes(settings.member.name, among: alive)
-                    ? try await store.prune(StoreRetention()) : 0
+                let alive = gossip.members.aliveNodes.map(\.name)
+                guard TailerChoice.includes(settings.member.name, among: alive) else { continue }
+                // A full store takes no sums, and must be pruned all the more.
+                try? await store.addUpRuns()
+                let rows = try await store.prune(StoreRetention())
+                try await store.pruneTotals(at: policy.now)
                 if rows > 0 { log.info("pruned", ["rows": "\(rows)"]) }
             } catch {
                 log.warning("prune.failed", ["error": "\(error)"])

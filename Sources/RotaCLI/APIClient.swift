@@ -134,7 +134,7 @@ final class APIClient: Sendable {
             let call = try call(method, url + path + self.query(query), headers, body, timeout)
             let answer: APIAnswer
             do throws(APITransportError) {
-                answer = try await world.transport.send(call)
+                answer = try await send(call)
             } catch {
                 reasons.append("\(url): \(error.reason)")
                 if case .cut(let reason) = error, method != "GET" {
@@ -163,6 +163,18 @@ final class APIClient: Sendable {
             why: reasons.joined(separator: "; ").plain,
             next: "ask again"
         )
+    }
+
+    /// Sends `call`, and up to five times more while the master says to wait a few seconds.
+    private func send(_ call: APICall) async throws(APITransportError) -> APIAnswer {
+        for _ in 0..<5 {
+            let answer = try await world.transport.send(call)
+            guard answer.status == 429, let wait = Int(answer.header("Retry-After") ?? ""),
+                (0...5).contains(wait)
+            else { return answer }
+            await world.clock.wait(.seconds(wait))
+        }
+        return try await world.transport.send(call)
     }
 
     /// The masters, the one that answered last first.

@@ -7,7 +7,10 @@ internal import Vocabulary
 enum JobReading {
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
-        let match = Filters(given, [("match", "q")])
+        let match = Filters(given, [("match", "q"), ("filter", "filter"), ("sort", "sort")])
+        guard match.queries.count == 1 || !given.flag("sort") else {
+            throw .usage("--sort goes with one --match at most")
+        }
         let labels = given.texts("label")
         let limit = given.number("limit") ?? .max
         let found = try await match.items(

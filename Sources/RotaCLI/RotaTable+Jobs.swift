@@ -8,13 +8,19 @@ extension RotaTable {
         Command(
             "job list",
             "List jobs",
+            details: """
+                A filter's terms must all hold: state:failed, label:etl, owner:ops, node:n2, \
+                name:web1/, next<1h, or a word. a,b means either; - before a term its opposite.
+                """,
             options: [
                 .repeated(
                     "match",
                     "TEXT",
                     "Only jobs whose name or description has this in it"
                 ),
-                .repeated("label", "TEXT", "Only jobs with this label"), limit,
+                .repeated("label", "TEXT", "Only jobs with this label"),
+                .text("filter", "TERMS", "Only jobs of which this holds"),
+                .text("sort", "ORDER", "name, next, last or updated; -next is backwards"), limit,
             ],
             examples: [
                 Example("rota job list -o wide", "With zone, owner and version."),
@@ -26,6 +32,19 @@ extension RotaTable {
             "Show one job",
             arguments: [jobName],
             examples: [Example("rota job show etl/orders -o yaml", "All there is to know.")]
+        ),
+        Command(
+            "job history",
+            "List a job's versions: who changed what, and when",
+            arguments: [jobName],
+            examples: [Example("rota job history etl/orders", "The last 50 are kept.")]
+        ),
+        Command(
+            "job rollback",
+            "Make a job what it was in a former version",
+            details: "That is a new version. A deleted job can be brought back for seven days.",
+            arguments: [jobName, Argument("VERSION", "Its number in job history")],
+            examples: [Example("rota job rollback etl/orders 3", "")]
         ),
         Command(
             "job add",

@@ -17,10 +17,14 @@ package enum RotaTable {
             CommandGroup("cluster", "The members, and what they trust one another by"),
             CommandGroup("cluster key", "The keys that gossip is sealed with"),
             CommandGroup("calendar", "Days on which jobs may be due"),
+            CommandGroup("tenant", "The teams that share the cluster"),
+            CommandGroup("user", "The people who sign in"),
+            CommandGroup("token", "What programs sign in with"),
+            CommandGroup("audit", "Who did what"),
             CommandGroup("context", "The clusters you talk to"),
         ],
         commands: overview + jobs + jobActions + runs + nodes + clusters + backups + calendars
-            + manifests + own,
+            + manifests + people + own,
         globalOptions: [
             .text(
                 "output",

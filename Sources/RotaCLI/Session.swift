@@ -99,6 +99,30 @@ struct Session: Sendable {
         print(table.text(paint: settings.paint, width: width))
     }
 
+    /// Prints `items` as programs want them, or as a table of their `row`s.
+    func print(
+        _ items: [Value],
+        as title: (Value) -> String,
+        under headings: [String],
+        orSay none: String,
+        row: (Value) -> [String]
+    ) {
+        if let text = settings.format.text(ofAll: items, as: title) { return print(text) }
+        guard !items.isEmpty else { return note(none) }
+        var table = TextTable(
+            headings.dropLast().map { .fixed($0) } + headings.suffix(1).map { .elastic($0) }
+        )
+        table.rows = items.map { row($0).map { Cell($0.isEmpty ? "-" : $0) } }
+        print(table)
+    }
+
+    /// Prints the `member` of `object` alone, so that a script can take it, and says what it is.
+    func print(_ member: String, of object: Value, as title: String, saying words: String) {
+        if let text = settings.format.text(of: object, as: [title]) { return print(text) }
+        note(words.plain)
+        print(object.text(member).plain + "\n")
+    }
+
     /// Whether a question can be asked and answered.
     var canAsk: Bool {
         world.terminal.isTerminal(.input) && world.terminal.isTerminal(.errors)
@@ -161,17 +185,5 @@ struct ChangeReport {
             text = done.isEmpty ? nil : format.text(ofAll: done.map(\.object)) { _ in "" }
         }
         if let text { session.print(text) }
-    }
-}
-
-extension Value {
-    /// The RFC 3339 instant in this text.
-    var instant: Instant? {
-        string.flatMap { Instant(rfc3339: $0) }
-    }
-
-    /// The member's text, or empty.
-    func text(_ name: String) -> String {
-        self[name]?.string ?? ""
     }
 }

@@ -5,22 +5,6 @@ internal import Vocabulary
 
 /// Builds the `spec` of a job.
 enum SpecDocument {
-    /// The order in which YAML lists members; others follow by name.
-    static let keyOrder = [
-        "kind", "tenant", "name", "id", "job", "uid", "version", "rev", "created", "updated",
-        "updated_by", "spec", "status", "description", "owner", "labels", "schedule", "time_zone",
-        "jitter", "dst", "gap", "calendar", "only", "except", "shift",
-        "weekdays", "include", "exclude", "periods",
-        "shell", "http", "sql", "command", "argv", "url", "method", "headers", "body",
-        "credentials", "tls", "redirects", "connect_timeout", "expect", "expect_body", "async",
-        "connection", "password", "statement", "parameters", "once", "transaction", "row_limit",
-        "directory", "environment", "input", "user", "umask", "nice", "limits", "memory", "cpu",
-        "processes", "files", "file_size", "success", "leftovers", "secrets",
-        "timeout", "kill_grace", "retries", "overlap", "misfire",
-        "start_deadline", "catch_up_window", "node_loss", "store_loss", "where", "tags", "nodes",
-        "route", "keep",
-    ]
-
     /// The spec that `job add`'s options describe.
     static func make(_ given: Invocation) throws(Failure) -> Value {
         var spec: [String: Value] = [:]

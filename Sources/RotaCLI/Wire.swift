@@ -25,7 +25,7 @@ enum Wire {
     }
 
     static func yaml(_ value: Value) -> String {
-        let text = YAML.text(value, keyOrder: SpecDocument.keyOrder)
+        let text = YAML.text(value, keyOrder: YAML.manifestOrder)
         return text.hasSuffix("\n") ? text : text + "\n"
     }
 

@@ -45,6 +45,7 @@ struct JobPlan: Sendable {
         }
     }
 
+    let tenant: String
     let audience: Ranking.Audience
     let misfires: Misfires
     let pause: Pause?
@@ -86,6 +87,8 @@ struct PlanLibrary: Sendable {
     func hasTimes(_ index: JobPlan.Index) -> Bool { plans[index].hasTimes }
     func pause(of index: JobPlan.Index) -> Pause? { plans[index].pause }
     func audience(of index: JobPlan.Index) -> Ranking.Audience { plans[index].audience }
+    func tenant(of index: JobPlan.Index) -> String { plans[index].tenant }
+
     func fault(of index: JobPlan.Index) -> String? { plans[index].fault }
 
     /// Whether nothing may be claimed under the plan at `now`.
@@ -120,6 +123,7 @@ struct PlanLibrary: Sendable {
         }
         guard !vacant.isEmpty || plans.count < JobTable.planLimit else { return nil }
         var plan = JobPlan(
+            tenant: outline.tenant,
             audience: ranking.acquire(outline.job.spec),
             misfires: JobPlan.Misfires(outline.job.spec),
             pause: outline.job.pause,

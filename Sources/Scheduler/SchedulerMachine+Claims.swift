@@ -22,6 +22,7 @@ extension SchedulerMachine {
         while batch.items.count < limit, batch.examined < settings.instantsPerCall,
             let item = ready.popFirst()
         {
+            if quotaWaits.hold(item) { continue }
             switch item.subject {
             case .job(let slot, let key):
                 guard jobs.holds(slot, key, in: .ready) else { continue }
@@ -50,18 +51,21 @@ extension SchedulerMachine {
         // Whatever is ready has just had its cursor read or moved.
         let cursor = jobs[slot].position
         let clock = planClock.time(at: now)
+        var rules = VerdictRules(
+            shared.misfires,
+            lateAfter: settings.lateAfter,
+            absences: absences.all(at: now.wall)
+        )
+        rules.overQuotaSince = quotaWaits.since(item.tenant)
         let plan = VerdictPlan(
             from: cursor,
             at: clock,
             along: plans.timeline(of: index, for: jobs.seed(of: slot), library),
-            under: VerdictRules(
-                shared.misfires,
-                lateAfter: settings.lateAfter,
-                absences: absences.all(at: now.wall)
-            ),
+            under: rules,
             within: PlanLimits(
                 instants: settings.instantsPerItem,
-                runs: batch.room,
+                // An item is admitted whole, so one with more runs than the quota never would be.
+                runs: rules.overQuotaSince == nil ? batch.room : min(1, batch.room),
                 catchUps: budget.available(at: now.monotonic),
                 runsBefore: catchUps[slot] ?? 0
             )
@@ -174,6 +178,34 @@ extension SchedulerMachine {
         }
     }
 
+    /// Gives what waits for a quota another try.
+    mutating func retryQuotas(at now: Moment) {
+        guard !quotaWaits.isEmpty else { return }
+        let released = quotaWaits.release(at: now.monotonic) { [jobs, triggers] item in
+            switch item.subject {
+            case .job(let slot, let key): jobs.holds(slot, key, in: .ready)
+            case .trigger(let id): triggers.entries[id] != nil
+            }
+        }
+        for item in released { ready.insert(item) }
+    }
+
+    private mutating func learnQuotas(
+        from outcomes: [ClaimOutcome],
+        of items: [ClaimItem],
+        at now: Moment
+    ) {
+        guard !quotaWaits.isEmpty || outcomes.contains(.overQuota) else { return }
+        var byTenant: [String: [ClaimOutcome]] = [:]
+        for (item, outcome) in zip(items, outcomes) {
+            guard let slot = jobs.slot(of: item.job), let plan = jobs.plan(of: slot) else {
+                continue
+            }
+            byTenant[plans.tenant(of: plan), default: []].append(outcome)
+        }
+        for (tenant, outcomes) in byTenant { quotaWaits.learn(outcomes, of: tenant, at: now) }
+    }
+
     /// Tries again what had to wait, unless others have had their turn meanwhile: then looks first.
     private mutating func goOn(
         _ slot: JobSlot,
@@ -228,6 +260,7 @@ extension SchedulerMachine {
             measureStagger()
         }
         absences.end(.refused, at: now.wall)
+        learnQuotas(from: outcomes, of: request.items, at: now)
         var actions: [SchedulerAction] = []
         for (index, subject) in request.subjects.enumerated() {
             let outcome = index < outcomes.count ? outcomes[index] : nil
@@ -265,6 +298,7 @@ extension SchedulerMachine {
         case .won:
             move(slot, to: to)
             proceed(slot, at: now)
+        case .overQuota: proceed(slot, at: now)
         case .taken(let cursor):
             move(slot, to: cursor)
             rest(slot, at: now)
@@ -304,6 +338,9 @@ extension SchedulerMachine {
             // tells when there is news of that, and asking again would go on for ever.
             let retry = now.wall.advanced(by: stagger * 4)
             return triggers.conclude(id, retryAt: retry)
+        case .overQuota:
+            if let entry = triggers.entries[id] { makeReady(entry.trigger) }
+            return
         case nil:
             rest = stagger * 4
         case .stale, .gone:

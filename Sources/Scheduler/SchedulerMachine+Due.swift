@@ -33,6 +33,9 @@ struct ReadyItem: Comparable, Sendable {
 
     /// Whether it was missed when it came up: what is on time goes first.
     var isLate = false
+    /// Whether it has waited for its tenant's quota, and is to be tried now.
+    var isReleased = false
+    let tenant: String
     let instant: Instant
     let job: Order
     let subject: Subject
@@ -300,12 +303,17 @@ extension SchedulerMachine {
             let turn = turn(due: entry.at, rank: rank, at: now)
             return triggers.wait(id, .turn, until: turn)
         }
-        triggers.enter(id, .ready)
+        makeReady(entry.trigger)
+    }
+
+    mutating func makeReady(_ trigger: Trigger) {
+        triggers.enter(trigger.id, .ready)
         ready.insert(
             ReadyItem(
-                instant: entry.trigger.notBefore,
-                job: ReadyItem.Order(entry.trigger.key.job),
-                subject: .trigger(id)
+                tenant: trigger.name.tenant,
+                instant: trigger.notBefore,
+                job: ReadyItem.Order(trigger.key.job),
+                subject: .trigger(trigger.id)
             )
         )
     }
@@ -339,6 +347,7 @@ extension SchedulerMachine {
             let rest = now.monotonic.duration(to: deadline) + .milliseconds(1)
             wakes.append(now.wall.advanced(by: rest))
         }
+        if let retry = quotaWaits.nextRetry { add(retry) }
         if !paced.isEmpty, ready.isEmpty, let next = budget.nextHandful { add(next) }
         if !ready.isEmpty || !starved.isEmpty || !pendingClaims.requests.isEmpty || readingCount > 0
             || !readWishes.isEmpty || unreadSlot != nil

@@ -241,6 +241,7 @@ extension SchedulerMachine {
         ready.insert(
             ReadyItem(
                 isLate: due.duration(to: now.wall) > settings.lateAfter,
+                tenant: jobs.plan(of: slot).map { plans.tenant(of: $0) } ?? "",
                 instant: due,
                 job: ReadyItem.Order(key, in: jobs.uids),
                 subject: .job(slot, key)

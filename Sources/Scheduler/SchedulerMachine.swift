@@ -59,12 +59,13 @@ package struct SchedulerMachine: Sendable {
     var absences = StoreAbsences()
     var pendingClaims = PendingClaims()
     var planClock = PlanClock()
-    /// What may be claimed, first come first.
-    var ready = BinaryHeap<ReadyItem>()
+    /// What may be claimed: tenants take turns, and in a tenant the oldest goes first.
+    var ready = FairQueue()
     /// What may be claimed as soon as there is a slot.
-    var starved = BinaryHeap<ReadyItem>()
+    var starved = FairQueue()
     /// What may be made up for as soon as it is not too much at once.
-    var paced = BinaryHeap<ReadyItem>()
+    var paced = FairQueue()
+    var quotaWaits = QuotaWaits()
     var budget: CatchUpBudget
     var latency = ClaimLatency()
     /// How much later each next node tries: what is set, stretched to what is measured.
@@ -141,6 +142,7 @@ package struct SchedulerMachine: Sendable {
         audit(at: now)
         feedStarved(at: now)
         feedPaced(at: now)
+        retryQuotas(at: now)
         tidyTurns()
         let claim = nextClaim(at: now)
         let reads = nextReads(at: now)
@@ -164,7 +166,7 @@ package struct SchedulerMachine: Sendable {
         SchedulerStatus(
             jobs: jobs.count,
             schedules: library.count,
-            due: ready.count + starved.count + paced.count,
+            due: ready.count + starved.count + paced.count + quotaWaits.count,
             waitingForSlots: starved.count,
             catchingUp: paced.count,
             stagger: stagger,

@@ -21,6 +21,8 @@ package struct VerdictRules: Equatable, Sendable {
     package var lateAfter: Duration
     /// Times whose instants are skipped as `store`; empty for a job that holds.
     package var absences: [Absence]
+    /// Since when the tenant has been waiting for its quota, if it is.
+    var overQuotaSince: Instant?
 
     package init(
         misfire: MisfirePolicy,
@@ -79,6 +81,7 @@ package struct PlanLimits: Equatable, Sendable {
 /// - in an absence of the store, under `store_loss: skip`, and older than `lateAfter`: skipped,
 ///   `store`;
 /// - not older than the start deadline, and the newest or not older than `lateAfter`: runs;
+/// - else, if it has waited for its tenant's quota within its start deadline: skipped, `quota`;
 /// - else it is missed. Missed by more than the catch-up window: skipped, `window`. Otherwise:
 ///   `latest` runs it if it is the newest, so an outage ends in one run, be it on time or caught
 ///   up; `skip` skips it; `all(limit)` runs the oldest up to the limit and skips the rest, `limit`.
@@ -174,6 +177,13 @@ package struct VerdictPlan: Equatable, Sendable {
         if rules.absence(of: instant, at: now) != nil { return .skip(.store) }
         let age = instant.duration(to: now)
         if age <= rules.startDeadline, instant == newest || age <= rules.lateAfter {
+            return .run(.schedule)
+        }
+        if let since = rules.overQuotaSince, instant.duration(to: since) <= rules.startDeadline {
+            // Under `all` a newer instant does not take the place of one that may still start.
+            guard case .all = rules.misfire, age <= rules.startDeadline else {
+                return .skip(.quota)
+            }
             return .run(.schedule)
         }
         guard age <= rules.catchUpWindow else { return .skip(.window) }

@@ -43,4 +43,15 @@ package enum Base64 {
         guard code == 0, length <= capacity else { return nil }
         return Array(bytes[..<length])
     }
+
+    /// The form for addresses and cookies, without padding: RFC 4648 section 5.
+    package static func urlText(_ bytes: [UInt8]) -> String {
+        String(text(bytes).prefix { $0 != "=" }.map { $0 == "+" ? "-" : $0 == "/" ? "_" : $0 })
+    }
+
+    /// Reads what ``urlText(_:)`` writes.
+    package static func bytes(urlText text: some StringProtocol) -> [UInt8]? {
+        let usual = String(text.map { $0 == "-" ? "+" : $0 == "_" ? "/" : $0 })
+        return bytes(usual + String(repeating: "=", count: (4 - usual.count % 4) % 4))
+    }
 }

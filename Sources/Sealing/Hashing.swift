@@ -72,4 +72,14 @@ package enum Hashing {
         )
         return hash
     }
+
+    /// SHA-256, where a standard asks for it; 32 bytes.
+    ///
+    /// - SeeAlso: FIPS 180-4.
+    package static func sha256(_ bytes: [UInt8]) -> [UInt8] {
+        Sodium.prepare()
+        var hash = [UInt8](repeating: 0, count: 32)
+        _ = unsafe crypto_hash_sha256(&hash, bytes, UInt64(bytes.count))
+        return hash
+    }
 }

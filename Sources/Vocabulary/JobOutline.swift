@@ -2,14 +2,13 @@
 
 /// The part of a job that schedulers go by; jobs with equal outlines share what is made of it.
 package struct JobOutline: Hashable, Sendable {
-    /// Whose calendars it names; empty if it names none.
+    /// Whose calendars it names, and whose share and quota it counts to.
     package let tenant: String
     /// Nothing in it says what runs.
     package let job: Job
 
     package init(of job: Job, in tenant: String) {
-        let rules = [job.spec.rules] + job.eras.map(\.rules)
-        self.tenant = rules.contains { $0.calendar != nil } ? tenant : ""
+        self.tenant = tenant
         var spec = JobSpec(task: .shell(ShellTask(command: "")), schedule: job.spec.schedule)
         spec.timeZone = job.spec.timeZone
         spec.rules = job.spec.rules

@@ -22,6 +22,8 @@ package struct Problem: Error, Equatable, Sendable {
         case unavailable = "unavailable"
         case storageFull = "storage-full"
         case range = "range"
+        case quota = "quota"
+        case rateLimited = "rate-limited"
     }
 
     /// One fault in what was sent.
@@ -73,6 +75,26 @@ extension Problem {
                 return Fault(pointer: other + rest, detail: fault.detail)
             },
             extra: extra
+        )
+    }
+
+    /// The refusal of one field of a request.
+    package static func field(_ name: String, _ detail: String) -> Self {
+        Self(
+            .fieldInvalid,
+            "\(name): \(detail)",
+            faults: [Fault(pointer: "#/\(name)", detail: detail)]
+        )
+    }
+
+    /// The refusal of somebody who asks too often, and has to `wait`.
+    package static func tooOften(_ detail: String, wait: Duration) -> Self {
+        let seconds = max(1, (wait.milliseconds + 999) / 1_000)
+        return Self(
+            .rateLimited,
+            detail,
+            hint: "again in \(seconds) s",
+            extra: ["retry_after": .integer(seconds)]
         )
     }
 }

@@ -18,3 +18,24 @@ package enum Role: Int, Comparable, CaseIterable, Sendable {
 
     package static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
 }
+
+extension Problem {
+    /// The refusal of `name`, whose role is too small.
+    package static func needs(
+        _ needed: Role,
+        ofCluster isOfCluster: Bool,
+        _ name: String,
+        is role: Role,
+        in tenant: String
+    ) -> Self {
+        guard isOfCluster else {
+            return Self(.notAllowed, "\(name) is \(role.word); this needs \(needed.word).")
+        }
+        return Self(
+            .notAllowed,
+            "\(name) is \(role.word) in tenant \(tenant); this is everybody's, "
+                + "and needs \(needed.word) of the whole cluster.",
+            hint: "rota-master token create --tenant '*' --role \(needed.word)"
+        )
+    }
+}

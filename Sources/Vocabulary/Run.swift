@@ -196,6 +196,8 @@ package enum SkipReason: String, CaseIterable, Hashable, Sendable {
     case superseded
     /// Between a restored state of the store and its acceptance: nobody knows whether it ran.
     case history
+    /// It waited for its tenant's quota until it was too late.
+    case quota
 }
 
 /// Instants of one job that were not run, as one row: `(from, through]`.

@@ -65,3 +65,23 @@ extension Value: ExpressibleByStringLiteral, ExpressibleByIntegerLiteral,
         self = .object(Dictionary(fields) { _, last in last })
     }
 }
+
+// MARK: - Plain values, or null for what is not there
+
+extension Value {
+    package static func of(_ text: String?) -> Self { text.map(Self.string) ?? .null }
+    package static func of(_ number: Int?) -> Self { number.map { .integer(Int64($0)) } ?? .null }
+    package static func of(_ instant: Instant?) -> Self { .of(instant?.description) }
+    package static func of(_ texts: [String]) -> Self { .array(texts.map(Self.string)) }
+
+    /// The RFC 3339 instant in this text.
+    package var instant: Instant? { string.flatMap { Instant(rfc3339: $0) } }
+
+    /// The member's text, or empty.
+    package func text(_ name: String) -> String { self[name]?.string ?? "" }
+
+    /// This mapping with `members`, which replace those of their names.
+    package func with(_ members: [String: Value]) -> Self {
+        .object((object ?? [:]).merging(members) { $1 })
+    }
+}

@@ -38,6 +38,7 @@ extension Checker {
         let specs = account.edits.compactMap { $0.job?.spec }
         let at = world.time(of: target.instant)
         switch reason {
+        case .quota: return "no tenant has a quota"
         case .overlap:
             return specs.contains { $0.overlap != .allow(limit: nil) && $0.overlap != .replace }
                 ? nil : "the job lets runs overlap"

@@ -103,7 +103,8 @@ extension StoreError {
         switch self {
         case .unavailable, .unknown: true
         case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
-            .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible:
+            .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible,
+            .ledgerChanged:
             false
         }
     }

@@ -90,7 +90,8 @@ extension FakeStore {
     package func commit(
         _: [ObjectEdit],
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) throws(StoreError) -> ChangeBatch {
         throw nothing
     }
@@ -106,21 +107,38 @@ extension FakeStore {
     ) throws(StoreError) -> [FinishOutcome] {
         throw nothing
     }
-    package func trigger(_: ObjectKey, id: RequestID, author: String) throws(StoreError) -> Trigger
-    {
+    package func trigger(
+        _: ObjectKey,
+        id: RequestID,
+        author: String,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> Trigger {
         throw nothing
     }
     package func backfill(
         _: BackfillOrder,
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) throws(StoreError) -> [BackfillVerdict] { throw nothing }
     package func dueTriggers(limit: Int) throws(StoreError) -> [Trigger] { throw nothing }
     package func waitingTriggers(of _: UID) throws(StoreError) -> [Trigger] { throw nothing }
     package func waitingTriggers(in _: String?, limit _: Int) throws(StoreError) -> [Trigger] {
         throw nothing
     }
-    package func cancel(_: TriggerID, of _: UID) throws(StoreError) -> Trigger? { throw nothing }
+    package func cancel(
+        _: TriggerID,
+        of _: UID,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> Trigger? { throw nothing }
+    package func recentRuns(of jobs: [UID], count: Int) throws(StoreError) -> RecentRuns {
+        throw nothing
+    }
+    package func ledger(keys: [String]) throws(StoreError) -> [String: [UInt8]] { throw nothing }
+    package func ledger(in range: LedgerRange, limit: Int) throws(StoreError) -> [LedgerEntry] {
+        throw nothing
+    }
+    package func post(_ writes: [LedgerWrite]) throws(StoreError) { throw nothing }
     package func nextTrigger() throws(StoreError) -> Instant? { throw nothing }
     package func eventHead() throws(StoreError) -> EventPosition { throw nothing }
     package func events(
@@ -129,7 +147,8 @@ extension FakeStore {
     ) throws(StoreError) -> [RunEventBatch]? {
         throw nothing
     }
-    package func kill(_: KillOrder) throws(StoreError) -> RunRecord? { throw nothing }
+    package func kill(_: KillOrder, posting writes: [LedgerWrite]) throws(StoreError) -> RunRecord?
+    { throw nothing }
     package func run(_: RunID) throws(StoreError) -> RunRecord? { throw nothing }
     package func runs(_: RunFilter) throws(StoreError) -> [RunRecord] { throw nothing }
     package func lastFailures(in _: String) throws(StoreError) -> [RunRecord] { throw nothing }

@@ -1,3 +1,4 @@
+import Manifests
 import Documents
 import Foundation
 import Gossip
@@ -20,12 +21,12 @@ final class ClusterYard: Sendable {
     let store: any LeaseStore
     private let ring = KeyRing(first: .random())
     private let client = HTTPClient()
-    private let master: Master
+    let master: Master
     private let running: Task<Void, Never>
     private let stop: AsyncStream<Void>.Continuation
     private let log = DaemonLog(name: "test", lowest: .error)
 
-    init() async throws {
+    init(_ api: APISettings = APISettings()) async throws {
         folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
         try FileStore.makeFolder(folder)
         store = try openStore("sqlite://\(folder)/store.db")
@@ -35,7 +36,7 @@ final class ClusterYard: Sendable {
             storeURL: "sqlite://\(folder)/store.db",
             keyRing: ring
         )
-        let master = try await Master.make(settings, log: log)
+        let master = try await Master.make(settings, api: api, log: log)
         let (stopping, stop) = AsyncStream.makeStream(of: Void.self)
         self.master = master
         self.stop = stop
@@ -155,12 +156,7 @@ final class ClusterYard: Sendable {
     /// A token of somebody who belongs to `tenant`, known to the master.
     func token(tenant: String, role: Role) async throws -> String {
         let token = AccessToken.generate()
-        let edit = ObjectEdit(
-            key: Authorizer.key(of: token.digest),
-            expecting: .absent,
-            uid: UID(token.digest.description),
-            change: .put(body: Authorizer.body(name: "li", tenant: tenant, role: role), gate: nil)
-        )
+        let edit = TokenScope(name: "li", tenant: tenant, role: role).edit(for: token.digest)
         _ = try await store.commit([edit], id: RequestID(token.digest.description), author: "li")
         try await requireEventually {
             try await self.ask("GET", "/v1/jobs", token: token.text).status == 200

@@ -41,7 +41,7 @@ struct `Edits through a master` {
         try await yard.end()
     }
 
-    @Test func `are made once under one key, and another body is another edit`() async throws {
+    @Test func `are made once under one key, and another body is refused`() async throws {
         let yard = try await ClusterYard()
         let headers = ["If-Match": "*", "Idempotency-Key": "k1"]
         try await yard.make("a")
@@ -50,8 +50,8 @@ struct `Edits through a master` {
         let again = try await yard.ask("PUT", "/v1/jobs/a", job("echo 1"), headers: headers)
         #expect(again.document["version"] == first.document["version"])
         let other = try await yard.ask("PUT", "/v1/jobs/a", job("echo 2"), headers: headers)
-        #expect(command(other) == "echo 2")
-        #expect(command(try await yard.ask("GET", "/v1/jobs/a")) == "echo 2")
+        #expect(other.status == 422)
+        #expect(command(try await yard.ask("GET", "/v1/jobs/a")) == "echo 1")
         let empty = ["If-Match": "*", "Idempotency-Key": ""]
         #expect(
             try await yard.ask("PUT", "/v1/jobs/a", job("echo 3"), headers: empty).status == 400

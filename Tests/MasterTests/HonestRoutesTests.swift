@@ -46,10 +46,12 @@ struct `The API` {
         for route in routes.compactMap(\.string) {
             let parts = route.split(separator: " ")
             let (method, pattern) = (String(parts[0]), parts[1])
-            let isForeign = [
-                "/healthz", "/readyz", "/version", "/v1/member", "/v1/member/checks",
-                "/v1/cluster/authority", "/v1/cluster/members:join",
-            ].contains(pattern)
+            let isForeign =
+                [
+                    "/healthz", "/readyz", "/version", "/v1/member", "/v1/member/checks",
+                    "/v1/cluster/authority", "/v1/cluster/members:join",
+                    "/v1/openapi.json",
+                ].contains(pattern) || route == "POST /v1/sessions"
             let path = pattern.split(separator: "/").map { segment in
                 segment.hasPrefix("{") ? "a" + segment.drop { $0 != "}" }.dropFirst() : segment
             }.joined(separator: "/")

@@ -98,10 +98,10 @@ import Vocabulary
             (nil, 200), ("application/json", 200), ("application/json; charset=utf-8", 200),
             ("application/merge-patch+json", 200), ("application/x-www-form-urlencoded", 200),
             ("text/plain;charset=UTF-8", 200), ("application/xml", 415), ("text/html", 415),
-            ("multipart/form-data; boundary=x", 415), ("application/yaml", 415),
+            ("multipart/form-data; boundary=x", 415), ("application/yaml", 200),
         ] as [(String?, Int)]
     )
-    func `takes JSON, and what clients call it when they were told nothing`(
+    func `takes JSON, YAML, and what clients call them when they were told nothing`(
         type: String?,
         status: Int
     ) async {

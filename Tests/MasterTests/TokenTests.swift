@@ -1,3 +1,4 @@
+import Manifests
 import CommandTable
 import LockLease
 import MemberAPI
@@ -13,7 +14,7 @@ import Vocabulary
 @Suite(.tags(.integration), .timeLimit(.minutes(1)))
 struct `Tokens` {
     private func record(_ digits: String, name: String = "li") -> ObjectRecord {
-        let body = Authorizer.body(name: name, tenant: "acme", role: .editor)
+        let body = TokenScope(name: name, tenant: "acme", role: .editor).body
         return ObjectRecord(
             key: ObjectKey(tenant: "system", kind: .token, name: digits),
             uid: UID(digits),

@@ -1,3 +1,4 @@
+import Manifests
 import LockLease
 import Operations
 import Testing
@@ -26,6 +27,16 @@ import Vocabulary
         case .editCalendar:
             _ = try await operations.putCalendar("c", [:], expecting: .absent, as: caller)
         case .applyManifests: _ = try await operations.apply([], as: caller)
+        case .editTenant: try await operations.setTenant([:], as: caller)
+        case .governTenants: try await operations.removeTenant(as: caller)
+        case .manageUsers: _ = try await operations.addUser(["name": "ada"], as: caller)
+        case .manageTokens: _ = try await operations.tokens(as: caller)
+        case .governAccess:
+            _ = try await operations.createToken(
+                TokenScope(name: "x", tenant: "*", role: .reader),
+                as: caller
+            )
+        case .readAudit: _ = try await operations.audit(AuditQuestion(), as: caller)
         case .backUpCluster: _ = try operations.backup(as: caller)
         case .restoreCluster: _ = try operations.restore(as: caller)
         }
@@ -37,7 +48,7 @@ import Vocabulary
         try await workshop.make("a")
         let (head, words) = (await workshop.store.pulse().head, workshop.fleet.words)
         func kind(as role: Role) async -> Problem.Kind? {
-            let caller = Caller(name: "li", tenant: "acme", role: role, isOfAllTenants: true)
+            let caller = Caller(name: "li", tenant: "acme", role: role, clusterRole: role)
             do throws(Problem) {
                 try await perform(permission, workshop.operations, as: caller)
                 return nil

@@ -4,7 +4,7 @@ import Testing
 import Vocabulary
 
 @Suite struct `The pages of a backup` {
-    let admin = Caller(name: "root", tenant: "default", role: .admin, isOfAllTenants: true)
+    let admin = Caller(name: "root", tenant: "default", role: .admin, clusterRole: .admin)
     let old: Workshop
     let new: Workshop
     let backup: Backup

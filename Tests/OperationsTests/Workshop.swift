@@ -116,6 +116,7 @@ final class StandingClock: EditTime {
 final class ListeningFleet: Fleet {
     private let heard = Mutex<[String]>([])
 
+    let ignoringQuotas: [NodeName] = []
     let nodes = [NodeName("n1"), NodeName("n2")]
     var words: [String] { heard.withLock { $0 } }
 

@@ -58,15 +58,7 @@ final class NodeCluster: Sendable {
     private func allowMetrics() async throws {
         _ = try await store.commit(
             [
-                ObjectEdit(
-                    key: Authorizer.key(of: token.digest),
-                    expecting: .any,
-                    uid: RaceJobs.uid(),
-                    change: .put(
-                        body: Authorizer.body(name: "race", tenant: "*", role: .reader),
-                        gate: nil
-                    )
-                )
+                TokenScope(name: "race", tenant: "*", role: .reader).edit(for: token.digest)
             ],
             id: RequestID("race-token"),
             author: "race"

@@ -186,7 +186,7 @@ extension ClaimOutcome {
     var grants: [Grant] {
         switch self {
         case .won(let grants): grants
-        case .taken, .stale, .disabled, .early, .gone: []
+        case .taken, .stale, .disabled, .early, .gone, .overQuota: []
         }
     }
 }

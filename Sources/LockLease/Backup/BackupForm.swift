@@ -17,6 +17,26 @@ package enum BackupForm {
     /// The text that ``past(in:)`` reads.
     package static func text(of past: [RunEvent]) -> String { Base64Codec.text(past.bytes) }
 
+    /// The text that ``ledger(in:)`` reads; keys under `local/` are one store's own, and left out.
+    package static func text(of ledger: [LedgerEntry]) -> String {
+        var writer = CompactWriter()
+        writer.put(each: ledger.filter { !$0.key.hasPrefix("local/") }) { writer, entry in
+            writer.put(entry.key)
+            writer.put(entry.value)
+        }
+        return Base64Codec.text(writer.bytes)
+    }
+
+    /// The entries in `text`; `nil` if no backup can hold one of them.
+    package static func ledger(in text: String) -> [LedgerEntry]? {
+        var reader = CompactReader(Base64Codec.bytes(ArraySlice(text.utf8)) ?? [])
+        let entries = try? reader.list { reader throws(UnreadableValue) in
+            LedgerEntry(key: try reader.text(), value: try reader.data())
+        }
+        let isSound = entries?.allSatisfy { !$0.key.hasPrefix("local/") && !$0.key.contains("\0") }
+        return isSound == true && reader.isAtEnd ? entries : nil
+    }
+
     /// The objects in `text`; `nil` if no backup can hold one of them.
     package static func objects(in text: String) -> [SavedObject]? {
         guard let bytes = Base64Codec.bytes(ArraySlice(text.utf8)) else { return nil }

@@ -66,7 +66,8 @@ extension StoreError {
         switch self {
         case .unavailable, .unknown: true
         case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
-            .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible:
+            .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible,
+            .ledgerChanged:
             false
         }
     }
@@ -189,10 +190,11 @@ extension WitnessedStore {
     package func commit(
         _ edits: [ObjectEdit],
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) async throws(StoreError) -> ChangeBatch {
         let batch = try await writing { store async throws(StoreError) in
-            try await store.commit(edits, id: id, author: author)
+            try await store.commit(edits, id: id, author: author, posting: writes)
         }
         witness.saw(batch.position.revision)
         return batch
@@ -258,20 +260,22 @@ extension WitnessedStore {
     package func trigger(
         _ job: ObjectKey,
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger {
         try await writing { store async throws(StoreError) in
-            try await store.trigger(job, id: id, author: author)
+            try await store.trigger(job, id: id, author: author, posting: writes)
         }
     }
 
     package func backfill(
         _ order: BackfillOrder,
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) async throws(StoreError) -> [BackfillVerdict] {
         try await writing { store async throws(StoreError) in
-            try await store.backfill(order, id: id, author: author)
+            try await store.backfill(order, id: id, author: author, posting: writes)
         }
     }
 
@@ -296,9 +300,13 @@ extension WitnessedStore {
         }
     }
 
-    package func cancel(_ trigger: TriggerID, of job: UID) async throws(StoreError) -> Trigger? {
+    package func cancel(
+        _ trigger: TriggerID,
+        of job: UID,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> Trigger? {
         try await writing { store async throws(StoreError) in
-            try await store.cancel(trigger, of: job)
+            try await store.cancel(trigger, of: job, posting: writes)
         }
     }
 
@@ -308,9 +316,12 @@ extension WitnessedStore {
         }
     }
 
-    package func kill(_ order: KillOrder) async throws(StoreError) -> RunRecord? {
+    package func kill(
+        _ order: KillOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> RunRecord? {
         try await writing { store async throws(StoreError) in
-            try await store.kill(order)
+            try await store.kill(order, posting: writes)
         }
     }
 
@@ -361,6 +372,31 @@ extension WitnessedStore {
     package func prune(_ retention: StoreRetention) async throws(StoreError) -> Int {
         try await writing { store async throws(StoreError) in
             try await store.prune(retention)
+        }
+    }
+
+    package func recentRuns(of jobs: [UID], count: Int) async throws(StoreError) -> RecentRuns {
+        try await reading { store async throws(StoreError) in
+            try await store.recentRuns(of: jobs, count: count)
+        }
+    }
+
+    package func ledger(keys: [String]) async throws(StoreError) -> [String: [UInt8]] {
+        try await reading { store async throws(StoreError) in
+            try await store.ledger(keys: keys)
+        }
+    }
+
+    package func ledger(in range: LedgerRange, limit: Int) async throws(StoreError) -> [LedgerEntry]
+    {
+        try await reading { store async throws(StoreError) in
+            try await store.ledger(in: range, limit: limit)
+        }
+    }
+
+    package func post(_ writes: [LedgerWrite]) async throws(StoreError) {
+        try await writing { store async throws(StoreError) in
+            try await store.post(writes)
         }
     }
 }

@@ -63,6 +63,7 @@ struct DeltaWriter {
         writer.putRestoredRuns()
         writer.putTriggers()
         writer.putSkips()
+        writer.putLedger()
         writer.putEvents(at: slice.now)
         writer.putRequests(items, at: slice.now)
         writer.putSessions()
@@ -247,6 +248,17 @@ struct DeltaWriter {
 
     private mutating func putSkips() {
         if !delta.skips.isEmpty { add(Self.putSkip, "new_skip", delta.skips.map(\.row)) }
+    }
+
+    private static let putLedger = """
+        INSERT INTO ledger SELECT * FROM unnest($1::text[], $2::bytea[])
+        ON CONFLICT (key) DO UPDATE SET value=excluded.value
+        """
+
+    private mutating func putLedger() {
+        let (put, removed) = (delta.ledger.put, delta.ledger.removed)
+        if !removed.isEmpty { add("DELETE FROM ledger WHERE key=ANY($1)", [.texts(removed)]) }
+        if !put.isEmpty { add(Self.putLedger, [.texts(put.map(\.key)), .blobs(put.map(\.value))]) }
     }
 
     // MARK: Requests and counters

@@ -23,6 +23,11 @@ struct JobMemory {
     /// After how many remembered requests old ones are forgotten.
     private static let sweepInterval = 500
 
+    /// Divides by zero if one of the keys is there.
+    private static let demandNone = "SELECT 1 / (count(*) = 0)::int4 FROM ledger WHERE key=ANY($1)"
+
+    /// Tenants that had a quota when last seen.
+    var limitedTenants: Set<String> = []
     private var generation = 0
     private var jobs: [UID: Known] = [:]
     private var sessions: [SessionID: SessionView] = [:]
@@ -79,6 +84,9 @@ struct JobMemory {
             slice.model.jobs[item.job] = StoreModel.Job(cursor: known.cursor)
             slice.turns[item.job] = known.turn
         }
+        let tenants = slice.model.tenants
+        guard tenants.isDisjoint(with: limitedTenants) else { return nil }
+        slice.guards = [Step(Self.demandNone, [.texts(tenants.map(RunQuota.key))])]
         return slice
     }
 

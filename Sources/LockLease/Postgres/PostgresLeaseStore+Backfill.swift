@@ -7,11 +7,12 @@ extension PostgresLeaseStore {
     package func backfill(
         _ order: BackfillOrder,
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) throws(StoreError) -> [BackfillVerdict] {
         order.check()
         let deadline = link.deadline()
-        let call = WriteCall(counter: .store) { model, now throws(StoreError) in
+        let call = WriteCall(counter: .store, writes: writes) { model, now throws(StoreError) in
             try model.backfill(order, id: id, author: author, at: now)
         }
         return try write(call, until: deadline) { _ throws(LinkFailure) in

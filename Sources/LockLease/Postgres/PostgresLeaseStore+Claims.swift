@@ -79,6 +79,7 @@ extension PostgresLeaseStore {
         if !triggers.isEmpty {
             steps.append(Step(SliceQuery.triggers(where: "id=ANY($1)"), [.integers(triggers)]))
         }
+        steps.append(Step(Self.limitedTenants, [.texts(items.map(\.job))]))
         let answers = try link.round(steps, until: deadline)
         var slice = try link.decoding { () throws(StoreError) in
             var slice = Slice(settings: settings)
@@ -92,10 +93,29 @@ extension PostgresLeaseStore {
         let isInPlace = items.allSatisfy { slice.model.isInPlace($0) }
         if memory != nil || !isInPlace { try recall(memory, session, id, items, &slice, deadline) }
         if !slice.isRepeated {
+            try addQuotas(answers[steps.count - 1], holding, &slice, deadline)
             try addWhatOverlaps(items, &slice, deadline)
             try addCalendars(items, &slice, deadline)
         }
         return slice
+    }
+
+    /// Claims under a quota are decided under locks.
+    private func addQuotas(
+        _ tenants: Rows,
+        _ holding: Holding,
+        _ slice: inout Slice,
+        _ deadline: Connection.Deadline
+    ) throws(LinkFailure) {
+        let limited = try link.decoding { () throws(StoreError) in
+            try tenants.all("a tenant") { $0.text() }
+        }
+        memory.limitedTenants = memory.limitedTenants.subtracting(slice.model.tenants).union(
+            limited
+        )
+        guard !limited.isEmpty else { return }
+        guard holding == .locking else { throw .collision(.overtaken) }
+        try lockQuotas(of: limited, &slice, deadline)
     }
 
     /// Reads what waits or runs of jobs whose policy looks at it.

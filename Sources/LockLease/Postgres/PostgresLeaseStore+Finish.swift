@@ -178,10 +178,10 @@ extension SessionView {
 
 extension PostgresError {
     /// Somebody committed between two statements that should have seen the same.
-    fileprivate static let overtaken = Self(
+    static let overtaken = Self(
         kind: .refused,
         code: .serializationFailure,
         message: "a claim came in between",
-        work: "ending runs"
+        work: "deciding about runs"
     )
 }

@@ -7,10 +7,11 @@ extension PostgresLeaseStore {
     package func commit(
         _ edits: [ObjectEdit],
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) throws(StoreError) -> ChangeBatch {
         let deadline = link.deadline()
-        let call = WriteCall(counter: .store) { model, now throws(StoreError) in
+        let call = WriteCall(counter: .store, writes: writes) { model, now throws(StoreError) in
             try model.commit(edits, id: id, author: author, at: now)
         }
         return try write(call, until: deadline) { _ throws(LinkFailure) in

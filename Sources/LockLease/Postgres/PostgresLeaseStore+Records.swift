@@ -49,6 +49,23 @@ extension PostgresLeaseStore {
         return try link.read([.once(sql, values)])[0].all("a run") { StoredRun(&$0)?.record }
     }
 
+    private static let newestClosed = """
+        SELECT \(StoredRun.postgresColumns.names()) FROM unnest($1::text[]) AS job(wanted),
+        LATERAL (SELECT * FROM closed_run WHERE uid=wanted ORDER BY id DESC LIMIT $2) AS run
+        """
+
+    /// One round trip.
+    package func recentRuns(of jobs: [UID], count: Int) throws(StoreError) -> RecentRuns {
+        let answers = try link.read([
+            Step(SliceQuery.openRuns(where: "uid=ANY($1)"), [.texts(jobs)]),
+            Step(Self.newestClosed, [.texts(jobs), .integer(count)]),
+            Step(SliceQuery.sessions(where: "session.live")),
+        ])
+        var found: [RunRecord] = []
+        for rows in answers[...1] { found += try rows.all("a run") { StoredRun(&$0)?.record } }
+        return RecentRuns(found, sessions: try answers[2].all("a session") { SessionView(&$0) })
+    }
+
     package func skips(
         of job: UID,
         from: Instant,

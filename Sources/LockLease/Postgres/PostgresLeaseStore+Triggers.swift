@@ -7,10 +7,11 @@ extension PostgresLeaseStore {
     package func trigger(
         _ job: ObjectKey,
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger {
         let deadline = link.deadline()
-        let call = WriteCall(counter: .store) { model, now throws(StoreError) in
+        let call = WriteCall(counter: .store, writes: writes) { model, now throws(StoreError) in
             try model.trigger(job, id: id, author: author, at: now)
         }
         return try write(call, until: deadline) { _ throws(LinkFailure) in
@@ -108,9 +109,13 @@ extension PostgresLeaseStore {
         ).all("a trigger") { PendingTrigger(&$0)?.trigger }
     }
 
-    package func cancel(_ trigger: TriggerID, of job: UID) throws(StoreError) -> Trigger? {
+    package func cancel(
+        _ trigger: TriggerID,
+        of job: UID,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> Trigger? {
         let deadline = link.deadline()
-        let call = WriteCall(counter: .store) { model, now throws(StoreError) in
+        let call = WriteCall(counter: .store, writes: writes) { model, now throws(StoreError) in
             model.cancel(trigger, of: job, at: now)
         }
         return try write(call, until: deadline) { _ throws(LinkFailure) in
@@ -141,9 +146,12 @@ extension PostgresLeaseStore {
         return try link.read(sql, [clock]).first?.integer(0).map(Instant.init(unixMilliseconds:))
     }
 
-    package func kill(_ order: KillOrder) throws(StoreError) -> RunRecord? {
+    package func kill(
+        _ order: KillOrder,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> RunRecord? {
         let deadline = link.deadline()
-        let call = WriteCall(counter: .store) { model, _ throws(StoreError) in
+        let call = WriteCall(counter: .store, writes: writes) { model, _ throws(StoreError) in
             model.kill(order)
         }
         return try write(call, until: deadline) { _ throws(LinkFailure) in

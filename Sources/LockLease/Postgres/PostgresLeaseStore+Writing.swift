@@ -11,6 +11,8 @@ struct WriteCall<Answer> {
     var first = Holding.locking
     /// What a claim asks for.
     var items: [ClaimItem] = []
+    /// What goes into the ledger if the call changes anything.
+    var writes: [LedgerWrite] = []
     /// Makes the call on a slice.
     let decide: (inout StoreModel, Instant) throws(StoreError) -> Answer
 }
@@ -40,7 +42,8 @@ extension PostgresLeaseStore {
         while true {
             do throws(LinkFailure) {
                 try link.prepare(until: deadline)
-                let slice = try load(holding)
+                var slice = try load(holding)
+                if !call.writes.isEmpty { try lockLedger(for: call.writes, &slice, deadline) }
                 return try settle(call, slice, holding, deadline)
             } catch {
                 if !error.isBeforeAnything { link.rollBack() }
@@ -110,7 +113,9 @@ extension PostgresLeaseStore {
     ) throws(LinkFailure) -> Decision<Answer> {
         var after = slice.model
         do throws(StoreError) {
-            let answer = try call.decide(&after, slice.now)
+            let answer = try after.posting(call.writes, at: slice.now) { model throws(StoreError) in
+                try call.decide(&model, slice.now)
+            }
             let delta = StoreDelta(from: slice.model, to: after)
             return Decision(answer: answer, delta: delta, after: after)
         } catch {

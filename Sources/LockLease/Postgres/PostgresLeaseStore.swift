@@ -18,7 +18,7 @@ package import Vocabulary
 /// - an advisory lock of the list: edits take it for themselves, and whoever decides by calendars
 ///   or names shares it.
 ///
-/// In this order: list, cursors, session, the store's own row.
+/// In this order: list, cursors, ledger or quotas, session, the store's own row.
 ///
 /// Runs on a thread of its own, since it waits for the server; renewals and notifications have one
 /// each. Between BEGIN and COMMIT nothing suspends. The server is reached at the first call.

@@ -84,7 +84,7 @@ struct StoreTables {
     /// Whether the schema has what a release may lack that made it, and that does not mind it.
     private func hasAdditions() throws(StoreError) -> Bool {
         let sql = "SELECT to_regclass($1) IS NOT NULL"
-        return try ask(Step.once(sql, [.text("\(schema).event")])).first?.flag(0) == true
+        return try ask(Step.once(sql, [.text("\(schema).ledger")])).first?.flag(0) == true
     }
 
     private func checkIsOurs() throws(StoreError) {
@@ -146,6 +146,8 @@ struct Migration {
             at bigint NOT NULL, body bytea NOT NULL
         ) WITH (autovacuum_vacuum_scale_factor=0.02, autovacuum_vacuum_insert_scale_factor=0.2);
         INSERT INTO event(at, body) SELECT 0, ''::bytea WHERE NOT EXISTS(SELECT 1 FROM event);
+        CREATE TABLE IF NOT EXISTS ledger(key text COLLATE "C" PRIMARY KEY, value bytea NOT NULL)
+            WITH (fillfactor=80, autovacuum_vacuum_scale_factor=0.02);
         """
 
     static let all = [first]

@@ -101,9 +101,12 @@ package actor InMemoryLeaseStore: LeaseStore {
     package func commit(
         _ edits: [ObjectEdit],
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) throws(StoreError) -> ChangeBatch {
-        try model.commit(edits, id: id, author: author, at: clock())
+        try model.posting(writes, at: clock()) { model throws(StoreError) in
+            try model.commit(edits, id: id, author: author, at: clock())
+        }
     }
 
     package func object(_ key: ObjectKey) -> ObjectRecord? { model.objects[key] }
@@ -151,18 +154,24 @@ package actor InMemoryLeaseStore: LeaseStore {
     package func trigger(
         _ job: ObjectKey,
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger {
-        try model.trigger(job, id: id, author: author, at: clock())
+        try model.posting(writes, at: clock()) { model throws(StoreError) in
+            try model.trigger(job, id: id, author: author, at: clock())
+        }
     }
 
     package func backfill(
         _ order: BackfillOrder,
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) throws(StoreError) -> [BackfillVerdict] {
         order.check()
-        return try model.backfill(order, id: id, author: author, at: clock())
+        return try model.posting(writes, at: clock()) { model throws(StoreError) in
+            try model.backfill(order, id: id, author: author, at: clock())
+        }
     }
 
     package func dueTriggers(limit: Int) -> [Trigger] {
@@ -178,13 +187,26 @@ package actor InMemoryLeaseStore: LeaseStore {
         model.waitingTriggers(in: tenant, limit: limit)
     }
 
-    package func cancel(_ trigger: TriggerID, of job: UID) -> Trigger? {
-        model.cancel(trigger, of: job, at: clock())
+    package func cancel(
+        _ trigger: TriggerID,
+        of job: UID,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> Trigger? {
+        try model.posting(writes, at: clock()) { model throws(StoreError) in
+            model.cancel(trigger, of: job, at: clock())
+        }
     }
 
     package func nextTrigger() -> Instant? { model.nextTrigger(at: clock()) }
 
-    package func kill(_ order: KillOrder) -> RunRecord? { model.kill(order) }
+    package func kill(
+        _ order: KillOrder,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> RunRecord? {
+        try model.posting(writes, at: clock()) { model throws(StoreError) in
+            model.kill(order)
+        }
+    }
 
     package func run(_ id: RunID) -> RunRecord? { model.runs[id]?.record }
 
@@ -209,5 +231,29 @@ package actor InMemoryLeaseStore: LeaseStore {
 
     package func prune(_ retention: StoreRetention) -> Int {
         model.prune(retention, at: clock())
+    }
+
+    package func recentRuns(of jobs: [UID], count: Int) -> RecentRuns {
+        let found = jobs.flatMap { job in
+            let all = model.runs.values.map(\.record).filter { $0.key.job == job }.sorted {
+                $0.id > $1.id
+            }
+            return all.filter(\.state.isOpen) + all.filter { !$0.state.isOpen }.prefix(count)
+        }
+        return RecentRuns(found, sessions: model.views())
+    }
+
+    package func ledger(keys: [String]) -> [String: [UInt8]] {
+        keys.reduce(into: [:]) { $0[$1] = model.ledger[$1] }
+    }
+
+    package func ledger(in range: LedgerRange, limit: Int) -> [LedgerEntry] {
+        model.ledger.filter { range.after < $0.key && $0.key < range.before }
+            .sorted { $0.key < $1.key }.prefix(limit).map { LedgerEntry(key: $0, value: $1) }
+    }
+
+    package func post(_ writes: [LedgerWrite]) throws(StoreError) {
+        try model.apply(writes, at: clock())
+        model.count()
     }
 }

@@ -39,6 +39,7 @@ extension PackedBytes {
             put(4)
             put(clock.unixMilliseconds)
         case .gone: put(5)
+        case .overQuota: put(6)
         }
     }
 }
@@ -60,6 +61,7 @@ extension PackedReader {
         case 3: return .other(.disabled)
         case 4: return number().map { .other(.early(clock: Instant(unixMilliseconds: $0))) }
         case 5: return .other(.gone)
+        case 6: return .other(.overQuota)
         case _: return nil
         }
     }

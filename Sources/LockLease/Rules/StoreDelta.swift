@@ -32,6 +32,7 @@ struct StoreDelta: Equatable {
     let events: [RunEvent]
     /// Requests that are to be remembered.
     let requests: [Request]
+    let ledger: Changes<String, [UInt8]>
     let head: Change<Position>
     let epoch: Change<UInt32>
     let counters: Change<StoreCounters>
@@ -50,6 +51,7 @@ struct StoreDelta: Equatable {
         events = after.events.dropFirst(before.events.count).flatMap(\.events)
         requests = Changes(from: before.requests, to: after.requests).put
             .map { Request(id: $0.key, outcome: $0.value) }
+        ledger = Changes(from: before.ledger, to: after.ledger)
         head = Change(from: before.head, to: after.head)
         epoch = Change(from: before.epoch, to: after.epoch)
         counters = Change(from: before.counters, to: after.counters)

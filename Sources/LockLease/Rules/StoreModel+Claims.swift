@@ -18,7 +18,7 @@ extension ClaimOutcome {
     var isWon: Bool {
         switch self {
         case .won: true
-        case .taken, .stale, .disabled, .early, .gone: false
+        case .taken, .stale, .disabled, .early, .gone, .overQuota: false
         }
     }
 }
@@ -62,11 +62,13 @@ extension StoreModel {
             guard job.at == from else { return .taken(cursor: job.at) }
             guard job.gate.isEnabled || runs.isEmpty else { return .disabled }
             guard !claim.isEarly(to) else { return .early(clock: claim.now) }
-            for skip in skips { put(skip, of: job.uid, at: claim.now) }
             let isQueued = pending.values.contains {
                 $0.trigger.key.job == job.uid && $0.trigger.cause == .queued
             }
             let plan = OverlapPlan(runs, job: job, isQueued: isQueued)
+            let starts = plan.verdicts.count { $0 == .start }
+            guard admit(starts, of: job.name.tenant, at: claim.now) else { return .overQuota }
+            for skip in skips { put(skip, of: job.uid, at: claim.now) }
             if plan.supersedesWaiting { supersedeWaiting(job.uid, at: claim.now) }
             if plan.killsOpen {
                 let killed = killOpenRuns(of: job.uid, author: KillOrder.replacer, at: claim.now)
@@ -83,6 +85,7 @@ extension StoreModel {
                 return .early(clock: claim.now)
             }
             guard job.hasRoom else { return .taken(cursor: job.at) }
+            guard admit(1, of: job.name.tenant, at: claim.now) else { return .overQuota }
             pending[id] = nil
             let (key, cause) = (waiting.trigger.key, waiting.trigger.cause)
             return .won([open(run, key, cause, waiting.lineage, of: job.uid, for: claim)])

@@ -63,6 +63,9 @@ struct StoreModel {
     /// What came up to here is no longer known.
     var eventFloor = EventPosition(epoch: 1, commit: 0)
 
+    var ledger: [String: [UInt8]] = [:]
+    /// In a slice, which has not all runs: how many are open, of each tenant with a quota.
+    var runningByTenant: [String: Int] = [:]
     var requests: [RequestID: Remembered] = [:]
     var requestAges: [(id: RequestID, at: Instant)] = []
 

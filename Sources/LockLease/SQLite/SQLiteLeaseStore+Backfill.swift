@@ -7,13 +7,14 @@ extension SQLiteLeaseStore {
     package func backfill(
         _ order: BackfillOrder,
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) throws(StoreError) -> [BackfillVerdict] {
         order.check()
         let file = try file()
         return try file.write { () throws(StoreError) in
             let now = settings.clock()
-            return try file.decide(at: now) { model throws(StoreError) in
+            return try file.decide(at: now, posting: writes) { model throws(StoreError) in
                 if var kept = try file.remembered(id) {
                     guard let verdicts = kept.backfill(of: order) else {
                         throw .unavailable("request \(id) was used for something else before")

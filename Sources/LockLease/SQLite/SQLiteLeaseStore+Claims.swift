@@ -16,6 +16,7 @@ extension SQLiteLeaseStore {
                 try file.load(session: session, into: &model)
                 guard model.isLive(session) == true else { return }
                 try file.load(items, into: &model)
+                try file.loadQuotas(into: &model)
                 // Whatever won has left its place: only then may this be a repetition.
                 guard items.contains(where: { !model.isInPlace($0) }) else { return }
                 if let kept = try file.outcomes(of: id, by: session, items, model) {

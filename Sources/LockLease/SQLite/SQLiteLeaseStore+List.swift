@@ -7,12 +7,13 @@ extension SQLiteLeaseStore {
     package func commit(
         _ edits: [ObjectEdit],
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) throws(StoreError) -> ChangeBatch {
         let file = try file()
         return try file.write { () throws(StoreError) in
             let now = settings.clock()
-            return try file.decide(at: now) { model throws(StoreError) in
+            return try file.decide(at: now, posting: writes) { model throws(StoreError) in
                 try file.loadMeta(into: &model)
                 if var kept = try file.remembered(id), let sequence = kept.number() {
                     model.requests[id] = .commit(UInt64(clamping: sequence))

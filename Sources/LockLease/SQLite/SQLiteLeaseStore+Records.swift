@@ -39,6 +39,31 @@ extension SQLiteLeaseStore {
         ).map(\.record)
     }
 
+    package func recentRuns(of jobs: [UID], count: Int) throws(StoreError) -> RecentRuns {
+        let file = try file()
+        let found = try file.read { () throws(StoreError) in
+            var found: [StoredRun] = []
+            let open = try file.rows(
+                "SELECT uid, id FROM run INDEXED BY run_open WHERE state='open'"
+            ) { (UID($0.text(0)), RunID($0.text(1))) }
+            let wanted = open.isEmpty ? [] : Set(jobs)
+            for (job, id) in open where wanted.contains(job) {
+                if let run = try file.storedRun(id) { found.append(run) }
+            }
+            for job in jobs {
+                found += try file.storedRuns(
+                    where: "uid=? AND state<>'open' ORDER BY id DESC LIMIT ?",
+                    [.text(job.text), .integer(count)]
+                )
+            }
+            return found.map(\.record)
+        }
+        return RecentRuns(
+            found,
+            sessions: found.contains(where: \.state.isOpen) ? try sessions() : []
+        )
+    }
+
     package func skips(
         of job: UID,
         from: Instant,

@@ -7,12 +7,13 @@ extension SQLiteLeaseStore {
     package func trigger(
         _ job: ObjectKey,
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger {
         let file = try file()
         return try file.write { () throws(StoreError) in
             let now = settings.clock()
-            return try file.decide(at: now) { model throws(StoreError) in
+            return try file.decide(at: now, posting: writes) { model throws(StoreError) in
                 if let kept = try file.rememberedTrigger(id, author: author) {
                     model.requests[id] = .trigger(kept)
                 } else if let job = try file.loadJob(named: job, into: &model) {
@@ -61,11 +62,15 @@ extension SQLiteLeaseStore {
         ).map(\.trigger)
     }
 
-    package func cancel(_ trigger: TriggerID, of job: UID) throws(StoreError) -> Trigger? {
+    package func cancel(
+        _ trigger: TriggerID,
+        of job: UID,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> Trigger? {
         let file = try file()
         return try file.write { () throws(StoreError) in
             let now = settings.clock()
-            return try file.decide(at: now) { model throws(StoreError) in
+            return try file.decide(at: now, posting: writes) { model throws(StoreError) in
                 guard let waiting = try file.pending(trigger) else { return }
                 model.add(waiting)
                 try file.load(job: waiting.trigger.key.job, into: &model)
@@ -83,10 +88,13 @@ extension SQLiteLeaseStore {
         return (next ?? nil).map(Instant.init(unixMilliseconds:))
     }
 
-    package func kill(_ order: KillOrder) throws(StoreError) -> RunRecord? {
+    package func kill(
+        _ order: KillOrder,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> RunRecord? {
         let file = try file()
         return try file.write { () throws(StoreError) in
-            try file.decide(at: settings.clock()) { model throws(StoreError) in
+            try file.decide(at: settings.clock(), posting: writes) { model throws(StoreError) in
                 guard let run = try file.storedRun(order.run) else { return }
                 model.add(run)
                 try file.loadTriggers(

@@ -9,6 +9,7 @@ extension StoreFile {
     /// - Parameters:
     ///   - now: The store's clock.
     ///   - items: What a claim asks for; its memory is packed against them.
+    ///   - writes: What goes into the ledger if the call changes anything.
     ///   - load: Reads all that the rules look at.
     ///   - call: Makes the call; may be made twice.
     /// - Returns: What the call answers.
@@ -16,6 +17,7 @@ extension StoreFile {
     func decide<Answer>(
         at now: Instant,
         items: [ClaimItem] = [],
+        posting writes: [LedgerWrite] = [],
         load: (inout StoreModel) throws(StoreError) -> Void,
         call: (inout StoreModel) throws(StoreError) -> Answer
     ) throws(StoreError) -> Answer {
@@ -25,13 +27,14 @@ extension StoreFile {
             requestMemory: settings.requestMemory
         )
         try load(&before)
+        for key in writes.loadedKeys { before.ledger[key] = try ledger(key) }
         var after = before
-        var answer = try call(&after)
+        var answer = try after.posting(writes, at: now, with: call)
         if after.counters.triggers != before.counters.triggers {
             // The decision is the same again, only the numbers are now the store's.
             before.counters.triggers = try newestNumber(in: "pending")
             after = before
-            answer = try call(&after)
+            answer = try after.posting(writes, at: now, with: call)
         }
         let delta = StoreDelta(from: before, to: after)
         if !delta.isEmpty { try put(delta, from: before, items: items, at: now) }
@@ -56,6 +59,7 @@ extension StoreFile {
         at now: Instant
     ) throws(StoreError) {
         try putList(delta)
+        try put(delta.ledger)
         for entry in delta.cursors.put {
             // Only edits change more of a job than claims do.
             let isMoved = delta.batches.isEmpty && !entry.isNew

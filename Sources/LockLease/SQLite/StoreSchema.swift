@@ -24,6 +24,8 @@ enum StoreSchema {
     static let additions = """
         CREATE INDEX IF NOT EXISTS run_closed ON run(uid, id, finished_at, state)
             WHERE state<>'open';
+        CREATE TABLE IF NOT EXISTS ledger(key TEXT PRIMARY KEY, value BLOB NOT NULL)
+            STRICT, WITHOUT ROWID;
         \(events)
         """
 

@@ -15,11 +15,11 @@ struct ApplyRoutes: Sendable {
                 "POST",
                 "/v1/apply",
                 .to(.applyManifests),
+                .does("Applies manifests, all or none", .applied),
                 takes: [.trial, .toggle("prune")],
-                body: ["items"]
-            ) { call async throws(Problem) in
-                try await apply(call)
-            }
+                body: ["items"],
+                apply
+            )
         ]
     }
 
@@ -29,7 +29,7 @@ struct ApplyRoutes: Sendable {
             let applied = try await master.operations.apply(
                 items,
                 pruning: call.toggle("prune"),
-                as: call.caller,
+                as: master.caller(call),
                 try call.intent()
             )
             return answer(applied, call)

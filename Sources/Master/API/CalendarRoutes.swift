@@ -14,7 +14,9 @@ internal import Vocabulary
 struct CalendarRoutes: Sendable {
     /// So many jobs are named where a calendar is in use.
     private static let namedJobs = 5
-    private static let body: BodyRule = ["kind", "name", "spec", "tenant"]
+    private static let body = BodyRule(
+        ["kind", "name", "spec", "tenant", "version"] + ObjectDocument.readOnlyFields
+    )
 
     let master: MasterParts
 
@@ -24,36 +26,56 @@ struct CalendarRoutes: Sendable {
                 "GET",
                 "/v1/calendars",
                 .role(.reader),
-                takes: [.tenants, "limit", "cursor", .toggle("watch"), "since", "mode"]
-            ) { call async throws(Problem) in
-                try await list(call)
-            },
-            Route("GET", "/v1/calendars/{name}", .role(.reader)) { call async throws(Problem) in
-                try await show(call)
-            },
+                .does(
+                    "Lists or watches calendars",
+                    .page(.calendar, ["rev": .text]),
+                    media: RouteDescription.feed
+                ),
+                takes: [.tenants, "limit", "cursor", .toggle("watch"), "since", "mode"],
+                list
+            ),
+            Route(
+                "GET",
+                "/v1/calendars/{name}",
+                .role(.reader),
+                .does("Shows a calendar", .calendar, statuses: [200, 304]),
+                show
+            ),
             Route(
                 "PUT",
                 "/v1/calendars/{name}",
                 .to(.editCalendar),
+                .does(
+                    "Replaces or adds a calendar",
+                    .calendar,
+                    statuses: [200, 201],
+                    terms: ["spec": .calendarSpec]
+                ),
                 takes: [.trial],
-                body: Self.body
-            ) {
-                call async throws(Problem) in
-                try await replace(call)
-            },
+                body: Self.body,
+                replace
+            ),
             Route(
                 "PATCH",
                 "/v1/calendars/{name}",
                 .to(.editCalendar),
+                .does(
+                    "Changes some fields of a calendar",
+                    .calendar,
+                    terms: ["spec": .calendarSpec]
+                ),
                 takes: [.trial],
-                body: ["spec"]
-            ) { call async throws(Problem) in
-                try await patch(call)
-            },
-            Route("DELETE", "/v1/calendars/{name}", .to(.editCalendar), takes: [.trial]) {
-                call async throws(Problem) in
-                try await remove(call)
-            },
+                body: ["spec"],
+                patch
+            ),
+            Route(
+                "DELETE",
+                "/v1/calendars/{name}",
+                .to(.editCalendar),
+                .does("Deletes a calendar that no job uses", .deleted),
+                takes: [.trial],
+                remove
+            ),
         ]
     }
 
@@ -112,7 +134,7 @@ struct CalendarRoutes: Sendable {
     // MARK: Changing
 
     private func replace(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let conditions = try Conditions(call.request).demanded()
+        let basis = try call.basis()
         let document = try call.document()
         try call.checkTenant(of: document)
         let calendar: WrittenObject
@@ -120,8 +142,8 @@ struct CalendarRoutes: Sendable {
             calendar = try await master.operations.putCalendar(
                 call.capture("name"),
                 document["spec"] ?? [:],
-                expecting: conditions.expectation,
-                as: call.caller,
+                expecting: basis,
+                as: master.caller(call),
                 try call.intent()
             )
         } catch {
@@ -136,7 +158,7 @@ struct CalendarRoutes: Sendable {
             call.capture("name"),
             with: try call.document()["spec"] ?? [:],
             expecting: conditions.expectation,
-            as: call.caller,
+            as: master.caller(call),
             try call.intent()
         )
         return try await answer(calendar, call)
@@ -159,7 +181,7 @@ struct CalendarRoutes: Sendable {
         let record = try await master.operations.removeCalendar(
             call.capture("name"),
             expecting: conditions.expectation,
-            as: call.caller,
+            as: master.caller(call),
             try call.intent()
         )
         return .deleted(record, call)

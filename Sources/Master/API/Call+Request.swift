@@ -12,13 +12,6 @@ internal import Vocabulary
 extension Call {
     private static let keyLimit = 255
 
-    /// Whether the caller may see and change what belongs to all tenants.
-    ///
-    /// - Throws: A refusal that says what `matter` is not theirs.
-    func demandAllTenants(for matter: String) throws(Problem) {
-        try caller.demandAllTenants(for: matter)
-    }
-
     /// The text that the member `name` of the body is, or `nil` if it is left out or null.
     ///
     /// `example`: What to write instead of anything else.
@@ -36,6 +29,25 @@ extension Call {
         )
     }
 
+    /// The page of `all` that `limit` and `cursor` ask for, in the order of `key`.
+    func page<Item>(
+        of all: [Item],
+        by key: (Item) -> String
+    ) throws(Problem) -> (items: [Item], next: String?) {
+        let limit = try number("limit", default: 1_000, in: 1...1_000)
+        let rest = all.filter { key($0) > cursor ?? "" }.sorted { key($0) < key($1) }
+        return (Array(rest.prefix(limit)), rest.count > limit ? key(rest[limit - 1]) : nil)
+    }
+
+    /// What a PUT is based on: `If-Match`, or else the `version` in what a GET has answered.
+    func basis() throws(Problem) -> ObjectExpectation {
+        let conditions = try Conditions(request)
+        if conditions.isUnsaid, let version = try document()["version"]?.integer {
+            return .versions([Version(version)])
+        }
+        return try conditions.demanded().expectation
+    }
+
     /// Refuses a document that names another tenant than the request is about.
     func checkTenant(of document: Value, at pointer: String = "#") throws(Problem) {
         guard let value = document["tenant"], value != .string(tenant) else { return }
@@ -50,12 +62,15 @@ extension Call {
     /// The store's name for this request.
     ///
     /// With an `Idempotency-Key` it is derived from caller, route, key and body, so that a
-    /// repetition through any master is the same request. Another body under the same key is
-    /// another request: it must not be answered by what the first has made.
+    /// repetition through any master is the same request.
     func requestID() throws(Problem) -> RequestID {
-        guard let key = request.header("idempotency-key") else {
-            return .random
-        }
+        try idempotencyScope().map { RequestID(Hashing.digest($0 + request.body).description) }
+            ?? .random
+    }
+
+    /// Caller, route and `Idempotency-Key`; `nil` without a key.
+    func idempotencyScope() throws(Problem) -> [UInt8]? {
+        guard let key = request.header("idempotency-key") else { return nil }
         guard (1...Self.keyLimit).contains(key.utf8.count) else {
             throw Problem(
                 .badRequest,
@@ -65,7 +80,7 @@ extension Call {
         }
         let text = [principal.name, tenant, request.method, request.path, key]
             .joined(separator: "\u{0}")
-        return RequestID(Hashing.digest(Array(text.utf8) + [0] + request.body).description)
+        return Array(text.utf8) + [0]
     }
 }
 

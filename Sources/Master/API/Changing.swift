@@ -27,16 +27,6 @@ extension MasterParts {
 }
 
 extension Call {
-    /// Who asks, for operations.
-    var caller: Caller {
-        Caller(
-            name: principal.name,
-            tenant: tenant,
-            role: principal.role,
-            isOfAllTenants: principal.tenant == "*" || principal.isMember
-        )
-    }
-
     /// Whether the change is to be made, and as which request.
     func intent() throws(Problem) -> Intent {
         isTrial ? .trial : .change(try requestID())
@@ -45,7 +35,9 @@ extension Call {
 
 extension Access {
     /// Whoever has `permission`.
-    static func to(_ permission: Permission) -> Self { .role(permission.role) }
+    static func to(_ permission: Permission) -> Self {
+        permission.isOfCluster ? .clusterRole(permission.role) : .role(permission.role)
+    }
 }
 
 extension JobRoutes {
@@ -55,7 +47,7 @@ extension JobRoutes {
         _ call: Call,
         status: Int = 200
     ) async throws(Problem) -> HTTPResponse {
-        let job = try await view(record, at: master.clock.now)
+        let job = try await view(record)
         return .changed(job, call, status: status, headers: record.tags)
     }
 }

@@ -17,20 +17,53 @@ struct ClusterRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route("GET", "/healthz", .open) { _ in .text("ok\n") },
-            Route("GET", "/readyz", .open) { _ async throws(Problem) in try await ready() },
-            Route("GET", "/version", .open) { _ in .json(["version": .string(rotaVersion)]) },
-            Route("GET", "/metrics", .role(.reader)) { _ async throws(Problem) in
+            Route(
+                "GET",
+                "/healthz",
+                .open,
+                .does("Says that the process lives", media: ["text/plain"])
+            ) { _ in .text("ok\n") },
+            Route(
+                "GET",
+                "/readyz",
+                .open,
+                .does("Says that the store answers", media: ["text/plain"])
+            ) { _ async throws(Problem) in try await ready() },
+            Route("GET", "/version", .open, .does("Tells the release", ["version": .text])) { _ in
+                .json(["version": .string(rotaVersion)])
+            },
+            Route(
+                "GET",
+                "/metrics",
+                .role(.reader),
+                .does("Tells figures for Prometheus", media: ["text/plain"])
+            ) { _ async throws(Problem) in
                 .text(await MasterMetrics.text(of: master))
             },
-            Route("GET", "/v1", .role(.reader)) { _ in index },
-            Route("GET", "/v1/cluster", .role(.reader)) { call async throws(Problem) in
-                try await cluster(call)
+            Route(
+                "GET",
+                "/v1",
+                .role(.reader),
+                .does(
+                    "Lists routes and limits",
+                    ["routes": .list(.text), "limits": .map(.integer)]
+                )
+            ) { _ in index },
+            Route("GET", "/v1/openapi.json", .open, .does("Describes the API", .mapping)) { _ in
+                .json(OpenAPI.document(of: MasterAPI.routes(master), terms: Schema.terms))
             },
+            Route(
+                "GET",
+                "/v1/cluster",
+                .role(.reader),
+                .does("Sums the cluster up", .cluster),
+                cluster
+            ),
             Route(
                 "GET",
                 "/v1/events",
                 .role(.reader),
+                .does("Follows what happens", media: RouteDescription.feed),
                 takes: [.tenants, "since", "mode", .words("topics")]
             ) { call async throws(Problem) in
                 try await master.events.answer(call)
@@ -39,12 +72,15 @@ struct ClusterRoutes: Sendable {
     }
 
     private var index: HTTPResponse {
-        let routes = MasterAPI.routes(master)
+        let routes = MasterAPI.routes(master).filter { $0.about != nil || $0.access == .cluster }
         return .json([
             "version": .string(rotaVersion), "api": "v1",
             "limits": [
                 "body_bytes": .integer(Int64(HTTPServerSettings().maximumBody)),
-                "page": 1_000,
+                "page": 1_000, "header_bytes": .of(HTTPServerSettings().maximumHeader),
+                "streams": .of(HTTPServerSettings().maximumConnections),
+                "token_rate": .of(master.api.tokenRate), "tenant_rate": .of(master.api.tenantRate),
+                "burst_seconds": .integer(RateBuckets.burst.components.seconds),
             ],
             "routes": .array(routes.map { .string($0.title) }),
             "takes": .object(Dictionary(routes.map { ($0.title, $0.taken) }) { first, _ in first }),
@@ -68,6 +104,9 @@ struct ClusterRoutes: Sendable {
         var open = RunFilter()
         open.tenant = call.tenant
         let running = try await master.openRuns(open)
+        let failures = try await master.ask { store async throws(StoreError) in
+            try await store.lastFailures(in: call.tenant)
+        }
         let attention = try await Attention(master, tenant: call.tenant, running: running)
         return .json([
             "tenant": .string(call.tenant), "revision": .string(head.revision.description),
@@ -78,7 +117,7 @@ struct ClusterRoutes: Sendable {
             "masters": .integer(
                 Int64(members.count { $0.role == .master && $0.state == .alive })
             ),
-            "attention": .array(attention.items),
+            "attention": .array(attention.items + failures.map(Attention.item(of:))),
         ])
     }
 

@@ -17,30 +17,37 @@ struct KeyRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route("GET", "/v1/cluster/keys", .role(.admin)) { call async throws(Problem) in
-                try whole(call)
-                return .json(await list())
+            Route(
+                "GET",
+                "/v1/cluster/keys",
+                .clusterRole(.admin),
+                .does("Lists the keys, and who has them", .page(.key))
+            ) { call async throws(Problem) in
+                .json(await list())
             },
-            Route("POST", "/v1/cluster/keys", .role(.admin), body: ["forget"]) {
-                call async throws(Problem) in
-                try whole(call)
-                return try await add(call)
-            },
-            Route("POST", "/v1/cluster/keys/{id}:use", .role(.admin)) {
-                call async throws(Problem) in
-                try whole(call)
-                return try await use(call)
-            },
-            Route("DELETE", "/v1/cluster/keys/{id}", .role(.admin)) {
-                call async throws(Problem) in
-                try whole(call)
-                return try await remove(call)
-            },
+            Route(
+                "POST",
+                "/v1/cluster/keys",
+                .clusterRole(.admin),
+                .does("Adds a key", .key, statuses: [200, 201]),
+                body: ["forget"],
+                add
+            ),
+            Route(
+                "POST",
+                "/v1/cluster/keys/{id}:use",
+                .clusterRole(.admin),
+                .does("Seals with a key from now on", .key),
+                use
+            ),
+            Route(
+                "DELETE",
+                "/v1/cluster/keys/{id}",
+                .clusterRole(.admin),
+                .does("Takes a key away", ["id": .integer, "use": .integer]),
+                remove
+            ),
         ]
-    }
-
-    private func whole(_ call: Call) throws(Problem) {
-        try call.demandAllTenants(for: "the cluster's keys are everybody's")
     }
 
     private func list() async -> Value {
@@ -92,7 +99,13 @@ struct KeyRoutes: Sendable {
                 key,
                 forgetting: Set(forgetting.map { NodeName($0) }),
                 at: master.clock.now,
-                by: author
+                by: author,
+                audit: master.audit(
+                    "key.add",
+                    key.fingerprint,
+                    call,
+                    diff: forgetting.map { "forget: \($0)" }
+                )
             )
         } catch {
             throw Problem(error)
@@ -138,7 +151,9 @@ struct KeyRoutes: Sendable {
                 extra: ["lacking": Self.names(lacking)]
             )
         }
-        let changed = try await change { ring throws(KeyRingError) in try ring.using(id) }
+        let changed = try await change(audit: master.audit("key.use", "\(id)", call)) {
+            ring throws(KeyRingError) in try ring.using(id)
+        }
         if let entry = changed[id] { log("key.used", entry, call) }
         return try answer(id, changed)
     }
@@ -160,7 +175,8 @@ struct KeyRoutes: Sendable {
                 extra: ["sealing": Self.names(sealing)]
             )
         }
-        let changed = try await change { ring throws(KeyRingError) in
+        let changed = try await change(audit: master.audit("key.delete", "\(id)", call)) {
+            ring throws(KeyRingError) in
             ring[id] == nil ? ring : try ring.removing(id)
         }
         if let entry = ring[id] { log("key.removed", entry, call) }
@@ -197,10 +213,11 @@ struct KeyRoutes: Sendable {
     }
 
     private func change(
+        audit: AuditEntry? = nil,
         _ change: (KeyRing) throws(KeyRingError) -> KeyRing
     ) async throws(Problem) -> KeyRing {
         do throws(KeyChangeError) {
-            return try await master.keys.change(change)
+            return try await master.keys.change(audit: audit, change)
         } catch {
             throw Problem(error)
         }

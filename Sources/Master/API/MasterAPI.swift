@@ -1,5 +1,6 @@
 // The whole route table of a master, and what every answer carries.
 
+internal import SignIn
 internal import JobList
 internal import Membership
 internal import HTTPService
@@ -30,23 +31,43 @@ enum MasterAPI {
             BackupRoutes(master: master).routes,
             RestoreRoutes(master: master).routes,
             DoctorRoutes(master: master).routes,
+            master.sessions.routes, TenantRoutes(master: master).routes,
+            UserRoutes(master: master).routes, TokenRoutes(master: master).routes,
+            AuditRoutes(master: master).routes, StatsRoutes(master: master).routes,
+            VersionRoutes(master: master).routes, AttentionRoutes(master: master).routes,
+            ImportRoutes(master: master).routes,
             [MemberRoute.route(master.settings.name, master.keys.keys)],
         ]
         return tables.flatMap(\.self)
     }
 
-    static func router(
-        _ master: MasterParts,
-        identify: @escaping Router.Identify
-    ) -> Router {
-        Router(
-            routes: routes(master).map(\.namingNumbersAsWritten),
-            identify: identify,
+    static func router(_ master: MasterParts) -> Router {
+        let limiter = RateLimiter(master.api)
+        let guarded = routes(master).map(\.namingNumbersAsWritten).map { route in
+            guard route.access != .open else { return route }
+            var guarded = route
+            guarded.answer = { call async throws(Problem) in
+                try limiter.admit(call, route.access)
+                return try await IdempotencyKeys(master: master).answer(call, by: route.answer)
+            }
+            return guarded
+        }
+        var router = Router(
+            routes: guarded,
+            identify: master.sessions.principal,
             hasTenant: { await master.replica.hasTenant($0) }
         ) { request, response in
             master.requests.count(request.method, response.status)
+            var response = response
+            // A cookie, unlike a token, does not keep shared caches from storing an answer.
+            for header in [("Cache-Control", "no-store"), ("X-Content-Type-Options", "nosniff")]
+            where !response.headers.contains(where: { $0.name == header.0 }) {
+                response.headers.append(header)
+            }
             return response
         }
+        router.trustedProxies = master.api.trustedProxies
+        return router
     }
 }
 

@@ -17,7 +17,12 @@ struct MemberRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route("GET", "/v1/cluster/members", .role(.reader)) { _ async throws(Problem) in
+            Route(
+                "GET",
+                "/v1/cluster/members",
+                .role(.reader),
+                .does("Lists members with their troubles", .page(.member, ["troubles": .integer]))
+            ) { _ async throws(Problem) in
                 .json(await all())
             }
         ]

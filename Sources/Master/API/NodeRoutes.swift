@@ -16,22 +16,48 @@ struct NodeRoutes: Sendable {
     var routes: [Route] {
         [
             // It is one page; clients that ask every list alike say how they want theirs.
-            Route("GET", "/v1/nodes", .role(.reader), takes: ["limit", "cursor"]) {
+            Route(
+                "GET",
+                "/v1/nodes",
+                .role(.reader),
+                .does("Lists nodes and masters", .page(.member)),
+                takes: ["limit", "cursor"]
+            ) {
                 _ async throws(Problem) in
                 try await list()
             },
-            Route("POST", "/v1/nodes/{name}:drain", .to(.drainNode), takes: [.trial]) {
+            Route(
+                "POST",
+                "/v1/nodes/{name}:drain",
+                .to(.drainNode),
+                .does("Has a node take no more runs", .drain),
+                takes: [.trial]
+            ) {
                 call async throws(Problem) in
                 try await setDrain(call, true)
             },
-            Route("POST", "/v1/nodes/{name}:undrain", .to(.drainNode), takes: [.trial]) {
+            Route(
+                "POST",
+                "/v1/nodes/{name}:undrain",
+                .to(.drainNode),
+                .does("Has it take runs again", .drain),
+                takes: [.trial]
+            ) {
                 call async throws(Problem) in
                 try await setDrain(call, false)
             },
-            Route("DELETE", "/v1/nodes/{name}", .role(.admin)) { call async throws(Problem) in
-                try call.demandAllTenants(for: "nodes serve all of them")
+            Route(
+                "DELETE",
+                "/v1/nodes/{name}",
+                .clusterRole(.admin),
+                .does("Removes a member for good", ["lost_runs": .integer, "key": .integer])
+            ) { call async throws(Problem) in
                 let remover = MemberRemover(master: master, name: NodeName(call.capture("name")))
-                return .json(try await remover.remove(by: call.principal.name))
+                return .json(
+                    try await remover.remove(
+                        audit: master.audit("node.delete", remover.name.text, call)
+                    )
+                )
             },
         ]
     }
@@ -54,7 +80,7 @@ struct NodeRoutes: Sendable {
             name,
             isDraining,
             expecting: try Conditions(call.request).expectation,
-            as: call.caller,
+            as: master.caller(call),
             try call.intent()
         )
         let revision = record.revision.description

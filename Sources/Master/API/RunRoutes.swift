@@ -24,24 +24,43 @@ struct RunRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route("GET", "/v1/runs", .role(.reader), takes: Self.filters + ["job"]) {
+            Route(
+                "GET",
+                "/v1/runs",
+                .role(.reader),
+                .does("Lists runs, newest first", .page(.run)),
+                takes: Self.filters + ["job"]
+            ) {
                 call async throws(Problem) in
                 try await list(call, job: call.request.parameter("job"))
             },
-            Route("GET", "/v1/jobs/{name}/runs", .role(.reader), takes: Self.filters) {
+            Route(
+                "GET",
+                "/v1/jobs/{name}/runs",
+                .role(.reader),
+                .does("Lists a job's runs", .page(.run, ["trimmed_by?": .text])),
+                takes: Self.filters
+            ) {
                 call async throws(Problem) in
                 try await list(call, job: call.capture("name"))
             },
-            Route("GET", "/v1/runs/{id}", .role(.reader)) { call async throws(Problem) in
-                try await show(call)
-            },
-            Route("POST", "/v1/runs/{id}:kill", .to(.killRun), body: ["grace"]) {
-                call async throws(Problem) in
-                try await kill(call)
-            },
-            Route("POST", "/v1/runs/{id}:retry", .to(.retryRun)) { call async throws(Problem) in
-                try await retry(call)
-            },
+            Route("GET", "/v1/runs/{id}", .role(.reader), .does("Shows a run", .run), show),
+            Route(
+                "POST",
+                "/v1/runs/{id}:kill",
+                .to(.killRun),
+                .does("Ends a run", .run),
+                body: ["grace"],
+                kill
+            ),
+            Route(
+                "POST",
+                "/v1/runs/{id}:retry",
+                .to(.retryRun),
+                .does("Starts a run's job again", .start, statuses: [201]),
+                takes: ["wait"],
+                retry
+            ),
         ]
     }
 
@@ -133,16 +152,16 @@ struct RunRoutes: Sendable {
         }
         let id = RunID(call.capture("id").uppercased())
         return try await answer(
-            try await master.operations.kill(id, grace: grace, as: call.caller)
+            try await master.operations.kill(id, grace: grace, as: master.caller(call))
         )
     }
 
     /// Starts the job of a closed run again, by hand.
     private func retry(_ call: Call) async throws(Problem) -> HTTPResponse {
         let id = RunID(call.capture("id").uppercased())
-        return .started(
-            try await master.operations.retry(id, as: call.caller, try call.requestID())
-        )
+        return try await master.start(call) { () async throws(Problem) in
+            try await master.operations.retry(id, as: master.caller(call), try call.requestID())
+        }
     }
 }
 

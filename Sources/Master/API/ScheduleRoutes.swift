@@ -19,12 +19,12 @@ struct ScheduleRoutes: Sendable {
                 "POST",
                 "/v1/schedules:preview",
                 .role(.reader),
+                .does("Explains a schedule", .preview),
                 body: [
                     "schedule", "time_zone", "n", "after", "seed", "jitter", "dst", "calendar",
-                ]
-            ) { call async throws(Problem) in
-                try await preview(call)
-            }
+                ],
+                preview
+            )
         ]
     }
 

@@ -12,24 +12,41 @@ struct TriggerRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route("GET", "/v1/triggers", .role(.reader), takes: [.tenants, "job", "limit"]) {
-                call async throws(Problem) in
-                try await list(call)
-            },
-            Route("DELETE", "/v1/jobs/{name}/triggers", .to(.cancelStarts)) {
+            Route(
+                "GET",
+                "/v1/triggers",
+                .role(.reader),
+                .does("Lists starts that wait", .page(.trigger, ["more": .flag])),
+                takes: [.tenants, "job", "limit"],
+                list
+            ),
+            Route(
+                "DELETE",
+                "/v1/jobs/{name}/triggers",
+                .to(.cancelStarts),
+                .does("Cancels a job's waiting starts", ["items": .list(.trigger)])
+            ) {
                 call async throws(Problem) in
                 let expectation = try Conditions(call.request).expectation
                 return Self.answer(
                     try await master.operations.cancelStarts(
                         of: call.capture("name"),
                         expecting: expectation,
-                        as: call.caller
+                        as: master.caller(call)
                     )
                 )
             },
-            Route("DELETE", "/v1/triggers/{id}", .to(.cancelStarts)) { call async throws(Problem) in
+            Route(
+                "DELETE",
+                "/v1/triggers/{id}",
+                .to(.cancelStarts),
+                .does("Cancels a waiting start", ["items": .list(.trigger)])
+            ) { call async throws(Problem) in
                 Self.answer(
-                    try await master.operations.cancelStart(call.capture("id"), as: call.caller)
+                    try await master.operations.cancelStart(
+                        call.capture("id"),
+                        as: master.caller(call)
+                    )
                 )
             },
         ]

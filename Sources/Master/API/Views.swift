@@ -52,10 +52,10 @@ enum Views {
         guard let pause else { return .null }
         return [
             "reason": .string(pause.reason), "since": .string(pause.since.description),
-            "until": optional(pause.until),
+            "until": .of(pause.until),
             "parts": .array(
                 PauseParts(pause).all.map {
-                    ["reason": .string($0.reason), "until": optional($0.until)]
+                    ["reason": .string($0.reason), "until": .of($0.until)]
                 }
             ),
         ]
@@ -72,9 +72,5 @@ enum Views {
             "not_before": .string(trigger.notBefore.description),
             "waits": .string(trigger.wait(isDue: isDue)),
         ]
-    }
-
-    static func optional(_ instant: Instant?) -> Value {
-        instant.map { .string($0.description) } ?? .null
     }
 }

@@ -22,7 +22,8 @@ extension Call {
 extension Route {
     /// The same with refusals that name numbers as the request has them.
     var namingNumbersAsWritten: Self {
-        Self(method, pattern, access, takes: parameters, body: body) { call async throws(Problem) in
+        Self(method, pattern, access, about, takes: parameters, body: body) {
+            call async throws(Problem) in
             do throws(Problem) { return try await answer(call) } catch {
                 throw WrittenNumbers.named(in: error, as: call.request.body)
             }

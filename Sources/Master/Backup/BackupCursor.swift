@@ -7,6 +7,7 @@ internal import Vocabulary
 /// A place in a backup; the client hands it back as text.
 enum BackupCursor: Equatable {
     case objects(after: ObjectKey?, since: Revision)
+    case ledger(after: String)
     case skips(Backup.SkipPlace)
     case runs(before: RunID?)
     /// In the middle of a long log; older runs follow it.
@@ -17,6 +18,7 @@ enum BackupCursor: Equatable {
             switch self {
             case .objects(let key, let start):
                 ["in": "objects", "key": Self.value(of: key), "since": .string("\(start)")]
+            case .ledger(let key): ["in": "ledger", "after": .string(key)]
             case .skips(let place):
                 [
                     "in": "skips", "key": Self.value(of: place.job),
@@ -43,6 +45,7 @@ enum BackupCursor: Equatable {
         case "objects":
             guard let start = Revision(value["since"]?.string ?? "") else { return nil }
             self = .objects(after: key, since: start)
+        case "ledger": self = .ledger(after: value.text("after"))
         case "skips":
             self = .skips(.init(job: key, from: from.map { Instant(unixMilliseconds: $0) }))
         case "runs": self = .runs(before: run)

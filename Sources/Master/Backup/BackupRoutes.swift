@@ -20,7 +20,8 @@ struct BackupRoutes: Sendable {
             Route(
                 "GET",
                 "/v1/cluster/backup",
-                .role(Permission.backUpCluster.role),
+                .to(.backUpCluster),
+                .does("Reads a page of a backup", ["page": .mapping, "next": .text.orNull]),
                 takes: ["cursor"]
             ) { call async throws(Problem) in
                 let (page, next) = try await page(for: call)
@@ -33,9 +34,11 @@ struct BackupRoutes: Sendable {
     }
 
     private func page(for call: Call) async throws(Problem) -> (Value, BackupCursor?) {
-        let backup = try master.operations.backup(as: call.caller)
+        let backup = try master.operations.backup(as: master.caller(call))
         guard let text = call.cursor else {
             let mark = try await backup.begin()
+            // A store that is full or refused can still be backed up.
+            try? await master.store.post([.audit(master.audit("backup.create", mark.id, call))])
             let head: Value = [
                 "backup": mark.value, "format": .integer(Self.format),
                 "release": .string(rotaVersion),
@@ -46,7 +49,13 @@ struct BackupRoutes: Sendable {
         case .objects(let key, let start):
             let (objects, last) = try await backup.objects(after: key, since: start)
             let next = last.map { BackupCursor.objects(after: $0, since: start) }
-            return (try Self.page(of: objects), next ?? .skips(.init(job: nil)))
+            return (try Self.page(of: objects), next ?? .ledger(after: ""))
+        case .ledger(let key):
+            let entries = try await backup.ledger(after: key)
+            let next = entries.last.map { BackupCursor.ledger(after: $0.key) }
+            return (
+                ["ledger": .string(BackupForm.text(of: entries))], next ?? .skips(.init(job: nil))
+            )
         case .skips(let place):
             let (skips, next) = try await backup.skips(at: place)
             let page: Value = [

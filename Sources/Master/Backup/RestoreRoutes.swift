@@ -20,25 +20,38 @@ struct RestoreRoutes: Sendable {
     let master: MasterParts
 
     var routes: [Route] {
-        let access = Access.role(Permission.restoreCluster.role)
+        let access = Access.to(.restoreCluster)
         let head: BodyRule = ["backup", "format", "release"]
-        let page: BodyRule = ["objects", "past", "logs", "missing", "counts"]
+        let page: BodyRule = ["objects", "ledger", "past", "logs", "missing", "counts"]
         return [
-            Route("POST", Self.path, access, body: head) { call async throws(Problem) in
-                try await begin(call)
-            },
-            Route("POST", Self.path + "/{id}/pages", access, body: page) {
-                call async throws(Problem) in
-                try await add(call)
-            },
-            Route("POST", Self.path + "/{id}:finish", access) { call async throws(Problem) in
-                try await finish(call)
-            },
+            Route(
+                "POST",
+                Self.path,
+                access,
+                .does("Begins a restore with a backup's first page", .mapping),
+                body: head,
+                begin
+            ),
+            Route(
+                "POST",
+                Self.path + "/{id}/pages",
+                access,
+                .does("Restores a further page", ["taken": .list(.text)]),
+                body: page,
+                add
+            ),
+            Route(
+                "POST",
+                Self.path + "/{id}:finish",
+                access,
+                .does("Ends a restore", ["rev": .text]),
+                finish
+            ),
         ]
     }
 
     private func begin(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let restore = try master.operations.restore(as: call.caller)
+        let restore = try master.operations.restore(as: master.caller(call))
         let head = try call.document()
         guard head["format"]?.integer == BackupRoutes.format,
             let mark = BackupMark(head["backup"] ?? .null)
@@ -51,12 +64,14 @@ struct RestoreRoutes: Sendable {
     }
 
     private func add(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let restore = try master.operations.restore(as: call.caller)
+        let restore = try master.operations.restore(as: master.caller(call))
         let mark = try await restore.backup(call.capture("id"))
         let page = try call.document()
         let past = try Self.read(page["past"]) { $0.string.flatMap(BackupForm.past) }
         let logs = try Self.read(page["logs"], by: SavedLog.all)
         let objects = try Self.read(page["objects"]) { $0.string.flatMap(BackupForm.objects) }
+        let ledger = try Self.read(page["ledger"]) { $0.string.flatMap(BackupForm.ledger) }
+        if !ledger.isEmpty { try await restore.add(ledger) }
         if !logs.isEmpty { try await LogRestore(master.logs).send(logs) }
         if !past.isEmpty { try await restore.add(past) }
         let taken = try await restore.add(objects, from: mark)
@@ -73,7 +88,7 @@ struct RestoreRoutes: Sendable {
     }
 
     private func finish(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let restore = try master.operations.restore(as: call.caller)
+        let restore = try master.operations.restore(as: master.caller(call))
         let revision = try await restore.finish(call.capture("id")).description
         master.log.info("restore.finished", ["revision": revision, "by": call.principal.name])
         return .json(

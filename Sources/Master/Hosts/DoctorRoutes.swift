@@ -21,9 +21,13 @@ struct DoctorRoutes: Sendable {
                 gossip: master.gossip,
                 client: master.client
             ).route(),
-            Route("GET", "/v1/cluster/checks", .role(.operator)) { call async throws(Problem) in
-                try call.demandAllTenants(for: "the hosts are everybody's")
-                return .json(["items": .array(await findings()), "next": .null])
+            Route(
+                "GET",
+                "/v1/cluster/checks",
+                .clusterRole(.operator),
+                .does("Checks every host", .page(.mapping))
+            ) { call async throws(Problem) in
+                .json(["items": .array(await findings()), "next": .null])
             },
         ]
     }

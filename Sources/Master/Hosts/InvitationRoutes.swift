@@ -1,5 +1,6 @@
 // How hosts come into a cluster, and get their certificates.
 
+internal import Operations
 internal import Certificates
 internal import ClusterAccess
 internal import Gossip
@@ -19,17 +20,35 @@ struct InvitationRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route("GET", Invitation.authorityPath, .open) { _ async throws(Problem) in
+            Route(
+                "GET",
+                Invitation.authorityPath,
+                .open,
+                .does("Shows the authority's certificate", media: ["text/plain"])
+            ) { _ async throws(Problem) in
                 .text(try trusted())
             },
-            Route("POST", "/v1/cluster/invitations", .role(.admin), body: ["role", "ttl"]) {
-                call async throws(Problem) in
-                try call.demandAllTenants(for: "members serve all of them")
-                return try invite(call)
-            },
-            Route("POST", Invitation.joinPath, .open, body: .bytes) { call async throws(Problem) in
-                try await admit(call)
-            },
+            Route(
+                "POST",
+                "/v1/cluster/invitations",
+                .clusterRole(.admin),
+                .does(
+                    "Invites a host",
+                    ["invitation": .text, "command": .text],
+                    statuses: [201],
+                    terms: ["role": .words(["node", "master", "client"])]
+                ),
+                body: ["role", "ttl"],
+                invite
+            ),
+            Route(
+                "POST",
+                Invitation.joinPath,
+                .open,
+                .does("Admits a host by its invitation's ticket", .mapping),
+                body: .bytes,
+                admit
+            ),
             Route("POST", CertificateRequest.path, .cluster, body: .bytes) {
                 call async throws(Problem) in
                 try issue(try CertificateRequest(call.document()))
@@ -62,7 +81,7 @@ struct InvitationRoutes: Sendable {
         )
     }
 
-    private func invite(_ call: Call) throws(Problem) -> HTTPResponse {
+    private func invite(_ call: Call) async throws(Problem) -> HTTPResponse {
         let wish = try call.document()
         let word = (wish["role"] ?? "node").string ?? ""
         let role = Ticket.Role(rawValue: word)
@@ -86,6 +105,7 @@ struct InvitationRoutes: Sendable {
             ticket: ticket
         )
         let text = invitation.text.shellQuoted
+        try await Ledger(master.store).post([.audit(master.audit("invitation.create", word, call))])
         master.log.info("invitation.made", ["role": word, "by": call.principal.name])
         return .json(
             [
@@ -128,6 +148,8 @@ struct InvitationRoutes: Sendable {
         let store = try await master.ask { store async throws(StoreError) in
             try await store.identify()
         }
+        let entry = master.audit("invitation.use", names.joined(separator: ","), call)
+        try await Ledger(master.store).post([.audit(entry)])
         let secrets = ClusterSecrets(
             ring: ring,
             storeURL: master.settings.storeURL,

@@ -20,11 +20,12 @@ struct MemberRemover: Sendable {
     let name: NodeName
 
     /// Removes the member, and answers what was done.
-    func remove(by author: String) async throws(Problem) -> Value {
+    func remove(audit: AuditEntry) async throws(Problem) -> Value {
+        let author = audit.source.name
         let role = try await demandGone()
         let lost = try await closeRuns()
         let ring = try await changeKeys { keys async throws(KeyChangeError) in
-            try await keys.remove(name, at: master.clock.now, by: author)
+            try await keys.remove(name, at: master.clock.now, by: author, audit: audit)
         }
         await master.gossip.dismiss(name)
         let key = ring.entries[ring.entries.count - 1].id

@@ -26,10 +26,10 @@ struct NextRoutes: Sendable {
                 "GET",
                 "/v1/next",
                 .role(.reader),
-                takes: ["limit", "q", "label", "node", "until", .toggle("each")]
-            ) { call async throws(Problem) in
-                try await next(call)
-            }
+                .does("Lists the next starts of all jobs", .nextStarts),
+                takes: ["limit", "q", "label", "node", "until", .toggle("each"), "per_job"],
+                next
+            )
         ]
     }
 
@@ -40,8 +40,8 @@ struct NextRoutes: Sendable {
         var label: String?
         var node: NodeName?
         var until: Instant?
-        /// Whether a job comes with every instant and not only with its next.
-        var isEach: Bool
+        /// With how many of its instants a job comes.
+        var perJob: Int
 
         func wants(_ record: ObjectRecord, _ job: Job) -> Bool {
             label.map { label in job.spec.labels.contains { $0.lowercased() == label } } ?? true
@@ -54,6 +54,8 @@ struct NextRoutes: Sendable {
         let record: ObjectRecord
         let job: Job
         let schedule: Schedule
+        /// Which of its job's instants in the answer it is.
+        var number = 1
     }
 
     private func next(_ call: Call) async throws(Problem) -> HTTPResponse {
@@ -65,7 +67,11 @@ struct NextRoutes: Sendable {
             label: parameter("label")?.lowercased(),
             node: parameter("node").map(NodeName.init),
             until: try call.instant("until"),
-            isEach: call.toggle("each")
+            perJob: try call.number(
+                "per_job",
+                default: call.toggle("each") ? 1_000 : 1,
+                in: 1...1_000
+            )
         )
         let now = master.clock.now
         let deadline = SystemClock.monotonic.advanced(by: Self.patience)
@@ -108,7 +114,7 @@ struct NextRoutes: Sendable {
             let placement = Placement(of: row.record.uid, row.job.spec, among: members)
             guard filter.node.map({ placement.able.first == $0 }) ?? true else { continue }
             items.append(Self.view(row, placement))
-            if filter.isEach { Self.add(row, to: &later) }
+            if row.number < filter.perJob { Self.add(row, to: &later) }
         }
         return (items, true)
     }
@@ -131,7 +137,13 @@ struct NextRoutes: Sendable {
     /// Adds the instant after that of `row`, in its place.
     private static func add(_ row: Row, to later: inout [Row]) {
         guard let due = row.job.next(after: row.due, by: row.schedule) else { return }
-        let next = Row(due: due, record: row.record, job: row.job, schedule: row.schedule)
+        let next = Row(
+            due: due,
+            record: row.record,
+            job: row.job,
+            schedule: row.schedule,
+            number: row.number + 1
+        )
         let index = later.firstIndex { $0.due < due } ?? later.count
         later.insert(next, at: index)
     }

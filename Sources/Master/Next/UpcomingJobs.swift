@@ -20,6 +20,8 @@ actor UpcomingJobs {
     private var tables: [String: UpcomingTable] = [:]
     /// Jobs of each tenant that cannot be read, and so are never due.
     private var unreadable: [String: Set<String>] = [:]
+    /// By tenant and name.
+    private var summaries: [String: [String: JobSummary]] = [:]
     private var cursor: FeedCursor?
     private var isListed = false
     private var isReading = false
@@ -38,19 +40,53 @@ actor UpcomingJobs {
         after now: Instant,
         until deadline: MonotonicInstant
     ) async -> (order: UpcomingTable.Order, jobs: Int, isComplete: Bool) {
-        // One asker at a time brings the index up to date; another has what it brings.
+        let isComplete = await update(renewing: { $0 == tenant }, at: now, until: deadline)
+        let table = tables[tenant] ?? UpcomingTable()
+        return (table.inOrder(after: now), table.count, isComplete)
+    }
+
+    /// The jobs of `tenant`, or everybody's; their next instants are right only `withNext`.
+    ///
+    /// - Throws: That the index has not come that far within ten seconds.
+    func summaries(
+        of tenant: String?,
+        withNext: Bool,
+        at now: Instant
+    ) async throws(Problem) -> [[String: JobSummary]] {
+        let isWanted = { (name: String) in name == tenant ?? name }
+        guard
+            await update(
+                renewing: { withNext && isWanted($0) },
+                at: now,
+                until: SystemClock.monotonic.advanced(by: .seconds(10))
+            )
+        else {
+            throw Problem(
+                .unavailable,
+                "This master is still reading the list.",
+                hint: "the same again"
+            )
+        }
+        return summaries.filter { isWanted($0.key) }.map(\.value)
+    }
+
+    /// One asker at a time brings the index up to date; answers whether it is.
+    private func update(
+        renewing isWanted: (String) -> Bool,
+        at now: Instant,
+        until deadline: MonotonicInstant
+    ) async -> Bool {
         while isReading, SystemClock.monotonic < deadline {
             try? await Task.sleep(for: .milliseconds(5))
         }
-        var isComplete = false
-        if !isReading {
-            isReading = true
-            let isRead = await read(at: now, until: deadline)
-            isComplete = await renew(tenant, at: now, until: deadline) && isRead
-            isReading = false
+        guard !isReading else { return false }
+        isReading = true
+        defer { isReading = false }
+        var isComplete = await read(at: now, until: deadline)
+        for tenant in Array(tables.keys).filter(isWanted) {
+            isComplete = await renew(tenant, at: now, until: deadline) && isComplete
         }
-        let table = tables[tenant] ?? UpcomingTable()
-        return (table.inOrder(after: now), table.count, isComplete)
+        return isComplete
     }
 
     /// The names of jobs that cannot be read, as far as the index has come.
@@ -84,7 +120,7 @@ actor UpcomingJobs {
             } catch {
                 // The copy was mended, restored or is too far ahead: read it anew.
                 self.cursor = nil
-                (tables, unreadable) = ([:], [:])
+                (tables, unreadable, summaries) = ([:], [:], [:])
                 isListed = false
                 return false
             }
@@ -110,6 +146,7 @@ actor UpcomingJobs {
         guard let job = try? Editor.decode(record) else {
             unreadable[record.key.tenant, default: []].insert(record.key.name)
             let name = record.key.name
+            summaries[record.key.tenant, default: [:]][name] = JobSummary(record, nil, next: nil)
             tables[record.key.tenant, default: UpcomingTable()]
                 .put(name, due: nil, hasCalendar: false)
             return
@@ -119,6 +156,11 @@ actor UpcomingJobs {
         let schedule = await schedules.schedule(of: record, job)
         // Meanwhile the rules may have become others.
         let due = known == renewals ? job.next(after: now, by: schedule) : .startOfTime
+        summaries[record.key.tenant, default: [:]][record.key.name] = JobSummary(
+            record,
+            job,
+            next: due
+        )
         tables[record.key.tenant, default: UpcomingTable()].put(
             record.key.name,
             due: due,
@@ -130,6 +172,7 @@ actor UpcomingJobs {
     private func remove(_ record: ObjectRecord) {
         if record.key.kind == .job {
             tables[record.key.tenant]?.remove(record.key.name)
+            summaries[record.key.tenant]?[record.key.name] = nil
             unreadable[record.key.tenant]?.remove(record.key.name)
         } else {
             tables[record.key.tenant]?.doubtCalendars()

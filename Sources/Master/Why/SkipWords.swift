@@ -54,6 +54,14 @@ struct SkipWords: Equatable, Sendable {
                 "it waited for the run before it, and overlap: replace gave its"
                 + " place to a newer one"
             mend = (set("overlap=queue"), "let it wait its turn")
+        case .quota:
+            verdict = .skipped
+            let deadline = DurationText.format(spec.startDeadline)
+            setting = "start_deadline=\(deadline)"
+            sentence =
+                "it waited for its tenant's quota until start_deadline (\(deadline))"
+                + " or its next instant"
+            mend = ("rota tenant show", "see the quotas and their use")
         case .history:
             verdict = .missed
             setting = nil

@@ -58,6 +58,8 @@ struct WhyFacts: Sendable {
     var waiting: [Trigger] = []
     /// Sessions that are alive; an open run of any other is lost.
     var living: Set<SessionID> = []
+    /// The quotas of runs that its tenant has now, with their use, in words.
+    var quotas: [String] = []
     var placement = Placement([])
 }
 

@@ -26,6 +26,7 @@ struct WhyReport: Equatable, Sendable {
             lines.append(Self.paused(pause))
         }
         decide(facts)
+        if verdict != .ran { lines += facts.quotas.map { "quota     \($0)" } }
         let others = facts.waiting.count { $0.key.instant != facts.at }
         if others > 0 {
             lines.append("waiting   \(others) more start\(others == 1 ? "" : "s") of it")

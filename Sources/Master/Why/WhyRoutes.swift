@@ -1,5 +1,6 @@
 // Why a job did, did not, or will not start.
 
+internal import Manifests
 internal import Membership
 internal import CronEval
 internal import Documents
@@ -19,10 +20,14 @@ struct WhyRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route("GET", "/v1/jobs/{name}/why", .role(.reader), takes: ["at"]) {
-                call async throws(Problem) in
-                try await why(call)
-            }
+            Route(
+                "GET",
+                "/v1/jobs/{name}/why",
+                .role(.reader),
+                .does("Tells what became of an instant", .verdict),
+                takes: ["at"],
+                why
+            )
         ]
     }
 
@@ -63,6 +68,15 @@ struct WhyRoutes: Sendable {
             facts.calendars = CalendarWords.lines(on: question.at, in: span, zones: master.zones)
         }
         try await addRecords(of: record, to: &facts)
+        let limits = try await master.editor.tenant(call.tenant).quotas
+        for quota in [Quota.running, .starts] {
+            guard let limit = limits[quota] else { continue }
+            let used = try await master.editor.use(of: quota, in: call.tenant)
+            facts.quotas.append(
+                "tenant \(call.tenant) has \(quota.rawValue)=\(limit) and uses \(used)"
+                    + (used >= limit ? ": further runs wait" : "")
+            )
+        }
         return .json(WhyView.document(facts, WhyReport(facts), of: record))
     }
 

@@ -17,8 +17,8 @@ enum WhyView {
             "mend": .array(report.mends.map { .string($0) }),
             "runs": .array(facts.runs.map { RunView.value(of: $0, isLost: isLost($0, facts)) }),
             "skip": skip(facts.skip), "era": era(facts.clock),
-            "deleted": .bool(facts.isDeleted), "before": Views.optional(facts.before),
-            "after": Views.optional(facts.after), "next": Views.optional(facts.next),
+            "deleted": .bool(facts.isDeleted), "before": .of(facts.before),
+            "after": .of(facts.after), "next": .of(facts.next),
             "places": .array(facts.placement.places.enumerated().map(place)),
         ]
     }
@@ -40,7 +40,7 @@ enum WhyView {
         [
             "schedule": clock.schedule.map { .string($0) } ?? .null,
             "time_zone": .string(clock.zone), "paused": .bool(clock.isPaused),
-            "until": Views.optional(clock.until),
+            "until": .of(clock.until),
         ]
     }
 

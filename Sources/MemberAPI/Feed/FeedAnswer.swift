@@ -37,7 +37,7 @@ package enum FeedAnswer {
     /// Whose things the caller hears of; `nil`: everybody's.
     static func tenants(of call: Call, kinds: Set<ObjectKind>?) -> Set<String>? {
         let isOfAll =
-            kinds == nil && call.principal.tenant == "*"
+            kinds == nil && call.principal.clusterRole != nil
             && call.request.parameter("tenant") == nil
         return isOfAll ? nil : call.listedTenant.map { Set([$0]) }
     }

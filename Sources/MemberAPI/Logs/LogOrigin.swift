@@ -36,12 +36,25 @@ package struct LogOrigin: Sendable {
         } catch {
             throw Problem(error)
         }
-        guard let run, run.name.tenant == call.tenant else { throw .noRun(id) }
+        guard let run, run.name.tenant == call.tenant,
+            TokenScope.app(call.principal.scope?.app, reaches: run.name.name)
+        else { throw .noRun(id) }
         return run
     }
 
     /// What `run` has said of itself; `nil` if its node does not say so within a second.
     package func facts(of run: RunRecord) async -> [String: Value]? {
         await LogFinding(origin: self).facts(of: run)?.value.object
+    }
+
+    /// The last line that `run` has printed; `nil` if there is none, or its node is not there.
+    package func lastLine(of run: RunRecord) async -> String? {
+        guard members().contains(where: { $0.name == run.node && $0.state == .alive }),
+            let (log, first) = try? await LogFinding(origin: self).find(run),
+            let page = try? await log.read(run.id, from: max(0, first.end - 1_024), limit: 2_048)
+        else { return nil }
+        return page.lines.last { !$0.line.text.isEmpty }.map {
+            String(decoding: $0.line.text.prefix(300), as: UTF8.self)
+        }
     }
 }

@@ -19,18 +19,23 @@ package struct LogRoutes: Sendable {
                 "GET",
                 "/v1/runs/{id}/log",
                 .role(.reader),
-                takes: ["offset", "limit", "stream", .toggle("follow")]
-            ) { call async throws(Problem) in
-                try await log(call)
-            },
+                .does(
+                    "Reads or follows what a run has printed",
+                    statuses: [200, 204, 206],
+                    media: ["text/plain"] + RouteDescription.feed,
+                    terms: ["limit": .number(0...(1 << 53)).saying("Bytes.")]
+                ),
+                takes: ["offset", "limit", "stream", .toggle("follow")],
+                log
+            ),
             Route(
                 "GET",
                 "/v1/runs/{id}/log:search",
                 .role(.reader),
-                takes: ["q", "letters", "limit"]
-            ) { call async throws(Problem) in
-                try await search(call)
-            },
+                .does("Finds a text in a log", .mapping),
+                takes: ["q", "letters", "limit"],
+                search
+            ),
         ]
     }
 

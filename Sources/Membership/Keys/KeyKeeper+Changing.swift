@@ -24,9 +24,12 @@ extension KeyKeeper {
     /// - Returns: The ring as it is now; unchanged if `change` changes nothing.
     /// - Throws: What `change` throws, or why the store's ring could not be replaced.
     package func change(
+        audit: AuditEntry? = nil,
         _ change: (KeyRing) throws(KeyRingError) -> KeyRing
     ) async throws(KeyChangeError) -> KeyRing {
-        try await exchange(forgetting: []) { ring, _ throws(KeyRingError) in try change(ring) }
+        try await exchange(forgetting: [], audit: audit) { ring, _ throws(KeyRingError) in
+            try change(ring)
+        }
     }
 
     /// Adds a key that is not in use yet, and seals it to every member.
@@ -38,15 +41,19 @@ extension KeyKeeper {
     ///   - forgetting: Members that are given nothing from now on, unless they register again.
     ///   - now: When.
     ///   - author: By whom.
+    ///   - audit: Written in the same commit.
     /// - Returns: The ring as it is now; its last key is the one that waits.
     /// - Throws: Why there can be no further key, or the store's ring not be replaced.
     package func add(
         _ key: SecretKey,
         forgetting: Set<NodeName> = [],
         at now: Instant,
-        by author: String
+        by author: String,
+        audit: AuditEntry? = nil
     ) async throws(KeyChangeError) -> KeyRing {
-        try await exchange(forgetting: forgetting) { ring, given throws(KeyRingError) in
+        try await exchange(forgetting: forgetting, audit: audit) {
+            ring,
+            given throws(KeyRingError) in
             forgetting.isDisjoint(with: given)
                 ? try ring.adding(key, at: now, by: author).ring
                 : try ring.replacingWaiting(with: key, at: now, by: author).ring
@@ -59,9 +66,12 @@ extension KeyKeeper {
     package func remove(
         _ name: NodeName,
         at now: Instant,
-        by author: String
+        by author: String,
+        audit: AuditEntry? = nil
     ) async throws(KeyChangeError) -> KeyRing {
-        try await exchange(forgetting: [], removing: name) { ring, _ throws(KeyRingError) in
+        try await exchange(forgetting: [], removing: name, audit: audit) {
+            ring,
+            _ throws(KeyRingError) in
             try ring.replacingWaiting(with: .random(), at: now, by: author).ring
         }
     }
@@ -70,6 +80,7 @@ extension KeyKeeper {
     private func exchange(
         forgetting: Set<NodeName>,
         removing removed: NodeName? = nil,
+        audit: AuditEntry?,
         _ change: (KeyRing, Set<NodeName>) throws(KeyRingError) -> KeyRing
     ) async throws(KeyChangeError) -> KeyRing {
         for _ in 0..<Self.attemptLimit {
@@ -81,7 +92,8 @@ extension KeyKeeper {
             if next == ring, forgetting.isEmpty { return ring }
             do throws(StoreError) {
                 try await commit(
-                    try await edits(next, over: record, forgetting: forgetting, removing: removed)
+                    try await edits(next, over: record, forgetting: forgetting, removing: removed),
+                    audit: audit
                 )
                 install(next)
                 return next

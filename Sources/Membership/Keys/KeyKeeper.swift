@@ -202,9 +202,14 @@ package final class KeyKeeper: Sendable {
     }
 
     /// Commits for this member, and hands the batch on at once.
-    func commit(_ edits: [ObjectEdit]) async throws(StoreError) {
+    func commit(_ edits: [ObjectEdit], audit: AuditEntry? = nil) async throws(StoreError) {
         let id = RequestID(Hashing.digest(SecureRandom.bytes(16)).description)
-        let batch = try await store.commit(edits, id: id, author: place.name.text)
+        let batch = try await store.commit(
+            edits,
+            id: id,
+            author: place.name.text,
+            posting: audit.map { [.audit($0)] } ?? []
+        )
         // A copy that is behind gets it with what it lacks: everybody follows the store's log.
         guard case .applied(batch.position)? = try? await replica.apply([batch]) else { return }
         gossip.publish(batch)

@@ -1,42 +1,38 @@
 // Who asks for an operation.
 
+package import LockLease
 package import Vocabulary
 
 /// Somebody who has signed in, whichever way his wishes come.
 package struct Caller: Equatable, Sendable {
-    /// What stands as the author of his changes.
-    package let name: String
+    /// What the audit log says of him.
+    package var source: AuditSource
     /// The one tenant in which he acts.
     package let tenant: String
+    /// His role there.
     package let role: Role
-    /// Whether he may change what all tenants share.
-    package let isOfAllTenants: Bool
+    /// His role for what all tenants share, if he has one.
+    package let clusterRole: Role?
+    /// The app to whose jobs his token is limited.
+    package var app: String?
 
-    package init(name: String, tenant: String, role: Role, isOfAllTenants: Bool = false) {
-        self.name = name
+    package init(name: String, tenant: String, role: Role, clusterRole: Role? = nil) {
+        source = AuditSource(name: name)
         self.tenant = tenant
         self.role = role
-        self.isOfAllTenants = isOfAllTenants
+        self.clusterRole = clusterRole
     }
 
-    /// Refuses a caller whose role does not have `permission`.
+    /// What stands as the author of his changes.
+    package var name: String { source.name }
+
+    func may(_ permission: Permission) -> Bool {
+        (permission.isOfCluster ? clusterRole : role).map { $0 >= permission.role } ?? false
+    }
+
+    /// Refuses a caller who does not have `permission`.
     func demand(_ permission: Permission) throws(Problem) {
-        guard role < permission.role else { return }
-        throw Problem(
-            .notAllowed,
-            "\(name) is \(role.word); this needs \(permission.role.word)."
-        )
-    }
-
-    /// Refuses a caller who belongs to one tenant, where something is everybody's.
-    ///
-    /// - Throws: A refusal that says what `matter` is not his.
-    package func demandAllTenants(for matter: String) throws(Problem) {
-        guard !isOfAllTenants else { return }
-        throw Problem(
-            .notAllowed,
-            "\(name) belongs to tenant \(tenant) alone; \(matter).",
-            hint: "rota-master token create --tenant '*' --role \(role.word)"
-        )
+        guard !may(permission) else { return }
+        throw .needs(permission.role, ofCluster: permission.isOfCluster, name, is: role, in: tenant)
     }
 }

@@ -17,6 +17,14 @@ package enum Permission: CaseIterable, Sendable {
     case applyManifests
     case backUpCluster
     case restoreCluster
+    case editTenant
+    /// Making and removing tenants, and setting their quotas.
+    case governTenants
+    case manageUsers
+    case manageTokens
+    /// Users and tokens whose rights go beyond one tenant.
+    case governAccess
+    case readAudit
 
     /// The least role that has it; whatever lets people in by their role asks here.
     package var role: Role {
@@ -25,7 +33,20 @@ package enum Permission: CaseIterable, Sendable {
             .drainNode:
             .operator
         case .editJob, .editCalendar, .applyManifests: .editor
-        case .backUpCluster, .restoreCluster: .admin
+        case .backUpCluster, .restoreCluster, .editTenant, .governTenants, .manageUsers,
+            .manageTokens, .governAccess, .readAudit:
+            .admin
+        }
+    }
+
+    /// Whether it touches what all tenants share, so that only a role for the cluster counts.
+    package var isOfCluster: Bool {
+        switch self {
+        case .drainNode, .backUpCluster, .restoreCluster, .governTenants, .governAccess: true
+        case .pauseJob, .resumeJob, .startJob, .backfillJob, .cancelStarts, .killRun, .retryRun,
+            .editJob, .editCalendar, .applyManifests, .editTenant, .manageUsers, .manageTokens,
+            .readAudit:
+            false
         }
     }
 }

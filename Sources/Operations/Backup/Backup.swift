@@ -8,7 +8,6 @@ extension Operations {
     /// Lets an admin of all tenants read a backup.
     package func backup(as caller: Caller) throws(Problem) -> Backup {
         try caller.demand(.backUpCluster)
-        try caller.demandAllTenants(for: "a backup holds all of them")
         return Backup(operations: self)
     }
 }
@@ -155,5 +154,21 @@ package struct Backup: Sendable {
         return try await operations.ask { store async throws(StoreError) in
             try await store.runs(filter)
         }
+    }
+
+    /// A page of the ledger behind `key`; an empty one is the end.
+    package func ledger(after key: String) async throws(Problem) -> [LedgerEntry] {
+        var range = LedgerRange(under: "")
+        range.after = key
+        let entries = try await operations.ask { store async throws(StoreError) in
+            try await store.ledger(in: range, limit: 500)
+        }
+        var size = 0
+        return Array(
+            entries.prefix { entry in
+                defer { size += entry.value.count }
+                return size <= Self.pageBytes
+            }
+        )
     }
 }

@@ -10,12 +10,16 @@ package import Vocabulary
 package struct Editor: Sendable {
     let store: any LeaseStore
     let replica: Replica
+    let tailer: StoreTailer
     package let zones: ZoneCatalog
     /// The time that edits are stamped with.
     package let clock: any EditTime
     let fleet: any Fleet
 
     /// Commits `edits` as `caller` wants it, or works out what they would come to.
+    ///
+    /// It refuses what cannot be read back or exceeds a quota, and writes the audit log, so that no
+    /// operation can forget any of these.
     ///
     /// `known`: What is wrong with the stored object already, and stays.
     func change(
@@ -24,11 +28,47 @@ package struct Editor: Sendable {
         _ intent: Intent,
         knowing known: [DocumentFault] = []
     ) async throws(Problem) -> ChangeBatch {
-        switch intent {
-        case .trial: try await plan(edits, author: caller.name, knowing: known)
-        case .change(let id):
-            try await commit(edits, id: id, author: caller.name, knowing: known)
+        try Self.check(edits, knowing: known)
+        guard case .change(let id) = intent else {
+            _ = try await admit(edits)
+            return try await plan(edits, author: caller.name)
         }
+        let trail = EditTrail(by: caller.source, at: clock.now)
+        var writes: [LedgerWrite] = []
+        for edit in edits {
+            writes += trail.writes(for: edit, replacing: try await replaced(by: edit))
+        }
+        return try await Ledger.retrying { () async throws(Problem) in
+            let guards = try await admit(edits)
+            do throws(Problem) {
+                return try await commit(
+                    edits,
+                    id: id,
+                    author: caller.name,
+                    posting: guards + writes
+                )
+            } catch {
+                // etcd takes 1.5 MiB at once; what fits without its trail must not fail for it.
+                guard error.kind == .tooLarge else { throw error }
+                return try await commit(
+                    edits,
+                    id: id,
+                    author: caller.name,
+                    posting: guards + trail.summary(of: edits)
+                )
+            }
+        }
+    }
+
+    /// What `edit` takes the place of; this member's copy mostly has it.
+    private func replaced(by edit: ObjectEdit) async throws(Problem) -> ObjectRecord? {
+        if edit.expecting == .absent { return nil }
+        if let record = try? await replica.record(edit.key),
+            edit.expecting == .version(record.version)
+        {
+            return record
+        }
+        return try await current(edit.key)
     }
 
     /// The same for one object, which is answered as it is then.
@@ -47,23 +87,20 @@ package struct Editor: Sendable {
 
     /// Commits `edits` as one revision and spreads it.
     ///
-    /// What cannot be read back is refused here, so that no operation can forget it.
-    ///
     /// `id`: Kept by the store: a repetition with the same id changes nothing and answers
     ///   the first outcome. An answer that was lost is asked for again here, up to five times.
-    private func commit(
+    func commit(
         _ edits: [ObjectEdit],
         id: RequestID,
         author: String,
-        knowing known: [DocumentFault] = []
+        posting writes: [LedgerWrite] = []
     ) async throws(Problem) -> ChangeBatch {
-        try Self.check(edits, knowing: known)
         // The store may go by its caller's clock for when a new job begins.
         if edits.contains(where: \.makesJob) { try clock.demandRight() }
         var attempt = 0
         while true {
             do throws(StoreError) {
-                let batch = try await store.commit(edits, id: id, author: author)
+                let batch = try await store.commit(edits, id: id, author: author, posting: writes)
                 await spread(batch)
                 return batch
             } catch {
@@ -76,10 +113,8 @@ package struct Editor: Sendable {
     /// What `edits` would come to; nothing is changed.
     private func plan(
         _ edits: [ObjectEdit],
-        author: String,
-        knowing known: [DocumentFault] = []
+        author: String
     ) async throws(Problem) -> ChangeBatch {
-        try Self.check(edits, knowing: known)
         let position = await replica.position()
         let stamp = EditStamp(revision: position.revision, at: clock.now, author: author)
         var records: [ObjectRecord] = []

@@ -7,7 +7,7 @@ extension Replica {
     /// The next objects of a kind in the order of their keys, from this member's copy.
     ///
     /// `tenant`: `nil` for everybody's.
-    package func page(
+    package nonisolated func page(
         of kind: ObjectKind,
         in tenant: String?,
         after: ObjectKey?,
@@ -18,5 +18,19 @@ extension Replica {
         } catch {
             throw Problem(.unavailable, error.description)
         }
+    }
+
+    /// Hands over every object of a kind in a tenant, in the order of their names.
+    package nonisolated func forEach(
+        _ kind: ObjectKind,
+        in tenant: String,
+        _ visit: (ObjectRecord) -> Void
+    ) async throws(Problem) {
+        var after: ObjectKey?
+        repeat {
+            let page = try await page(of: kind, in: tenant, after: after, limit: 1_000)
+            for record in page { visit(record) }
+            after = page.last?.key
+        } while after != nil
     }
 }

@@ -7,10 +7,12 @@ internal import Vocabulary
 /// Reads manifests: `kind`, `name`, `spec`, the `pause` of a job that is to be paused, and the
 /// `version` that a change is based on, if any.
 struct ManifestReader {
-    private static let fields = ["kind", "name", "pause", "spec", "tenant", "version"]
+    private static let fields =
+        ["kind", "name", "pause", "spec", "tenant", "version"] + ObjectDocument.readOnlyFields
 
     let operations: Operations
     let tenant: String
+    let defaults: TenantSpec
     /// From when on what they say is in force.
     let moment: Instant
     /// The calendars that could be read, by name.
@@ -18,9 +20,10 @@ struct ManifestReader {
     /// The names of the jobs.
     private var jobs: Set<String> = []
 
-    init(_ operations: Operations, tenant: String, moment: Instant) {
+    init(_ operations: Operations, tenant: String, defaults: TenantSpec, moment: Instant) {
         self.operations = operations
         self.tenant = tenant
+        self.defaults = defaults
         self.moment = moment
     }
 
@@ -131,7 +134,7 @@ struct ManifestReader {
         let present = try await operations.editor.current(key)
         if present == nil { try ObjectName.check(key.name, at: "\(pointer)/name") }
         let spec = try await operations.editor.spec(
-            value,
+            defaults.completing(value, replacing: present),
             tenant: tenant,
             besides: calendars,
             at: "\(pointer)/spec"

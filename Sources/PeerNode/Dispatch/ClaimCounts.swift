@@ -19,7 +19,7 @@ package struct ClaimCounts: Equatable, Sendable {
             switch outcome {
             case .won: won += 1
             case .taken: taken += 1
-            case .stale, .disabled, .gone, .early: break
+            case .stale, .disabled, .gone, .early, .overQuota: break
             }
         }
     }

@@ -303,7 +303,8 @@ extension StoreError {
         switch self {
         case .unknown: true
         case .unavailable, .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob,
-            .jobBusy, .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible:
+            .jobBusy, .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible,
+            .ledgerChanged:
             false
         }
     }

@@ -179,7 +179,8 @@ package actor SessionKeeper {
         switch error {
         case .sessionLost, .nodeNameInUse: true
         case .unavailable, .unknown, .conflict, .compacted, .noSuchJob, .jobBusy,
-            .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible:
+            .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible,
+            .ledgerChanged:
             false
         }
     }

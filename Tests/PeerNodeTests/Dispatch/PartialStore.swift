@@ -28,7 +28,8 @@ extension PartialStore {
     func commit(
         _: [ObjectEdit],
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) async throws(StoreError) -> ChangeBatch { throw nothing }
     func object(_: ObjectKey) async throws(StoreError) -> ObjectRecord? { throw nothing }
     func changes(after: Revision, limit: Int) async throws(StoreError) -> [ChangeBatch] {
@@ -51,12 +52,14 @@ extension PartialStore {
     func trigger(
         _: ObjectKey,
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger { throw nothing }
     func backfill(
         _: BackfillOrder,
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) async throws(StoreError) -> [BackfillVerdict] { throw nothing }
     func dueTriggers(limit: Int) async throws(StoreError) -> [Trigger] { throw nothing }
     func waitingTriggers(of _: UID) async throws(StoreError) -> [Trigger] { throw nothing }
@@ -64,7 +67,19 @@ extension PartialStore {
         in _: String?,
         limit _: Int
     ) async throws(StoreError) -> [Trigger] { throw nothing }
-    func cancel(_: TriggerID, of _: UID) async throws(StoreError) -> Trigger? { throw nothing }
+    func cancel(
+        _: TriggerID,
+        of _: UID,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> Trigger? { throw nothing }
+    func recentRuns(of jobs: [UID], count: Int) async throws(StoreError) -> RecentRuns {
+        throw nothing
+    }
+    func ledger(keys: [String]) async throws(StoreError) -> [String: [UInt8]] { throw nothing }
+    func ledger(in range: LedgerRange, limit: Int) async throws(StoreError) -> [LedgerEntry] {
+        throw nothing
+    }
+    func post(_ writes: [LedgerWrite]) async throws(StoreError) { throw nothing }
     func nextTrigger() async throws(StoreError) -> Instant? { throw nothing }
     func eventHead() async throws(StoreError) -> EventPosition { throw nothing }
     func events(
@@ -73,7 +88,9 @@ extension PartialStore {
     ) async throws(StoreError) -> [RunEventBatch]? {
         throw nothing
     }
-    func kill(_: KillOrder) async throws(StoreError) -> RunRecord? { throw nothing }
+    func kill(_: KillOrder, posting writes: [LedgerWrite]) async throws(StoreError) -> RunRecord? {
+        throw nothing
+    }
     func run(_: RunID) async throws(StoreError) -> RunRecord? { throw nothing }
     func runs(_: RunFilter) async throws(StoreError) -> [RunRecord] { throw nothing }
     func lastFailures(in _: String) async throws(StoreError) -> [RunRecord] { throw nothing }

@@ -79,7 +79,7 @@ extension StoreError {
         switch self {
         case .unavailable(let why), .full(let why), .tooLarge(let why): .unknown(why)
         case .unknown, .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
-            .historyRegressed, .anotherStore, .corrupt, .incompatible:
+            .historyRegressed, .anotherStore, .corrupt, .incompatible, .ledgerChanged:
             self
         }
     }

@@ -6,7 +6,8 @@ extension EtcdLeaseStore {
     package func backfill(
         _ order: BackfillOrder,
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) async throws(StoreError) -> [BackfillVerdict] {
         order.check()
         try await ready()
@@ -35,6 +36,7 @@ extension EtcdLeaseStore {
             let now = gateway.clock
             let verdicts = try model.backfill(order, id: id, author: author, at: now)
             guard model.counters != slice.model.counters else { return verdicts }
+            try await post(writes, &slice, &model)
             let failed = try await write(
                 slice,
                 model,

@@ -123,7 +123,8 @@ extension EtcdLeaseStore {
             && StoreModel.Remembered.claim(decided).isToldByRuns
         var transaction = EtcdTransaction(conditions: [.exists(keys.living(attempt.session))])
         if !isTold { transaction.conditions += places.map(slice.unchanged) }
-        if calendars.all.count + jobs.count + Self.jobWidth + 8 <= EtcdTransaction.width {
+        transaction.conditions += slice.quotaConditions(keys)
+        if calendars.all.count + slice.rooms.count + Self.jobWidth + 8 <= EtcdTransaction.width {
             // Several jobs go by one calendar as a rule; its edit has all of them decided anew.
             transaction.conditions += calendars.all.sorted().map(slice.unchanged)
         } else {
@@ -140,6 +141,7 @@ extension EtcdLeaseStore {
             transaction.conditions.append(condition)
             beat.append(operation)
         }
+        beat += EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 8)
         form.fill(&transaction, with: jobs, beat) { slice.isLost($0, keys) }
         let answer = try await send(transaction)
         guard answer.isSuccess else {
@@ -169,7 +171,8 @@ extension EtcdLeaseStore {
         slice.add(session: attempt.session, session)
         for item in attempt.openItems {
             guard let room = cache[item.job], let gate = room.gate,
-                let cursor = room.cursor, item.needsNothingMore(of: cursor, gate)
+                let cursor = room.cursor, item.needsNothingMore(of: cursor, gate),
+                cache.quotas.isEmpty || !cache.quotas.contains(RunQuota.key(gate.name.tenant))
             else { return nil }
             slice.add(room, of: item.job)
             for mark in item.calendars {
@@ -190,8 +193,10 @@ extension EtcdLeaseStore {
         let items = attempt.openItems
         let jobs = Array(Set(items.map(\.job))).sorted()
         let fixed: [KeyRange] = [.one(keys.living(attempt.session)), .one(keys.counters)]
+        let quotas = KeyRange.all(under: keys.ledger(RunQuota.prefix), .keysOnly)
+        let rooms = jobs.map { KeyRange.all(under: keys.job($0)) }
         let reading = try await read(
-            fixed + places.map(KeyRange.one) + jobs.map { .all(under: keys.job($0)) }
+            fixed + places.map(KeyRange.one) + [quotas] + rooms
         )
         var slice = slice()
         try self.reading("session \(attempt.session)") { () throws(UnreadableValue) in
@@ -200,7 +205,8 @@ extension EtcdLeaseStore {
         cache.sessions[attempt.session] = slice.sessions[attempt.session]
         try add(counters: reading.answers[1], in: &slice)
         let kept = try remembered(places, reading.answers[2..<4], in: &slice)
-        try add(jobs, Array(reading.answers[4...]), in: &slice)
+        try add(jobs, Array(reading.answers[5...]), in: &slice)
+        try await loadQuotas(reading.answers[4], at: reading.revision, into: &slice)
         let runs = kept == nil ? [] : attempt.openItems.flatMap(\.runIDs)
         try await load(restOf: items, runs, at: reading.revision, into: &slice)
         // The first time only: later it is what this very call has written.

@@ -67,13 +67,16 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> Set<UID>? {
         let delta = StoreDelta(from: slice.model, to: model)
         let jobs = slice.jobWrites(delta, to: model, keys)
-        var transaction = EtcdTransaction(conditions: conditions, success: operations)
+        var transaction = EtcdTransaction(
+            conditions: conditions + slice.ledgerConditions,
+            success: operations + EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 64)
+        )
         if let (condition, operation) = slice.counterWrite(to: model, keys) {
             transaction.conditions.append(condition)
             transaction.success.append(operation)
         }
         let first = transaction.success.count
-        let width = EtcdTransaction.width - first - jobs.count
+        let width = EtcdTransaction.width - max(transaction.conditions.count, first + jobs.count)
         transaction.success += jobs.map { $0.nested(width: width) }
         guard !transaction.success.isEmpty else { return [] }
         let answer = try await send(transaction)

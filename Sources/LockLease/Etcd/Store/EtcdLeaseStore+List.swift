@@ -13,7 +13,8 @@ extension EtcdLeaseStore {
     package func commit(
         _ edits: [ObjectEdit],
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) async throws(StoreError) -> ChangeBatch {
         try await ready()
         var rounds = 0
@@ -25,6 +26,7 @@ extension EtcdLeaseStore {
             var model = slice.model
             let batch = try model.commit(edits, id: id, author: author, at: gateway.clock)
             guard !batch.records.isEmpty else { return batch }
+            try await post(writes, &slice, &model)
             if try await write(slice, model, batch, places) { return batch }
             rounds += 1
             try await rest(rounds, "commit \(id)")
@@ -124,6 +126,7 @@ extension EtcdLeaseStore {
         let memory = RememberedValue.commit(batch.position.revision.sequence)
         var transaction = EtcdTransaction(
             conditions: [slice.unchanged(keys.head)] + places.map(slice.unchanged)
+                + slice.ledgerConditions
         )
         var operations: [KeyOperation] = [
             .put(keys.head, slice.headValue(of: model).bytes),
@@ -140,7 +143,7 @@ extension EtcdLeaseStore {
                 .modified(keys.cursor(uid), at: slice.rooms[uid]?.cursorRevision ?? 0)
             )
         }
-        operations += slice.gateWrites(delta, keys)
+        operations += slice.gateWrites(delta, keys) + delta.ledgerOperations(keys)
         let width = EtcdTransaction.width - transaction.conditions.count
         guard width >= 16 else {
             throw .tooLarge("a commit may delete and remake at most 100 jobs. Do it in parts")

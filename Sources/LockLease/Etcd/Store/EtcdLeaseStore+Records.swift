@@ -71,6 +71,26 @@ extension EtcdLeaseStore {
         return Array(found.prefix(limit))
     }
 
+    package func recentRuns(of jobs: [UID], count: Int) async throws(StoreError) -> RecentRuns {
+        try await ready()
+        let rooms = jobs.map { KeyRange.all(under: keys.job($0)) }
+        let first = try await read(
+            rooms + jobs.map { .all(under: keys.closed(of: $0), limit: max(1, count), .keysOnly) }
+        )
+        var slice = slice()
+        try add(jobs, first.answers, in: &slice)
+        var ids: [RunID] = []
+        for (job, closed) in zip(jobs, first.answers[jobs.count...]) {
+            ids += try await openRuns(of: job, in: slice, at: first.revision)
+            for entry in closed.entries.prefix(count) { ids.append(try closedID(entry)) }
+        }
+        try await load(runs: ids, at: first.revision, into: &slice)
+        return RecentRuns(
+            slice.model.runs.values.map(\.record),
+            sessions: slice.model.openRuns.isEmpty ? [] : try await sessions()
+        )
+    }
+
     func closedID(_ entry: KeyEntry) throws(StoreError) -> RunID {
         try reading("the index of closed runs") { () throws(UnreadableValue) in
             try keys.runID(try keys.jobAndRest(entry.key, under: keys.closed).1)

@@ -7,7 +7,8 @@ extension EtcdLeaseStore {
     package func trigger(
         _ job: ObjectKey,
         id: RequestID,
-        author: String
+        author: String,
+        posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger {
         try await ready()
         var rounds = 0
@@ -34,6 +35,7 @@ extension EtcdLeaseStore {
             }
             var model = slice.model
             let trigger = try model.trigger(job, id: id, author: author, at: now)
+            try await post(writes, &slice, &model)
             let failed = try await write(
                 slice,
                 model,
@@ -77,7 +79,10 @@ extension EtcdLeaseStore {
         }
     }
 
-    package func kill(_ order: KillOrder) async throws(StoreError) -> RunRecord? {
+    package func kill(
+        _ order: KillOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> RunRecord? {
         try await ready()
         var rounds = 0
         while true {
@@ -98,6 +103,7 @@ extension EtcdLeaseStore {
             }
             var model = slice.model
             let record = model.kill(order)
+            try await post(writes, &slice, &model)
             if try await write(slice, model, together: true) == [] { return record }
             rounds += 1
             try await rest(rounds, "kill of \(order.run)")
@@ -208,7 +214,11 @@ extension EtcdLeaseStore {
         }
     }
 
-    package func cancel(_ trigger: TriggerID, of job: UID) async throws(StoreError) -> Trigger? {
+    package func cancel(
+        _ trigger: TriggerID,
+        of job: UID,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> Trigger? {
         try await ready()
         var rounds = 0
         while true {
@@ -222,6 +232,7 @@ extension EtcdLeaseStore {
             guard let cancelled = model.cancel(trigger, of: job, at: gateway.clock) else {
                 return nil
             }
+            try await post(writes, &slice, &model)
             if try await write(slice, model, together: true) == [] { return cancelled }
             rounds += 1
             try await rest(rounds, "cancelling a start of \(job)")

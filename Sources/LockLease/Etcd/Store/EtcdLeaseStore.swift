@@ -189,7 +189,8 @@ final class StoreReach: Sendable {
         switch error {
         case .unavailable(let why), .unknown(let why): lost.withLock { $0 = why }
         case .sessionLost, .nodeNameInUse, .conflict, .compacted, .noSuchJob, .jobBusy,
-            .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible:
+            .historyRegressed, .anotherStore, .tooLarge, .full, .corrupt, .incompatible,
+            .ledgerChanged:
             break
         }
         return error

@@ -19,6 +19,8 @@ struct EtcdSlice {
     var counters = CounterValue()
     /// When keys that are read one by one were last written; 0: not there.
     var revisions: [EtcdKey: Int64] = [:]
+    /// What must still be so in the ledger.
+    var ledgerConditions: [KeyCondition] = []
 
     init(storeID: String, settings: EtcdSettings) {
         model = StoreModel(

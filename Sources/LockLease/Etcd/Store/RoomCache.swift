@@ -33,6 +33,8 @@ struct RoomCache {
     private var lineages = 0
     private(set) var calendars: [EtcdKey: Calendar] = [:]
     var sessions: [SessionID: SessionValue] = [:]
+    /// The keys of the quotas that there were at the last look.
+    var quotas: Set<String> = []
 
     subscript(uid: UID) -> EtcdSlice.Room? { jobs[uid]?.room }
 

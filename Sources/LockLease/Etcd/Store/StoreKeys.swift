@@ -45,6 +45,14 @@ struct StoreKeys: Sendable {
     func objectAfter(_ name: ObjectKey) -> EtcdKey { EtcdKey(object(name).bytes + [0]) }
     func batch(_ sequence: UInt64) -> EtcdKey { key("b/", hex(sequence)) }
 
+    // MARK: The ledger
+
+    func ledger(_ name: String) -> EtcdKey { key("l/", name) }
+
+    func ledgerKey(of key: EtcdKey) -> String {
+        String(decoding: key.bytes.dropFirst(prefix.count + 2), as: UTF8.self)
+    }
+
     // MARK: Jobs
 
     /// Two keys per job: its cursor and its gate.

@@ -104,6 +104,7 @@ extension CompactWriter {
             put(UInt64(4))
             put(clock)
         case .other(.gone): put(UInt64(5))
+        case .other(.overQuota): put(UInt64(6))
         case .other(.won): preconditionFailure("a win is remembered by its grants")
         }
     }
@@ -127,6 +128,7 @@ extension CompactReader {
         case 3: .other(.disabled)
         case 4: .other(.early(clock: try instant()))
         case 5: .other(.gone)
+        case 6: .other(.overQuota)
         case _: throw UnreadableValue()
         }
     }

@@ -23,7 +23,11 @@ struct HoldUps: Sendable {
                 running since \(run.claimedAt) on \(run.node), and until it ends nothing else of \
                 the job starts (overlap=forbid)
                 """
-            items.append(Attention.item(run.name.name, what, "rota run kill \(run.id)"))
+            items.append(
+                Attention.item(.blocking, run.name.name, what, "rota run kill \(run.id)").with([
+                    "run": .string(run.id.text)
+                ])
+            )
         }
         return items
     }

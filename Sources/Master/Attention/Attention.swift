@@ -8,8 +8,12 @@ internal import Membership
 internal import Platform
 internal import Vocabulary
 
-/// The list behind `rota status`: empty if all is well.
+/// The list behind `rota status`, but for failures: those are ``item(of:)``.
 struct Attention: Sendable {
+    enum Kind: String, CaseIterable {
+        case failing, homeless, blocking, unreadable, member
+    }
+
     /// How long the index may take to find jobs that cannot be read; it goes on with the next ask.
     private static let patience = Duration.milliseconds(100)
 
@@ -26,12 +30,14 @@ struct Attention: Sendable {
         items += await Self.zones(master, tenant)
         items += try await WaitingInVain(master: master, tenant: tenant).items()
         items += try await HoldUps(master: master).items(among: running)
-        items += try await Self.failed(master, tenant)
     }
 
     /// `job`: Empty for what is of no job.
-    static func item(_ job: String, _ what: String, _ hint: String) -> Value {
-        ["job": .string(job), "what": .string(what), "hint": .string(hint)]
+    static func item(_ kind: Kind, _ job: String, _ what: String, _ hint: String) -> Value {
+        [
+            "kind": .string(kind.rawValue), "job": .string(job), "what": .string(what),
+            "hint": .string(hint),
+        ]
     }
 
     private static func clocks(_ master: MasterParts) -> [Value] {
@@ -41,7 +47,7 @@ struct Attention: Sendable {
                 offset.magnitude > ClockWatch.bound
             else { return nil }
             let words = "\(member.role) \(member.name): \(sight.words(offset))"
-            return item("", words, "rota cluster status")
+            return item(.member, "", words, "rota cluster status")
         }
     }
 
@@ -49,7 +55,7 @@ struct Attention: Sendable {
         master.gossip.members.aliveNodes.filter(\.isDiskFull).sorted { $0.name < $1.name }
             .map { member in
                 let words = "\(member.name): its disk is full; output of runs is no longer kept"
-                return item("", words, "rota cluster status")
+                return item(.member, "", words, "rota cluster status")
             }
     }
 
@@ -61,7 +67,7 @@ struct Attention: Sendable {
         let there = master.gossip.members.aliveNodes.sorted { $0.name < $1.name }
             .flatMap { member in member.missingZones.map { (member.name, $0) } }
         return (here + there).map { name, zone in
-            item("", "\(name) \(ZonePackage.words(lacking: zone))", "rota cluster status")
+            item(.member, "", "\(name) \(ZonePackage.words(lacking: zone))", "rota cluster status")
         }
     }
 
@@ -70,22 +76,16 @@ struct Attention: Sendable {
         let now = master.clock.now
         _ = await master.upcoming.order(of: tenant, after: now, until: deadline)
         return await master.upcoming.unreadable(of: tenant).map { name in
-            item(name, "cannot be read, and does not start", "rota job show \(name)")
+            item(.unreadable, name, "cannot be read, and does not start", "rota job show \(name)")
         }
     }
 
-    /// Jobs whose newest ended run failed, however long ago that was.
-    private static func failed(
-        _ master: MasterParts,
-        _ tenant: String
-    ) async throws(Problem) -> [Value] {
-        let runs = try await master.ask { store async throws(StoreError) in
-            try await store.lastFailures(in: tenant)
-        }
-        return runs.map { run in
-            let exit = run.exit.map { ", \($0.description)" } ?? ""
-            let what = "\(run.state.rawValue)\(exit) at \(run.key.instant)"
-            return item(run.name.name, what, "rota run logs \(run.id)")
-        }
+    /// A job whose newest ended run is the `failure`.
+    static func item(of failure: RunRecord) -> Value {
+        let exit = failure.exit.map { ", \($0.description)" } ?? ""
+        let what = "\(failure.state.rawValue)\(exit) at \(failure.key.instant)"
+        return item(.failing, failure.name.name, what, "rota run logs \(failure.id)").with([
+            "run": .string(failure.id.text)
+        ])
     }
 }

@@ -38,12 +38,14 @@ struct WaitingInVain: Sendable {
             guard jobs.count > Self.nameLimit else {
                 return jobs.map { job in
                     let what = "due since \(job.since), and no node may run it\(reason)"
-                    return Attention.item(job.name, what, "rota why \(job.name)")
+                    return Attention.item(.homeless, job.name, what, "rota why \(job.name)").with([
+                        "obstacle": .string(String(reason.dropFirst(2)))
+                    ])
                 }
             }
             let count = names.count > Self.lookLimit ? "\(jobs.count) or more" : "\(jobs.count)"
             let what = "\(count) jobs are due, and no node may run them\(reason)"
-            return [Attention.item("", what, "rota cluster status")]
+            return [Attention.item(.homeless, "", what, "rota cluster status")]
         }
     }
 

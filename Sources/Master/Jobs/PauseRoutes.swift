@@ -17,20 +17,20 @@ struct PauseRoutes: Sendable {
                 "POST",
                 "/v1/jobs/{name}:pause",
                 .to(.pauseJob),
+                .does("Pauses a job", .job),
                 takes: [.trial],
-                body: ["reason", "until"]
-            ) { call async throws(Problem) in
-                try await pause(call)
-            },
+                body: ["reason", "until"],
+                pause
+            ),
             Route(
                 "POST",
                 "/v1/jobs/{name}:resume",
                 .to(.resumeJob),
+                .does("Ends a job's pauses, or one of them", .job),
                 takes: [.trial],
-                body: ["reason"]
-            ) { call async throws(Problem) in
-                try await resume(call)
-            },
+                body: ["reason"],
+                resume
+            ),
         ]
     }
 
@@ -40,7 +40,7 @@ struct PauseRoutes: Sendable {
             reason: try reason(call) ?? "",
             until: try end(call),
             expecting: try Conditions(call.request).expectation,
-            as: call.caller,
+            as: master.caller(call),
             try call.intent()
         )
         return try await JobRoutes(master: master).changed(record, call)
@@ -51,7 +51,7 @@ struct PauseRoutes: Sendable {
             call.capture("name"),
             from: try reason(call),
             expecting: try Conditions(call.request).expectation,
-            as: call.caller,
+            as: master.caller(call),
             try call.intent()
         )
         return try await JobRoutes(master: master).changed(record, call)

@@ -16,11 +16,11 @@ struct BackfillRoutes: Sendable {
                 "POST",
                 "/v1/jobs/{name}:backfill",
                 .to(.backfillJob),
+                .does("Runs past instants after all", .backfill, statuses: [200, 201]),
                 takes: [.trial],
-                body: BodyRule(BackfillWish.fields)
-            ) { call async throws(Problem) in
-                try await backfill(call)
-            }
+                body: BodyRule(BackfillWish.fields),
+                backfill
+            )
         ]
     }
 
@@ -34,7 +34,7 @@ struct BackfillRoutes: Sendable {
             call.capture("name"),
             wish,
             expecting: try Conditions(call.request).expectation,
-            as: call.caller,
+            as: master.caller(call),
             isPlan ? .trial : .change(id)
         )
         return .json(answer(wish, backfill, isPlan: isPlan), status: isPlan ? 200 : 201)
@@ -59,7 +59,7 @@ struct BackfillRoutes: Sendable {
                     ]
                 }
             ),
-            "next": Views.optional(backfill.next), "paused": Views.pause(backfill.pause),
+            "next": .of(backfill.next), "paused": Views.pause(backfill.pause),
         ]
     }
 }

@@ -1,0 +1,122 @@
+// The audit log: who did what, newest first in the ledger.
+
+package import Vocabulary
+
+/// Who did something, and how the request came.
+package struct AuditSource: Equatable, Sendable {
+    package var name: String
+    /// The client's address; empty for a command on a member's host.
+    package var address: String
+    /// How the caller was recognised, as in `token 5f0c0f1e9a3b` or `session`.
+    package var via: String
+    /// The master that took the request.
+    package var master: String
+
+    package init(name: String, address: String = "", via: String = "", master: String = "") {
+        self.name = name
+        self.address = address
+        self.via = via
+        self.master = master
+    }
+}
+
+/// One thing that somebody did.
+package struct AuditEntry: Equatable, Sendable {
+    /// The tenant of what belongs to the whole cluster.
+    package static let cluster = "*"
+
+    package let source: AuditSource
+    /// Noun and verb, as in `job.pause`.
+    package let action: String
+    /// The name of what it was done to.
+    package let subject: String
+    package let tenant: String
+    package let at: Instant
+    /// What it changed, a line for each field.
+    package let diff: [String]
+
+    /// An entry; of `diff` it keeps 50 lines, and of each line 500 characters.
+    package init(
+        _ action: String,
+        _ subject: String,
+        in tenant: String = cluster,
+        by source: AuditSource,
+        at: Instant,
+        diff: [String] = []
+    ) {
+        self.source = source
+        self.action = action
+        self.subject = subject
+        self.tenant = tenant
+        self.at = at
+        let lines = diff.count > 50 ? diff.prefix(49) + ["… and \(diff.count - 49) more"] : diff
+        self.diff = lines.map { line in
+            line.unicodeScalars.count > 500 ? String(line.unicodeScalars.prefix(499)) + "…" : line
+        }
+    }
+}
+
+extension AuditEntry {
+    static let prefix = "audit/"
+    /// Holds the newest entry's number.
+    static let counter = "local/audit"
+
+    /// The number of the first entry of a moment.
+    ///
+    /// Numbers follow the store's clock and never go back. So they are in the order of commits, old
+    /// entries are a range, and those of a backup sort before those of the new cluster.
+    package static func firstNumber(at moment: Instant) -> Int64 { moment.unixMilliseconds * 1_000 }
+
+    /// Counts down, since etcd pages upwards only.
+    static func key(_ number: Int64) -> String { prefix + (.max - max(0, number)).ledgerKey }
+
+    var bytes: [UInt8] {
+        var writer = CompactWriter()
+        for text in [
+            action, subject, tenant, source.name, source.address, source.via, source.master,
+        ] { writer.put(text) }
+        writer.put(at)
+        writer.put(each: diff) { $0.put($1) }
+        return writer.bytes
+    }
+
+    fileprivate init(_ bytes: [UInt8]) throws(UnreadableValue) {
+        var reader = CompactReader(bytes)
+        (action, subject, tenant) = try (reader.text(), reader.text(), reader.text())
+        source = try AuditSource(
+            name: reader.text(),
+            address: reader.text(),
+            via: reader.text(),
+            master: reader.text()
+        )
+        at = try reader.instant()
+        diff = try reader.list { reader throws(UnreadableValue) in try reader.text() }
+    }
+}
+
+extension LeaseStore {
+    /// The newest entries whose numbers lie between two, newest first.
+    ///
+    /// An entry never appears later than one with a higher number.
+    package func audit(
+        after: Int64 = 0,
+        before: Int64 = .max,
+        limit: Int
+    ) async throws(StoreError) -> [(number: Int64, entry: AuditEntry)] {
+        var range = LedgerRange(under: AuditEntry.key(before))
+        range.before = AuditEntry.key(after)
+        return try await ledger(in: range, limit: limit).map { row throws(StoreError) in
+            guard let rest = Int64(row.key.dropFirst(AuditEntry.prefix.count)), rest >= 0,
+                let entry = try? AuditEntry(row.value)
+            else { throw .corrupt("\(row.key) makes no sense") }
+            return (.max - rest, entry)
+        }
+    }
+
+    /// Removes the entries from before `oldest`.
+    package func pruneAudit(before oldest: Instant) async throws(StoreError) {
+        var range = LedgerRange(under: AuditEntry.prefix)
+        range.after = AuditEntry.key(AuditEntry.firstNumber(at: oldest))
+        try await clear(range)
+    }
+}

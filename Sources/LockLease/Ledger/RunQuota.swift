@@ -1,0 +1,80 @@
+// The quotas of a tenant that claims are decided by.
+
+package import Vocabulary
+
+/// How much a tenant may run on the whole fleet; `nil` is no limit.
+package struct RunQuota: Equatable, Sendable {
+    static let prefix = "quota/"
+
+    /// Open runs.
+    let running: Int?
+    /// Starts in any hour.
+    let starts: Int?
+
+    package init(running: Int?, starts: Int?) {
+        self.running = running
+        self.starts = starts
+    }
+
+    init(_ bytes: [UInt8]) throws(UnreadableValue) {
+        var reader = CompactReader(bytes)
+        running = try reader.optional { reader throws(UnreadableValue) in Int(try reader.number()) }
+        starts = try reader.optional { reader throws(UnreadableValue) in Int(try reader.number()) }
+    }
+
+    static func key(_ tenant: String) -> String { prefix + tenant }
+
+    /// The write that makes this the quota of `tenant`; runs under way go on.
+    package func write(for tenant: String) -> LedgerWrite {
+        guard running != nil || starts != nil else { return .remove(Self.key(tenant)) }
+        var writer = CompactWriter()
+        for limit in [running, starts] { writer.put(limit) { $0.put(Int64($1)) } }
+        return .put(Self.key(tenant), writer.bytes)
+    }
+}
+
+/// A tenant's starts of the last hour, minute by minute.
+struct StartWindow {
+    private let minute: Int64
+    private var counts: [(minute: Int64, starts: Int64)]
+
+    static func key(_ tenant: String) -> String { "local/starts/" + tenant }
+
+    /// A minute counts until all of it is an hour old.
+    init(_ bytes: [UInt8]?, at now: Instant) {
+        var reader = CompactReader(bytes ?? [0])
+        let kept = try? reader.list { reader throws(UnreadableValue) in
+            (minute: try reader.number(), starts: try reader.number())
+        }
+        let minute = now.unixSeconds / 60
+        self.minute = minute
+        // What a clock has counted that was far ahead must not hold a tenant up for days.
+        counts = (kept ?? []).filter { (minute - 60...minute + 60).contains($0.minute) }
+    }
+
+    var count: Int { counts.reduce(0) { $0 + Int($1.starts) } }
+
+    mutating func add(_ starts: Int) {
+        if let index = counts.lastIndex(where: { $0.minute == minute }) {
+            counts[index].starts += Int64(starts)
+        } else {
+            counts.append((minute, Int64(starts)))
+        }
+    }
+
+    var bytes: [UInt8] {
+        var writer = CompactWriter()
+        writer.put(each: counts) { writer, count in
+            writer.put(count.minute)
+            writer.put(count.starts)
+        }
+        return writer.bytes
+    }
+}
+
+extension LeaseStore {
+    /// The starts of `tenant` in the hour before `now`; only those under a ``RunQuota`` count.
+    package func starts(of tenant: String, at now: Instant) async throws(StoreError) -> Int {
+        StartWindow(try await ledger(StartWindow.key(tenant)), at: now).count
+    }
+}

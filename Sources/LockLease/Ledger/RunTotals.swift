@@ -1,0 +1,151 @@
+// Sums of runs for each job and day, added up from the feed of events.
+
+package import Vocabulary
+
+/// What ended or was skipped on one day, in UTC.
+package struct RunTotals: Equatable, Sendable {
+    /// For how many days sums are kept.
+    package static let keptDays = 90
+
+    /// Some times, in milliseconds.
+    package struct Times: Equatable, Sendable {
+        package fileprivate(set) var count: Int64 = 0
+        package fileprivate(set) var sum: Int64 = 0
+        package fileprivate(set) var longest: Int64 = 0
+
+        fileprivate mutating func add(_ time: Duration) {
+            let time = max(0, time.milliseconds)
+            (count, sum, longest) = (count &+ 1, sum &+ time, max(longest, time))
+        }
+    }
+
+    /// Runs that failed, took too long or were lost.
+    package private(set) var failures: Int64 = 0
+    package private(set) var skipped: Int64 = 0
+    /// From claim to end, of every run.
+    package private(set) var duration = Times()
+    /// From instant to claim, of the runs that the schedule called for.
+    package private(set) var lateness = Times()
+
+    private static var fields: [WritableKeyPath<Self, Int64>] {
+        [
+            \.failures, \.skipped, \.duration.count, \.duration.sum, \.duration.longest,
+            \.lateness.count, \.lateness.sum, \.lateness.longest,
+        ]
+    }
+
+    /// Reads a value of the ledger; a day without one has seen nothing.
+    package init(_ bytes: [UInt8]?) {
+        var reader = CompactReader(bytes ?? [])
+        for field in Self.fields { self[keyPath: field] = (try? reader.number()) ?? 0 }
+    }
+
+    /// The key of a tenant's sums, or of one job's; those of its jobs begin with that of job "".
+    package static func key(on day: CivilDate, tenant: String, job: String? = nil) -> String {
+        "totals/\(day)/\(tenant)" + (job.map { ":\($0)" } ?? "")
+    }
+
+    /// The day to which a moment counts.
+    package static func day(of moment: Instant) -> CivilDate {
+        CivilDate(daysSinceEpoch: moment.unixSeconds.floorDivided(by: 86_400))
+    }
+
+    fileprivate var bytes: [UInt8] {
+        var writer = CompactWriter()
+        for field in Self.fields { writer.put(self[keyPath: field]) }
+        return writer.bytes
+    }
+
+    fileprivate mutating func add(_ event: RunEvent) {
+        switch event {
+        case .claimed: break
+        case .skipped(_, _, let range): skipped &+= Int64(range.count)
+        case .ended(let run):
+            duration.add(run.claimedAt.duration(to: run.finishedAt ?? run.claimedAt))
+            if RunState.troubles.contains(run.state) { failures &+= 1 }
+            if run.cause.isOfSchedule { lateness.add(run.key.instant.duration(to: run.claimedAt)) }
+        }
+    }
+}
+
+/// How far the feed has been added up.
+private struct TotalsMark: Equatable {
+    static let key = "local/totals"
+
+    /// Behind the last event that was added.
+    var added: EventPosition
+    /// The head at the last look: where to go on if the feed has forgotten `added`.
+    var head: EventPosition
+
+    init(_ bytes: [UInt8]?, epoch: UInt32) {
+        var reader = CompactReader(bytes ?? [])
+        func position() -> EventPosition {
+            (try? EventPosition(epoch: UInt32(clamping: reader.number()), commit: reader.number()))
+                ?? EventPosition(epoch: epoch, commit: 0)
+        }
+        (added, head) = (position(), position())
+    }
+
+    var bytes: [UInt8] {
+        var writer = CompactWriter()
+        for position in [added, head] {
+            writer.put(Int64(position.epoch))
+            writer.put(position.commit)
+        }
+        return writer.bytes
+    }
+}
+
+extension LeaseStore {
+    /// Adds the events since the last call to the sums, each once, however many members call.
+    ///
+    /// Call it more often than events are pruned. Claims and finishes pay nothing for the sums.
+    package func addUpRuns() async throws(StoreError) {
+        let head = try await eventHead()
+        do throws(StoreError) {
+            while try await addUpPage(towards: head) {}
+        } catch {
+            // Otherwise another member is at it.
+            guard case .ledgerChanged = error else { throw error }
+        }
+    }
+
+    /// Removes the sums of days beyond ``RunTotals/keptDays``.
+    package func pruneTotals(at now: Instant) async throws(StoreError) {
+        var range = LedgerRange(under: "totals/")
+        let oldest = now.advanced(by: .seconds(-86_400 * RunTotals.keptDays))
+        range.before = RunTotals.key(on: RunTotals.day(of: oldest), tenant: "")
+        try await clear(range)
+    }
+
+    /// Answers whether there may be more.
+    private func addUpPage(towards head: EventPosition) async throws(StoreError) -> Bool {
+        let stored = try await ledger(TotalsMark.key)
+        var mark = TotalsMark(stored, epoch: head.epoch)
+        let batches = try await events(after: mark.added, limit: 500)
+        if batches == nil { mark.added = mark.added < mark.head ? mark.head : head }
+        mark.head = head
+        var news: [String: [RunEvent]] = [:]
+        for batch in batches ?? [] where news.count < 500 {
+            mark.added = batch.position
+            for event in batch.events {
+                if case .claimed = event { continue }
+                for job in [nil, event.name.name] {
+                    let key = RunTotals.key(
+                        on: RunTotals.day(of: batch.at),
+                        tenant: event.name.tenant,
+                        job: job
+                    )
+                    news[key, default: []].append(event)
+                }
+            }
+        }
+        guard mark.bytes != stored else { return false }
+        let known = try await ledger(keys: Array(news.keys))
+        let sums = news.map { key, events in
+            LedgerWrite.put(key, events.reduce(into: RunTotals(known[key])) { $0.add($1) }.bytes)
+        }
+        try await post([.expect(TotalsMark.key, stored), .put(TotalsMark.key, mark.bytes)] + sums)
+        return batches != [] && mark.added < head
+    }
+}

@@ -1,0 +1,78 @@
+// The model's ledger, and the quotas that stand in it.
+
+internal import Vocabulary
+
+extension StoreModel {
+    /// Makes `call`, and `writes` with it if it changes anything.
+    mutating func posting<Answer>(
+        _ writes: [LedgerWrite],
+        at now: Instant,
+        with call: (inout Self) throws(StoreError) -> Answer
+    ) throws(StoreError) -> Answer {
+        guard !writes.isEmpty else { return try call(&self) }
+        var after = self
+        let answer = try call(&after)
+        if after.counters != counters { try after.apply(writes, at: now) }
+        self = after
+        return answer
+    }
+
+    mutating func apply(_ writes: [LedgerWrite], at now: Instant) throws(StoreError) {
+        for case .expect(let key, let value) in writes where ledger[key] != value {
+            throw .ledgerChanged(key)
+        }
+        for write in writes {
+            switch write {
+            case .expect: break
+            case .put(let key, let value): ledger[key] = value
+            case .remove(let key): ledger[key] = nil
+            case .audit(let entry):
+                let last = Int64(String(decoding: ledger[AuditEntry.counter] ?? [], as: UTF8.self))
+                let number = max((last ?? 0) + 1, AuditEntry.firstNumber(at: now))
+                ledger[AuditEntry.counter] = Array("\(number)".utf8)
+                ledger[AuditEntry.key(number)] = entry.bytes
+            }
+        }
+    }
+
+    /// Counts `count` more runs against the quota of `tenant`, unless they would exceed it.
+    mutating func admit(_ count: Int, of tenant: String, at now: Instant) -> Bool {
+        guard count > 0, !ledger.isEmpty, let bytes = ledger[RunQuota.key(tenant)],
+            let quota = try? RunQuota(bytes)
+        else { return true }
+        let running =
+            runningByTenant[tenant] ?? openRuns.count { runs[$0]?.record.name.tenant == tenant }
+        var starts = StartWindow(ledger[StartWindow.key(tenant)], at: now)
+        guard running + count <= quota.running ?? .max, starts.count + count <= quota.starts ?? .max
+        else { return false }
+        starts.add(count)
+        ledger[StartWindow.key(tenant)] = starts.bytes
+        runningByTenant[tenant]? += count
+        return true
+    }
+
+    /// The tenants of the jobs in this slice.
+    var tenants: Set<String> { Set(jobs.values.lazy.map(\.cursor.name.tenant)) }
+}
+
+extension [LedgerWrite] {
+    /// The keys whose values decide: a back end holds them still.
+    var decidingKeys: Set<String> {
+        Set(
+            compactMap { write in
+                switch write {
+                case .expect(let key, _): key
+                case .audit: AuditEntry.counter
+                case .put, .remove: nil
+                }
+            }
+        )
+    }
+
+    /// The keys that a back end has to load.
+    var loadedKeys: [String] {
+        var keys = decidingKeys
+        for case .remove(let key) in self { keys.insert(key) }
+        return keys.sorted()
+    }
+}

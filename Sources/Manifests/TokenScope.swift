@@ -1,0 +1,98 @@
+// What a token is for and may do, as the list has it.
+
+internal import Documents
+package import LockLease
+package import Vocabulary
+
+/// The body of a token's object; the token itself is stored nowhere.
+package struct TokenScope: Equatable, Sendable {
+    /// Whom or what it is for.
+    package let name: String
+    /// `*`: every tenant, and the cluster itself.
+    package let tenant: String
+    package let role: Role
+    /// It reaches only the job of this name, the jobs below `app/`, and their runs.
+    package var app: String?
+    package var expires: Instant?
+
+    package init(name: String, tenant: String, role: Role) {
+        self.name = name
+        self.tenant = tenant
+        self.role = role
+    }
+
+    /// `nil` for a token that was taken back, or that this release cannot read.
+    package init?(_ record: ObjectRecord) {
+        guard let body = try? JSON.parse(record.body), let name = body["name"]?.string,
+            let tenant = body["tenant"]?.string,
+            let role = Role(word: (body["limited"] ?? body).text("role"))
+        else { return nil }
+        self.init(name: name, tenant: tenant, role: role)
+        app = body["limited"]?["app"]?.string
+        expires = body["limited"]?["expires"]?.instant
+    }
+
+    /// Reads a request for a token of `tenant`: `name`, `role`, `app` and `ttl`.
+    package init(wish: Value, tenant: String, at now: Instant) throws(Problem) {
+        self = try MappingReader.read(wish, known: ["name", "tenant", "role", "app", "ttl"]) {
+            fields in
+            let name = fields.text("name", limit: StoredForm.tokenNameBytes) ?? ""
+            if name.isEmpty || name != name.plain {
+                fields.fault("name", "say in one line whom the token is for")
+            }
+            var scope = Self(
+                name: name,
+                tenant: fields.text("tenant", limit: 127) ?? tenant,
+                role: fields.role("role") ?? .reader
+            )
+            scope.app = fields.text("app", limit: 127)
+            for (field, text) in [
+                ("app", scope.app), ("tenant", scope.tenant == "*" ? nil : scope.tenant),
+            ] {
+                if let text, !ObjectKey.isValid(name: text) {
+                    fields.wrong(field, .string(text), write: "a-z, 0-9 and . _ / -")
+                }
+            }
+            scope.expires = fields.duration("ttl", in: .seconds(1) ... .seconds(3_650 * 86_400))
+                .map(now.advanced)
+            return scope
+        }
+    }
+
+    /// Where the token with this digest is kept in the list.
+    package static func key(of digest: String) -> ObjectKey {
+        ObjectKey(tenant: "system", kind: .token, name: digest)
+    }
+
+    /// Where the ledger says when and from where that token was last used.
+    package static func useKey(of digest: String) -> String { "token-use/" + digest }
+
+    /// By what people name that token.
+    package static func id(of digest: String) -> String { String(digest.prefix(12)) }
+
+    /// Whether a token of `app` reaches the job `name`.
+    package static func app(_ app: String?, reaches name: String) -> Bool {
+        app.map { name == $0 || name.hasPrefix($0 + "/") } ?? true
+    }
+
+    /// Release 0.1.0 finds no role in a token with limits, and so refuses what it cannot limit.
+    package var body: [UInt8] {
+        let rights: [String: Value] =
+            app == nil && expires == nil
+            ? ["role": .string(role.word)]
+            : ["limited": ["role": .string(role.word), "app": .of(app), "expires": .of(expires)]]
+        return JSON.bytes(
+            Value.object(rights).with(["name": .string(name), "tenant": .string(tenant)])
+        )
+    }
+
+    /// The edit that makes the token with `digest` one of this scope.
+    package func edit(for digest: Digest) -> ObjectEdit {
+        ObjectEdit(
+            key: Self.key(of: digest.description),
+            expecting: .absent,
+            uid: UID(digest.description),
+            change: .put(body: body, gate: nil)
+        )
+    }
+}

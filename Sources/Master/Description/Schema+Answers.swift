@@ -1,0 +1,174 @@
+// The documents that the API answers. `make verify-api` compares them with real answers.
+
+internal import Manifests
+internal import MemberAPI
+internal import SignIn
+internal import Vocabulary
+
+extension Schema {
+    private static let objectFields: [(String, Schema)] = [
+        ("kind", .text), ("tenant", .text), ("name", .text), ("uid", .text), ("version", .integer),
+        ("rev", .text), ("created", .instant), ("updated", .instant), ("updated_by", .text),
+        ("unreadable?", .text),
+    ]
+    private static let runState = words(
+        ["running"] + RunState.allCases.filter { !$0.isOpen }.map(\.rawValue)
+    )
+    private static let pause = named(
+        "Pause",
+        ["reason?": .text, "since": .instant, "until?": .instant.orNull]
+    )
+    private static let jobStatus = named(
+        "JobStatus",
+        [
+            "words": .text, "next": .instant.orNull, "paused": pause.orNull, "open_runs": .integer,
+            "last": run.orNull,
+            "runs?": .list([
+                "id": .text, "state": runState, "claimed": .instant, "duration_ms": .integer.orNull,
+            ]),
+        ]
+    )
+    private static let times: Schema = ["sum": .integer, "mean": .integer, "max": .integer]
+
+    static let job = named(
+        "Job",
+        Schema(fields: objectFields + [("spec", jobSpec), ("status", jobStatus)])
+    )
+    static let jobFields = job.or(mapping.saying("With the parameter fields, only those of a job."))
+    static let version = named(
+        "JobVersion",
+        Schema(
+            fields: objectFields + [
+                ("spec?", jobSpec), ("pause?", pause), ("deleted?", .flag), ("diff", .list(.text)),
+            ]
+        )
+    )
+    static let calendar = named(
+        "Calendar",
+        Schema(fields: objectFields + [("spec", calendarSpec), ("status", .mapping.orNull)])
+    )
+    static let deleted = named("Deleted", ["name": .text, "deleted": .flag, "rev?": .text])
+
+    static let run = named(
+        "Run",
+        [
+            "id": .text, "job": .text, "tenant": .text, "instant": .instant, "attempt": .integer,
+            "shard": .text, "cause": .text, "cause_detail": .text, "fence": .integer, "rev": .text,
+            "node": .text, "state": runState, "claimed": .instant, "finished": .instant.orNull,
+            "duration_ms": .integer.orNull, "reason": .text, "lost": .flag,
+            "exit": (["kind": .words(["code", "signal", "http"]), "value": .integer] as Schema)
+                .orNull,
+            "kill": (["by": .text, "at": .instant, "grace": .duration.orNull] as Schema).orNull,
+        ]
+    )
+    static let start = named(
+        "Start",
+        [
+            "trigger": .integer, "job": .text, "instant": .instant,
+            "run": .text.orNull.saying("Its id, if a node claims it within wait."),
+        ]
+    )
+    static let trigger = named(
+        "Trigger",
+        [
+            "id": .integer, "job": .text, "tenant": .text, "instant": .instant, "attempt": .integer,
+            "cause": .text, "not_before": .instant, "waits": .text,
+        ]
+    )
+    static let verdict = named(
+        "Verdict",
+        [
+            "job": .text, "at": .instant, "verdict": .words(WhyVerdict.allCases.map(\.rawValue)),
+            "late_ms": .integer.orNull, "setting": .text.orNull, "text": .list(.text),
+            "mend": .list(.text), "runs": .list(run), "skip": .mapping.orNull,
+            "before": .instant.orNull, "after": .instant.orNull, "next": .instant.orNull,
+            "places": .list(["node": .text, "rank": .integer, "obstacle": .text.orNull]),
+        ]
+    )
+    static let backfill: Schema = [
+        "job": .text, "plan": .flag, "starts": .integer, "counts": .map(.integer),
+        "items": .list(["instant": .instant, "outcome": .text]), "next": .instant.orNull,
+    ]
+    static let nextStarts: Schema = [
+        "jobs": .integer, "complete": .flag, "now": .instant,
+        "items": .list(["job": .text, "instant": .instant, "words": .text, "node": .text.orNull]),
+    ]
+    static let preview: Schema = [
+        "words": .text, "sentence": .text, "time_zone": .text, "never": .flag,
+        "warnings": .list(.text), "notes": .list(.text), "items": .list(.instant),
+    ]
+    static let applied: Schema = [
+        "rev": .text, "dry_run": .flag, "summary": .map(.integer),
+        "results": .list(["kind": .text, "name": .text, "action": .text, "diff": .list(.text)]),
+    ]
+    static let crontabPlan: Schema = [
+        "items": .list(manifest), "refused": .integer,
+        "lines": .list([
+            "line": .integer, "text": .text, "action": .text, "job?": .text, "words?": .text,
+            "notes": .list(.text),
+        ]),
+    ]
+    static let totals = named(
+        "Totals",
+        [
+            "day": .text, "job": .text.orNull, "runs": .integer, "failures": .integer,
+            "skipped": .integer, "duration_ms": times, "late_ms": times,
+        ]
+    )
+
+    static let attention = named(
+        "Attention",
+        [
+            "kind": .words(Attention.Kind.allCases.map(\.rawValue)), "job": .text, "what": .text,
+            "hint": .text, "run?": .text, "last?": run,
+            "count?": .integer.saying("Failures in a row, up to 20."),
+            "said?": .text.orNull.saying("The run's last line."), "obstacle?": .text,
+            "name?": .text.saying("The member."),
+        ]
+    )
+    static let cluster: Schema = [
+        "tenant": .text, "revision": .text, "nodes": .map(.integer), "masters": .integer,
+        "behind": .list(.text), "jobs": .integer, "running": .integer,
+        "attention": .list(attention),
+    ]
+    static let member = named(
+        "Member",
+        [
+            "name": .text, "role": .words(["node", "master"]), "state": .text, "draining": .flag,
+            "address": .text, "tags": .map(.text), "revision": .text, "open_runs": .integer,
+            "version": .text, "clock_offset_ms": .integer.orNull, "load": .map(.integer).orNull,
+            "troubles": .list(.text),
+        ]
+    )
+    static let drain: Schema = ["name": .text, "draining": .flag, "rev": .text]
+    static let key = named("Key", ["id": .integer, "fingerprint": .text, "state": .text])
+
+    static let tenant = named(
+        "Tenant",
+        ["name": .text, "spec": tenantSpec, "status": ["used": .map(.integer)]]
+    )
+    static let user = named(
+        "User",
+        [
+            "name": .text, "mail": .text.orNull, "language": .text.orNull, "zone": .text.orNull,
+            "roles": .map(.role), "cluster_role": .role.orNull, "subject": .text.orNull,
+            "link?": .text, "sessions?": .list(.session),
+        ]
+    )
+    static let token = named(
+        "Token",
+        [
+            "id": .text, "name": .text, "tenant": .text, "role": .role, "app": .text.orNull,
+            "expires": .instant.orNull, "created": .instant, "created_by": .text, "token?": .text,
+            "last_used": (["at": .instant, "address": .text] as Schema).orNull,
+        ]
+    )
+    static let auditEntry = named(
+        "AuditEntry",
+        [
+            "id": .integer, "at": .instant, "by": .text, "address": .text, "via": .text,
+            "master": .text, "action": .text, "subject": .text, "tenant": .text,
+            "diff": .list(.text),
+        ]
+    )
+}

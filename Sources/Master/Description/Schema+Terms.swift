@@ -1,0 +1,133 @@
+// What requests may say: a parameter or field of one name means one thing.
+
+internal import LockLease
+internal import Manifests
+internal import MemberAPI
+internal import Vocabulary
+
+extension Schema {
+    static let jobSpec = named(
+        "JobSpec",
+        ([
+            "description?": .text, "owner?": .text, "labels?": .list(.text), "schedule?": .text,
+            "time_zone?": .text, "jitter?": .duration, "dst?": .mapping,
+            "calendar?": .text.or(.mapping),
+            "shell?": .text.or(.mapping), "http?": .text.or(.mapping), "sql?": .mapping,
+            "secrets?": .mapping, "timeout?": .duration, "kill_grace?": .duration,
+            "retries?": .integer.or(.mapping),
+            "overlap?": .text.saying("forbid, queue, replace, allow or allow(N)."),
+            "misfire?": .text.saying("latest, skip or all(N)."), "start_deadline?": .duration,
+            "catch_up_window?": .duration,
+            "node_loss?": .text, "store_loss?": .words(["hold", "skip"]), "route?": .text,
+            "where?": selector, "keep?": ["runs?": .integer, "age?": .duration, "log?": .text],
+        ] as Schema).saying(
+            "What runs, and when; it has one of shell, http and sql.",
+            as: ["schedule": "0 6 * * *", "shell": "echo report"]
+        )
+    )
+    static let calendarSpec = named(
+        "CalendarSpec",
+        mapping.saying("The days on which jobs may be due.", as: ["exclude": ["2027-01-01"]])
+    )
+    static let tenantSpec = named(
+        "TenantSpec",
+        ([
+            "description?": .text, "defaults?": .mapping,
+            "quotas?": Schema(
+                fields: Quota.allCases.map { ("\($0.rawValue)?", .number(0...(1 << 50)).orNull) }
+            ),
+        ] as Schema).saying(
+            "Defaults are fields of a job.",
+            as: ["defaults": ["owner": "ops"], "quotas": ["jobs": 100, "running": 50]]
+        )
+    )
+    static let manifest = named(
+        "Manifest",
+        [
+            "kind?": .words(["job", "calendar"]), "name": .text, "spec": jobSpec.or(calendarSpec),
+            "version?": .integer, "pause?": .mapping,
+        ]
+    )
+    private static let selector: Schema = ["nodes?": .list(.text), "tags?": .map(.text)]
+
+    /// Every parameter, header and field of a request, by name.
+    static let terms =
+        [objects, lists, moments, people, imports].reduce([:]) { $0.merging($1) { $1 } }
+        as [String: Schema]
+
+    private static let objects: [String: Schema] = [
+        "name": .text.saying("A name; in a path, write a slash in it as %2F.", as: "report"),
+        "tenant": .text.saying("Whose things; lists take * for all.", as: "default"),
+        "id": .text, "kind": .text, "spec": jobSpec, "items": .list(manifest),
+        "version": .integer.saying("A version of the object.", as: 1),
+        "uid": .text, "rev": .text, "created": .instant, "updated": .instant, "updated_by": .text,
+        "status": .mapping.saying("What GET has answered; it is ignored."),
+        "dry_run": .flag.saying("Change nothing, and answer what would happen."),
+        "prune": .flag.saying("Delete the jobs that no manifest names."),
+        "reason": .text.saying("Why it is paused.", as: "moving the disk"),
+        "again": .flag.saying("Also instants that have run."),
+        "plan": .flag.saying("The same as dry_run."),
+        "If-Match": .text.saying("The version that a change is based on, or *.", as: "*"),
+        "If-None-Match": .words(["*"]).saying("Only if there is no such object yet."),
+        "Idempotency-Key": .text.saying("Makes an edit or a start take effect once."),
+    ]
+
+    private static let lists: [String: Schema] = [
+        "limit": .number(1...1_000), "n": .number(1...1_000),
+        "cursor": .text.saying("The last page's next."),
+        "q": .text.saying("A text to look for.", as: "report"),
+        "filter": .text.saying("Terms that must all hold.", as: "state:failed label:etl next<1h"),
+        "sort": .words(JobSelection.Order.allCases.flatMap { [$0.rawValue, "-" + $0.rawValue] }),
+        "fields": .text.saying("Only these of each job.", as: "name,status.next"),
+        "count": .flag.saying("Adds total."),
+        "runs": .number(0...50).saying("Adds so many of the newest runs."),
+        "job": .text.saying("Only this job's.", as: "report"), "node": .text, "label": .text,
+        "state": .text.saying("States of runs.", as: "failed,lost"),
+        "each": .flag.saying("Every start of a job, and not only its next."),
+        "per_job": .number(1...1_000),
+        "watch": .flag.saying("Answer a feed."),
+        "follow": .flag.saying("Go on until the run ends."),
+        "since": .text.saying("The rev behind which a feed goes on."),
+        "mode": .words(["every", "latest"]),
+        "topics": .text.saying("What a feed tells of.", as: "jobs,runs,nodes"),
+        "offset": .integer.saying("In bytes; below zero, from the end."),
+        "stream": .words(["both", "out", "err"]), "letters": .words(["exact", "any"]),
+        "by": .text.saying("Who did it."),
+        "action": .text.saying("What was done.", as: "job.pause,token"),
+        "subject": .text.saying("To what."),
+    ]
+
+    private static let moments: [String: Schema] = [
+        "from": .instant.saying("The first moment.", as: "2026-12-01T00:00:00Z"),
+        "to": .instant.saying("The last moment.", as: "2026-12-02T00:00:00Z"),
+        "at": .instant, "instant": .instant, "until": .instant, "after": .instant,
+        "day": Schema(["type": "string", "format": "date"]),
+        "days": .number(1...RunTotals.keptDays),
+        "wait": .text.saying("How long to wait for the run's id.", as: "2s"), "grace": .duration,
+        "ttl": .duration,
+        "schedule": .text.saying("Cron text.", as: "*/5 * * * *"),
+        "time_zone": .text.saying("An IANA zone.", as: "Europe/Berlin"),
+        "seed": .text.saying("A job's uid, for H and jitter."), "jitter": .text, "dst": .mapping,
+        "calendar": .text.or(.mapping),
+    ]
+
+    private static let people: [String: Schema] = [
+        "user": .text.saying("A user's name.", as: "ada"), "mail": .text.orNull,
+        "language": .words(["en", "zh"]).orNull, "zone": .text.orNull,
+        "role": .role.orNull.saying("In the request's tenant.", as: "operator"),
+        "cluster_role": .role.orNull,
+        "app": .text.saying("Limits a token to the jobs APP and APP/…."),
+        "password": .text, "old_password": .text, "token": .text,
+        "code": .text.saying("From a link."), "all": .flag,
+        "forget": .list(.text).saying("Members that do not get the key."),
+    ]
+
+    private static let imports: [String: Schema] = [
+        "text": .text.saying("The file's text.", as: "0 6 * * * echo report"),
+        "prefix": .text.saying("Before each name."), "where": selector,
+        "user_field": .flag.saying("Each line names its user, as in /etc/crontab."),
+        "backup": .mapping, "format": .integer, "release": .text, "objects": .text, "ledger": .text,
+        "past": .text, "logs": .list(.mapping), "missing": .list(.mapping),
+        "counts": .map(.integer),
+    ]
+}

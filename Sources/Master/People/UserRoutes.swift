@@ -1,0 +1,128 @@
+// Users, for their admins.
+
+internal import SignIn
+internal import HTTPService
+internal import LockLease
+internal import Manifests
+internal import MemberAPI
+internal import Operations
+internal import Vocabulary
+
+/// The routes under `/v1/users`.
+struct UserRoutes: Sendable {
+    private static let fields = User.ownFields + ["role", "cluster_role"]
+
+    let master: MasterParts
+
+    var routes: [Route] {
+        let access = Access.to(.manageUsers)
+        return [
+            Route(
+                "GET",
+                "/v1/users",
+                access,
+                .does("Lists users", .page(.user)),
+                takes: ["limit", "cursor"],
+                list
+            ),
+            Route(
+                "POST",
+                "/v1/users",
+                access,
+                .does("Adds a user, and answers the link that invites him", .user, statuses: [201]),
+                body: BodyRule(["name"] + Self.fields),
+                add
+            ),
+            Route(
+                "GET",
+                "/v1/users/{user}",
+                access,
+                .does("Shows a user with his sessions", .user),
+                show
+            ),
+            Route(
+                "PATCH",
+                "/v1/users/{user}",
+                access,
+                .does("Changes a user; null removes a field or a role", .user),
+                body: BodyRule(Self.fields),
+                set
+            ),
+            Route("DELETE", "/v1/users/{user}", access, .does("Removes a user", .deleted), remove),
+            Route(
+                "POST",
+                "/v1/users/{user}:link",
+                access,
+                .does(
+                    "Makes a link by which he chooses a new password",
+                    ["link": .text],
+                    statuses: [201]
+                ),
+                link
+            ),
+            Route(
+                "DELETE",
+                "/v1/users/{user}/sessions",
+                access,
+                .does("Signs him out everywhere", statuses: [204]),
+                signOut
+            ),
+        ]
+    }
+
+    private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
+        let (users, next) = try call.page(
+            of: try await master.operations.users(as: master.caller(call)),
+            by: \.name
+        )
+        return .page(users.map(\.value), next: next)
+    }
+
+    private func add(_ call: Call) async throws(Problem) -> HTTPResponse {
+        let (user, code) = try await master.operations.addUser(
+            try call.document(),
+            as: master.caller(call)
+        )
+        return .json(user.value.with(link(code, call)), status: 201)
+    }
+
+    private func show(_ call: Call) async throws(Problem) -> HTTPResponse {
+        let (user, sessions) = try await master.operations.user(
+            call.capture("user"),
+            as: master.caller(call)
+        )
+        return .json(user.value.with(["sessions": .array(sessions.map(\.value))]))
+    }
+
+    private func set(_ call: Call) async throws(Problem) -> HTTPResponse {
+        .json(
+            try await master.operations.setUser(
+                call.capture("user"),
+                try call.document(),
+                as: master.caller(call)
+            ).value
+        )
+    }
+
+    private func remove(_ call: Call) async throws(Problem) -> HTTPResponse {
+        try await master.operations.removeUser(call.capture("user"), as: master.caller(call))
+        return .json(["name": .string(call.capture("user")), "deleted": true])
+    }
+
+    private func link(_ call: Call) async throws(Problem) -> HTTPResponse {
+        let code = try await master.operations.link(
+            forUser: call.capture("user"),
+            as: master.caller(call)
+        )
+        return .json(.object(link(code, call)), status: 201)
+    }
+
+    private func signOut(_ call: Call) async throws(Problem) -> HTTPResponse {
+        try await master.operations.signOut(user: call.capture("user"), as: master.caller(call))
+        return HTTPResponse(status: 204)
+    }
+
+    private func link(_ code: LoginSecret, _ call: Call) -> [String: Value] {
+        ["link": .string(master.sessions.site.link(code, for: call.request))]
+    }
+}

@@ -1,0 +1,56 @@
+// `rota-master user link`: the way back in for whoever is locked out.
+
+internal import CommandTable
+internal import HostSetup
+internal import LockLease
+internal import Membership
+internal import Operations
+internal import Platform
+internal import SignIn
+internal import Vocabulary
+
+/// Writes a link into the store itself: whoever can reach the store is trusted already.
+enum UserCommand {
+    static let link = Command(
+        "user link",
+        "Prints a link by which a user signs in once, and chooses a password",
+        details: "It holds for three days, and needs no token. The first user is called admin.",
+        arguments: [Argument("NAME", "The user's name")],
+        options: MemberOptions.storeOptions
+            + MemberProgram.master.options.filter {
+                ["public-url", "listen", "tls-authority", "tls-certificate"].contains($0.name)
+            },
+        examples: [Example("rota-master user link admin", "As root, on a master's host")]
+    )
+
+    static func run(_ given: Invocation) async throws -> Int32 {
+        let scheme = given.flag("tls-authority") || given.flag("tls-certificate") ? "https" : "http"
+        let listen = given.text("listen") ?? "127.0.0.1:8470"
+        let host =
+            SocketAddress(listen).flatMap {
+                $0.isWildcard ? SocketAddress.join(Machine.hostName, Int($0.port)) : nil
+            } ?? listen
+        let site = Sessions.Site(
+            master: "",
+            ownURL: "\(scheme)://\(host)",
+            publicURL: try APISettings(given).publicURL
+        )
+        let accounts = Accounts(
+            store: try openStore(try MemberOptions.storeURL(given), isThere: true)
+        ) { SystemClock.wall }
+        do throws(Problem) {
+            _ = try await accounts.welcome(by: .command("user link"))
+            print(
+                site.link(
+                    try await accounts.link(
+                        for: .user(given.argument("NAME") ?? ""),
+                        by: .command("user link")
+                    )
+                )
+            )
+            return 0
+        } catch {
+            throw MemberError("\(error.detail) \(error.hint)")
+        }
+    }
+}

@@ -1,0 +1,106 @@
+// What an edit leaves in the ledger: its entry in the audit log, and the version that it replaces.
+
+internal import Documents
+package import LockLease
+internal import Manifests
+package import Vocabulary
+
+/// Works out the writes that go into an edit's own commit.
+package struct EditTrail {
+    /// How many former versions of a job are kept.
+    static let keptVersions: Int64 = 50
+
+    private let source: AuditSource
+    private let now: Instant
+
+    package init(by source: AuditSource, at now: Instant) {
+        self.source = source
+        self.now = now
+    }
+
+    static func versions(of job: UID) -> String { "version/\(job)/" }
+
+    /// The writes for `edit`, which replaces `old`.
+    package func writes(for edit: ObjectEdit, replacing old: ObjectRecord?) -> [LedgerWrite] {
+        let key = edit.key
+        let before = old.flatMap { try? JSON.parse($0.body) } ?? [:]
+        let after = edit.body.flatMap { try? JSON.parse($0) } ?? [:]
+        var verb = edit.body == nil ? "delete" : old == nil ? "create" : "update"
+        var (subject, tenant) = (key.name, key.tenant)
+        var writes: [LedgerWrite] = []
+        switch key.kind {
+        case .job:
+            if before["spec"] == after["spec"], before["pause"] != after["pause"] {
+                verb = after["pause"] == nil ? "resume" : "pause"
+            }
+            if let old { writes = keep(old, isDeleted: edit.body == nil) }
+        case .token:
+            (subject, tenant) = (
+                TokenScope.id(of: key.name), (old == nil ? after : before).text("tenant")
+            )
+            writes = [TokenScope.useKey(of: key.name), Account.token(key.name).loginKey].map {
+                .remove($0)
+            }
+        case .node:
+            verb = NodeDocument.isDraining(edit.body ?? []) ? "drain" : "undrain"
+            tenant = AuditEntry.cluster
+        case .calendar, .channel, .template, .pool, .member, .keyring: break
+        }
+        let entry = AuditEntry(
+            "\(key.kind.rawValue).\(verb)",
+            subject,
+            in: tenant,
+            by: source,
+            at: now,
+            diff: Self.diff(from: before, to: after)
+        )
+        return writes + [.audit(entry)]
+    }
+
+    /// One entry for all `edits`, which are of one tenant.
+    func summary(of edits: [ObjectEdit]) -> [LedgerWrite] {
+        guard let first = edits.first?.key else { return [] }
+        let names = edits.map { "\($0.key.kind.rawValue) \($0.key.name)" }
+        return [
+            .audit(
+                AuditEntry(
+                    "list.apply",
+                    "\(edits.count) objects",
+                    in: first.tenant,
+                    by: source,
+                    at: now,
+                    diff: names
+                )
+            )
+        ]
+    }
+
+    /// What differs in the specs and pauses of two objects.
+    static func diff(from old: Value, to new: Value) -> [String] {
+        func fields(_ object: Value) -> Value {
+            (object["spec"] ?? object).with(object["pause"].map { ["pause": $0] } ?? [:])
+        }
+        return SpecDiff.lines(from: fields(old), to: fields(new))
+    }
+
+    private func keep(_ old: ObjectRecord, isDeleted: Bool) -> [LedgerWrite] {
+        let (prefix, version) = (Self.versions(of: old.uid), old.version.rawValue)
+        var writes = [
+            LedgerWrite.put(prefix + version.ledgerKey, JSON.bytes(ObjectDocument.value(of: old)))
+        ]
+        if version > Self.keptVersions {
+            writes.append(.remove(prefix + (version - Self.keptVersions).ledgerKey))
+        }
+        if isDeleted {
+            writes.append(.expire(prefix, at: now.advanced(by: StoreRetention().tombstones)))
+        }
+        return writes
+    }
+}
+
+extension ObjectEdit {
+    /// What it puts; `nil` if it deletes.
+    var body: [UInt8]? {
+        if case .put(let body, gate: _) = change { body } else { nil }
+    }
+}

@@ -1,0 +1,59 @@
+// The store's ledger as documents, with its failures as refusals.
+
+internal import Documents
+package import LockLease
+internal import Manifests
+package import Vocabulary
+
+/// Reads and writes JSON in the ledger.
+package struct Ledger: Sendable {
+    private let store: any LeaseStore
+
+    package init(_ store: any LeaseStore) { self.store = store }
+
+    /// The documents of those keys that have one.
+    package func values(_ keys: [String]) async throws(Problem) -> [String: Value] {
+        do throws(StoreError) {
+            return try await store.ledger(keys: keys).compactMapValues { try? JSON.parse($0) }
+        } catch { throw Problem(error) }
+    }
+
+    func value(_ key: String) async throws(Problem) -> Value? { try await values([key])[key] }
+
+    /// All documents under `prefix` in order, each with the rest of its key.
+    func values(under prefix: String) async throws(Problem) -> [(name: String, value: Value)] {
+        do throws(StoreError) {
+            return try await store.ledger(under: prefix).map {
+                (String($0.key.dropFirst(prefix.count)), (try? JSON.parse($0.value)) ?? .null)
+            }
+        } catch { throw Problem(error) }
+    }
+
+    /// Makes `writes` in one commit; throws ``Problem/overtaken`` if an expectation fails.
+    package func post(_ writes: [LedgerWrite]) async throws(Problem) {
+        do throws(StoreError) { try await store.post(writes) } catch { throw Problem(error) }
+    }
+
+    /// Reads, decides and writes by `change`, and again while others come in between.
+    package static func retrying<Answer>(
+        _ change: () async throws(Problem) -> Answer
+    ) async throws(Problem) -> Answer {
+        for attempt in 1..<20 {
+            do throws(Problem) { return try await change() } catch {
+                guard error == .overtaken else { throw error }
+                try? await Task.sleep(for: .milliseconds(Int.random(in: 0...5 * attempt)))
+            }
+        }
+        return try await change()
+    }
+}
+
+extension LedgerWrite {
+    /// The writes that replace the document `old` by `new`; `nil` is none.
+    package static func replace(_ key: String, _ old: Value?, by new: Value?) -> [Self] {
+        [
+            .expect(key, old.map { JSON.bytes($0) }),
+            new.map { .put(key, JSON.bytes($0)) } ?? .remove(key),
+        ]
+    }
+}

@@ -1,0 +1,74 @@
+// Reading the audit log.
+
+package import LockLease
+package import Vocabulary
+
+/// Which entries of the audit log are wanted; each list is of alternatives, and may be empty.
+package struct AuditQuestion: Sendable {
+    /// Whether an admin of the cluster wants every tenant's entries, and the cluster's own.
+    package var isForAllTenants = false
+    package var actors: [String] = []
+    /// As in `job.pause`, or the noun alone.
+    package var actions: [String] = []
+    package var subjects: [String] = []
+    package var from: Instant?
+    package var to: Instant?
+    /// The numbers between which entries lie.
+    package var after: Int64 = 0
+    package var before = Int64.max
+    package var limit = 50
+
+    package init() {}
+
+    fileprivate func wants(_ entry: AuditEntry) -> Bool {
+        (actors.isEmpty || actors.contains(entry.source.name))
+            && (actions.isEmpty
+                || actions.contains { entry.action == $0 || entry.action.hasPrefix($0 + ".") })
+            && (subjects.isEmpty || subjects.contains(entry.subject))
+            && from ?? entry.at <= entry.at && entry.at <= to ?? entry.at
+    }
+}
+
+/// Some entries of the audit log, newest first.
+package struct AuditPage: Sendable {
+    package fileprivate(set) var items: [(number: Int64, entry: AuditEntry)] = []
+    /// What `before` is for the next page; `nil` at the end.
+    package fileprivate(set) var next: Int64?
+    /// The highest number that was looked at: what `after` is for whoever follows the log.
+    package fileprivate(set) var head: Int64
+}
+
+extension Operations {
+    /// One page; it looks at 10,000 entries at most, so it may be short and still have a next.
+    package func audit(
+        _ question: AuditQuestion,
+        as caller: Caller
+    ) async throws(Problem) -> AuditPage {
+        try caller.demand(question.isForAllTenants ? .governAccess : .readAudit)
+        // Numbers go by the store's clock, and entries by their master's.
+        let oldest = question.from.map {
+            AuditEntry.firstNumber(at: $0.advanced(by: .seconds(-3_600)))
+        }
+        var page = AuditPage(next: question.before, head: question.after)
+        for _ in 0..<20 {
+            guard let before = page.next else { break }
+            let found = try await ask { store async throws(StoreError) in
+                try await store.audit(
+                    after: max(question.after, oldest ?? 0),
+                    before: before,
+                    limit: 500
+                )
+            }
+            for (number, entry) in found {
+                if question.isForAllTenants || entry.tenant == caller.tenant, question.wants(entry)
+                {
+                    guard page.items.count < question.limit else { return page }
+                    page.items.append((number, entry))
+                }
+                (page.next, page.head) = (number, max(page.head, number))
+            }
+            if found.count < 500 { page.next = nil }
+        }
+        return page
+    }
+}

@@ -1,0 +1,105 @@
+// Tenants: which there are, and what is set for them.
+
+internal import JobList
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+extension Operations {
+    /// The tenants that have settings, jobs or calendars, and `default`; in order.
+    package func tenants() async throws(Problem) -> [String] {
+        var names = Set(
+            try await Ledger(store).values(under: Editor.tenants).map(\.name) + ["default"]
+        )
+        for kind in [ObjectKind.job, .calendar] {
+            var after: ObjectKey?
+            while let key = try await editor.replica.page(of: kind, in: nil, after: after, limit: 1)
+                .first?.key
+            {
+                names.insert(key.tenant)
+                after = ObjectKey(tenant: key.tenant + "\u{1}", kind: kind, name: "")
+            }
+        }
+        return names.sorted()
+    }
+
+    /// Changes the settings of the caller's tenant by a merge patch (RFC 7396), or replaces them.
+    ///
+    /// A quota may be set below its use: what is there stays, and nothing is added.
+    ///
+    /// - Throws: What is wrong below `#/spec`; that only the cluster's admins set quotas; that a
+    ///   member of an older release would not obey them.
+    package func setTenant(
+        _ patch: Value,
+        replacing isReplacing: Bool = false,
+        as caller: Caller
+    ) async throws(Problem) {
+        try caller.demand(.editTenant)
+        try await changeTenant(as: caller) { old throws(Problem) in
+            try TenantSpec(
+                isReplacing ? patch : MergePatch.apply(patch, to: old.value),
+                zones: editor.zones
+            )
+        }
+    }
+
+    /// Removes the settings of the caller's tenant.
+    ///
+    /// - Throws: That it still has jobs, calendars, tokens or users.
+    package func removeTenant(as caller: Caller) async throws(Problem) {
+        try caller.demand(.governTenants)
+        try await editor.catchUp()
+        let name = caller.tenant
+        let counts = [
+            ("job", try await editor.use(of: .jobs, in: name)),
+            (
+                "calendar",
+                try await editor.replica.page(of: .calendar, in: name, after: nil, limit: 1).count
+            ),
+            ("token", try await editor.use(of: .tokens, in: name)),
+            ("user", try await accounts.users().count { $0.roles[name] != nil }),
+        ]
+        if let (noun, _) = counts.first(where: { $1 > 0 }) {
+            throw Problem(
+                .conflict,
+                "Tenant \(name) still has \(noun)s.",
+                hint: "rota \(noun) list --tenant \(name)"
+            )
+        }
+        try await changeTenant(as: caller) { _ in nil }
+    }
+
+    private func changeTenant(
+        as caller: Caller,
+        _ change: (TenantSpec) throws(Problem) -> TenantSpec?
+    ) async throws(Problem) {
+        let key = Editor.tenants + caller.tenant
+        try await Ledger.retrying { () async throws(Problem) in
+            let stored = try await Ledger(store).value(key)
+            let old = try TenantSpec(stored ?? [:])
+            let new = try change(old)
+            guard new?.value != stored else { return }
+            if new?.quotas != old.quotas { try caller.demand(.governTenants) }
+            let quota = RunQuota(running: new?.quotas[.running], starts: new?.quotas[.starts])
+            let outdated = fleet.ignoringQuotas.map(\.text).joined(separator: ", ")
+            if quota != RunQuota(running: nil, starts: nil), !outdated.isEmpty {
+                throw Problem(
+                    .conflict,
+                    "The release of \(outdated) knows no quota of runs.",
+                    hint: "Update \(outdated) first"
+                )
+            }
+            let verb = new == nil ? "delete" : stored == nil ? "create" : "update"
+            let entry = audit(
+                "tenant.\(verb)",
+                caller.tenant,
+                by: caller,
+                diff: SpecDiff.lines(from: old.value, to: new?.value ?? [:])
+            )
+            try await Ledger(store).post(
+                LedgerWrite.replace(key, stored, by: new?.value) + [quota.write(for: caller.tenant)]
+                    + entry
+            )
+        }
+    }
+}

@@ -1,0 +1,136 @@
+// Users, as admins look after them.
+
+internal import LockLease
+package import Manifests
+package import Vocabulary
+
+/// A tenant's admin sees its users and sets their role in it. All else he may do only to users who
+/// have no right beyond that tenant: whoever can make a link can become the user.
+extension Operations {
+    /// The users that the caller may see, by name.
+    package func users(as caller: Caller) async throws(Problem) -> [User] {
+        try caller.demand(.manageUsers)
+        return try await accounts.users().filter(caller.sees).map(caller.view)
+    }
+
+    /// One of ``users(as:)``, with his sessions if the caller may end them.
+    package func user(
+        _ name: String,
+        as caller: Caller
+    ) async throws(Problem) -> (user: User, sessions: [Login.Pass]) {
+        try caller.demand(.manageUsers)
+        let state = try await accounts.state(of: .user(name))
+        guard let user = state.user, caller.sees(user) else { throw .noUser(name) }
+        return (caller.view(user), caller.governs(user) ? state.login.sessions : [])
+    }
+
+    /// Makes a user of `fields`, a reader unless they say otherwise, and his invitation's code.
+    package func addUser(
+        _ fields: Value,
+        as caller: Caller
+    ) async throws(Problem) -> (user: User, code: LoginSecret) {
+        try caller.demand(.manageUsers)
+        var user = try User(name: fields.text("name")).patched(
+            with: fields,
+            in: caller.tenant,
+            zones: editor.zones
+        )
+        if user.roles.isEmpty, user.clusterRole == nil { user.roles[caller.tenant] = .reader }
+        if !caller.governs(user) { try caller.demand(.governAccess) }
+        return try await accounts.change(.user(user.name), "user.create", by: caller.source) {
+            state throws(Problem) in
+            guard state.user == nil else {
+                throw Problem(
+                    .nameTaken,
+                    "There is a user \(user.name) already.",
+                    hint: "as an admin of the cluster: rota user set \(user.name) --role ROLE"
+                )
+            }
+            state.user = user
+            return (user, try accounts.addLink(to: &state, of: .user(user.name)))
+        }
+    }
+
+    /// Changes a user as ``User/patched(with:in:zones:)`` does; it holds from his next request on.
+    package func setUser(
+        _ name: String,
+        _ patch: Value,
+        as caller: Caller
+    ) async throws(Problem) -> User {
+        let isRoleAlone = patch.object?.keys.allSatisfy { $0 == "role" } == true
+        return try await changeUser(name, "user.update", isRoleAlone: isRoleAlone, caller) {
+            user,
+            state throws(Problem) in
+            let changed = try user.patched(with: patch, in: caller.tenant, zones: editor.zones)
+            if changed.clusterRole != user.clusterRole { try caller.demand(.governAccess) }
+            if user.subject != nil { throw .ofProvider(name) }
+            state.user = changed
+            return caller.view(changed)
+        }
+    }
+
+    /// Changes the ``User/ownFields`` of the user who is the caller.
+    package func setProfile(_ patch: Value, as caller: Caller) async throws(Problem) {
+        try patch.demandMembers(User.ownFields)
+        try await accounts.change(.user(caller.name), "user.update", by: caller.source) {
+            state throws(Problem) in
+            guard let user = state.user else { throw .noUser(caller.name) }
+            state.user = try user.patched(with: patch, in: caller.tenant, zones: editor.zones)
+        }
+    }
+
+    /// Removes a user with his password and sessions; tokens that he has made stay.
+    package func removeUser(_ name: String, as caller: Caller) async throws(Problem) {
+        try await changeUser(name, "user.delete", caller) { _, state in state.user = nil }
+    }
+
+    /// The code of a new link, by which a user signs in once and chooses a password.
+    package func link(forUser name: String, as caller: Caller) async throws(Problem) -> LoginSecret
+    {
+        try await changeUser(name, "user.link", caller) { _, state throws(Problem) in
+            try accounts.addLink(to: &state, of: .user(name))
+        }
+    }
+
+    /// Ends all sessions of a user, and his link.
+    package func signOut(user name: String, as caller: Caller) async throws(Problem) {
+        try await changeUser(name, "session.delete", caller) { _, state in
+            (state.login.sessions, state.login.link) = ([], nil)
+        }
+    }
+
+    private func changeUser<Answer>(
+        _ name: String,
+        _ action: String,
+        isRoleAlone: Bool = false,
+        _ caller: Caller,
+        _ change: (User, inout Accounts.State) throws(Problem) -> Answer
+    ) async throws(Problem) -> Answer {
+        try caller.demand(.manageUsers)
+        return try await accounts.change(
+            .user(name),
+            action,
+            by: caller.source,
+            in: isRoleAlone ? caller.tenant : nil
+        ) { state throws(Problem) in
+            guard let user = state.user, caller.sees(user) else { throw .noUser(name) }
+            if !isRoleAlone, !caller.governs(user) { try caller.demand(.governAccess) }
+            return try change(user, &state)
+        }
+    }
+}
+
+extension Caller {
+    fileprivate func sees(_ user: User) -> Bool { may(.governAccess) || user.roles[tenant] != nil }
+
+    fileprivate func governs(_ user: User) -> Bool {
+        may(.governAccess) || user.onlyTenant == tenant
+    }
+
+    /// The user without his roles in tenants that are not the caller's business.
+    fileprivate func view(_ user: User) -> User {
+        var user = user
+        user.roles = user.roles.filter { may(.governAccess) || $0.key == tenant }
+        return user
+    }
+}

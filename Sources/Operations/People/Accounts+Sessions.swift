@@ -1,0 +1,179 @@
+// Signing in and out.
+
+package import LockLease
+package import Manifests
+package import Vocabulary
+
+extension Accounts {
+    /// How long a session lasts.
+    package static let sessionLifetime = Duration.seconds(14 * 86_400)
+    /// Shorter, since Rota learns of a change at the provider only at the next sign-in.
+    private static let providedLifetime = Duration.seconds(12 * 3_600)
+
+    private static let wrongPassword = Problem(
+        .notSignedIn,
+        "The name or the password is wrong.",
+        hint: "Ask an admin for a link: rota user link NAME"
+    )
+    private static let spentLink = Problem(
+        .notSignedIn,
+        "This link has been used, replaced, or has run out.",
+        hint: "Ask an admin for a new one: rota user link NAME"
+    )
+
+    /// Opens a session for the user that `source` names; a wrong name is told as a wrong password.
+    package func signIn(
+        _ source: AuditSource,
+        password: String,
+        browser: String
+    ) async throws(Problem) -> LoginSecret {
+        let hash = try await check(password, of: source)
+        return try await open(.user(source.name), source, browser) { state throws(Problem) in
+            guard state.login.password == hash else { throw Self.wrongPassword }
+        }
+    }
+
+    private func check(_ password: String, of source: AuditSource) async throws(Problem) -> String {
+        let state = User.isValid(name: source.name) ? try await state(of: .user(source.name)) : nil
+        if await PasswordHasher.shared.matches(password, state?.login.password),
+            let hash = state?.login.password
+        {
+            return hash
+        }
+        // What is nobody's name may be somebody's password, typed into the wrong field.
+        var source = source
+        source.name = state?.user?.name ?? "(unknown)"
+        let tenant = state?.user?.onlyTenant ?? AuditEntry.cluster
+        try await ledger.post([
+            .audit(AuditEntry("session.refuse", source.name, in: tenant, by: source, at: now()))
+        ])
+        throw Self.wrongPassword
+    }
+
+    /// The code in `text`, if its link still holds; this does not use it up.
+    package func code(_ text: String) async throws(Problem) -> LoginSecret {
+        guard let code = LoginSecret(text),
+            try await state(of: code.account).login.link?.id == code.id
+        else { throw Self.spentLink }
+        return code
+    }
+
+    /// Uses a link up and opens a session; a new `password` ends all other sessions.
+    package func signIn(
+        _ source: AuditSource,
+        code: LoginSecret,
+        password: String?,
+        browser: String
+    ) async throws(Problem) -> LoginSecret {
+        var hash: String?
+        if let password { hash = try await PasswordHasher.shared.hash(password) }
+        return try await open(code.account, source, browser) { state throws(Problem) in
+            guard state.login.link?.id == code.id else { throw Self.spentLink }
+            state.login.link = nil
+            if hash != nil { (state.login.password, state.login.sessions) = (hash, []) }
+        }
+    }
+
+    /// Opens a session for a token that the caller has checked.
+    package func signIn(
+        _ source: AuditSource,
+        token digest: String,
+        browser: String
+    ) async throws(Problem) -> LoginSecret {
+        try await open(.token(digest), source, browser) { _ in }
+    }
+
+    /// Opens a session for somebody whom the provider vouches for, with the roles it gives him now.
+    ///
+    /// - Throws: That somebody else has the name, or that he has no role.
+    package func signIn(
+        _ source: AuditSource,
+        provided: User,
+        browser: String
+    ) async throws(Problem) -> LoginSecret {
+        let hasRole = provided.clusterRole != nil || !provided.roles.isEmpty
+        let unwanted = Problem(
+            .notAllowed,
+            "No group of \(provided.name) has a role here.",
+            hint: "Ask an admin; the masters' setting is oidc-role"
+        )
+        func update(_ state: inout State) throws(Problem) {
+            guard state.user != nil || hasRole else { throw unwanted }
+            var user = state.user ?? provided
+            guard user.subject == provided.subject else {
+                throw Problem(
+                    .nameTaken,
+                    "Somebody else is called \(user.name) here.",
+                    hint: "rota user rm \(user.name)"
+                )
+            }
+            (user.mail, user.roles, user.clusterRole) = (
+                provided.mail, provided.roles, provided.clusterRole
+            )
+            state.user = user
+        }
+        guard hasRole else {
+            try await change(.user(provided.name), "session.refuse", by: source, update)
+            throw unwanted
+        }
+        return try await open(.user(provided.name), source, browser, update)
+    }
+
+    private func open(
+        _ account: Account,
+        _ source: AuditSource,
+        _ browser: String,
+        _ admit: (inout State) throws(Problem) -> Void
+    ) async throws(Problem) -> LoginSecret {
+        try await change(account, "session.create", by: source) { state throws(Problem) in
+            try admit(&state)
+            let secret = LoginSecret(for: account)
+            let lifetime = state.user?.subject == nil ? Self.sessionLifetime : Self.providedLifetime
+            state.login.sessions.append(
+                Login.Pass(
+                    id: secret.id,
+                    created: now(),
+                    expires: now().advanced(by: lifetime),
+                    address: source.address,
+                    browser: String(browser.unicodeScalars.prefix(200))
+                )
+            )
+            return secret
+        }
+    }
+
+    /// Ends the session `id` of an account, or all of them.
+    package func signOut(
+        _ account: Account,
+        session id: String?,
+        by source: AuditSource
+    ) async throws(Problem) {
+        try await change(account, "session.delete", by: source) { state throws(Problem) in
+            if let id, !state.login.sessions.contains(where: { $0.id == id }) {
+                throw Problem(
+                    .notFound,
+                    "There is no session \(id.plain).",
+                    hint: "GET /v1/sessions"
+                )
+            }
+            state.login.sessions.removeAll { id == nil || $0.id == id }
+        }
+    }
+
+    /// Changes the password of the user that `source` names, and ends his sessions but one.
+    package func changePassword(
+        of source: AuditSource,
+        from old: String,
+        to new: String,
+        keeping session: String?
+    ) async throws(Problem) {
+        let (before, after) = (
+            try await check(old, of: source), try await PasswordHasher.shared.hash(new)
+        )
+        try await change(.user(source.name), "user.password", by: source) { state throws(Problem) in
+            guard state.login.password == before else { throw Self.wrongPassword }
+            (state.login.password, state.login.link) = (after, nil)
+            state.login.sessions.removeAll { $0.id != session }
+        }
+    }
+}

@@ -1,0 +1,99 @@
+// What somebody signs in with, and where he is signed in.
+
+internal import Manifests
+internal import Sealing
+package import Vocabulary
+
+/// Whose login it is.
+package enum Account: Equatable, Sendable {
+    case user(String)
+    /// By its digest: a browser can be signed in with the rights of a token.
+    case token(String)
+
+    /// No user's name begins with an underscore.
+    fileprivate var text: String {
+        switch self {
+        case .user(let name): name
+        case .token(let digest): "_" + digest
+        }
+    }
+
+    var loginKey: String { "login/" + text }
+    var userKey: String { "user/" + text }
+}
+
+/// The text of a session's cookie or of a link's code: an account, and 192 random bits.
+package struct LoginSecret: Sendable {
+    package let account: Account
+    package let text: String
+
+    init(for account: Account) {
+        self.account = account
+        text = "\(account.text)~\(Base64.urlText(SecureRandom.bytes(24)))"
+    }
+
+    /// `nil` if `text` names no account.
+    package init?(_ text: String) {
+        let isToken = text.hasPrefix("_")
+        let name = String(text.dropFirst(isToken ? 1 : 0).prefix { $0 != "~" })
+        guard User.isValid(name: name) else { return nil }
+        account = isToken ? .token(name) : .user(name)
+        self.text = text
+    }
+
+    /// All that is stored of it, and the id of its session.
+    package var id: String { Hashing.digest(Array(text.utf8)).description }
+}
+
+/// An account's password, link and sessions; what has expired is left out.
+package struct Login: Sendable {
+    /// A session, or a link that opens one.
+    package struct Pass: Sendable {
+        package let id: String
+        let created: Instant
+        let expires: Instant
+        var address = ""
+        var browser = ""
+
+        package var value: Value {
+            [
+                "id": .string(id), "created": .of(created), "expires": .of(expires),
+                "address": .string(address), "browser": .string(browser),
+            ]
+        }
+    }
+
+    /// A further session ends the oldest.
+    static let sessionLimit = 20
+
+    /// The hash.
+    var password: String?
+    var link: Pass?
+    /// Oldest first.
+    package internal(set) var sessions: [Pass]
+
+    init(_ value: Value?, at now: Instant) {
+        func pass(_ value: Value) -> Pass? {
+            guard let created = value["created"]?.instant, let end = value["expires"]?.instant,
+                now < end
+            else { return nil }
+            return Pass(
+                id: value.text("id"),
+                created: created,
+                expires: end,
+                address: value.text("address"),
+                browser: value.text("browser")
+            )
+        }
+        password = value?["password"]?.string
+        link = value?["link"].flatMap(pass)
+        sessions = (value?["sessions"]?.array ?? []).compactMap(pass)
+    }
+
+    var value: Value {
+        [
+            "password": .of(password), "link": link?.value ?? .null,
+            "sessions": .array(sessions.suffix(Self.sessionLimit).map(\.value)),
+        ]
+    }
+}

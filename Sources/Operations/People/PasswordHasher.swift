@@ -1,0 +1,28 @@
+// Where passwords are hashed.
+
+internal import Platform
+internal import Sealing
+internal import Vocabulary
+
+/// Hashes one password at a time on a thread of its own: a flood of attempts takes one core and
+/// 64 MiB, and holds up no other request.
+actor PasswordHasher {
+    static let shared = PasswordHasher()
+
+    private let loop = EventLoop(name: "passwords")
+
+    nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe loop.asUnownedSerialExecutor() }
+
+    /// Length is the only rule (NIST SP 800-63B, 5.1.1.2).
+    func hash(_ password: String) throws(Problem) -> String {
+        guard (10...256).contains(password.unicodeScalars.count) else {
+            throw .field("password", "write 10 to 256 characters; a few words are best")
+        }
+        guard let hash = Password.hash(password) else {
+            throw Problem(.unavailable, "This master has no memory to spare.")
+        }
+        return hash
+    }
+
+    func matches(_ password: String, _ hash: String?) -> Bool { Password.matches(password, hash) }
+}

@@ -1,0 +1,50 @@
+// What a job has been, and going back to it.
+
+internal import CommandTable
+internal import Vocabulary
+
+/// The commands `job history` and `job rollback`.
+enum JobVersions {
+    static func history(_ session: Session) async throws(Failure) -> ExitCode {
+        let name = session.invocation.argument("JOB") ?? ""
+        let versions =
+            try await session.api.get("/v1/jobs/\(name.percentEncoded)/versions")["items"]?.array
+            ?? []
+        if let text = session.settings.format.text(
+            ofAll: versions,
+            as: OutputFormat.titles("version", by: "version")
+        ) {
+            session.print(text)
+            return .done
+        }
+        for version in versions {
+            let what =
+                version["deleted"] == true
+                ? "deleted" : "version \(version["version"]?.integer ?? 0)"
+            session.printChange(
+                at: version["updated"],
+                "\(what) by \(version.text("updated_by"))",
+                aside: "revision \(version.text("rev"))",
+                diff: version["diff"]
+            )
+        }
+        return .done
+    }
+
+    static func rollBack(_ session: Session) async throws(Failure) -> ExitCode {
+        let (name, version) = (
+            session.invocation.argument("JOB") ?? "", session.invocation.argument("VERSION") ?? ""
+        )
+        let (job, revision) = try await session.api.change(
+            "POST",
+            "/v1/jobs/\(name.percentEncoded)/versions/\(version.percentEncoded):restore"
+        )
+        session.report(
+            "job/\(name) is as in version \(version)",
+            revision: revision,
+            object: job,
+            as: ["job/\(name)"]
+        )
+        return .done
+    }
+}

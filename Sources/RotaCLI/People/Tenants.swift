@@ -1,0 +1,93 @@
+// Tenants, with their defaults and quotas.
+
+internal import CommandTable
+internal import Vocabulary
+
+/// Commands about tenants.
+enum Tenants {
+    private static let quotas = ["jobs", "running", "starts", "log_bytes", "tokens"]
+
+    static func list(_ session: Session) async throws(Failure) -> ExitCode {
+        print(try await session.api.list("/v1/tenants"), session)
+        return .done
+    }
+
+    static func show(_ session: Session) async throws(Failure) -> ExitCode {
+        var name = session.invocation.argument("TENANT")
+        if name == nil { name = try await session.api.get("/v1/whoami").text("tenant") }
+        let tenant = try await session.api.get(path(name ?? ""))
+        if let text = session.settings.format.text(of: tenant, as: [OutputFormat.title(of: tenant)])
+        {
+            session.print(text)
+        } else {
+            print([tenant], session)
+            if let defaults = tenant["spec"]?["defaults"], defaults != [:] {
+                session.print("\n" + Wire.yaml(["defaults": defaults]))
+            }
+        }
+        return .done
+    }
+
+    static func set(_ session: Session) async throws(Failure) -> ExitCode {
+        let name = session.invocation.argument("TENANT") ?? ""
+        var fields = try SpecPatch.make(session.invocation.arguments("KEY=VALUE")).object ?? [:]
+        if let zone = fields.removeValue(forKey: "zone") { fields["time_zone"] = zone }
+        // A slip such as `runing` is the quota's to be told of.
+        let limits = fields.filter {
+            quotas.contains($0.key) || $0.key.nearest(among: quotas) != nil
+        }
+        var spec: [String: Value] = ["quotas": .object(limits)]
+        spec["description"] = fields.removeValue(forKey: "description")
+        spec["defaults"] = .object(fields.filter { limits[$0.key] == nil })
+        let (tenant, _) = try await session.api.change(
+            "PATCH",
+            path(name),
+            body: ["spec": .object(spec)]
+        )
+        session.report("tenant/\(name) set", revision: nil, object: tenant, as: ["tenant/\(name)"])
+        return .done
+    }
+
+    static func remove(_ session: Session) async throws(Failure) -> ExitCode {
+        try await session.delete("tenant", session.invocation.argument("TENANT") ?? "")
+    }
+
+    private static func path(_ name: String) -> String { "/v1/tenants/\(name.percentEncoded)" }
+
+    private static func print(_ tenants: [Value], _ session: Session) {
+        session.print(
+            tenants,
+            as: OutputFormat.title,
+            under: ["NAME"] + quotas.map { $0.uppercased() } + ["DESCRIPTION"],
+            orSay: "You belong to no tenant."
+        ) { tenant in
+            let uses = quotas.map { quota in
+                [tenant["status"]?["used"], tenant["spec"]?["quotas"]].compactMap {
+                    $0?[quota]?.integer
+                }
+                .map { quota == "log_bytes" ? SizeText.format(Int($0)) : "\($0)" }.joined(
+                    separator: " of "
+                )
+            }
+            return [tenant.text("name")] + uses + [tenant["spec"]?.text("description") ?? ""]
+        }
+    }
+}
+
+extension Session {
+    /// Asks, and deletes the tenant, user or token `name`.
+    func delete(_ kind: String, _ name: String) async throws(Failure) -> ExitCode {
+        try confirm("Delete \(kind)/\(name)")
+        let (object, revision) = try await api.change(
+            "DELETE",
+            "/v1/\(kind)s/\(name.percentEncoded)"
+        )
+        report(
+            "\(kind)/\(name) deleted",
+            revision: revision,
+            object: object,
+            as: ["\(kind)/\(name)"]
+        )
+        return .done
+    }
+}

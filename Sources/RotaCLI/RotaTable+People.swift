@@ -1,0 +1,173 @@
+// The commands about tenants, users, tokens and the audit log.
+
+internal import CommandTable
+internal import Vocabulary
+
+extension RotaTable {
+    static let people =
+        tenants + users + tokens + [
+            Command(
+                "console",
+                "Print a link that signs your browser in",
+                examples: [Example("rota console", "With the rights of your token.")]
+            ),
+            Command(
+                "whoami",
+                "Who you are to the cluster, and what you may do",
+                examples: [Example("rota whoami", "")]
+            ),
+            Command(
+                "audit list",
+                "List who did what",
+                details:
+                    "The last 50 entries unless told; an admin of the cluster sees all tenants'.",
+                options: [
+                    .flag("follow", short: "f", "Go on with new entries"),
+                    .repeated("by", "NAME", "Only what this user or token did"),
+                    .repeated("action", "WORD", "Only this, such as job.pause, or token"),
+                    .repeated(
+                        "subject",
+                        "NAME",
+                        "Only what was done to this job, user or other thing"
+                    ), .duration("since", "DURATION", "All entries of so long a time"), limit,
+                ],
+                examples: [
+                    Example("rota audit list --subject etl/orders", "Who has touched it?"),
+                    Example("rota audit list -f -o jsonl", "For a log collector."),
+                ]
+            ),
+        ]
+
+    private static let roles = Role.allCases.map(\.word)
+    private static let tenant = Argument("TENANT", "The tenant's name")
+    private static let user = Argument("USER", "The user's name")
+    private static let userOptions: [Option] = [
+        .text("role", "ROLE", "The role in this tenant", from: .choices(roles + ["none"])),
+        .text(
+            "cluster-role",
+            "ROLE",
+            "The role in all tenants, and for the hosts",
+            from: .choices(roles + ["none"])
+        ),
+        .text("mail", "ADDRESS", "The user's mail address"),
+        .text("language", "CODE", "The console's language", from: .choices(["en", "zh", "none"])),
+        .text("tz", "ZONE", "The console's time zone"),
+    ]
+
+    private static let tenants = [
+        Command(
+            "tenant list",
+            "List tenants with their quotas",
+            examples: [Example("rota tenant list", "Who uses how much?")]
+        ),
+        Command(
+            "tenant show",
+            "Show a tenant's quotas and defaults",
+            arguments: [Argument("TENANT", "Its name; your own unless told", count: .optional)],
+            examples: [Example("rota tenant show shop", "")]
+        ),
+        Command(
+            "tenant set",
+            "Make a tenant, or change its quotas and defaults",
+            details: """
+                The quotas are jobs, running (runs at once), starts (in an hour), log_bytes and \
+                tokens. Other keys are description, and defaults for jobs: time_zone, owner, \
+                keep.runs, timeout and the policies. KEY= without a value removes one.
+                """,
+            arguments: [tenant, Argument("KEY=VALUE", "What to set", count: .any)],
+            examples: [
+                Example("rota tenant set shop jobs=100 running=50", "Two quotas."),
+                Example("rota tenant set shop time_zone=Asia/Shanghai", "For its new jobs."),
+            ]
+        ),
+        Command(
+            "tenant rm",
+            "Remove an empty tenant",
+            arguments: [tenant],
+            options: [confirmed],
+            examples: [Example("rota tenant rm shop --yes", "")]
+        ),
+    ]
+
+    private static let users = [
+        Command(
+            "user list",
+            "List users with their roles",
+            examples: [Example("rota user list", "")]
+        ),
+        Command(
+            "user add",
+            "Add a user, and print the link that invites",
+            arguments: [user],
+            options: userOptions,
+            examples: [
+                Example("rota user add ada --role operator", "She may start, kill and pause.")
+            ]
+        ),
+        Command(
+            "user set",
+            "Change a user's roles or preferences",
+            arguments: [user],
+            options: userOptions,
+            examples: [
+                Example(
+                    "rota user set ada --tenant shop --role editor",
+                    "A role in a further tenant."
+                )
+            ]
+        ),
+        Command(
+            "user link",
+            "Print a link by which a user chooses a new password",
+            arguments: [user],
+            examples: [Example("rota user link ada", "She has forgotten hers.")]
+        ),
+        Command(
+            "user sessions",
+            "List where a user is signed in",
+            arguments: [user],
+            examples: [Example("rota user sessions ada", "")]
+        ),
+        Command(
+            "user sign-out",
+            "End all sessions of a user",
+            arguments: [user],
+            examples: [Example("rota user sign-out ada", "Her notebook is lost.")]
+        ),
+        Command(
+            "user rm",
+            "Remove a user",
+            arguments: [user],
+            options: [confirmed],
+            examples: [Example("rota user rm ada --yes", "Tokens that she has made stay.")]
+        ),
+    ]
+
+    private static let tokens = [
+        Command(
+            "token list",
+            "List tokens, and when each was last used",
+            examples: [Example("rota token list", "")]
+        ),
+        Command(
+            "token create",
+            "Make a token, and print it this once",
+            arguments: [Argument("NAME", "Whom or what it is for", count: .optional)],
+            options: [
+                .text("name", "NAME", "The same as the argument"),
+                .text("role", "ROLE", "What it may do; reader unless told", from: .choices(roles)),
+                .duration("ttl", "DURATION", "How long it holds; for ever unless told"),
+                .text("app", "APP", "It reaches only the jobs APP/… and their runs"),
+                .flag("cluster", "For all tenants, and for the hosts"),
+            ],
+            examples: [Example("rota token create ci --role editor --ttl 90d", "For a pipeline.")]
+        ),
+        Command(
+            "token rm",
+            "Take a token back",
+            arguments: [Argument("ID", "Its id in token list")],
+            options: [confirmed],
+            examples: [Example("rota token rm 5f0c0f1e9a3b --yes", "")]
+        ),
+    ]
+}

@@ -1,0 +1,35 @@
+// What may be claimed, tenant by tenant in turn.
+
+/// A queue in which a tenant's item waits for at most one item of each other tenant.
+///
+/// - SeeAlso: Nagle, "On Packet Switches with Infinite Storage", RFC 970.
+struct FairQueue: Sendable {
+    /// None is empty.
+    private var lanes: [String: BinaryHeap<ReadyItem>] = [:]
+    /// The tenants with a lane, the next one first.
+    private var turns: [String] = []
+    private(set) var count = 0
+
+    var isEmpty: Bool { turns.isEmpty }
+
+    mutating func insert(_ item: ReadyItem) {
+        if !lanes.keys.contains(item.tenant) { turns.append(item.tenant) }
+        lanes[item.tenant, default: BinaryHeap()].insert(item)
+        count += 1
+    }
+
+    /// The first item of the tenant whose turn it is.
+    mutating func popFirst() -> ReadyItem? {
+        guard !isEmpty else { return nil }
+        let tenant = turns.removeFirst()
+        let item = lanes[tenant]?.popFirst()
+        if lanes[tenant]?.isEmpty == false { turns.append(tenant) } else { lanes[tenant] = nil }
+        count -= 1
+        return item
+    }
+
+    mutating func removeAll() -> [ReadyItem] {
+        defer { self = Self() }
+        return turns.flatMap { lanes[$0]?.all ?? [] }
+    }
+}

@@ -1,0 +1,40 @@
+// Passwords as they are kept.
+
+internal import CSodium
+
+/// Argon2id with 64 MiB and two passes, libsodium's measure for signing in.
+///
+/// Both calls block for about a tenth of a second.
+///
+/// - SeeAlso: RFC 9106.
+package enum Password {
+    /// A text with salt, costs and hash; `nil` if there is not enough memory.
+    package static func hash(_ password: String) -> String? {
+        Sodium.prepare()
+        var text = [CChar](repeating: 0, count: crypto_pwhash_argon2id_strbytes())
+        guard
+            unsafe crypto_pwhash_argon2id_str(
+                &text,
+                password,
+                UInt64(password.utf8.count),
+                2,
+                64 << 20
+            ) == 0
+        else { return nil }
+        return String(
+            decoding: text.prefix { $0 != 0 }.map { UInt8(truncatingIfNeeded: $0) },
+            as: UTF8.self
+        )
+    }
+
+    /// Whether `hash` was made of `password`; without a hash it takes as long, and says no.
+    package static func matches(_ password: String, _ hash: String?) -> Bool {
+        guard let hash else {
+            _ = Self.hash(password)
+            return false
+        }
+        Sodium.prepare()
+        return unsafe crypto_pwhash_argon2id_str_verify(hash, password, UInt64(password.utf8.count))
+            == 0
+    }
+}

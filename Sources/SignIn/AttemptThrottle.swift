@@ -1,0 +1,58 @@
+// Slows down whoever guesses passwords.
+
+internal import Vocabulary
+
+/// Makes each failed attempt wait twice as long as the one before, up to a bound; pure.
+///
+/// One address that tries one name waits five minutes at most. A name that is tried from many
+/// addresses, or an address that tries many names, waits ten seconds at most, since honest people
+/// share these with the attacker.
+struct AttemptThrottle {
+    private struct Key: Hashable {
+        var name: String?
+        var address: String?
+
+        var rule: (free: Int, longest: Duration) {
+            name != nil && address != nil ? (5, .seconds(300)) : (30, .seconds(10))
+        }
+    }
+
+    private static let memory = Duration.seconds(3_600)
+
+    private var failures: [Key: (count: Int, last: MonotonicInstant)] = [:]
+    private var sweepAt = 1_000
+
+    private func keys(_ name: String, _ address: String) -> [Key] {
+        let name = String(name.unicodeScalars.prefix(100))
+        return [Key(name: name, address: address), Key(name: name), Key(address: address)]
+    }
+
+    /// How long this attempt has to wait; if not at all, it counts as failed until it succeeds.
+    mutating func attempt(
+        _ name: String,
+        from address: String,
+        at now: MonotonicInstant
+    ) -> Duration? {
+        if failures.count > sweepAt {
+            failures = failures.filter { $1.last.duration(to: now) < Self.memory }
+            sweepAt = 1_000 + 2 * failures.count
+        }
+        var wait = Duration.zero
+        for key in keys(name, address) {
+            guard let (count, last) = failures[key] else { continue }
+            if last.duration(to: now) >= Self.memory { failures[key] = nil }
+            guard count >= key.rule.free else { continue }
+            let pause = min(key.rule.longest, .seconds(1 << min(20, count - key.rule.free)))
+            wait = max(wait, pause - last.duration(to: now))
+        }
+        guard wait == .zero else { return wait }
+        for key in keys(name, address) { failures[key] = ((failures[key]?.count ?? 0) + 1, now) }
+        return nil
+    }
+
+    mutating func succeed(_ name: String, from address: String) {
+        let keys = keys(name, address)
+        failures[keys[0]] = nil
+        for key in keys[1...] { failures[key]?.count -= 1 }
+    }
+}

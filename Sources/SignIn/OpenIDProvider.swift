@@ -1,0 +1,191 @@
+// Single sign-on: OpenID Connect's code flow, with PKCE.
+
+package import CommandTable
+internal import Documents
+internal import HTTPClient
+internal import HTTPService
+internal import Manifests
+internal import Membership
+internal import Platform
+internal import Sealing
+internal import Vocabulary
+
+/// One sign-in under way; all of it follows from a secret in the browser, so any master ends it.
+struct OpenIDFlow {
+    var secret = Base64.urlText(SecureRandom.bytes(32))
+    let callback: String
+
+    var state: String { Self.hash("state " + secret) }
+    var nonce: String { Self.hash("nonce " + secret) }
+    var verifier: String { Self.hash("verifier " + secret) }
+
+    /// - SeeAlso: RFC 7636, 4.2.
+    static func hash(_ text: String) -> String { Base64.urlText(Hashing.sha256(Array(text.utf8))) }
+}
+
+/// A provider, and what its groups may do here.
+///
+/// - SeeAlso: OpenID Connect Core 1.0, 3.1; Discovery 1.0, 4.
+package struct OpenIDProvider: Sendable {
+    private let issuer: String
+    private let clientID: String
+    private var clientSecret: String?
+    private let scopes: String
+    private let groupsClaim: String
+    private var grants: [(group: String, role: Role, tenant: String)] = []
+    private let client = HTTPClient()
+
+    /// Reads the settings `oidc-…`; `nil` if they name no issuer.
+    package init?(_ given: Invocation) throws {
+        guard let issuer = given.text("oidc-issuer") else { return nil }
+        guard issuer.isPrivateURL else {
+            throw MemberError("--oidc-issuer is \(issuer.quoted). Write an https:// URL")
+        }
+        self.issuer = issuer
+        clientID = given.text("oidc-client-id") ?? "rota"
+        scopes = given.text("oidc-scopes") ?? "openid profile email"
+        groupsClaim = given.text("oidc-groups-claim") ?? "groups"
+        if let path = given.text("oidc-client-secret-file") {
+            clientSecret = try SavedText.oneLine(try FileStore.read(path, limit: 4_096))
+        }
+        for text in given.texts("oidc-role") {
+            guard
+                let (_, group, word, tenant) = text.wholeMatch(of: /(.+)=([a-z]+)@([^=@]+)/)?
+                    .output, let role = Role(word: String(word)),
+                tenant == "*" || ObjectKey.isValid(name: String(tenant))
+            else {
+                throw MemberError(
+                    "--oidc-role is \(text.quoted). Write as in ops=operator@shop or it=admin@*"
+                )
+            }
+            grants.append((String(group), role, String(tenant)))
+        }
+        guard !grants.isEmpty else {
+            throw MemberError(
+                "--oidc-issuer lets nobody in by itself. Add --oidc-role GROUP=ROLE@TENANT"
+            )
+        }
+    }
+
+    /// Where the browser is sent.
+    func authorizationURL(for flow: OpenIDFlow) async throws(Problem) -> String {
+        let endpoint = try await discover().text("authorization_endpoint")
+        let query = Self.form([
+            "response_type": "code", "client_id": clientID, "redirect_uri": flow.callback,
+            "scope": scopes, "state": flow.state, "nonce": flow.nonce,
+            "code_challenge": OpenIDFlow.hash(flow.verifier), "code_challenge_method": "S256",
+        ])
+        return endpoint + (endpoint.contains("?") ? "&" : "?") + query
+    }
+
+    /// Who the browser has come back as.
+    func user(for code: String, _ flow: OpenIDFlow, at now: Instant) async throws(Problem) -> User {
+        let endpoints = try await discover()
+        var call = HTTPCall(method: "POST", url: endpoints.text("token_endpoint"))
+        var fields = [
+            "grant_type": "authorization_code", "code": code, "redirect_uri": flow.callback,
+            "code_verifier": flow.verifier,
+        ]
+        call.headers = [("Content-Type", "application/x-www-form-urlencoded")]
+        if let clientSecret {
+            let pair = "\(PercentCoding.encode(clientID)):\(PercentCoding.encode(clientSecret))"
+            call.headers.append(("Authorization", "Basic \(Base64.text(Array(pair.utf8)))"))
+        } else {
+            fields["client_id"] = clientID
+        }
+        call.body = Array(Self.form(fields).utf8)
+        let tokens = try await ask(call)
+        var claims = try claims(of: tokens.text("id_token"), flow, at: now)
+        if claims[groupsClaim] == nil, let url = endpoints["userinfo_endpoint"]?.string {
+            let more = try await ask(
+                HTTPCall(
+                    url: url,
+                    headers: [("Authorization", "Bearer \(tokens.text("access_token"))")]
+                )
+            )
+            if more["sub"] == claims["sub"] { claims = more.with(claims.object ?? [:]) }
+        }
+        return try user(of: claims)
+    }
+
+    /// What an ID token says, if it is for this sign-in.
+    ///
+    /// It has come straight from the provider over TLS, which stands for its signature (3.1.3.7).
+    func claims(of token: String, _ flow: OpenIDFlow, at now: Instant) throws(Problem) -> Value {
+        let payload = token.split(separator: ".").dropFirst().first.flatMap {
+            Base64.bytes(urlText: $0)
+        }
+        let claims = (try? JSON.parse(payload ?? [])) ?? [:]
+        let checks: KeyValuePairs = [
+            "iss": claims.text("iss") == issuer, "aud": claims.texts("aud").contains(clientID),
+            "azp": claims.texts("azp").allSatisfy { $0 == clientID },
+            "exp": claims["exp"]?.integer ?? 0 > now.unixSeconds,
+            "nonce": claims.text("nonce") == flow.nonce, "sub": !claims.text("sub").isEmpty,
+        ]
+        if let (name, _) = checks.first(where: { !$1 }) {
+            throw Problem(.notAllowed, "The provider's ID token has a wrong \(name).")
+        }
+        return claims
+    }
+
+    func user(of claims: Value) throws(Problem) -> User {
+        let subject = "\(issuer) \(claims.text("sub"))"
+        let names = ["preferred_username", "email", "sub"].map { claims.text($0).lowercased() }
+        var user = try User(
+            name: names.first(where: User.isValid)
+                ?? Hashing.digest(Array(subject.utf8)).description
+        )
+        (user.subject, user.mail) = (subject, claims["email"]?.string)
+        for (group, role, tenant) in grants.sorted(by: { $0.role < $1.role })
+        where claims.texts(groupsClaim).contains(group) {
+            if tenant == "*" { user.clusterRole = role } else { user.roles[tenant] = role }
+        }
+        return user
+    }
+
+    private func discover() async throws(Problem) -> Value {
+        let base = issuer.hasSuffix("/") ? issuer : issuer + "/"
+        let document = try await ask(HTTPCall(url: base + ".well-known/openid-configuration"))
+        guard document.text("issuer") == issuer else {
+            throw Problem(
+                .unavailable,
+                "The provider calls itself \(document.text("issuer").quoted).",
+                hint: "Write exactly that as oidc-issuer"
+            )
+        }
+        return document
+    }
+
+    private func ask(_ call: HTTPCall) async throws(Problem) -> Value {
+        guard call.url.isPrivateURL else {
+            throw Problem(.unavailable, "The provider's \(call.url.quoted) is not HTTPS.")
+        }
+        var call = call
+        (call.timeout, call.redirectLimit, call.maximumResponse) = (.seconds(10), 0, 1 << 20)
+        if call.url.hasPrefix("http:") { call.proxy = .none }
+        let answer: HTTPAnswer
+        do { answer = try await client.send(call) } catch {
+            throw Problem(.unavailable, "The provider does not answer: \(error)")
+        }
+        let value = (try? JSON.parse(answer.body)) ?? [:]
+        guard answer.status == 200 else {
+            throw Problem(
+                .notAllowed,
+                "\(call.url) answers \(answer.status) \(value.text("error")).",
+                hint: "Try again; if it stays, check the settings oidc-…"
+            )
+        }
+        return value
+    }
+
+    private static func form(_ fields: [String: String]) -> String {
+        fields.map { "\($0)=\(PercentCoding.encode($1))" }.sorted().joined(separator: "&")
+    }
+}
+
+extension Value {
+    /// A claim that is one text, or a list of them.
+    fileprivate func texts(_ name: String) -> [String] {
+        (self[name]?.array ?? [self[name] ?? .null]).compactMap(\.string)
+    }
+}

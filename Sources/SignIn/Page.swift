@@ -1,0 +1,143 @@
+// The plain pages: signing in, invitations, errors. They need no script.
+
+internal import HTTPService
+internal import MemberAPI
+internal import Sealing
+internal import Vocabulary
+
+/// Writes pages for one request, in English or Chinese as its browser prefers.
+struct Page {
+    private static let style: HTML = """
+        :root { color-scheme: light dark; font: 16px/1.5 system-ui, sans-serif;
+          --ink: light-dark(#1b2024, #e7ebee); --line: light-dark(#858e96, #737e88);
+          --accent: light-dark(#0b5fc4, #7db7ff); --card: light-dark(#fff, #1a1f24) }
+        body { margin: 0; background: light-dark(#f5f6f7, #111518); color: var(--ink) }
+        main { max-width: 21rem; margin: 12vh auto; padding: 2rem; border-radius: 12px;
+          background: var(--card); overflow-wrap: anywhere }
+        b, a { color: var(--accent) }
+        h1 { margin: .25rem 0 1.25rem; font-size: 1.5rem; line-height: 1.25 }
+        label, details { display: block; margin: 1rem 0 }
+        input, button, .button { display: block; box-sizing: border-box; width: 100%;
+          margin-top: .25rem; padding: .55rem .7rem; border: 1px solid var(--line);
+          border-radius: 6px; background: none; color: inherit; font: inherit }
+        button, .button { text-align: center; text-decoration: none; cursor: pointer }
+        button { background: var(--ink); color: var(--card); font-weight: 600 }
+        [role=alert] { color: light-dark(#b3261e, #ff9a90) }
+        """
+    private static let policy = """
+        default-src 'none'; img-src data:; base-uri 'none'; form-action 'self'; \
+        style-src 'sha256-\(Base64.text(Hashing.sha256(Array(style.text.utf8))))'; \
+        frame-ancestors 'none'
+        """
+
+    let request: HTTPRequest
+    /// What went wrong with what was sent.
+    var problem: Problem?
+
+    private var isChinese: Bool { request.header("accept-language")?.hasPrefix("zh") == true }
+
+    private func say(_ english: String, _ chinese: String) -> String {
+        isChinese ? chinese : english
+    }
+
+    /// The forms have no action: so the view that somebody wanted stays in the address.
+    func signIn(hasProvider: Bool) -> HTTPResponse {
+        let title = say("Sign in", "登录")
+        let provider: HTML = """
+            <a class="button" href="\(request.prefix)/sso">
+            \(say("Use single sign-on", "使用单点登录"))</a>
+            """
+        return page(
+            title,
+            """
+            \(hasProvider ? provider : HTML(""))
+            <form method="post">
+            <label>\(say("Name", "用户名")) <input name="name" autocomplete="username" required
+              autocapitalize="none" autofocus value="\(request.form["name"] ?? "")"></label>
+            <label>\(say("Password", "密码")) <input name="password" type="password" required
+              autocomplete="current-password"></label>
+            <button>\(title)</button></form>
+            <details><summary>\(say("No password?", "没有密码？"))</summary>
+            <p>\(say("These commands print a link:", "以下命令会输出登录链接："))<br>
+            <code>rota console</code><br><code>rota-master user link NAME</code></p>
+            <form method="post">
+            <label>\(say("Or a token", "或使用令牌")) <input name="token" type="password" required
+              autocomplete="off"></label>
+            <button>\(title)</button></form></details>
+            """
+        )
+    }
+
+    /// Only the form uses the link up, so that a mail scanner which opens it does no harm.
+    func welcome(_ name: String, code: String, needsPassword: Bool) -> HTTPResponse {
+        let password: HTML = """
+            <label>\(say("Name", "用户名"))
+            <input autocomplete="username" readonly value="\(name)"></label>
+            <label>\(say("Choose a password, 10 characters or more", "设置密码（至少 10 个字符）"))
+            <input name="password" type="password" autocomplete="new-password" minlength="10"
+              required autofocus></label>
+            """
+        return page(
+            say("Welcome, \(name)", "欢迎，\(name)"),
+            """
+            <form method="post"><input type="hidden" name="code" value="\(code)">
+            \(needsPassword ? password : HTML(""))
+            <button>\(say("Sign in", "登录"))</button></form>
+            """
+        )
+    }
+
+    /// After a redirect from another site the browser would hold a strict cookie back.
+    func onward() -> HTTPResponse {
+        var page = page(
+            say("Signed in", "已登录"),
+            "<a href=\"\(request.prefix)/\">\(say("Go on", "继续"))</a>"
+        )
+        page.headers.append(("Refresh", "0; url=\(request.prefix)/"))
+        return page
+    }
+
+    func home(of name: String) -> HTTPResponse {
+        page(
+            say("Signed in as \(name)", "已登录：\(name)"),
+            "<p>\(say("In a terminal, go on with", "请在终端中继续：")) <code>rota --help</code></p>"
+        )
+    }
+
+    func failure() -> HTTPResponse {
+        page(
+            say("That did not work", "操作未成功"),
+            "<a href=\"\(request.prefix)/sign-in\">\(say("Sign in", "登录"))</a>"
+        )
+    }
+
+    private var alert: HTML {
+        guard let problem else { return "" }
+        let hint = problem.kind == .rateLimited ? "Try \(problem.hint)." : problem.hint
+        let chinese =
+            switch problem.kind {
+            case .notSignedIn: "用户名、密码或链接无效。请向管理员索取新的登录链接。"
+            case .rateLimited: "尝试次数过多，请在 \(problem.extra["retry_after"]?.integer ?? 1) 秒后重试。"
+            case _: problem.detail
+            }
+        return "<p role=\"alert\">\(say("\(problem.detail) \(hint)", chinese))</p>"
+    }
+
+    private func page(_ title: String, _ content: HTML) -> HTTPResponse {
+        let html: HTML = """
+            <!doctype html><html lang="\(say("en", "zh-CN"))"><meta charset="utf-8">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            <title>\(title) · Rota</title><link rel="icon" href="data:,">
+            <style>\(Self.style)</style>
+            <main><b>Rota</b><h1>\(title)</h1>\(alert)\(content)</main></html>
+            """
+        return HTTPResponse(
+            status: problem?.kind.status ?? 200,
+            headers: [
+                ("Content-Type", "text/html; charset=utf-8"),
+                ("Content-Security-Policy", Self.policy), ("Referrer-Policy", "same-origin"),
+            ] + (problem?.response.headers.dropFirst() ?? []),
+            body: .bytes(Array(html.text.utf8))
+        )
+    }
+}

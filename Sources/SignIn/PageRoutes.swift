@@ -1,0 +1,115 @@
+// The way of a browser from a form, a link or a provider to its session.
+
+internal import HTTPService
+internal import Manifests
+internal import MemberAPI
+internal import Operations
+internal import Platform
+internal import Vocabulary
+
+/// `/`, `/sign-in`, `/welcome` and `/sso`.
+struct PageRoutes: Sendable {
+    /// Holds the secret of a single sign-on while the browser is at the provider.
+    private static let flowCookie = "__Host-rota-sso"
+
+    let sessions: Sessions
+
+    var routes: [Route] {
+        [
+            page("GET", "/", home),
+            page("GET", "/sign-in", signIn), page("POST", "/sign-in", signIn),
+            page("GET", "/welcome", welcome), page("POST", "/welcome", welcome),
+            page("GET", "/sso", leave), page("GET", "/sso/callback", comeBack),
+        ]
+    }
+
+    /// A route that tries the form it is sent, and shows a page if there is none or it fails.
+    private func page(
+        _ method: String,
+        _ path: String,
+        _ show: @escaping @Sendable (Page) async throws(Problem) -> HTTPResponse
+    ) -> Route {
+        Route(method, path, .open, body: .bytes) { call in
+            var page = Page(request: call.request)
+            if method == "POST" {
+                do throws(Problem) {
+                    let secret = try await sessions.open(by: call.request.form, call.request)
+                    return .redirect(to: call.request.prefix + "/").holding(secret)
+                } catch { page.problem = error }
+            }
+            do throws(Problem) { return try await show(page) } catch {
+                return Page(request: call.request, problem: error).failure()
+            }
+        }
+    }
+
+    private func home(_ page: Page) async -> HTTPResponse {
+        guard let caller = try? await sessions.principal(of: page.request), caller.session != nil
+        else { return .redirect(to: page.request.prefix + "/sign-in") }
+        return page.home(of: caller.name)
+    }
+
+    private func signIn(_ page: Page) -> HTTPResponse {
+        page.signIn(hasProvider: sessions.provider != nil)
+    }
+
+    private func welcome(_ page: Page) async throws(Problem) -> HTTPResponse {
+        let code = try await sessions.accounts.code(
+            page.request.form["code"] ?? page.request.parameter("code") ?? ""
+        )
+        let name = try await sessions.name(of: code.account, page.request)
+        return page.welcome(name, code: code.text, needsPassword: code.account == .user(name))
+    }
+
+    private func leave(_ page: Page) async throws(Problem) -> HTTPResponse {
+        let flow = OpenIDFlow(callback: callback(page))
+        return .redirect(to: try await provider().authorizationURL(for: flow)).setting(
+            Self.flowCookie,
+            to: flow.secret,
+            for: .seconds(600),
+            sameSite: "Lax"
+        )
+    }
+
+    private func comeBack(_ page: Page) async throws(Problem) -> HTTPResponse {
+        let request = page.request
+        if let error = request.parameter("error") {
+            throw Problem(
+                .notAllowed,
+                "The provider has refused: \(String(error.prefix(40)).plain)."
+            )
+        }
+        guard
+            let flow = request.cookie(Self.flowCookie).map({
+                OpenIDFlow(secret: $0, callback: callback(page))
+            }), flow.state == request.parameter("state"), let code = request.parameter("code")
+        else {
+            throw Problem(
+                .notAllowed,
+                "This sign-in was not begun in this browser, or took too long."
+            )
+        }
+        let user = try await provider().user(for: code, flow, at: SystemClock.wall)
+        let secret = try await sessions.accounts.signIn(
+            sessions.source(user.name, request, via: "single sign-on"),
+            provided: user,
+            browser: request.browser
+        )
+        return page.onward().holding(secret).setting(Self.flowCookie, to: "", for: .zero)
+    }
+
+    private func callback(_ page: Page) -> String {
+        sessions.site.url(for: page.request) + "/sso/callback"
+    }
+
+    private func provider() throws(Problem) -> OpenIDProvider {
+        guard let provider = sessions.provider else {
+            throw Problem(
+                .notFound,
+                "This master has no single sign-on.",
+                hint: "Its setting is oidc-issuer"
+            )
+        }
+        return provider
+    }
+}

@@ -1,0 +1,212 @@
+// Who asks a master: by a token, or by the cookie of a session.
+
+package import HTTPService
+internal import LockLease
+internal import Manifests
+package import MemberAPI
+package import Operations
+internal import Platform
+internal import Sealing
+internal import Synchronization
+internal import Vocabulary
+
+/// Recognises callers, and opens their sessions.
+package final class Sessions: Sendable {
+    /// How browsers reach this master.
+    package struct Site: Sendable {
+        let master: String
+        /// Where it listens, as in `https://10.0.0.1:8470`.
+        let ownURL: String
+        /// What the owner says that browsers call instead.
+        let publicURL: String?
+
+        package init(master: String, ownURL: String, publicURL: String?) {
+            self.master = master
+            self.ownURL = ownURL
+            self.publicURL = publicURL
+        }
+
+        /// The start of every address, for whoever has sent `request`.
+        func url(for request: HTTPRequest?) -> String {
+            guard publicURL == nil, let request, !request.host.isEmpty else {
+                return publicURL ?? ownURL
+            }
+            let isSecure =
+                request.header("x-forwarded-proto") == "https" || ownURL.hasPrefix("https")
+            return "\(isSecure ? "https" : "http")://\(request.host)\(request.prefix)"
+        }
+
+        /// The link that signs in once by `code`.
+        package func link(_ code: LoginSecret, for request: HTTPRequest? = nil) -> String {
+            "\(url(for: request))/welcome?code=\(PercentCoding.encode(code.text))"
+        }
+    }
+
+    /// The prefix binds it to this host and to HTTPS (RFC 6265bis, 4.1.3.2).
+    static let cookie = "__Host-rota"
+
+    package let site: Site
+    let operations: Operations
+    let provider: OpenIDProvider?
+    private let authorizer: Authorizer
+    private let throttle = Mutex(AttemptThrottle())
+
+    package init(
+        site: Site,
+        operations: Operations,
+        authorizer: Authorizer,
+        provider: OpenIDProvider?
+    ) {
+        self.site = site
+        self.operations = operations
+        self.authorizer = authorizer
+        self.provider = provider
+    }
+
+    var accounts: Accounts { operations.accounts }
+
+    /// The routes of sessions, and the pages for signing in.
+    package var routes: [Route] {
+        SessionRoutes(sessions: self).routes + PageRoutes(sessions: self).routes
+    }
+
+    /// The caller of `request`; a token goes before a cookie, and without both he is anonymous.
+    ///
+    /// - Throws: That token or session do not hold, or that another site has forged the request.
+    package func principal(of request: HTTPRequest) async throws(Problem) -> Principal {
+        let hasToken = request.header("authorization")?.lowercased().hasPrefix("bearer ") == true
+        guard !hasToken, let cookie = request.cookie(Self.cookie) else {
+            return try await authorizer.principal(of: request)
+        }
+        if !["GET", "HEAD"].contains(request.method) { try request.demandOwnOrigin(orNone: false) }
+        return try await principal(ofSession: cookie, from: request.peer)
+    }
+
+    func principal(
+        ofSession cookie: String,
+        from address: String
+    ) async throws(Problem) -> Principal {
+        let ended = Problem(.notSignedIn, "This session has ended.", hint: "Sign in again")
+        guard let secret = LoginSecret(cookie) else { throw ended }
+        let state = try await accounts.state(of: secret.account)
+        guard state.login.sessions.map(\.id).contains(secret.id) else { throw ended }
+        var principal: Principal
+        switch (secret.account, state.user) {
+        case (.token(let digest), _):
+            principal = try await authorizer.principal(ofToken: digest, from: address)
+        case (.user, let user?): principal = Principal(user)
+        case (.user, nil): throw ended
+        }
+        principal.session = secret.id
+        return principal
+    }
+
+    /// Who makes `call`, for operations.
+    package func caller(of call: Call) -> Caller {
+        let principal = call.principal
+        var caller = Caller(
+            name: principal.name,
+            tenant: call.tenant,
+            role: principal.role(in: call.tenant) ?? .reader,
+            clusterRole: principal.clusterRole
+        )
+        let ways = [
+            principal.session.map { _ in "browser" },
+            principal.token.map { "token \(TokenScope.id(of: $0))" },
+        ]
+        caller.source = source(
+            principal.name,
+            call.request,
+            via: ways.compactMap(\.self).joined(separator: ", ")
+        )
+        caller.app = principal.scope?.app
+        return caller
+    }
+
+    func source(_ name: String, _ request: HTTPRequest, via: String) -> AuditSource {
+        AuditSource(name: name, address: request.peer, via: via, master: site.master)
+    }
+
+    /// Opens a session by `code` (and a new `password`), by `token`, or by `name` and `password`.
+    func open(
+        by fields: [String: String],
+        _ request: HTTPRequest
+    ) async throws(Problem) -> LoginSecret {
+        try request.demandOwnOrigin(orNone: true)
+        if let origin = request.header("origin"), origin.hasPrefix("http:"), !origin.isPrivateURL {
+            throw Problem(
+                .notAllowed,
+                "Browsers keep a session only over HTTPS, or on 127.0.0.1.",
+                hint: "rota-master authority generate --help"
+            )
+        }
+        if let text = fields["code"] {
+            let code = try await accounts.code(text)
+            let source = source(try await name(of: code.account, request), request, via: "link")
+            return try await accounts.signIn(
+                source,
+                code: code,
+                password: fields["password"],
+                browser: request.browser
+            )
+        }
+        if let text = fields["token"] {
+            let digest = AccessToken(String(text.trimmed))?.digest.description ?? ""
+            let source = source(
+                try await name(of: .token(digest), request),
+                request,
+                via: "token \(TokenScope.id(of: digest))"
+            )
+            return try await accounts.signIn(source, token: digest, browser: request.browser)
+        }
+        guard let name = fields["name"]?.trimmed.lowercased(), let password = fields["password"]
+        else {
+            throw Problem(
+                .fieldInvalid,
+                "Send name and password, or a token, or the code of a link."
+            )
+        }
+        return try await throttled(name, request) { () async throws(Problem) in
+            try await accounts.signIn(
+                source(name, request, via: "password"),
+                password: password,
+                browser: request.browser
+            )
+        }
+    }
+
+    func name(of account: Account, _ request: HTTPRequest) async throws(Problem) -> String {
+        switch account {
+        case .user(let name): name
+        case .token(let digest):
+            try await authorizer.principal(ofToken: digest, from: request.peer).name
+        }
+    }
+
+    /// Makes an `attempt` at the password of `name`, unless there were too many wrong ones.
+    func throttled<Answer>(
+        _ name: String,
+        _ request: HTTPRequest,
+        _ attempt: () async throws(Problem) -> Answer
+    ) async throws(Problem) -> Answer {
+        if let wait = throttle.withLock({
+            $0.attempt(name, from: request.peer, at: SystemClock.monotonic)
+        }) {
+            throw .tooOften("There were too many wrong passwords.", wait: wait)
+        }
+        let answer = try await attempt()
+        throttle.withLock { $0.succeed(name, from: request.peer) }
+        return answer
+    }
+}
+
+extension HTTPResponse {
+    /// The same with the cookie of `session`, or with the cookie removed.
+    func holding(_ session: LoginSecret?) -> Self {
+        setting(
+            Sessions.cookie,
+            to: session?.text ?? "",
+            for: session == nil ? .zero : Accounts.sessionLifetime
+        )
+    }
+}

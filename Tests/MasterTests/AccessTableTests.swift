@@ -1,0 +1,125 @@
+import MemberAPI
+import Documents
+import HTTPClient
+import LockLease
+import Sealing
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Master
+
+/// What these are to catch: a route without its check, and one that forgets whose thing it touches.
+@Suite(.tags(.integration), .timeLimit(.minutes(2)))
+struct `Every route` {
+    private func routes(_ yard: ClusterYard) async throws -> [(method: String, pattern: String)] {
+        (try await yard.ask("GET", "/v1").document["routes"]?.array ?? []).compactMap {
+            $0.string?.split(separator: " ")
+        }.map { (String($0[0]), String($0[1])) }
+    }
+
+    @Test func `lets in whom the table says`() async throws {
+        let yard = try await ClusterYard()
+        var tokens = [
+            ("nobody", "none"), ("stranger", try await yard.token(tenant: "other", role: .admin)),
+        ]
+        for tenant in ["acme", "*"] {
+            for role in Role.allCases {
+                let made = try await yard.ask(
+                    "POST",
+                    "/v1/tokens",
+                    ["name": "li", "tenant": .string(tenant), "role": .string(role.word)]
+                )
+                tokens.append(("\(role.word) of \(tenant)", made.document.text("token")))
+            }
+        }
+        var table = "The columns: \(tokens.map(\.0).joined(separator: ", ")).\n\n"
+        for (method, pattern) in try await routes(yard) {
+            // Whoever gets in is refused for the unknown parameter, so that nothing is changed.
+            let path = pattern.replacing(/\{\w+\}/, with: "acme") + "?tenant=acme&unknown=1"
+            for (_, token) in tokens {
+                let status = try await yard.ask(method, path, token: token).status
+                table += [401, 403, 404].contains(status) ? "\(status) " : " in "
+            }
+            table += " \(method) \(pattern)\n"
+        }
+        try expectGolden(table, named: "access.txt")
+        try await yard.end()
+    }
+
+    @Test func `hides another tenant's things, and another app's`() async throws {
+        let yard = try await ClusterYard()
+        let job = try await yard.make(
+            "hidden",
+            ["shell": "true", "schedule": "@daily", "overlap": "queue"]
+        )
+        let run = try await TestRuns(yard).start(job)[0].run
+        let trigger =
+            try await yard.ask("POST", "/v1/jobs/hidden/runs").document["trigger"]?.integer ?? 0
+        _ = try await yard.ask(
+            "PUT",
+            "/v1/calendars/hidden",
+            ["spec": [:]],
+            headers: ["If-None-Match": "*"]
+        )
+        _ = try await yard.ask("POST", "/v1/users", ["name": "hidden"])
+        let token = try await yard.ask("POST", "/v1/tokens", ["name": "hidden"]).document.text("id")
+        let stranger = try await yard.token(tenant: "other", role: .admin)
+        let app = try await yard.ask(
+            "POST",
+            "/v1/tokens",
+            ["name": "app", "role": "admin", "app": "hid"]
+        ).document.text("token")
+        let ids = [
+            "runs": "\(run)", "triggers": "\(trigger)", "tokens": token, "tenants": "default",
+        ]
+        let span: Value = ["from": "2026-01-01T00:00:00Z", "to": "2026-01-02T00:00:00Z"]
+        for (method, pattern) in try await routes(yard)
+        where pattern != "/v1/events" && (method == "GET" || pattern.contains("{")) {
+            let noun = String(pattern.split(separator: "/").dropFirst().first ?? "")
+            let path = pattern.replacing("{version}", with: "1").replacing(
+                /\{\w+\}/,
+                with: ids[noun] ?? "hidden"
+            )
+            let body: Value? =
+                pattern.hasSuffix(":backfill")
+                ? span : method == "PUT" && noun == "jobs" ? ["spec": ["shell": "true"]] : nil
+            let headers = pattern.contains("{name}") ? ["If-Match": "\"1\""] : [:]
+            for (token, refusals) in [
+                (stranger, ["nodes", "cluster"].contains(noun) ? [403] : [404]), (app, [403, 404]),
+            ] {
+                let answer = try await yard.send(method, path, body, headers: headers, token: token)
+                #expect(
+                    path == pattern
+                        ? !answer.text.contains("hidden") : refusals.contains(answer.status),
+                    "\(method) \(path): \(answer.text)"
+                )
+            }
+        }
+        try await yard.make("hid/own")
+        #expect(try await yard.ask("POST", "/v1/jobs/hid%2Fown/runs", token: app).status == 201)
+        try await yard.end()
+    }
+
+    @Test func `is described, with all that it takes`() async throws {
+        let yard = try await ClusterYard()
+        let paths = try await yard.ask("GET", "/v1/openapi.json").document["paths"]
+        for route in MasterAPI.routes(yard.master.parts)
+        where route.pattern.hasPrefix("/v1") && route.access != .cluster {
+            let operation = try #require(
+                paths?[route.pattern]?[route.method.lowercased()],
+                "\(route.pattern)"
+            )
+            let fields =
+                operation["requestBody"]?["content"]?["application/json"]?["schema"]?["properties"]?
+                .object ?? [:]
+            let parameters = (operation["parameters"]?.array ?? []).map {
+                ($0.text("name"), $0["schema"] ?? [:])
+            }
+            for (name, schema) in parameters + fields.map({ ($0, $1) }) {
+                #expect(schema != [:], "\(name) of \(route.pattern)")
+            }
+        }
+        try await yard.end()
+    }
+}

@@ -1,0 +1,111 @@
+import LockLease
+import Manifests
+import Operations
+import Testing
+import Vocabulary
+
+@Suite struct `A tenant` {
+    private let admin = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
+
+    @Test func `gets no more jobs than its quota, however many ask at once`() async throws {
+        let workshop = try Workshop()
+        try await workshop.operations.setTenant(["quotas": ["jobs": 3]], as: admin)
+        await withDiscardingTaskGroup { group in
+            for number in 1...12 { group.addTask { _ = try? await workshop.make("j\(number)") } }
+        }
+        let problem = await #expect(throws: Problem.self) { try await workshop.make("more") }
+        #expect(problem?.detail == "Tenant acme has the quota jobs=3 and uses 3; this would add 1.")
+        try await workshop.operations.setTenant(["quotas": ["jobs": 0]], as: admin)
+        _ = try await workshop.operations.apply(
+            [["name": "only", "spec": ["shell": "true"]]],
+            pruning: true,
+            as: admin
+        )
+    }
+
+    @Test func `gets no more tokens or room for logs`() async throws {
+        let workshop = try Workshop()
+        let (operations, scope) = (
+            workshop.operations, TokenScope(name: "ci", tenant: "acme", role: .reader)
+        )
+        try await operations.setTenant(["quotas": ["tokens": 1, "log_bytes": "150MiB"]], as: admin)
+        _ = try await (workshop.make("a"), operations.createToken(scope, as: admin))
+        let logs = await #expect(throws: Problem.self) {
+            try await operations.patchJob(
+                "a",
+                with: ["keep": ["runs": 151]],
+                expecting: .anything,
+                as: admin
+            )
+        }
+        let tokens = await #expect(throws: Problem.self) {
+            try await operations.createToken(scope, as: admin)
+        }
+        #expect([logs, tokens].map { $0?.extra["quota"] } == ["log_bytes", "tokens"])
+    }
+
+    @Test func `gives its defaults to new jobs, and moves no old one`() async throws {
+        let workshop = try Workshop()
+        try await workshop.make("old", ["shell": "true"])
+        await #expect(throws: Problem.self) {
+            try await workshop.operations.setTenant(["defaults": ["time_zone": "Mars"]], as: admin)
+        }
+        try await workshop.operations.setTenant(
+            ["defaults": ["time_zone": "Asia/Tokyo"]],
+            as: admin
+        )
+        for _ in 1...2 {
+            for (name, zone) in [("old", "UTC"), ("new", "Asia/Tokyo")] {
+                _ = try await workshop.operations.apply(
+                    [["name": .string(name), "spec": ["shell": "true"]]],
+                    as: admin
+                )
+                #expect(
+                    try await workshop.operations.editor.job(name, tenant: "acme").job.spec.timeZone
+                        == zone
+                )
+            }
+        }
+    }
+
+    @Test func `can ask who did what, and go back`() async throws {
+        let workshop = try Workshop()
+        let operations = workshop.operations
+        try await workshop.make("a", ["shell": "one"])
+        _ = try await operations.patchJob(
+            "a",
+            with: ["shell": "two"],
+            expecting: .anything,
+            as: admin
+        )
+        _ = try await operations.pause("a", as: .editor)
+        _ = try await operations.rollBack("a", to: "1", as: .editor)
+        #expect(
+            try await operations.versions(of: "a", as: .editor).map { $0["spec"]?["shell"] } == [
+                "one", "two", "two", "one",
+            ]
+        )
+        _ = try await operations.kill(
+            try await workshop.claim(try await operations.start("a", as: .editor)).grant.run,
+            as: .editor
+        )
+        _ = try await operations.removeJob("a", expecting: .anything, as: .editor, .trial)
+        _ = try await operations.removeJob("a", expecting: .anything, as: .editor)
+        _ = try await operations.rollBack("a", to: "4", as: .editor)
+        #expect(try await workshop.pause(of: "a") != nil)
+        var (question, told) = (AuditQuestion(), [AuditEntry]())
+        question.limit = 3
+        while question.before > 0 {
+            let page = try await operations.audit(question, as: admin)
+            (told, question.before) = (page.items.reversed().map(\.entry) + told, page.next ?? 0)
+        }
+        #expect(
+            told.map(\.action) == [
+                "job.create", "job.update", "job.pause", "job.update", "job.start", "run.kill",
+                "job.delete", "job.create",
+            ]
+        )
+        #expect(told[1].source.name == "root" && told[1].diff == [#"shell: "one" → "two""#])
+        #expect(try await operations.audit(AuditQuestion(), as: .stranger).items.isEmpty)
+    }
+}
