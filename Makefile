@@ -1,5 +1,5 @@
 # Every target is one line; what it runs can be typed by hand.
-.PHONY: build test check lint tidy tsan release install deb images test-containers soak test-upgrade soak-sleep soak-store bench-store bench-gossip bench-list bench-race bench-takeover bench-runs soak-runner test-systemd bench-scheduler prove-cron verify-cron bench-cron sim sim-cluster bench-sim fuzz up down clean packages
+.PHONY: build test check lint tidy tsan release install deb images test-containers verify-api test-sso bench-tenants bench-api soak test-upgrade soak-sleep soak-store bench-store bench-gossip bench-list bench-race bench-takeover bench-runs soak-runner test-systemd bench-scheduler prove-cron verify-cron bench-cron sim sim-cluster bench-sim fuzz up down clean packages
 
 packages: ; @./testnet/packages
 build: packages ; swift build
@@ -16,6 +16,14 @@ deb: ; ./packaging/deb
 images: deb ; ./packaging/containers/build
 # The compose file: a container is killed, and all go down and up.
 test-containers: images ; ./testnet/containers
+# The API's description is valid, and real answers to thousands of made-up requests agree with it.
+verify-api: packages ; ./testnet/trials/run verify_api
+# Single sign-on with a real provider.
+test-sso: packages ; ./testnet/trials/run sso
+# Ten jobs beside another tenant's 20,000 under a quota, on each store, while nodes are killed.
+bench-tenants: packages ; ./testnet/trials/run tenants
+# A page of 100,000 jobs with a million runs, beside a bare server.
+bench-api: packages ; ./testnet/trials/run jobs_page
 check: packages lint build test tsan
 # With ROTA_OTHER_BUILD=FOLDER the second node is of another build, as in a cluster that is half upgraded.
 soak: packages ; ROTA_SOAK_SECONDS=$${ROTA_SOAK_SECONDS:-600} ./testnet/test --filter ClusterTests
