@@ -25,10 +25,13 @@ import Vocabulary
         _ = node.at(60, .deadlineReached)
         #expect(node.at(60, won: "c1") { $0.map { _ in .overQuota } } == "wake 60.041")
         _ = node.at(60.5, .deadlineReached)
-        #expect(node.plan("c2")?.items.map(\.job) == crowd.prefix(32).map(\.uid))
-        #expect(node.at(60.5, won: "c2") { $0.map { _ in .overQuota } } == "wake 60.581")
+        // The handful of 32 takes two claims.
+        #expect(node.plan("c2")?.items.map(\.job) == crowd[..<16].map(\.uid))
+        _ = node.at(60.5, won: "c2") { $0.map { _ in .overQuota } }
+        #expect(node.plan("c3")?.items.map(\.job) == crowd[16..<32].map(\.uid))
+        #expect(node.at(60.5, won: "c3") { $0.map { _ in .overQuota } } == "wake 60.661")
         _ = node.at(61, .deadlineReached)
-        #expect(node.at(61, won: "c3").contains("claim c4: job-132"))
+        #expect((node.at(61, won: "c4") + node.at(61, won: "c5")).contains("job-132 1→60"))
     }
 
     @Test func `wait for their quota until the start deadline, and no longer`() {

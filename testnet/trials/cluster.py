@@ -50,7 +50,7 @@ class Cluster:
 
     def ask(self, method, path, body=None, **query):
         answer = self.session.request(method, f"{self.url}/v1/{path}", json=body, params=query, headers={"If-Match": "*"})
-        assert answer.ok, f"{method} {path}: {answer.text}"
+        assert answer.ok, f"{method} {path}: {answer.text[:500]}"
         return answer.json() if answer.content else None
 
     def all(self, path, **query):

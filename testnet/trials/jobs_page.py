@@ -12,7 +12,7 @@ RUNS = """
     WITH RECURSIVE ten(n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM ten WHERE n < 10)
     INSERT INTO run(id, uid, instant, shard, shards, attempt, tenant, name, cause, detail, by_hand, retries, losses, fence, epoch,
         sequence, node, session, state, claimed_at, finished_at, exit_kind, exit)
-    SELECT printf('01%02d', n) || upper(substr(uid, 1, 22)), uid, at + n, 0, 1, 1, tenant, name, 'schedule', '', 0, 0, 0, n, epoch,
+    SELECT printf('01%02d', n) || upper(substr(uid, 1, 22)), uid, at + n, 1, 1, 1, tenant, name, 'schedule', '', 0, 0, 0, n, epoch,
         sequence, 'n1', 1, iif(uid < '01', 'failed', 'succeeded'), at + n, at + n + 800, 'code', uid < '01' FROM ten, cursor
 """
 

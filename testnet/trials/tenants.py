@@ -38,7 +38,7 @@ def trial(store):
         due = int(time.time()) + 45
         # A third of a thousand in each second of one minute, once.
         schedules = [f"{datetime.fromtimestamp(due + second, timezone.utc):%S %M %H %d %m} *" for second in range(60)]
-        spec = {"shell": {"argv": ["sleep", "0.5"]}, "start_deadline": "20s"}
+        spec = {"shell": {"argv": ["/bin/sleep", "0.5"]}, "start_deadline": "20s"}
         cluster.add({f"j{n}": spec | {"schedule": schedules[n % 60]} for n in range(CROWD)}, "crowd")
         small = {"schedule": "* * * * * *", "overlap": "allow", "shell": f"echo $ROTA_SCHEDULED_AT $(date +%s.%N) >>{log}"}
         cluster.add({f"j{n}": small for n in range(10)}, "small")
