@@ -65,6 +65,21 @@ import Testing
         return try #require(found)
     }
 
+    /// Kills `node`, and holds the others up: they might see it go before the job is due again.
+    private func crash(
+        _ node: String,
+        until job: String,
+        isOverdueIn cluster: TestCluster
+    ) async throws -> Date {
+        let others = ["n1", "n2", "n3"].filter { $0 != node }
+        for other in others { cluster.signal(other, SIGSTOP) }
+        defer { for other in others { cluster.signal(other, SIGCONT) } }
+        cluster.crash(node)
+        let after = Date().addingTimeInterval(1)
+        _ = try await instant(of: job, from: after, called: "pending", in: cluster)
+        return after
+    }
+
     @Test(.tags(.integration), .timeLimit(.minutes(4)))
     func `tell what ran, was late, was skipped, is paused and is to come`() async throws {
         let cluster = try await TestCluster(nodes: 3)
@@ -117,8 +132,7 @@ import Testing
         let expected = try #require(coming.places.first { $0.obstacle == nil }?.node)
         #expect(upcoming.out.contains("\"\(expected)\""), "\(upcoming.out)\(upcoming.err)")
 
-        let crash = Date()
-        cluster.crash(first)
+        let crash = try await crash(first, until: "tick", isOverdueIn: cluster)
         let late = try await instant(of: "tick", from: crash, called: "late", in: cluster)
         #expect(late.runs.first?.node != first)
         #expect(late.text.contains { $0.hasPrefix("turn      \(first) goes first") })
