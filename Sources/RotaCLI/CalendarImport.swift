@@ -25,8 +25,7 @@ enum CalendarImport {
         }
         let file = given.argument("FILE") ?? ""
         let source = try read(file, session)
-        var sorting = try CalendarSorting(given, today: session.today)
-        for event in source.events { sorting.take(event) }
+        let sorting = try sort(source, given, today: session.today)
         for text in sorting.unmet { session.note("note: no event has the text \(text.quoted)") }
         guard !sorting.isEmpty else {
             throw Failure(
@@ -59,6 +58,26 @@ enum CalendarImport {
         )
     }
 
+    private static func sort(
+        _ source: ICalendar,
+        _ given: Invocation,
+        today: CivilDate
+    ) throws(Failure) -> CalendarSorting {
+        let (texts, daysOff) = (given.texts("include-matching"), given.texts("exclude-matching"))
+        let standard = given.flag("workweek") || !texts.isEmpty ? "exclude" : "include"
+        let isWorkCalendar = given.text("as") ?? standard == "exclude"
+        guard daysOff.isEmpty || isWorkCalendar else {
+            throw .usage("--exclude-matching takes days out. Add --workweek or --as exclude")
+        }
+        return CalendarSorting(
+            source.events,
+            isWorkCalendar: isWorkCalendar,
+            including: texts,
+            daysOff: daysOff,
+            today: today
+        )
+    }
+
     private static func read(_ file: String, _ session: Session) throws(Failure) -> ICalendar {
         let bytes = try session.world.input(file)
         let source: ICalendar
@@ -87,4 +106,11 @@ enum CalendarImport {
 extension Value {
     /// How many entries a calendar has that an import leaves alone.
     fileprivate var entryCount: Int { self["periods"]?.array?.count ?? 0 }
+}
+
+extension Session {
+    /// The date in UTC.
+    var today: CivilDate {
+        CivilDate(daysSinceEpoch: times.now.unixSeconds.floorDivided(by: 86_400))
+    }
 }

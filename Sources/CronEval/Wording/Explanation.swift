@@ -14,8 +14,8 @@ extension Schedule {
     /// What this schedule does, told at `now`.
     ///
     /// - Complexity: Like a few dozen searches; it is for people.
-    package func explanation(at now: Instant) -> Explanation {
-        let phrases = Phrases.english
+    package func explanation(at now: Instant, in language: Language = .english) -> Explanation {
+        let phrases = language.phrases
         let yearAhead = now..<now.advanced(by: .seconds(366 * 86_400))
         return Explanation(
             sentence: sentence(in: phrases),
@@ -25,7 +25,7 @@ extension Schedule {
     }
 
     private func sentence(in phrases: Phrases) -> String {
-        var text = words
+        var text = words(by: phrases)
         if case .fields = timing { text = Phrases.fill(phrases.inZone, text, zoneName) }
         guard let restriction else { return text }
         if let calendar = restriction.calendar {

@@ -16,7 +16,7 @@ struct PatternWords {
         }
         if !monthsAreNamed, !months.isEmpty { parts.append(Phrases.fill(phrases.within, months)) }
         if pattern.dates.years != .all { parts.append(Phrases.fill(phrases.within, years)) }
-        return parts.joined(separator: " ")
+        return phrases.sentence(parts)
     }
 
     private var seconds: [Int] { Self.places(pattern.times.seconds) }
@@ -44,15 +44,16 @@ struct PatternWords {
         if hours.count < 24 {
             parts.append(Phrases.fill(phrases.within, numbered(hours, phrases.hour)))
         }
-        return parts.joined(separator: " ")
+        return phrases.sentence(parts)
     }
 
     private var minutesOfHours: String {
         if minutes == [0], let words = every(hours, of: 24, phrases.hour) { return words }
         let some = hours.count == 24 ? nil : numbered(hours, phrases.hour)
         if let words = every(minutes, of: 60, phrases.minute) {
-            return ([words] + [some].compactMap { $0.map { Phrases.fill(phrases.within, $0) } })
-                .joined(separator: " ")
+            return phrases.sentence(
+                [words] + [some].compactMap { $0.map { Phrases.fill(phrases.within, $0) } }
+            )
         }
         let minutes = numbered(minutes, phrases.minute)
         return Phrases.fill(phrases.minutesOfHours, minutes, some ?? phrases.everyHour)
@@ -147,7 +148,11 @@ struct PatternWords {
     /// `minute 5`, `minutes 0 to 9 and 30`.
     private func numbered(_ values: [Int], _ unit: Phrases.Unit) -> String {
         let list = phrases.list(runs(values.map { ($0, "\($0)") }))
-        return Phrases.fill(phrases.numbered, values.count == 1 ? unit.one : unit.many, list)
+        return Phrases.fill(
+            phrases.numbered,
+            unit.place ?? (values.count == 1 ? unit.one : unit.many),
+            list
+        )
     }
 
     /// Three and more consecutive values as `first to last`.

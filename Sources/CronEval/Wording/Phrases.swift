@@ -6,77 +6,83 @@
 struct Phrases: Sendable {
     static let english = Self()
 
-    let months = [
+    /// Whether a sentence goes from the year down to the second.
+    var putsLargestFirst = false
+
+    var months = [
         "January", "February", "March", "April", "May", "June", "July", "August", "September",
         "October", "November", "December",
     ]
-    let weekdays = [
+    var weekdays = [
         "Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday",
     ]
-    let ordinals = ["first", "second", "third", "fourth", "fifth"]
+    var ordinals = ["first", "second", "third", "fourth", "fifth"]
 
     // MARK: Counting
 
-    let day = Unit(one: "day", many: "days")
-    let hour = Unit(one: "hour", many: "hours")
-    let minute = Unit(one: "minute", many: "minutes")
-    let second = Unit(one: "second", many: "seconds")
-    let millisecond = Unit(one: "millisecond", many: "milliseconds")
+    var day = Unit(one: "day", many: "days")
+    var hour = Unit(one: "hour", many: "hours")
+    var minute = Unit(one: "minute", many: "minutes")
+    var second = Unit(one: "second", many: "seconds")
+    var millisecond = Unit(one: "millisecond", many: "milliseconds")
     /// A day by the clock may have 23 hours or 25; this one has 24.
-    let elapsedDay = "24 hours"
-    let every = "every {0}"
-    let numbered = "{0} {1}"
-    let through = "{0} to {1}"
-    let separator = ", "
-    let last = "{0} and {1}"
+    var elapsedDay = "24 hours"
+    var every = "every {0}"
+    var counted = "{0} {1}"
+    var numbered = "{0} {1}"
+    var through = "{0} to {1}"
+    var separator = ", "
+    var last = "{0} and {1}"
 
     // MARK: Times of day
 
-    let at = "at {0}"
-    let minutesOfHours = "at {0} of {1}"
-    let everyHour = "every hour"
-    let within = "in {0}"
+    var at = "at {0}"
+    var minutesOfHours = "at {0} of {1}"
+    var everyHour = "every hour"
+    var within = "in {0}"
 
     // MARK: Days
 
-    let everyDay = "every day"
-    let on = "on {0}"
-    let bothDays = "{0} if it is {1}"
-    let eitherDay = "{0} and on {1}"
-    let ofMonths = "{0} of {1}"
-    let theMonth = "the month"
-    let nearestWeekday = "the weekday nearest to {0}"
-    let lastDay = "the last day"
-    let dayBeforeLast = "the day before the last"
-    let daysBeforeLast = "the day {0} before the last"
-    let ordinalWeekday = "the {0} {1}"
-    let lastWeekday = "the last {0}"
+    var everyDay = "every day"
+    var on = "on {0}"
+    var bothDays = "{0} if it is {1}"
+    var eitherDay = "{0} and on {1}"
+    var ofMonths = "{0} of {1}"
+    var theMonth = "the month"
+    var nearestWeekday = "the weekday nearest to {0}"
+    var lastDay = "the last day"
+    var dayBeforeLast = "the day before the last"
+    var daysBeforeLast = "the day {0} before the last"
+    var ordinalWeekday = "the {0} {1}"
+    var lastWeekday = "the last {0}"
 
     // MARK: Whole schedules
 
-    let never = "never: {0}"
-    let once = "once at {0}"
-    let inZone = "{0}, {1}"
-    let allowedDays = "{0}, on days that its calendar allows"
-    let movedToNext = "{0}, moved to the next day that its calendar allows"
-    let movedToPrevious = "{0}, moved to the last day before that its calendar allows"
-    let delayed = "{0}, and {1} later, since its jitter says so"
+    var never = "never: {0}"
+    var once = "once at {0}"
+    var inZone = "{0}, {1}"
+    var allowedDays = "{0}, on days that its calendar allows"
+    var movedToNext = "{0}, moved to the next day that its calendar allows"
+    var movedToPrevious = "{0}, moved to the last day before that its calendar allows"
+    var delayed = "{0}, and {1} later, since its jitter says so"
 
     // MARK: Clock changes
 
-    let forward = "On {0}, clocks of {1} go forward from {2} to {3}"
-    let back = "On {0}, clocks of {1} go back from {2} to {3}"
-    let skippedAndMade = "{0}: {1} is skipped, so it runs at {2}"
-    let skipped = "{0}: {1} is skipped, and so is its run"
-    let repeatedFirst = "{0}: {1} comes twice, and it runs the first time"
-    let repeatedLast = "{0}: {1} comes twice, and it runs the second time"
-    let repeatedBoth = "{0}: {1} comes twice, and it runs both times"
-    let andMore = "{0} and {1} more"
+    var forward = "On {0}, clocks of {1} go forward from {2} to {3}"
+    var back = "On {0}, clocks of {1} go back from {2} to {3}"
+    var skippedAndMade = "{0}: {1} is skipped, so it runs at {2}"
+    var skipped = "{0}: {1} is skipped, and so is its run"
+    var repeatedFirst = "{0}: {1} comes twice, and it runs the first time"
+    var repeatedLast = "{0}: {1} comes twice, and it runs the second time"
+    var repeatedBoth = "{0}: {1} comes twice, and it runs both times"
+    var andMore = "{0} and {1} more"
 
     /// Something that can be counted.
     struct Unit: Sendable {
         let one: String
         let many: String
+        /// As in the number of a minute, if that is another word than in a length of time.
+        var place: String?
     }
 
     /// `{0} more times`, and so on.
@@ -96,7 +102,12 @@ struct Phrases: Sendable {
 
     /// `minute`, `5 minutes`.
     func count(_ count: Int64, _ unit: Unit) -> String {
-        Self.fill(numbered, "\(count)", count == 1 ? unit.one : unit.many)
+        Self.fill(counted, "\(count)", count == 1 ? unit.one : unit.many)
+    }
+
+    /// One sentence of `parts`, the smallest unit first.
+    func sentence(_ parts: [String]) -> String {
+        (putsLargestFirst ? parts.reversed() : parts).joined(separator: " ")
     }
 
     /// `a`, `a and b`, `a, b and c`.

@@ -7,8 +7,12 @@ extension Schedule {
     ///
     /// Made from what the text means, not from how it is written. Neither the zone nor what a
     /// calendar, jitter or clock changes make of it is mentioned: that is ``explanation(at:)``.
-    package var words: String {
-        let phrases = Phrases.english
+    package var words: String { words(in: .english) }
+
+    /// The same in another language.
+    package func words(in language: Language) -> String { words(by: language.phrases) }
+
+    func words(by phrases: Phrases) -> String {
         switch timing {
         case .fields(let pattern):
             let words = PatternWords(pattern: pattern, phrases: phrases).sentence

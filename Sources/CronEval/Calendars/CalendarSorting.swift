@@ -1,11 +1,9 @@
 // Which days of an iCalendar file are in a calendar and which are out, in as few words as possible.
 
-internal import CommandTable
-internal import CronEval
-internal import Vocabulary
+package import Vocabulary
 
 /// Sorts the events of one file.
-struct CalendarSorting {
+package struct CalendarSorting {
     /// So far ahead days are listed that move from year to year.
     private static let years = 50
     /// With more different descriptions than this they are no kinds.
@@ -24,31 +22,39 @@ struct CalendarSorting {
     /// How many events begin their description with the same line: `Public holiday`.
     private var kinds: [String: Int] = [:]
 
-    /// - Throws: If days are to be taken out of a calendar that the events make.
-    init(_ given: Invocation, today: CivilDate) throws(Failure) {
+    /// - Parameters:
+    ///   - events: Those of the file.
+    ///   - isWorkCalendar: Whether events take days out; otherwise they are the calendar's days.
+    ///   - texts: Events with one of these in their summary are in the calendar in any case.
+    ///   - daysOff: If there are any, only events with one of these take days out.
+    ///   - today: From when on days that move are listed.
+    package init(
+        _ events: [AllDayEvent],
+        isWorkCalendar: Bool,
+        including texts: [String] = [],
+        daysOff: [String] = [],
+        today: CivilDate
+    ) {
+        self.isWorkCalendar = isWorkCalendar
+        self.texts = texts
+        self.daysOff = daysOff
         self.today = today
-        texts = given.texts("include-matching")
-        let standard = given.flag("workweek") || !texts.isEmpty ? "exclude" : "include"
-        isWorkCalendar = given.text("as") ?? standard == "exclude"
-        daysOff = given.texts("exclude-matching")
-        guard daysOff.isEmpty || isWorkCalendar else {
-            throw .usage("--exclude-matching takes days out. Add --workweek or --as exclude")
-        }
+        for event in events { sort(event) }
     }
 
-    var isEmpty: Bool { included.isEmpty && excluded.isEmpty }
+    package var isEmpty: Bool { included.isEmpty && excluded.isEmpty }
     /// Texts that no event has, as after a slip of the keyboard.
-    var unmet: [String] { (texts + daysOff).filter { !met.contains($0) } }
+    package var unmet: [String] { (texts + daysOff).filter { !met.contains($0) } }
 
     /// The kinds of days that the file tells apart, where it does: `12 of "Public holiday"`.
-    var told: [String] {
+    package var told: [String] {
         guard (2...Self.kindLimit).contains(kinds.count), daysOff.isEmpty else { return [] }
         return kinds.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.map { kind, count in
             "\(count) of \(kind.quoted)"
         }
     }
 
-    mutating func take(_ event: AllDayEvent) {
+    private mutating func sort(_ event: AllDayEvent) {
         let found = texts.filter(event.summary.contains)
         met.formUnion(found)
         if let kind = event.remark.split(whereSeparator: \.isNewline).first {
@@ -71,13 +77,13 @@ struct CalendarSorting {
     }
 
     /// The lists of a spec, and the last year of days that move, if they end.
-    struct Days {
-        let members: [String: Value]
-        let lastYear: Int?
+    package struct Days {
+        package let members: [String: Value]
+        package let lastYear: Int?
     }
 
     /// In order of date and without repetitions; `count` entries are there already.
-    func days(besides count: Int) -> Days {
+    package func days(besides count: Int) -> Days {
         let hasEndless = (included + excluded).contains { $0.recurrence == .endless }
         guard hasEndless else { return Days(members: members(through: nil), lastYear: nil) }
         var last = today.year + Self.years
@@ -111,12 +117,5 @@ struct CalendarSorting {
             return ranges.map { .once($0) }
         case .yearly, .listed: return event.days.map { .once($0) }
         }
-    }
-}
-
-extension Session {
-    /// The date in UTC.
-    var today: CivilDate {
-        CivilDate(daysSinceEpoch: times.now.unixSeconds.floorDivided(by: 86_400))
     }
 }
