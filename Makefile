@@ -1,5 +1,5 @@
 # Every target is one line; what it runs can be typed by hand.
-.PHONY: build test check lint tidy tsan release install deb images test-containers verify-api test-sso bench-tenants bench-api soak test-upgrade soak-sleep soak-store bench-store bench-gossip bench-list bench-race bench-takeover bench-runs soak-runner test-systemd bench-scheduler prove-cron verify-cron bench-cron sim sim-cluster bench-sim fuzz up down clean packages
+.PHONY: build test check lint tidy tsan release install deb images test-containers verify-api test-sso bench-tenants bench-api test-console bench-console soak-console pictures soak test-upgrade soak-sleep soak-store bench-store bench-gossip bench-list bench-race bench-takeover bench-runs soak-runner test-systemd bench-scheduler prove-cron verify-cron bench-cron sim sim-cluster bench-sim fuzz up down clean packages
 
 packages: ; @./testnet/packages
 build: packages ; swift build
@@ -24,6 +24,12 @@ test-sso: packages ; ./testnet/trials/run sso
 bench-tenants: packages ; ./testnet/trials/run tenants
 # A page of 100,000 jobs with a million runs, beside a bare server.
 bench-api: packages ; ./testnet/trials/run jobs_page
+# The console in Chromium: every view in all its looks, and journeys by keyboard.
+test-console: packages ; ./testnet/trials/run console
+bench-console: packages ; ./testnet/trials/run console_figures
+# The memory of an overview that stays open for an hour.
+soak-console: packages ; ./testnet/trials/run console_soak
+pictures: packages ; ./testnet/trials/run console_pictures
 check: packages lint build test tsan
 # With ROTA_OTHER_BUILD=FOLDER the second node is of another build, as in a cluster that is half upgraded.
 soak: packages ; ROTA_SOAK_SECONDS=$${ROTA_SOAK_SECONDS:-600} ./testnet/test --filter ClusterTests

@@ -44,6 +44,7 @@ let package = Package(
 
         // Floor 0: C. A library is seen by exactly one Swift target.
         .target(name: "CLinux"),
+        .target(name: "CConsole"),
         library("CSQLite", pkgConfig: "sqlite3", apt: "libsqlite3-dev"),
         library("CPostgres", pkgConfig: "libpq", apt: "libpq-dev"),
         library("CMicroHTTPD", pkgConfig: "libmicrohttpd", apt: "libmicrohttpd-dev"),
@@ -155,7 +156,7 @@ let package = Package(
                 "Vocabulary", "Platform", "HTTPService", "HTTPClient", "Sealing", "Documents",
                 "CommandTable", "CronEval", "Gossip", "LockLease", "LogSink", "Manifests",
                 "JobList", "Membership", "Operations", "MemberAPI", "Certificates", "ClusterAccess",
-                "HostSetup", "Crontab", "SignIn",
+                "HostSetup", "Crontab", "SignIn", "CConsole",
             ]
         ),
         module(

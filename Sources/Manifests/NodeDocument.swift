@@ -10,8 +10,15 @@ package enum NodeDocument {
         ObjectKey(tenant: "system", kind: .node, name: name.text)
     }
 
-    package static func body(isDraining: Bool) -> [UInt8] {
-        JSON.bytes(["draining": .bool(isDraining)])
+    package static func body(isDraining: Bool, deadline: Instant? = nil) -> [UInt8] {
+        var fields: [String: Value] = ["draining": .bool(isDraining)]
+        fields["deadline"] = deadline.map { .of($0) }
+        return JSON.bytes(.object(fields))
+    }
+
+    /// When the runs are killed that a draining node still has; `nil`: never.
+    package static func deadline(_ body: [UInt8]) -> Instant? {
+        (try? JSON.parse(body))?["deadline"]?.instant
     }
 
     package static func isDraining(_ body: [UInt8]) -> Bool {

@@ -140,6 +140,7 @@ package struct Master: Sendable {
             group.addTask { await follow() }
             group.addTask { await keepZones() }
             group.addTask { await pruneLedger() }
+            group.addTask { await enforceDrainDeadlines() }
             group.addTask { await server.renewCertificates(by: parts.client, parts.gossip) }
             group.addTask {
                 await ServiceManager.report {
@@ -155,6 +156,13 @@ package struct Master: Sendable {
         let source = AuditSource(name: "rota-master", master: parts.settings.name.text)
         return (try? await parts.operations.accounts.welcome(by: source)).map {
             parts.sessions.site.link($0)
+        }
+    }
+
+    private func enforceDrainDeadlines() async {
+        // A store that is away is asked again a moment later.
+        while (try? await Task.sleep(for: Self.patience)) != nil {
+            try? await parts.operations.enforceDrainDeadlines()
         }
     }
 

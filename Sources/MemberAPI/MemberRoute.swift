@@ -1,5 +1,6 @@
 // What members tell one another, and nobody else, over HTTP.
 
+internal import Gossip
 internal import Documents
 internal import HTTPService
 package import Membership
@@ -49,9 +50,16 @@ package struct HeldKeys: Equatable, Sendable {
 package enum MemberRoute {
     package static let path = "/v1/member"
 
-    package static func route(_ name: NodeName, _ keys: GossipKeys) -> Route {
+    /// Answers the member's keys, and under `sees` what it believes of each member.
+    package static func route(_ name: NodeName, _ keys: GossipKeys, _ gossip: GossipDriver) -> Route
+    {
         Route("GET", path, .cluster) { _ in
-            .json(HeldKeys(name: name, ring: keys.ring).value)
+            let states = gossip.members.map { ($0.name.text, Value.string("\($0.state)")) }
+            return .json(
+                HeldKeys(name: name, ring: keys.ring).value.with([
+                    "sees": .object(Dictionary(states) { $1 })
+                ])
+            )
         }
     }
 }

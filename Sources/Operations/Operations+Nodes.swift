@@ -1,5 +1,6 @@
 // Taking a node out of the race for runs, and back in.
 
+internal import JobList
 internal import LockLease
 internal import Manifests
 package import Vocabulary
@@ -10,6 +11,7 @@ extension Operations {
     /// - Parameters:
     ///   - name: A node that is known, whether it is up or not.
     ///   - isDraining: Whether it is to take no more.
+    ///   - deadline: When the runs that are left are to be killed.
     ///   - expectation: What was wished of it last.
     ///   - caller: Who wants it; he must be of all tenants, since nodes serve all of them.
     ///   - intent: Whether to do it, or only to see what it would come to.
@@ -19,6 +21,7 @@ extension Operations {
     package func drain(
         _ name: NodeName,
         _ isDraining: Bool = true,
+        deadline: Instant? = nil,
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller,
         _ intent: Intent = .once
@@ -47,8 +50,39 @@ extension Operations {
             key: key,
             expecting: version ?? .any,
             uid: Editor.newUID(),
-            change: .put(body: NodeDocument.body(isDraining: isDraining), gate: nil)
+            change: .put(
+                body: NodeDocument.body(isDraining: isDraining, deadline: deadline),
+                gate: nil
+            )
         )
         return try await editor.change(edit, as: caller, intent)
+    }
+
+    /// Kills the runs of nodes whose drain is past its deadline, in the name of whoever set it.
+    ///
+    /// Any number of masters may do so at once: a run's first order counts.
+    package func enforceDrainDeadlines() async throws(Problem) {
+        for node in fleet.nodes {
+            let key = NodeDocument.key(of: node)
+            // The copy says where to look; the store says whether the drain still holds.
+            guard isOverdue(try? await editor.replica.record(key)) else { continue }
+            var filter = RunFilter()
+            (filter.node, filter.states, filter.limit) = (node, [.open], 1_000)
+            let runs = try await ask { store async throws(StoreError) in
+                try await store.runs(filter)
+            }
+            guard !runs.isEmpty, let drain = try await editor.current(key), isOverdue(drain) else {
+                continue
+            }
+            for run in runs where run.kill == nil {
+                var caller = Caller(name: drain.author, tenant: run.name.tenant, role: .operator)
+                caller.source = AuditSource(name: drain.author, via: "drain of \(node)")
+                _ = try await kill(run.id, as: caller)
+            }
+        }
+    }
+
+    private func isOverdue(_ drain: ObjectRecord?) -> Bool {
+        drain.flatMap { NodeDocument.deadline($0.body) }.map { $0 <= clock.now } ?? false
     }
 }

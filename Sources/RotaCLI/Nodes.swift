@@ -30,7 +30,17 @@ enum Nodes {
         let effect =
             runs.isEmpty ? "" : ", which has \(runs.count.counted("open run")) that may end"
         try session.confirm("Drain node \(name)\(effect)")
-        return try await act("drain", name, done: "drains: it starts nothing more", session)
+        var body: [String: Value] = [:]
+        body["deadline"] = session.invocation.duration("deadline").map {
+            .string(DurationText.format($0))
+        }
+        return try await act(
+            "drain",
+            name,
+            body: .object(body),
+            done: "drains: it starts nothing more",
+            session
+        )
     }
 
     static func undrain(_ session: Session) async throws(Failure) -> ExitCode {
@@ -67,13 +77,14 @@ enum Nodes {
     private static func act(
         _ verb: String,
         _ name: String,
+        body: Value = [:],
         done: String,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
         let (node, revision) = try await session.api.change(
             "POST",
             "/v1/nodes/\(name.percentEncoded):\(verb)",
-            body: [:]
+            body: body
         )
         session.report(
             "node/\(name) \(done)",

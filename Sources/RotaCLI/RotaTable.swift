@@ -143,7 +143,9 @@ package enum RotaTable {
             "node drain",
             "Let a node's runs end and start no more on it",
             arguments: [Argument("NODE", "The node's name", from: .names(of: "node"))],
-            options: [confirmed],
+            options: [
+                .duration("deadline", "TIME", "Kill the runs that are left after this"), confirmed,
+            ],
             examples: [Example("rota node drain n2 --yes", "Before its kernel is updated.")]
         ),
         Command(

@@ -64,7 +64,9 @@ extension String {
 }
 
 extension HTTPResponse {
-    static func redirect(to url: String) -> Self { Self(status: 303, headers: [("Location", url)]) }
+    package static func redirect(to url: String) -> Self {
+        Self(status: 303, headers: [("Location", url)])
+    }
 
     /// The same with a cookie that scripts cannot read; a lifetime of zero removes it.
     func setting(

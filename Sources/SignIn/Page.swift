@@ -97,13 +97,6 @@ struct Page {
         return page
     }
 
-    func home(of name: String) -> HTTPResponse {
-        page(
-            say("Signed in as \(name)", "已登录：\(name)"),
-            "<p>\(say("In a terminal, go on with", "请在终端中继续：")) <code>rota --help</code></p>"
-        )
-    }
-
     func failure() -> HTTPResponse {
         page(
             say("That did not work", "操作未成功"),

@@ -7,7 +7,7 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// `/`, `/sign-in`, `/welcome` and `/sso`.
+/// `/sign-in`, `/welcome` and `/sso`.
 struct PageRoutes: Sendable {
     /// Holds the secret of a single sign-on while the browser is at the provider.
     private static let flowCookie = "__Host-rota-sso"
@@ -16,7 +16,6 @@ struct PageRoutes: Sendable {
 
     var routes: [Route] {
         [
-            page("GET", "/", home),
             page("GET", "/sign-in", signIn), page("POST", "/sign-in", signIn),
             page("GET", "/welcome", welcome), page("POST", "/welcome", welcome),
             page("GET", "/sso", leave), page("GET", "/sso/callback", comeBack),
@@ -41,12 +40,6 @@ struct PageRoutes: Sendable {
                 return Page(request: call.request, problem: error).failure()
             }
         }
-    }
-
-    private func home(_ page: Page) async -> HTTPResponse {
-        guard let caller = try? await sessions.principal(of: page.request), caller.session != nil
-        else { return .redirect(to: page.request.prefix + "/sign-in") }
-        return page.home(of: caller.name)
     }
 
     private func signIn(_ page: Page) -> HTTPResponse {

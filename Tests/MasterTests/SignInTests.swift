@@ -24,7 +24,7 @@ struct `Signing in` {
                 && cookie.hasSuffix("; Secure; HttpOnly; SameSite=Strict")
         )
         #expect(try await browser.send("GET", "/v1/whoami").document["cluster_role"] == "admin")
-        #expect(try await browser.send("GET", "/").text.contains("Signed in as admin"))
+        #expect(try await browser.send("GET", "/").text.contains("main.js"))
         #expect(try await Browser(yard).accept(link).status == 401)
         #expect(
             try await Browser(yard).send(

@@ -1,5 +1,6 @@
 // What several routes read from a request.
 
+internal import CronEval
 internal import Documents
 internal import HTTPService
 internal import JobList
@@ -27,6 +28,28 @@ extension Call {
             "\(name) is no text; write it as in \(example).",
             faults: [.init(pointer: "#/\(name)", detail: "write a text, as in \(example)")]
         )
+    }
+
+    /// The duration that the member `name` of the body is, or `nil` if it is left out.
+    func duration(_ name: String) throws(Problem) -> Duration? {
+        guard let text = try text(name, of: document(), example: "30s") else { return nil }
+        guard let duration = DurationText.parse(text) else {
+            throw Problem(
+                .fieldInvalid,
+                "\(name) is \(text); write a duration, as in 30s.",
+                faults: [.init(pointer: "#/\(name)", detail: "no duration")]
+            )
+        }
+        return duration
+    }
+
+    /// In which language schedules are to be put into words.
+    func language() throws(Problem) -> Language {
+        let code = request.parameter("language") ?? Language.english.rawValue
+        guard let language = Language(rawValue: code) else {
+            throw Problem(.badRequest, "language is \(code.quoted); write en or zh.")
+        }
+        return language
     }
 
     /// The page of `all` that `limit` and `cursor` ask for, in the order of `key`.

@@ -36,7 +36,9 @@ enum MasterAPI {
             AuditRoutes(master: master).routes, StatsRoutes(master: master).routes,
             VersionRoutes(master: master).routes, AttentionRoutes(master: master).routes,
             ImportRoutes(master: master).routes,
-            [MemberRoute.route(master.settings.name, master.keys.keys)],
+            LoadRoutes(master: master).routes, CalendarDayRoutes(master: master).routes,
+            ConsoleRoutes(sessions: master.sessions).routes,
+            [MemberRoute.route(master.settings.name, master.keys.keys, master.gossip)],
         ]
         return tables.flatMap(\.self)
     }

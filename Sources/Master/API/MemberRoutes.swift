@@ -1,5 +1,6 @@
 // Members one by one: what gossip believes of each, and what is wrong with it.
 
+internal import HTTPClient
 internal import JobList
 internal import Documents
 internal import Gossip
@@ -24,8 +25,27 @@ struct MemberRoutes: Sendable {
                 .does("Lists members with their troubles", .page(.member, ["troubles": .integer]))
             ) { _ async throws(Problem) in
                 .json(await all())
-            }
+            },
+            Route(
+                "GET",
+                "/v1/cluster/views",
+                .role(.reader),
+                .does(
+                    "Asks each member whom it sees",
+                    .page(["name": .text, "sees": .map(.text).orNull])
+                )
+            ) { _ in .page(await views()) },
         ]
+    }
+
+    /// `sees` is null for a member that does not answer, or whose release does not tell.
+    private func views() async -> [Value] {
+        let members = await master.listedMembers().filter(\.isPresent)
+        let replies = await master.client.ask(members, MemberRoute.path, within: .seconds(2))
+        return members.map { member in
+            let answer = try? JSON.parse(replies[member.name]?.get().body ?? [])
+            return ["name": .string(member.name.text), "sees": answer?["sees"] ?? .null]
+        }
     }
 
     private func all() async -> Value {
@@ -65,7 +85,8 @@ struct MemberSight: Sendable {
     let head: Position
     private let me: NodeName
     private let keysSeen: [NodeName: KeyID]
-    private let draining: Set<NodeName>
+    /// With their deadlines.
+    private let draining: [NodeName: Instant?]
     private let clocks: ClockSight
 
     init(_ master: MasterParts) async {
@@ -74,11 +95,11 @@ struct MemberSight: Sendable {
         me = master.settings.name
         clocks = ClockSight(master)
         keysSeen = master.gossip.keysSeen
-        var draining: Set<NodeName> = []
+        var draining: [NodeName: Instant?] = [:]
         for member in master.gossip.members {
             let record = try? await master.replica.record(NodeDocument.key(of: member.name))
             if let record, !record.isDeleted, NodeDocument.isDraining(record.body) {
-                draining.insert(member.name)
+                draining[member.name] = .some(NodeDocument.deadline(record.body))
             }
         }
         self.draining = draining
@@ -88,13 +109,15 @@ struct MemberSight: Sendable {
     func view(of member: Member, session: SessionView?) -> Value {
         let isMe = member.name == me
         let position = isMe ? head : member.position
-        let isDraining = draining.contains(member.name) || member.isDraining
+        let isDraining = draining.keys.contains(member.name) || member.isDraining
         let key = isMe ? ring.used : keysSeen[member.name]
         let load = member.load
         let offset = clocks.offset(of: member)
         return [
             "name": .string(member.name.text), "role": .string("\(member.role)"),
             "state": .string("\(member.state)"), "draining": .bool(isDraining),
+            "deadline": .of(draining[member.name] ?? nil),
+
             "stale": .bool(member.isStale), "address": .string(member.httpAddress),
             "gossip": .string(member.address.text),
             "tags": .object(member.tags.mapValues { .string($0) }),

@@ -31,7 +31,8 @@ struct NodeRoutes: Sendable {
                 "/v1/nodes/{name}:drain",
                 .to(.drainNode),
                 .does("Has a node take no more runs", .drain),
-                takes: [.trial]
+                takes: [.trial],
+                body: ["deadline"]
             ) {
                 call async throws(Problem) in
                 try await setDrain(call, true)
@@ -79,6 +80,7 @@ struct NodeRoutes: Sendable {
         let record = try await master.operations.drain(
             name,
             isDraining,
+            deadline: try call.duration("deadline").map(master.clock.now.advanced),
             expecting: try Conditions(call.request).expectation,
             as: master.caller(call),
             try call.intent()

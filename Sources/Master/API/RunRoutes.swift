@@ -138,18 +138,7 @@ struct RunRoutes: Sendable {
     // MARK: Kill and retry
 
     private func kill(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let document = try call.document()
-        var grace: Duration?
-        if let text = try call.text("grace", of: document, example: "30s") {
-            guard let duration = DurationText.parse(text) else {
-                throw Problem(
-                    .fieldInvalid,
-                    "grace is \(text); write a duration, as in 30s.",
-                    faults: [.init(pointer: "#/grace", detail: "no duration")]
-                )
-            }
-            grace = duration
-        }
+        let grace = try call.duration("grace")
         let id = RunID(call.capture("id").uppercased())
         return try await answer(
             try await master.operations.kill(id, grace: grace, as: master.caller(call))

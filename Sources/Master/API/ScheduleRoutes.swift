@@ -20,6 +20,7 @@ struct ScheduleRoutes: Sendable {
                 "/v1/schedules:preview",
                 .role(.reader),
                 .does("Explains a schedule", .preview),
+                takes: ["language"],
                 body: [
                     "schedule", "time_zone", "n", "after", "seed", "jitter", "dst", "calendar",
                 ],
@@ -56,9 +57,10 @@ struct ScheduleRoutes: Sendable {
                 faults: [.init(pointer: "#/schedule", detail: error.description)]
             )
         }
-        let explanation = schedule.explanation(at: after)
+        let language = try call.language()
+        let explanation = schedule.explanation(at: after, in: language)
         return .json([
-            "words": .string(schedule.words), "time_zone": .string(schedule.zoneName),
+            "words": .string(schedule.words(in: language)), "time_zone": .string(schedule.zoneName),
             "never": .bool(schedule.neverFires),
             "warnings": .array(schedule.warnings.map { .string("\($0)") }),
             "sentence": .string(explanation.sentence),

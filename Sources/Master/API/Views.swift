@@ -35,7 +35,11 @@ enum Views {
 
     /// When a job is due, in words; a job with a schedule and none compiled lacks a calendar
     /// or its time zone.
-    static func words(of job: Job, _ schedule: Schedule?) -> String {
+    static func words(
+        of job: Job,
+        _ schedule: Schedule?,
+        in language: Language = .english
+    ) -> String {
         guard job.spec.schedule != nil else { return "only by hand" }
         let use = job.spec.rules.calendar
         guard let schedule else {
@@ -45,7 +49,12 @@ enum Views {
             }
             return "not due: \(use.names.joined(separator: " or ")) is missing"
         }
-        return use.map { "\(schedule.words), \($0.words)" } ?? schedule.words
+        let words = schedule.words(in: language)
+        guard let use else { return words }
+        return switch language {
+        case .english: "\(words), \(use.words)"
+        case .chinese: "\(words)，按日历 \(use.names.joined(separator: "、"))"
+        }
     }
 
     static func pause(_ pause: Pause?) -> Value {

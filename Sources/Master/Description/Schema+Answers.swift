@@ -137,7 +137,7 @@ extension Schema {
             "name": .text, "role": .words(["node", "master"]), "state": .text, "draining": .flag,
             "address": .text, "tags": .map(.text), "revision": .text, "open_runs": .integer,
             "version": .text, "clock_offset_ms": .integer.orNull, "load": .map(.integer).orNull,
-            "troubles": .list(.text),
+            "troubles": .list(.text), "deadline": .instant.orNull,
         ]
     )
     static let drain: Schema = ["name": .text, "draining": .flag, "rev": .text]

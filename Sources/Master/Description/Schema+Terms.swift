@@ -104,7 +104,7 @@ extension Schema {
         "day": Schema(["type": "string", "format": "date"]),
         "days": .number(1...RunTotals.keptDays),
         "wait": .text.saying("How long to wait for the run's id.", as: "2s"), "grace": .duration,
-        "ttl": .duration,
+        "ttl": .duration, "deadline": .duration.saying("Runs that are left then are killed."),
         "schedule": .text.saying("Cron text.", as: "*/5 * * * *"),
         "time_zone": .text.saying("An IANA zone.", as: "Europe/Berlin"),
         "seed": .text.saying("A job's uid, for H and jitter."), "jitter": .text, "dst": .mapping,
@@ -124,6 +124,8 @@ extension Schema {
 
     private static let imports: [String: Schema] = [
         "text": .text.saying("The file's text.", as: "0 6 * * * echo report"),
+        "url": .text.saying("Where the file is."),
+        "days_off": .flag.saying("Its events take days out of the calendar."),
         "prefix": .text.saying("Before each name."), "where": selector,
         "user_field": .flag.saying("Each line names its user, as in /etc/crontab."),
         "backup": .mapping, "format": .integer, "release": .text, "objects": .text, "ledger": .text,

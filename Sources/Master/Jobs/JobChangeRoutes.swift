@@ -64,6 +64,14 @@ struct JobChangeRoutes: Sendable {
                 body: .nothing(not: ["environment": Self.noEnvironment]),
                 start
             ),
+            Route(
+                "POST",
+                "/v1/runs",
+                .to(.editJob),
+                .does("Runs a spec once, and keeps no job", .start, statuses: [201]),
+                body: ["spec"],
+                runUnsaved
+            ),
         ]
     }
 
@@ -134,6 +142,27 @@ struct JobChangeRoutes: Sendable {
         return .deleted(record, call)
     }
 
+    /// A job that is never due carries the run, until a node has claimed it or none will.
+    private func runUnsaved(_ call: Call) async throws(Problem) -> HTTPResponse {
+        let (operations, caller) = (master.operations, master.caller(call))
+        let request = try call.requestID()
+        let name = "unsaved/\(request.text.prefix(8))"
+        var spec = try call.manifest()["spec"]?.object ?? [:]
+        for field in ["schedule", "calendar", "jitter", "dst"] { spec[field] = nil }
+        spec["retries"] = 0
+        _ = try await operations.addJob(name, .object(spec), as: caller)
+        let answer: Result<HTTPResponse, Problem>
+        do throws(Problem) {
+            answer = .success(
+                try await master.start(call, waiting: "5s") { () async throws(Problem) in
+                    try await operations.start(name, expecting: .anything, as: caller, request)
+                }
+            )
+        } catch { answer = .failure(error) }
+        _ = try await operations.removeJob(name, expecting: .anything, as: caller)
+        return try answer.get()
+    }
+
     private func start(_ call: Call) async throws(Problem) -> HTTPResponse {
         try await master.start(call) { () async throws(Problem) in
             try await master.operations.start(
@@ -150,9 +179,10 @@ extension MasterParts {
     /// Answers what `start` makes wait for a node; with `wait`, once a node has claimed it.
     func start(
         _ call: Call,
+        waiting standard: String = "0s",
         _ start: () async throws(Problem) -> Trigger
     ) async throws(Problem) -> HTTPResponse {
-        let text = call.request.parameter("wait") ?? "0s"
+        let text = call.request.parameter("wait") ?? standard
         guard let wait = DurationText.parse(text), wait <= .seconds(60) else {
             throw Problem(.badRequest, "wait is \(text.quoted); write a duration of up to 60s.")
         }

@@ -124,6 +124,7 @@ struct JobListing {
             )
         }
         let count = try call.number("runs", default: 0, in: 0...50)
+        let language = try call.language()
         guard !records.isEmpty else { return [] }
         let recent = try await master.recentRuns(of: records, count: count)
         let now = master.clock.now
@@ -133,7 +134,8 @@ struct JobListing {
                 revision: record.revision,
                 runs: recent.runs[record.uid] ?? [],
                 lost: recent.lost,
-                runCount: count
+                runCount: count,
+                language: language
             )
             if paths.isEmpty,
                 let known = master.jobTexts.text(of: record.uid, from: source, at: now)
@@ -145,6 +147,7 @@ struct JobListing {
                 record,
                 recent,
                 runCount: count,
+                in: language,
                 at: now
             )
             let bytes = JSON.bytes(paths.isEmpty ? view : view.keeping(paths))

@@ -69,6 +69,7 @@ struct JobQuery: Sendable {
     ) throws(Problem) -> Test {
         switch key {
         case "label:", "tag:": return { $0.job.labels.contains(value) }
+        case "calendar:": return { $0.job.calendars.contains(value) }
         case "owner:": return { $0.job.owner == value }
         case "name:": return { $0.job.key.name.hasPrefix(value) }
         case "state:": return try state(value, at: now)

@@ -27,7 +27,7 @@ struct JobRoutes: Sendable {
                 ),
                 takes: [
                     .tenants, "limit", "cursor", "q", .toggle("watch"), "since", "mode", "filter",
-                    "sort", .words("fields"), .toggle("count"), "runs",
+                    "sort", .words("fields"), .toggle("count"), "runs", "language",
                 ],
                 list
             ),
@@ -36,7 +36,7 @@ struct JobRoutes: Sendable {
                 "/v1/jobs/{name}",
                 .role(.reader),
                 .does("Shows a job", .job, statuses: [200, 304], media: ["application/yaml"]),
-                takes: ["runs"],
+                takes: ["runs", "language"],
                 show
             ),
             Route(
@@ -54,7 +54,7 @@ struct JobRoutes: Sendable {
 
     private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
         if call.toggle("watch") {
-            for name in ["filter", "sort", "fields", "count", "runs"]
+            for name in ["filter", "sort", "fields", "count", "runs", "language"]
             where call.request.parameter(name) != nil {
                 throw Problem(.badRequest, "A watch takes no \(name); leave one of the two out.")
             }
@@ -70,15 +70,24 @@ struct JobRoutes: Sendable {
         let key = ObjectKey(tenant: call.tenant, kind: .job, name: call.capture("name"))
         let record = try await master.editor.record(key)
         guard !(try Conditions(call.request)).isKnown(record) else { return .unchanged(record) }
-        let view = try await view(record, runCount: try call.number("runs", default: 0, in: 0...50))
+        let view = try await view(
+            record,
+            runCount: try call.number("runs", default: 0, in: 0...50),
+            in: try call.language()
+        )
         return .json(view, headers: record.tags)
     }
 
-    func view(_ record: ObjectRecord, runCount: Int = 0) async throws(Problem) -> Value {
+    func view(
+        _ record: ObjectRecord,
+        runCount: Int = 0,
+        in language: Language = .english
+    ) async throws(Problem) -> Value {
         await view(
             record,
             try await master.recentRuns(of: [record], count: runCount),
             runCount: runCount,
+            in: language,
             at: master.clock.now
         )
     }
@@ -88,6 +97,7 @@ struct JobRoutes: Sendable {
         _ record: ObjectRecord,
         _ recent: RecentRuns,
         runCount: Int,
+        in language: Language,
         at now: Instant
     ) async -> Value {
         let runs = recent.runs[record.uid] ?? []
@@ -108,7 +118,7 @@ struct JobRoutes: Sendable {
             let (schedule, pause) = (await master.schedule(of: record, job), job.pause(at: now))
             status["paused"] = Views.pause(pause)
             status["next"] = .of(pause == nil ? schedule?.next(after: now) : nil)
-            status["words"] = .string(Views.words(of: job, schedule))
+            status["words"] = .string(Views.words(of: job, schedule, in: language))
             return Views.job(record, job, status: .object(status))
         } catch {
             var members = ObjectDocument.value(of: record).object ?? [:]

@@ -13,6 +13,7 @@ struct JobSummary: Sendable {
     let owner: String
     let description: String
     let labels: [String]
+    let calendars: [String]
     /// The nodes that it is bound to.
     let nodes: [NodeName]
 
@@ -24,6 +25,7 @@ struct JobSummary: Sendable {
         owner = job?.spec.owner.lowercased() ?? ""
         description = job?.spec.description.lowercased() ?? ""
         labels = job?.spec.labels.map { $0.lowercased() } ?? []
+        calendars = job?.spec.rules.calendar?.names ?? []
         nodes = job?.spec.selector.nodes ?? []
     }
 }

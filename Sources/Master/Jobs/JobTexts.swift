@@ -1,5 +1,6 @@
 // Jobs as they were last sent, since most of a list is the same when it is asked for again.
 
+internal import CronEval
 internal import Synchronization
 internal import Vocabulary
 
@@ -10,6 +11,7 @@ final class JobTexts: Sendable {
         let runs: [RunRecord]
         let lost: Set<RunID>
         let runCount: Int
+        let language: Language
     }
 
     private static let limit = 2_000

@@ -25,7 +25,7 @@ struct WhyRoutes: Sendable {
                 "/v1/jobs/{name}/why",
                 .role(.reader),
                 .does("Tells what became of an instant", .verdict),
-                takes: ["at"],
+                takes: ["at", "language"],
                 why
             )
         ]
@@ -58,7 +58,7 @@ struct WhyRoutes: Sendable {
             author: record.author,
             isDeleted: record.isDeleted,
             calling: question.calling,
-            clock: timeline.clock(at: question.at, of: job),
+            clock: timeline.clock(at: question.at, of: job, in: try call.language()),
             before: question.before,
             after: question.after,
             next: timeline.next(after: now),
@@ -180,7 +180,8 @@ struct WhyRoutes: Sendable {
 
 extension JobTimeline {
     /// The schedule that was, is or will be in force at `instant`.
-    func clock(at instant: Instant, of job: Job) -> WhyFacts.Clock {
+    func clock(at instant: Instant, of job: Job, in language: Language = .english) -> WhyFacts.Clock
+    {
         guard let span = span(at: instant) else {
             return WhyFacts.Clock(schedule: nil, zone: job.spec.timeZone, words: "")
         }
@@ -188,7 +189,7 @@ extension JobTimeline {
         return WhyFacts.Clock(
             schedule: span.stretch.schedule,
             zone: span.stretch.timeZone,
-            words: span.bare?.words ?? "only by hand",
+            words: span.bare?.words(in: language) ?? "only by hand",
             until: span.stretch.isPast ? span.stretch.through : nil,
             isGuessed: isFirst && job.eras.count >= JobSpec.eraLimit,
             isPaused: span.stretch.isPaused

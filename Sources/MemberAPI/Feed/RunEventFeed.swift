@@ -8,7 +8,7 @@ internal import Vocabulary
 /// Whoever comes back after a while is served from the store itself.
 actor RunEventFeed {
     /// How long an event may lie in the store before those who wait hear of it.
-    private static let interval = Duration.milliseconds(200)
+    private static let interval = Duration.milliseconds(50)
     private static let keptCommits = 1_000
 
     private let store: any LeaseStore

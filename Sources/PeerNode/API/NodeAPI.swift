@@ -36,7 +36,7 @@ struct NodeAPI: Sendable {
             Route("GET", "/metrics", .role(.reader)) { _ in
                 HTTPResponse.text(await NodeMetrics.text(of: node))
             },
-            MemberRoute.route(node.settings.member.name, node.keys.keys),
+            MemberRoute.route(node.settings.member.name, node.keys.keys, node.gossip),
             node.doctor.route { await node.findings() },
             Route("GET", "/v1/node", .role(.reader)) { _ in
                 HTTPResponse.json(await status())

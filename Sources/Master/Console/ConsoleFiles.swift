@@ -1,0 +1,44 @@
+// The console's scripts and styles, as the program carries them.
+
+internal import CConsole
+internal import Platform
+internal import Sealing
+internal import Vocabulary
+
+/// The files of the folder `console`.
+struct ConsoleFiles: Sendable {
+    private static let builtIn = Self(
+        Dictionary(
+            uniqueKeysWithValues: (0..<cconsole_count()).map {
+                unsafe (
+                    String(cString: cconsole_path($0)),
+                    Array(String(cString: cconsole_text($0)).utf8)
+                )
+            }
+        )
+    )
+    /// Whoever works on the console names its folder, and sees a change without a build.
+    private static let folder = ProcessVariables.value(of: "ROTA_CONSOLE_FOLDER")
+
+    /// By paths such as `views/jobs.js`.
+    let contents: [String: [UInt8]]
+    /// Changes with any byte, so that browsers may keep what is under it for ever.
+    let version: String
+
+    private init(_ contents: [String: [UInt8]]) {
+        self.contents = contents
+        let all = contents.sorted { $0.key < $1.key }.flatMap(\.value)
+        version = String(Hashing.digest(all).description.prefix(12))
+    }
+
+    static var current: Self {
+        guard let folder else { return builtIn }
+        return Self(
+            Dictionary(
+                uniqueKeysWithValues: builtIn.contents.map { path, bytes in
+                    (path, (try? FileStore.read("\(folder)/\(path)", limit: 1 << 20)) ?? bytes)
+                }
+            )
+        )
+    }
+}

@@ -1,0 +1,84 @@
+// The console's page and its files.
+
+internal import HTTPService
+internal import MemberAPI
+internal import SignIn
+internal import Vocabulary
+
+/// `/` and `/console/…`; all else that the console shows it asks the API for.
+struct ConsoleRoutes: Sendable {
+    /// - SeeAlso: W3C, Content Security Policy Level 3; Trusted Types.
+    private static let policy = """
+        default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; \
+        connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; \
+        require-trusted-types-for 'script'; trusted-types 'none'
+        """
+    private static let types = [
+        ".js": "text/javascript", ".css": "text/css", ".svg": "image/svg+xml",
+    ]
+
+    let sessions: Sessions
+
+    var routes: [Route] {
+        [
+            Route("GET", "/", .open, nil, page),
+            Route("GET", "/console/{version}/{folder}/{file}", .open, nil, file),
+        ]
+    }
+
+    private func page(_ call: Call) async -> HTTPResponse {
+        // While the store is away nobody can sign in; the console says so, and waits.
+        let isStranger: Bool
+        do { isStranger = try await sessions.principal(of: call.request).session == nil } catch {
+            isStranger = error.kind == .notSignedIn
+        }
+        guard !isStranger else { return .redirect(to: call.request.prefix + "/sign-in") }
+        return HTTPResponse(
+            status: 200,
+            headers: [
+                ("Content-Type", "text/html; charset=utf-8"),
+                ("Content-Security-Policy", Self.policy), ("Referrer-Policy", "same-origin"),
+            ],
+            body: .bytes(Array(Self.html(.current, under: call.request.prefix).utf8))
+        )
+    }
+
+    /// Names every script at once, so that the browser need not find one through the other.
+    ///
+    /// `prefix`: Percent-encoded, and so safe in an attribute.
+    private static func html(_ files: ConsoleFiles, under prefix: String) -> String {
+        let base = "\(prefix)/console/\(files.version)"
+        let links = files.contents.keys.filter { !$0.hasPrefix("chinese/") }.sorted().map { path in
+            let use =
+                path.hasSuffix(".js")
+                ? "modulepreload" : path.hasSuffix(".css") ? "stylesheet" : "icon"
+            return "<link rel=\"\(use)\" href=\"\(base)/\(path)\">"
+        }
+        return """
+            <!doctype html><html lang="en" data-prefix="\(prefix)"><meta charset="utf-8">
+            <meta name="viewport" content="width=device-width, initial-scale=1"><title>Rota</title>
+            \(links.joined(separator: "\n"))
+            <script type="module" src="\(base)/views/main.js"></script>
+            <body><noscript>The console needs JavaScript. In a terminal: rota status</noscript>
+            """
+    }
+
+    private func file(_ call: Call) throws(Problem) -> HTTPResponse {
+        let (files, path) = (
+            ConsoleFiles.current, "\(call.capture("folder"))/\(call.capture("file"))"
+        )
+        guard let bytes = files.contents[path],
+            let type = Self.types.first(where: { path.hasSuffix($0.key) })?.value
+        else {
+            throw Problem(.notFound, "The console has no such file.", hint: "Load the page again")
+        }
+        // During an upgrade the page may have come from a master of another release.
+        let caching =
+            call.capture("version") == files.version ? "max-age=31536000, immutable" : "no-store"
+        return HTTPResponse(
+            status: 200,
+            headers: [("Content-Type", "\(type); charset=utf-8"), ("Cache-Control", caching)],
+            body: .bytes(bytes)
+        )
+    }
+}

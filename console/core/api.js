@@ -1,0 +1,99 @@
+// Requests to the master that has served this page.
+
+import { queryText, tenant } from './place.js';
+import { t } from './texts.js';
+import { clock } from './time.js';
+
+const prefix = document.documentElement.dataset.prefix;
+/** The revision of our last edit: any master that answers must have it. */
+let edited = '';
+
+/** A refusal (RFC 9457); status 0 means that no master has answered. */
+export class Problem extends Error {
+  /** @param {Mapping} answer */
+  constructor(answer = {}) {
+    super(answer.detail ?? t`The master does not answer.`);
+    /** @type {number} */ this.status = answer.status ?? 0;
+    /** @type {string} */ this.hint = answer.hint ?? '';
+    /** @type {{ pointer: string, detail: string }[]} */ this.errors = answer.errors ?? [];
+  }
+}
+
+/**
+ * Lets only refusals be caught; a mistake of ours goes on.
+ * @param {unknown} error
+ */
+export function problemOf(error) {
+  if (error instanceof Problem) return error;
+  throw error;
+}
+
+/**
+ * A path whose values are one segment each.
+ * @param {TemplateStringsArray} parts
+ * @param {(string | number)[]} values
+ */
+export const path = (parts, ...values) => String.raw(parts, ...values.map(encodeURIComponent));
+/**
+ * @param {string} route
+ * @param {Mapping} query
+ */
+export const url = (route, query = {}) => `${prefix}/v1/${route}${queryText({ tenant: tenant(), ...query })}`;
+export const toSignIn = () => location.assign(`${prefix}/sign-in${location.hash}`);
+
+/**
+ * Sends one request. A text as `body` is YAML; with `accept` the answer is a text.
+ * @param {string} method
+ * @param {string} route
+ * @param {Mapping | string} [body]
+ * @param {{ query?: Mapping, version?: number, accept?: string }} options `version`: what a change is based on; 0:
+ *   that there is none yet.
+ * @returns {Promise<any>}
+ * @throws {Problem}
+ */
+export async function send(method, route, body, { query, version, accept } = {}) {
+  const isText = typeof body === 'string';
+  const headers = new Headers({ Accept: accept ?? 'application/json', 'Content-Type': isText ? 'application/yaml' : 'application/json' });
+  if (version) headers.set('If-Match', `"${version}"`);
+  if (version === 0) headers.set('If-None-Match', '*');
+  if (edited) headers.set('Rota-Min-Revision', edited);
+  const patience = new AbortController();
+  const timer = setTimeout(() => patience.abort(), 70_000);
+  let answer, text;
+  try {
+    answer = await fetch(url(route, query), { method, headers, body: isText ? body : JSON.stringify(body), signal: patience.signal });
+    text = await answer.text();
+  } catch {
+    throw new Problem();
+  } finally {
+    clearTimeout(timer);
+  }
+  if (answer.status === 401) toSignIn();
+  if (!answer.ok) throw new Problem(answer.headers.get('Content-Type')?.includes('json') ? JSON.parse(text) : {});
+  if (method !== 'GET' && !query?.dry_run) edited = answer.headers.get('Rota-Revision') ?? edited;
+  const skew = Date.parse(answer.headers.get('Date') ?? '') - Date.now();
+  if (Math.abs(skew - clock.skew) > 3000) clock.skew = skew;
+  return accept || !text ? text : JSON.parse(text);
+}
+
+/**
+ * @param {string} route
+ * @param {Mapping} [query]
+ */
+export const get = (route, query) => send('GET', route, undefined, { query });
+
+/**
+ * The items of every page.
+ * @param {string} route
+ * @param {Mapping} [query]
+ * @returns {Promise<any[]>}
+ */
+export async function getAll(route, query) {
+  const items = [];
+  for (let cursor = ''; cursor !== null; ) {
+    const page = await get(route, { ...query, limit: 1000, cursor });
+    items.push(...page.items);
+    cursor = page.next;
+  }
+  return items;
+}

@@ -1,0 +1,130 @@
+// A page is a function of its state: it is described anew, and only the differences reach the browser.
+// Text only ever becomes a text node, so nothing needs escaping.
+
+/** @typedef {{ node: any, props: Props }} Drawn */
+/** @type {WeakMap<Node, Map<string, Drawn>>} */
+const drawn = new WeakMap();
+/** @type {() => Child} */
+let page = () => null;
+let isPlanned = false;
+
+/**
+ * Describes an element: `h('a.quiet', { href }, 'text')`. Besides attributes and `on…` handlers, props may have `key`
+ * (its identity in a list), `style` (a mapping), `draft` (a value that yields to whoever types) and `mounted` (called
+ * with the new element).
+ * @param {string} selector
+ * @param {Props | Child} [first]
+ * @param {Child[]} rest
+ * @returns {Tree}
+ */
+export function h(selector, first, ...rest) {
+  const hasProps = first && typeof first === 'object' && !Array.isArray(first) && !('selector' in first);
+  return hasProps
+    ? { selector, props: /** @type {Props} */ (first), children: rest }
+    : { selector, props: {}, children: [/** @type {Child} */ (first), ...rest] };
+}
+
+/**
+ * Makes `describe` the page.
+ * @param {() => Child} describe
+ */
+export function mount(describe) {
+  page = describe;
+  draw();
+}
+
+/** Brings the page up to date at once. */
+export function draw() {
+  isPlanned = false;
+  fill(document.body, [page()]);
+}
+
+/** Brings the page up to date before the next frame; a hidden tab has none, and so costs nothing. */
+export function redraw() {
+  if (!isPlanned) requestAnimationFrame(() => isPlanned && draw());
+  isPlanned = true;
+}
+
+/**
+ * @param {Child[]} children
+ * @returns {[string, Tree | string][]} Each with a key that says where it stands.
+ */
+function flatten(children, path = '') {
+  return children.flatMap((child, index) => {
+    if (Array.isArray(child)) return flatten(child, `${path}${index}.`);
+    if (child === null || child === undefined || child === false || child === '') return [];
+    return [typeof child === 'object' ? [`${path}${child.props.key ?? index} ${child.selector}`, child] : [path + index, String(child)]];
+  });
+}
+
+/**
+ * @param {Element} parent
+ * @param {Child[]} children
+ */
+function fill(parent, children) {
+  const [present, wanted] = [drawn.get(parent) ?? new Map(), new Map(flatten(children))];
+  drawn.set(parent, present);
+  for (const [key, { node }] of present) if (!wanted.has(key) && present.delete(key)) node.remove();
+  let place = parent.firstChild;
+  for (const [key, child] of wanted) {
+    const item = present.get(key) ?? { node: create(child), props: {} };
+    present.set(key, item);
+    if (item.node === place) place = item.node.nextSibling;
+    else parent.insertBefore(item.node, place);
+    if (typeof child !== 'string') update(item, child);
+    else if (item.node.data !== child) item.node.data = child;
+  }
+}
+
+/** @param {Tree | string} child */
+function create(child) {
+  if (typeof child === 'string') return new Text();
+  const [tag, ...classes] = child.selector.split('.');
+  const node = ['svg', 'path'].includes(tag) ? document.createElementNS('http://www.w3.org/2000/svg', tag) : document.createElement(tag || 'div');
+  node.classList.add(...classes);
+  const { mounted } = child.props;
+  if (mounted instanceof Function) queueMicrotask(() => mounted(node));
+  return node;
+}
+
+/**
+ * @param {Drawn} item
+ * @param {Tree} tree
+ */
+function update(item, { props, children }) {
+  const { node, props: old } = item;
+  item.props = props;
+  fill(node, children);
+  for (const name in { ...old, ...props }) {
+    const value = props[name];
+    if (name.startsWith('on')) node[name] = value && ((/** @type {Event} */ event) => handle(node, /** @type {Function} */ (value), event));
+    else if (name === 'style') for (const [property, text] of Object.entries(value ?? {})) node.style.setProperty(property, text);
+    else if (name === 'checked') node.checked = value;
+    else if (name === 'draft' && node !== document.activeElement) node.value = value;
+    else if (value === old[name] || ['key', 'mounted', 'draft'].includes(name)) continue;
+    else if (name === 'value') node.value = value ?? '';
+    else if (value === false || value === null || value === undefined) node.removeAttribute(name);
+    else node.setAttribute(name, String(value));
+  }
+}
+
+/**
+ * Calls a handler; until it is done, a second click does nothing.
+ * @param {Element} node
+ * @param {Function} handler
+ * @param {Event} event
+ */
+async function handle(node, handler, event) {
+  if (event.type === 'submit') event.preventDefault();
+  const isCommand = ['click', 'submit'].includes(event.type);
+  if (isCommand && node.ariaBusy) return;
+  if (isCommand) node.ariaBusy = 'true';
+  try {
+    const work = handler(event);
+    draw();
+    await work;
+  } finally {
+    if (isCommand) node.ariaBusy = null;
+    redraw();
+  }
+}

@@ -1,0 +1,64 @@
+// An answer of the master that keeps itself up to date while its view is open.
+
+import { problemOf } from './api.js';
+import { redraw } from './dom.js';
+import { listen } from './feed.js';
+import { place } from './place.js';
+
+/** @template Value */
+export class Live {
+  /**
+   * The last answer; it stays while no master answers.
+   * @type {Value | undefined}
+   */
+  value;
+  /** @type {import('./api.js').Problem | undefined} */
+  problem;
+  #timer = 0;
+  #turn = 0;
+  #isAsking = false;
+  #isOutdated = false;
+  #restsUntil = 0;
+
+  /**
+   * @param {() => Promise<Value>} load
+   * @param {string[]} kinds The events that outdate the answer.
+   * @param {number} everyMs It is asked for this often in any case.
+   */
+  constructor(load, kinds = [], everyMs = 30_000, signal = place.visit.signal) {
+    this.load = load;
+    this.everyMs = everyMs;
+    this.signal = signal;
+    for (const kind of [...kinds, 'gap']) listen(kind, () => this.#outdate(), signal);
+    this.reload();
+  }
+
+  /** The question has changed: an answer that is on its way no longer counts. */
+  reload(delayMs = 0) {
+    clearTimeout(this.#timer);
+    const turn = ++this.#turn;
+    this.#isAsking = false;
+    this.#timer = setTimeout(() => this.#ask(turn), delayMs);
+  }
+
+  #outdate() {
+    if (!this.#isAsking && !this.#isOutdated) this.reload(this.#restsUntil - performance.now());
+    this.#isOutdated = true;
+  }
+
+  /** @param {number} turn */
+  async #ask(turn) {
+    this.#isOutdated = false;
+    if (this.signal.aborted || (document.hidden && this.value)) return;
+    const start = performance.now();
+    this.#isAsking = true;
+    const outcome = await this.load().then(value => ({ value, problem: undefined }), error => ({ problem: problemOf(error) }));
+    if (turn !== this.#turn) return;
+    Object.assign(this, outcome);
+    // However many events come, one page takes a fifth of a master's time at most.
+    const rest = Math.min(10_000, Math.max(200, 4 * (performance.now() - start)));
+    this.#restsUntil = performance.now() + rest;
+    this.reload(this.#isOutdated ? rest : this.problem?.status === 503 ? 2000 : this.everyMs);
+    redraw();
+  }
+}

@@ -1,0 +1,64 @@
+// Who looks, and at what. Everything that chooses a view stands in the address, behind `#`.
+
+/** @type {Role[]} */
+export const ROLES = ['reader', 'operator', 'editor', 'admin'];
+
+export const place = {
+  me: /** @type {Caller} */ ({}),
+  view: '',
+  name: '',
+  query: new URLSearchParams(),
+  /** Ends when the view is left, and with it all that the view has begun. */
+  visit: new AbortController(),
+};
+
+export const tenant = () => place.query.get('tenant') ?? place.me.tenant;
+/**
+ * @param {Role | null} held
+ * @param {Role} needed
+ */
+const suffices = (held, needed) => held !== null && ROLES.indexOf(held) >= ROLES.indexOf(needed);
+/** @param {Role} role */
+export const mayOnCluster = role => suffices(place.me.cluster_role, role);
+/** @param {Role} role */
+export const may = role => mayOnCluster(role) || suffices(place.me.roles[tenant()], role);
+
+/**
+ * A query with its `?`, without what is empty.
+ * @param {Mapping} values
+ */
+export function queryText(values) {
+  const text = String(new URLSearchParams(Object.entries(values).filter(([, value]) => (value ?? '') !== '')));
+  return text && `?${text}`;
+}
+
+/**
+ * The address of a view; it names the tenant, so that it can be sent to others.
+ * @param {string} view
+ * @param {Mapping} query
+ */
+export function address(view, name = '', query = {}) {
+  const isPlain = tenant() === 'default' && place.me.tenant === 'default';
+  return `#/${view}${name && `/${name}`}${queryText({ tenant: isPlain ? '' : tenant(), ...query })}`;
+}
+
+/** @param {Parameters<typeof address>} where */
+export const go = (...where) => location.assign(address(...where));
+/** @param {string} name */
+export const choice = name => place.query.get(name) ?? '';
+
+/**
+ * Notes choices in the address, and stays in the view.
+ * @param {Record<string, string>} choices
+ */
+export function choose(choices) {
+  place.query = new URLSearchParams(queryText({ ...Object.fromEntries(place.query), ...choices }));
+  history.replaceState(null, '', address(place.view, place.name, Object.fromEntries(place.query)));
+}
+
+/** Leaves the last view, and reads the address. */
+export function arrive() {
+  const [, view = '', name = '', query = ''] = /^#\/([^/?]*)\/?([^?]*)\??(.*)/.exec(location.hash) ?? [];
+  place.visit.abort();
+  Object.assign(place, { view, name, query: new URLSearchParams(query), visit: new AbortController() });
+}

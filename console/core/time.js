@@ -1,0 +1,88 @@
+// Times as people read them, in the one zone that they have chosen. When a job is due, only the master works out.
+
+import { language, t } from './texts.js';
+
+export const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
+/** `skew`: How many milliseconds the master's clock is ahead of this one. */
+export const clock = { zone: 'UTC', skew: 0 };
+/** @type {Record<string, Intl.DateTimeFormat>} */
+const formats = {};
+
+export const now = () => Date.now() + clock.skew;
+/** @param {number} time */
+export const iso = time => new Date(time).toISOString();
+
+/**
+ * What clocks in `zone` show, as `2026-12-01 06:00:00`.
+ * @param {string | number} time
+ * @throws {RangeError} For an unknown zone.
+ */
+export function wall(time, zone = clock.zone) {
+  formats[zone] ??= new Intl.DateTimeFormat('sv', { timeZone: zone, dateStyle: 'short', timeStyle: 'medium' });
+  return formats[zone].format(new Date(time));
+}
+
+/** @param {string | null | undefined} zone */
+export function isZone(zone) {
+  try {
+    return Boolean(zone && wall(0, zone));
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Milliseconds ahead of UTC.
+ * @param {number} time
+ */
+export const offset = (time, zone = clock.zone) => Date.parse(`${wall(time, zone).replace(' ', 'T')}Z`) - (time - (time % 1000));
+/** @param {number} shift */
+export const offsetText = shift => (shift < 0 ? '−' : '+') + iso(Math.abs(shift)).slice(11, 16);
+
+/**
+ * The instant at which clocks show `2026-12-01T06:00`: of two the first, and in a gap the one after it.
+ * @param {string} text
+ */
+export function fromWall(text) {
+  const asUTC = Date.parse(`${text}Z`);
+  const guesses = [-DAY, DAY].map(shift => asUTC - offset(asUTC + shift));
+  return iso(guesses.find(guess => guess + offset(guess) === asUTC) ?? guesses[0]);
+}
+
+/**
+ * A time with its day unless that is today, and with its offset unless that is the present one.
+ * @param {string | number} instant
+ */
+export function timeText(instant, zone = clock.zone) {
+  const time = new Date(instant).getTime();
+  const [[day, hours], today] = [wall(time, zone).split(' '), wall(now(), zone)];
+  const hasYear = Math.abs(time - now()) > 180 * DAY;
+  const format = (formats[`${language} ${hasYear}`] ??= new Intl.DateTimeFormat(language === 'en' ? 'en-GB' : language, {
+    timeZone: 'UTC', weekday: 'short', day: 'numeric', month: 'short', year: hasYear ? 'numeric' : undefined,
+  }));
+  const shift = offset(time, zone);
+  return [!today.startsWith(day) && format.format(new Date(day)), hours.replace(/:00$/, ''), shift !== offset(now(), zone) && offsetText(shift)]
+    .filter(Boolean).join(' ');
+}
+
+/**
+ * A length of time in its largest units.
+ * @param {number} milliseconds
+ */
+export function lengthText(milliseconds, units = 2) {
+  if (milliseconds < 1000) return t`${Math.max(0, Math.round(milliseconds))} ms`;
+  const counts = [milliseconds / DAY, (milliseconds / HOUR) % 24, (milliseconds / MINUTE) % 60, (milliseconds / 1000) % 60].map(Math.floor);
+  const first = counts.findIndex(Boolean);
+  return [t`${counts[0]} d`, t`${counts[1]} h`, t`${counts[2]} min`, t`${counts[3]} s`]
+    .filter((_, index) => counts[index] && index < first + units).join(' ');
+}
+
+/**
+ * `in 5 min`, `2 h ago`.
+ * @param {string} instant
+ */
+export function distanceText(instant) {
+  const ahead = Date.parse(instant) - now();
+  const length = lengthText(Math.abs(ahead), 1);
+  return Math.abs(ahead) < 1000 ? t`now` : ahead > 0 ? t`in ${length}` : t`${length} ago`;
+}

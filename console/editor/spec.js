@@ -1,0 +1,66 @@
+// Specs as values: reading and changing them by path, comparing and merging them; pure.
+
+/** @typedef {{ path: string[], before: unknown, after: unknown }} Change */
+
+/**
+ * @param {unknown} value
+ * @returns {value is Mapping}
+ */
+export const isMapping = value => typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/**
+ * The spec with its short forms written out, so that each field has one path.
+ * @param {Mapping} spec
+ */
+export function expanded(spec) {
+  const shortForms = Object.entries({ shell: 'command', http: 'url', retries: 'limit' }).filter(([name]) => name in spec && !isMapping(spec[name]));
+  return { ...spec, ...Object.fromEntries(shortForms.map(([name, inner]) => [name, { [inner]: spec[name] }])) };
+}
+
+/**
+ * @param {any} spec
+ * @param {string[]} path
+ */
+export const valueAt = (spec, path) => path.reduce((value, name) => value?.[name], spec);
+
+/**
+ * A copy with `value` at `path`; `undefined` removes it, and what is empty then.
+ * @param {any} spec
+ * @param {string[]} path
+ * @param {unknown} value
+ * @returns {any}
+ */
+export function withValue(spec, [name, ...rest], value) {
+  const copy = { ...(isMapping(spec) && spec), [name]: rest.length ? withValue(spec?.[name], rest, value) : value };
+  if (copy[name] === undefined || (rest.length && !Object.keys(copy[name]).length)) delete copy[name];
+  return copy;
+}
+
+/**
+ * The fields that differ; a list counts as one value.
+ * @param {any} before
+ * @param {any} after
+ * @param {string[]} path
+ * @returns {Change[]}
+ */
+export function changes(before, after, path = []) {
+  if (JSON.stringify(before) === JSON.stringify(after)) return [];
+  const names = isMapping(before ?? {}) && isMapping(after ?? {}) ? Object.keys({ ...before, ...after }) : [];
+  return names.length ? names.flatMap(name => changes(before?.[name], after?.[name], [...path, name])) : [{ path, before, after }];
+}
+
+/**
+ * Makes my changes to `base` on their spec. Where both have changed a field, mine stands, and a clash has theirs as
+ * `before`.
+ * @param {Mapping} base
+ * @param {Mapping} mine
+ * @param {Mapping} theirs
+ */
+export function merge(base, mine, theirs) {
+  const own = changes(base, mine);
+  const clashes = own.filter(({ path, before, after }) => [before, after].every(value => changes(value, valueAt(theirs, path)).length));
+  return {
+    merged: own.reduce((spec, { path, after }) => withValue(spec, path, after), theirs),
+    clashes: clashes.map(change => ({ ...change, before: valueAt(theirs, change.path) })),
+  };
+}

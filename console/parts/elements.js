@@ -1,0 +1,167 @@
+// The small things that every view is made of.
+
+import { h } from '../core/dom.js';
+import { address, choice, choose } from '../core/place.js';
+import { said, t } from '../core/texts.js';
+import { clock, distanceText, isZone, timeText, wall } from '../core/time.js';
+
+/**
+ * @template Value
+ * @typedef {import('../core/live.js').Live<Value>} Live
+ */
+
+/**
+ * @param {Child} label
+ * @param {() => unknown} onclick
+ * @param {Props} props
+ */
+export const button = (label, onclick, look = '', props = {}) => h(`button${look}`, { type: 'button', onclick, ...props }, label);
+/**
+ * @param {Child} label
+ * @param {Parameters<typeof address>} where
+ */
+export const link = (label, ...where) => h('a', { href: address(...where) }, label);
+/**
+ * @param {Child} label
+ * @param {Parameters<typeof address>} where
+ */
+export const linkButton = (label, ...where) => h('a.button', { href: address(...where) }, label);
+/** @param {string} name */
+export const jobLink = name => h('a.name', { href: address('job', name), title: name }, name);
+/**
+ * @param {Child} title
+ * @param {Child[]} actions
+ */
+export const heading = (title, ...actions) => h('.heading', h('h1', title), h('.row', actions));
+/**
+ * @param {Child} title
+ * @param {Child} content
+ * @param {Child[]} tools
+ */
+export const card = (title, content, ...tools) => h('section.card', h('.heading', h('h2', title), h('.row', tools)), content);
+/** @param {Child[]} content */
+export const empty = (...content) => h('.empty', content);
+/**
+ * @param {Child} label
+ * @param {Child} control
+ * @param {Child} [note]
+ */
+export const field = (label, control, note) => h('label.field', h('span', label), control, note);
+/**
+ * @param {Child} label
+ * @param {string} name
+ * @param {Props} props
+ */
+export const input = (label, name, props = {}) => field(label, h('input', { name, autocomplete: 'off', ...props }));
+/**
+ * @param {Child} label
+ * @param {Props} props
+ */
+export const checkbox = (label, props) => h('label.check', h('input', { type: 'checkbox', ...props }), label);
+/**
+ * @param {Props} props
+ * @param {string[][]} options Values, perhaps with their labels.
+ */
+export const select = (props, options) => h('select', props, options.map(([value, label]) => h('option', { value }, label ?? value)));
+/**
+ * Terms with what is known of them; those without are left out.
+ * @param {Child[][]} pairs
+ */
+export const facts = pairs => h('dl', pairs.map(([term, value]) => value && [h('dt', term), h('dd', value)]));
+/** @param {string} instant */
+export const distance = instant => h('time', { datetime: instant, title: `${wall(instant)} ${clock.zone}` }, distanceText(instant));
+
+/**
+ * A time in the chosen zone, and beside it in a job's own if that differs.
+ * @param {string} instant
+ * @param {string} [zone]
+ */
+export function time(instant, zone) {
+  const differs = isZone(zone) && wall(instant, zone) !== wall(instant);
+  return h('time', { datetime: instant }, timeText(instant), differs && h('span.quiet', ` · ${timeText(instant, zone)} ${zone}`));
+}
+
+/**
+ * A sentence of the master, with its instants in the chosen zone.
+ * @param {string} text
+ */
+export const sentence = text => said(text).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, instant => (Date.parse(instant) ? timeText(instant) : instant));
+
+/**
+ * Buttons of which one is pressed.
+ * @param {string[][]} options
+ * @param {string} chosen
+ * @param {(value: string) => unknown} pick
+ */
+export const switcher = (options, chosen, pick) =>
+  h('.switcher', options.map(([value, label]) => button(label, () => pick(value), '', { 'aria-pressed': String(value === chosen) })));
+
+/**
+ * @template {Mapping} Row
+ * @param {Row[]} rows
+ * @param {(false | [Child, (row: Row) => Child, string?])[]} wanted Title, cell and classes; `.wide` needs a wide
+ *   screen.
+ */
+export function table(rows, wanted) {
+  const columns = wanted.flatMap(column => (column ? [column] : []));
+  return h('table',
+    h('thead', h('tr', columns.map(([title, , look = '']) => h(`th${look}`, title || h('span.unseen', t`Actions`))))),
+    h('tbody', rows.map(row => h('tr', { key: row.id ?? row.name }, columns.map(([, cell, look = '']) => h(`td${look}`, cell(row)))))));
+}
+
+/** @param {import('../core/api.js').Problem} problem */
+export const refusal = problem => h('.refusal', { role: 'alert' }, sentence(problem.message), problem.hint && h('small', said(problem.hint)));
+
+/**
+ * An answer, that it is on its way, or why there is none.
+ * @template Value
+ * @param {Live<Value>} live
+ * @param {(value: Value) => Child} show
+ */
+export function loaded({ value, problem }, show) {
+  if (problem && (value === undefined || (problem.status > 0 && problem.status < 500))) return refusal(problem);
+  return value === undefined ? h('.empty.loading', t`Loading…`) : [Boolean(problem?.status) && problem && refusal(problem), show(value)];
+}
+
+/**
+ * Changes what a list shows, from its first page on.
+ * @param {Live<any>} list
+ * @param {Record<string, string>} choices
+ */
+export function narrow(list, choices, delayMs = 0) {
+  choose({ cursor: '', ...choices });
+  list.reload(delayMs);
+}
+
+/**
+ * A box whose text narrows a list.
+ * @param {Live<any>} list
+ * @param {string} name
+ * @param {string} label
+ */
+export const filterBox = (list, name, label, placeholder = label) =>
+  h('input', { type: 'search', 'aria-label': label, placeholder, value: choice(name), oninput: e => narrow(list, { [name]: e.target.value }, 80) });
+
+/**
+ * Returns what draws the buttons that page through `list`.
+ * @param {Live<Page<any>>} list
+ */
+export function pager(list) {
+  const previous = new Map();
+  return () => {
+    const [cursor, next] = [choice('cursor'), list.value?.next ?? ''];
+    const forward = () => {
+      if (next !== cursor) previous.set(next, cursor);
+      narrow(list, { cursor: next });
+    };
+    return (cursor || next) && h('.row.end',
+      button(t`Previous page`, () => narrow(list, { cursor: previous.get(cursor) ?? '' }), '', { disabled: !cursor }),
+      button(t`Next page`, forward, '', { disabled: !next }));
+  };
+}
+
+/**
+ * Words between commas.
+ * @param {string} text
+ */
+export const listOf = text => text.split(/[,，]/).map(word => word.trim()).filter(Boolean);

@@ -1,0 +1,95 @@
+// What lies over the page: one question at a time, and notices in a corner.
+
+import { Problem, problemOf } from '../core/api.js';
+import { draw, h, redraw } from '../core/dom.js';
+import { refresh } from '../core/feed.js';
+import { t } from '../core/texts.js';
+import { button, refusal, sentence } from './elements.js';
+
+/** @typedef {(values: Record<string, string>) => unknown} Answer */
+/**
+ * @type {{ key: number, title: string, content: () => Child, verb?: string, answer?: Answer, problem?: Problem } |
+ *   undefined}
+ */
+let question;
+/** @type {Set<{ key: number, content: Child, undo?: () => unknown }>} */
+const notices = new Set();
+let count = 0;
+
+/**
+ * Opens a dialog. `answer` gets the values of its form; if the master refuses them, the dialog says why and stays.
+ * @param {string} title
+ * @param {() => Child} content
+ * @param {string} [verb]
+ * @param {Answer} [answer]
+ */
+export function ask(title, content, verb, answer) {
+  dismiss();
+  question = { key: ++count, title, content, verb, answer };
+  draw();
+}
+
+/** Closes the dialog, which gives the focus back. */
+export function dismiss() {
+  document.querySelector('dialog')?.close();
+  question = undefined;
+}
+
+/**
+ * Shows a notice in place of the last; one that can be undone stays until then.
+ * @param {Child} content
+ * @param {() => unknown} [undo]
+ */
+export function notify(content, undo) {
+  const notice = { key: ++count, content, undo };
+  notices.clear();
+  notices.add(notice);
+  if (!undo) setTimeout(() => notices.delete(notice), 10_000);
+  redraw();
+}
+
+/** Takes back what the notice tells of. */
+export function undoLast() {
+  const [notice] = notices;
+  notices.clear();
+  return notice?.undo?.();
+}
+
+/**
+ * Shows a text that the master tells only once.
+ * @param {string} title
+ * @param {string} secret
+ */
+export function reveal(title, secret) {
+  ask(title, () => [h('p', t`It is shown only this once.`), h('pre', secret)], t`Copy`, () => navigator.clipboard.writeText(secret));
+}
+
+/** @param {NonNullable<typeof question>} asked */
+function dialog(asked) {
+  const close = () => question === asked && dismiss();
+  const onsubmit = async (/** @type {any} */ event) => {
+    try {
+      await asked.answer?.(/** @type {Mapping} */ (Object.fromEntries(new FormData(event.target))));
+      close();
+      refresh();
+    } catch (error) {
+      asked.problem = problemOf(error);
+    }
+  };
+  return h('dialog', { key: asked.key, 'aria-label': asked.title, mounted: (/** @type {any} */ node) => node.showModal(), onclose: close },
+    h('form.stack', { onsubmit }, h('h2', asked.title), asked.content(), asked.problem && refusal(asked.problem),
+      h('.row', asked.verb && h('button.primary', asked.verb), button(asked.verb ? t`Cancel` : t`Close`, close))));
+}
+
+export const overlays = () => [
+  question && dialog(question),
+  h('.notices', { role: 'status' }, [...notices].map(({ key, content, undo }) =>
+    h('.row', { key }, h('span', content), undo && button(t`Undo`, undoLast), button('×', () => notices.clear(), '.plain', { 'aria-label': t`Close` })))),
+];
+
+// A refusal that no view has a place for.
+addEventListener('unhandledrejection', event => {
+  if (!(event.reason instanceof Problem)) return;
+  event.preventDefault();
+  notify(h('span.bad', sentence(event.reason.message)));
+});

@@ -1,0 +1,97 @@
+// How runs and jobs stand: by a shape and a word first, and by a colour last.
+
+import { h } from '../core/dom.js';
+import { address } from '../core/place.js';
+import { t } from '../core/texts.js';
+import { lengthText, now, timeText } from '../core/time.js';
+import { jobLink, link, table, time } from './elements.js';
+
+/**
+ * Tone, shape and word.
+ * @type {Record<string, [string, string, () => string]>}
+ */
+const STATES = {
+  succeeded: ['good', 'M4.5 8.5l2.5 2.5 4.5-5.5', () => t`Succeeded`],
+  running: ['busy', 'M6.5 5v6l4.5-3z', () => t`Running`],
+  failed: ['bad', 'M5 5l6 6M11 5l-6 6', () => t`Failed`],
+  'timed-out': ['bad', 'M8 4v4.5h3.5', () => t`Timed out`],
+  lost: ['bad', 'M8 4v4.5M8 11.5v.1', () => t`Lost`],
+  killed: ['held', 'M5.5 5.5h5v5h-5z', () => t`Killed`],
+  paused: ['held', 'M6 5v6M10 5v6', () => t`Paused`],
+  new: ['quiet', 'M8 8v.1', () => t`Not run yet`],
+};
+
+/** @param {string} state */
+export const tone = state => (STATES[state] ?? STATES.new)[0];
+/** @param {string} state */
+export const stateText = state => STATES[state]?.[2]() ?? state;
+/**
+ * @param {string} state
+ * @param {string} label Empty where the words stand beside it.
+ */
+export const icon = (state, label = '') =>
+  h(`svg.icon.${tone(state)}`, { viewBox: '0 0 16 16', role: 'img', 'aria-label': label, 'aria-hidden': !label },
+    h('path', { d: (STATES[state] ?? STATES.new)[1] }));
+/** @param {Job} job */
+export const jobState = ({ status }) => (status.open_runs ? 'running' : status.paused ? 'paused' : status.last?.state ?? 'new');
+/**
+ * In milliseconds, so far.
+ * @param {BriefRun} run
+ */
+export const lengthOf = run => run.duration_ms ?? now() - Date.parse(run.claimed);
+/** @param {BriefRun} run */
+export const briefText = run => `${stateText(run.state)} · ${timeText(run.claimed)} · ${lengthText(lengthOf(run))}`;
+
+/**
+ * Why a run ended as it did.
+ * @param {Run} run
+ */
+export function outcomeText(run) {
+  const [length, value] = [lengthText(lengthOf(run)), run.exit?.value];
+  if (run.state === 'running') return run.kill ? t`Being killed by ${run.kill.by}` : t`Running for ${length}`;
+  if (run.state === 'succeeded') return t`Succeeded in ${length}`;
+  if (run.state === 'timed-out') return t`Ran out of time after ${length}`;
+  if (run.state === 'lost') return t`Lost with its node ${run.node}`;
+  if (run.state === 'killed') return t`Killed by ${run.kill?.by ?? run.node} after ${length}`;
+  if (run.exit?.kind === 'http') return t`Failed with HTTP ${value} after ${length}`;
+  if (run.exit?.kind === 'signal') return t`Ended by signal ${value} after ${length}`;
+  return run.exit ? t`Failed with exit ${value} after ${length}` : t`Failed after ${length}`;
+}
+
+/** @param {Run} run */
+export function causeText(run) {
+  /** @type {Record<string, string>} */
+  const texts = {
+    schedule: t`Its schedule`, manual: t`${run.cause_detail}, by hand`, retry: t`A retry`, 'catch-up': t`Catching up`,
+    'node-loss': t`The loss of a node`, queued: t`Its turn in the queue`, replacement: t`Replacing a run`, backfill: t`A backfill`,
+  };
+  return texts[run.cause] ?? run.cause;
+}
+
+/**
+ * A mark that leads the mouse to its run; keyboards and screen readers have the lists.
+ * @param {BriefRun} run
+ * @param {Mapping} style
+ */
+export const runMark = (run, style) =>
+  h(`a.mark.${tone(run.state)}`, { key: run.id, href: address('run', run.id), title: briefText(run), tabindex: -1, 'aria-hidden': true, style });
+
+/**
+ * Runs as bars, the newest on the right: as high as they were long, and failures hatched.
+ * @param {BriefRun[]} runs
+ */
+export function bars(runs) {
+  const longest = Math.max(1, ...runs.map(lengthOf));
+  return h('.bars',
+    h('span.unseen', t`${runs.filter(run => tone(run.state) === 'bad').length} of ${runs.length} runs failed`),
+    runs.map(run => runMark(run, { height: `${30 + (70 * lengthOf(run)) / longest}%` })));
+}
+
+/** @param {Run[]} runs */
+export const runTable = (runs, namesJob = false) => table(runs, [
+  [t`Outcome`, run => h('.line', icon(run.state), link(outcomeText(run), 'run', run.id))],
+  namesJob && [t`Job`, run => jobLink(run.job)],
+  [t`Started`, run => time(run.claimed)],
+  [t`Node`, run => run.node, '.wide'],
+  [t`Started by`, causeText, '.wide'],
+]);

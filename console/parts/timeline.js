@@ -1,0 +1,84 @@
+// Past, present and next starts of the jobs that are active around now.
+
+import { get, path } from '../core/api.js';
+import { h } from '../core/dom.js';
+import { listen } from '../core/feed.js';
+import { Live } from '../core/live.js';
+import { choice } from '../core/place.js';
+import { t } from '../core/texts.js';
+import { MINUTE, iso, lengthText, now, offset, timeText, wall } from '../core/time.js';
+import { card, empty, jobLink, link, loaded, narrow, switcher } from './elements.js';
+import { briefText, icon, lengthOf, runMark, stateText } from './states.js';
+
+/** @typedef {{ name: string, runs: BriefRun[], starts: number[] }} Row */
+
+const [ROWS, RUNS, STARTS] = [12, 150, 100];
+const SPANS = [6, 60, 360, 1440];
+/** How much of the width is the past. */
+const PAST = 0.65;
+const span = () => (SPANS.find(minutes => minutes === Number(choice('minutes'))) ?? 60) * MINUTE;
+
+/** @returns {Promise<Row[]>} */
+async function load() {
+  const lists = await Promise.all([{ filter: 'state:running', limit: 4 }, { sort: 'next', limit: 4 }, { sort: '-last', limit: ROWS }]
+    .map(query => get('jobs', { ...query, fields: 'name' })));
+  const names = [...new Set(lists.flatMap(list => list.items).map(job => job.name))].slice(0, ROWS).sort();
+  const rows = await Promise.allSettled(names.map(async name => {
+    const [past, coming] = await Promise.all([
+      get('runs', { job: name, limit: RUNS }), get(path`jobs/${name}/next`, { n: STARTS, to: iso(now() + span()) }),
+    ]);
+    const resumes = coming.paused ? Date.parse(coming.paused.until) : 0;
+    return { name, runs: past.items, starts: coming.items.map(Date.parse).filter((/** @type {number} */ start) => start > resumes) };
+  }));
+  return rows.flatMap(row => (row.status === 'fulfilled' ? [row.value] : []));
+}
+
+/** @param {Row[]} rows */
+function chart(rows) {
+  const [present, width] = [now(), span()];
+  const [from, step] = [present - width * PAST, width / 6];
+  const at = (/** @type {number} */ time) => `${(100 * Math.max(0, time - from)) / width}%`;
+  const ticks = [1, 2, 3, 4, 5, 6].map(number => from - ((from + offset(from)) % step) + number * step);
+  const track = (/** @type {Row} */ { runs, starts }) => h('.track',
+    runs.map(run => {
+      const [start, end] = [Date.parse(run.claimed), Date.parse(run.claimed) + lengthOf(run)];
+      return end > from && runMark(run, { left: at(start), width: at(from + end - Math.max(start, from)) });
+    }),
+    starts.map(start => start > present && start < from + width && h('i.coming', { style: { left: at(start) } })),
+    starts.length === STARTS && h('i.more', { style: { left: at(starts[STARTS - 1]) } }),
+    h('span.unseen', runs[0] && briefText(runs[0]), ' ', starts[0] && t`Next: ${timeText(starts[0])}`));
+  return h('.timeline',
+    h('.axis', { 'aria-hidden': true },
+      ticks.map(tick => h('span', { style: { left: at(tick) } }, Math.abs(tick - present) > step / 2 && tick < from + 0.93 * width && wall(tick).slice(11, 16))),
+      h('span.busy', { style: { left: at(present) } }, t`now`)),
+    rows.map(row => h('.lane', { key: row.name }, h('.line', icon(row.runs[0]?.state), jobLink(row.name)), track(row))));
+}
+
+/** Returns what draws the timeline. Events of runs go straight into it. */
+export function timeline() {
+  /**
+   * What the feed has told since the rows were asked for.
+   * @type {Map<string, Run>}
+   */
+  const recent = new Map();
+  const put = (/** @type {Row[]} */ rows, /** @type {Run} */ run) => {
+    const row = rows.find(({ name }) => name === run.job);
+    if (row) row.runs = [run, ...row.runs.filter(({ id }) => id !== run.id)].slice(0, RUNS);
+  };
+  const rows = new Live(async () => {
+    recent.clear();
+    const fresh = await load();
+    for (const run of recent.values()) put(fresh, run);
+    return fresh;
+  }, ['job']);
+  listen('run', run => {
+    if (recent.size < 1000) recent.set(run.id, run);
+    put(rows.value ?? [], run);
+  });
+  const legend = () => h('.row.legend',
+    [['good', 'succeeded'], ['bad', 'failed'], ['held', 'killed'], ['busy', 'running']].map(([look, state]) => h('span', h(`i.mark.${look}`), stateText(state))),
+    h('span', h('i.coming'), t`To come`), link(t`All runs`, 'runs'));
+  return () => card(t`Around now`,
+    loaded(rows, value => (value.length ? [chart(value), legend()] : empty(t`There are no jobs yet.`))),
+    switcher(SPANS.map(minutes => [String(minutes), lengthText(minutes * MINUTE)]), String(span() / MINUTE), minutes => narrow(rows, { minutes })));
+}

@@ -1,0 +1,111 @@
+// The editor of a job.
+
+import { Problem, get, path, send } from '../core/api.js';
+import { h } from '../core/dom.js';
+import { Live } from '../core/live.js';
+import { go, tenant } from '../core/place.js';
+import { said, t } from '../core/texts.js';
+import { clock } from '../core/time.js';
+import { Draft } from '../editor/draft.js';
+import { sections, tasks, timing } from '../editor/fields.js';
+import { controls } from '../editor/form.js';
+import { loadPreview, showPreview } from '../editor/preview.js';
+import { review } from '../editor/saving.js';
+import { valueAt, withValue } from '../editor/spec.js';
+import { button, card, heading, input, link, loaded, switcher } from '../parts/elements.js';
+import { Log } from '../parts/log.js';
+import { icon, outcomeText } from '../parts/states.js';
+
+const TYPING_MS = 250;
+
+/**
+ * Runs what is not saved, and returns what draws that run.
+ * @param {Draft} draft
+ */
+async function tryOut(draft) {
+  await draft.read();
+  const { run: id } = await send('POST', 'runs', { spec: draft.spec });
+  if (!id) throw new Problem({ detail: t`No node has taken the run. Check where the job may run.` });
+  const [run, log] = [new Live(() => get(path`runs/${id}`), ['run']), new Log(id, true)];
+  return () => h('.stack', { key: id, mounted: (/** @type {Element} */ node) => node.scrollIntoView() },
+    h('.line.lead', { role: 'status' }, run.value && [icon(run.value.state), link(outcomeText(run.value), 'run', id)]), log.draw());
+}
+
+/**
+ * Returns what draws the form.
+ * @param {Draft} draft
+ * @param {(fields: Partial<Draft>) => void} change
+ * @param {Live<unknown>} check
+ */
+function form(draft, change, check) {
+  /**
+   * What was typed for the other kinds of task.
+   * @type {Mapping}
+   */
+  const aside = {};
+  let kind = 'shell';
+  const pick = (/** @type {string} */ other) => {
+    aside[kind] = draft.spec[kind];
+    change({ spec: withValue(withValue(draft.spec, [kind], undefined), [other], aside[other]) });
+    kind = other;
+  };
+  /** @param {import('../editor/fields.js').Field[]} fields */
+  const show = fields => controls(fields, draft.spec, spec => change({ spec }), check.problem);
+  /** @param {[string, import('../editor/fields.js').Field[]]} section */
+  const fold = ([title, fields]) => {
+    const count = fields.filter(([name]) => valueAt(draft.spec, name.split('.')) !== undefined).length;
+    return fields.length > 0 && h('details', h('summary', title, count > 0 && h('span.chip', count)), show(fields));
+  };
+  return () => {
+    kind = Object.keys(tasks()).find(name => name in draft.spec) ?? kind;
+    const { fields, main } = tasks()[kind];
+    return [
+      !draft.base && input(t`Name`, 'name', { draft: draft.name, required: true, placeholder: 'billing/report', oninput: e => change({ name: e.target.value }) }),
+      switcher(Object.entries(tasks()).map(([name, task]) => [name, task.label]), kind, pick),
+      show(fields.slice(0, main)), show(timing()), h('div', fold([t`More about the task`, fields.slice(main)]), sections().map(fold)),
+    ];
+  };
+}
+
+/** @param {Draft} draft */
+function editor(draft) {
+  const preview = new Live(() => draft.read().then(() => loadPreview(draft.spec, draft.base)));
+  const check = new Live(async () => {
+    await draft.read();
+    const isBegun = draft.yaml !== undefined || Object.keys(tasks()).some(kind => kind in draft.spec);
+    return isBegun && send('POST', 'apply', { items: [{ name: draft.name || 'unnamed', spec: draft.spec }] }, { query: { dry_run: 1 } });
+  });
+  const change = (/** @type {Partial<Draft>} */ fields) => {
+    Object.assign(draft, fields).keep();
+    for (const live of [preview, check]) live.reload(TYPING_MS);
+  };
+  const cancel = () => {
+    draft.discard();
+    go(draft.base ? 'job' : 'jobs', draft.base?.name);
+  };
+  const fields = form(draft, change, check);
+  /** @type {() => Child} */
+  let trial = () => null;
+  return () => [
+    h('.columns',
+      h('form.card', { onsubmit: () => review(draft) },
+        h('.row.end', switcher([['form', t`Form`], ['yaml', 'YAML']], draft.yaml === undefined ? 'form' : 'yaml', view => draft.show(view))),
+        draft.yaml === undefined ? fields()
+          : h('textarea.tall', { 'aria-label': 'YAML', spellcheck: 'false', draft: draft.yaml, oninput: e => change({ yaml: e.target.value }) }),
+        h('.row', h('button.primary', t`Save`), button(t`Try it once`, async () => (trial = await tryOut(draft))), button(t`Cancel`, cancel, '.plain')),
+        check.problem?.errors.filter(({ pointer }) => !pointer.endsWith('/schedule')).map(({ pointer, detail }) =>
+          h('.refusal', `${pointer.replace(/^#\/items\/0\/(spec\/)?/, '').replaceAll('/', '.')}: ${said(detail)}`))),
+      card(t`Next starts`, loaded(preview, showPreview))),
+    trial(),
+  ];
+}
+
+/** @type {View} */
+export function edit(name) {
+  /** @type {(() => Child) | undefined} */
+  let draw;
+  const source = new Live(() => get(name ? path`jobs/${name}` : path`tenants/${tenant()}`));
+  const begin = (/** @type {Job} */ found) =>
+    editor(name ? new Draft(found, found.spec) : new Draft(undefined, { time_zone: clock.zone, ...found.spec.defaults }));
+  return () => [heading(name ? t`Edit ${name}` : t`New job`), loaded(source, found => (draw ??= begin(found))())];
+}

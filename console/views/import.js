@@ -1,0 +1,50 @@
+// A crontab moves in: pasted, told line by line, and then made into jobs.
+
+import { send } from '../core/api.js';
+import { h } from '../core/dom.js';
+import { Live } from '../core/live.js';
+import { go } from '../core/place.js';
+import { said, t } from '../core/texts.js';
+import { clock } from '../core/time.js';
+import { controls } from '../editor/form.js';
+import { jobsText, whereOf } from '../parts/actions.js';
+import { button, card, heading, loaded, table } from '../parts/elements.js';
+import { notify } from '../parts/overlays.js';
+
+/** @returns {import('../editor/fields.js').Field[]} */
+const fields = () => [
+  ['text', t`Paste what crontab -l prints`, 'code', '30 2 * * * /opt/backup.sh'], ['prefix', t`Before each name`, 'text', 'web1/'],
+  ['time_zone', t`Time zone`, ['UTC', ...Intl.supportedValuesOf('timeZone')]], ['where', t`Nodes or tags; empty for any node`],
+  ['user', t`User`], ['user_field', t`Each line names its user`, 'flag'],
+];
+
+/** @type {View} */
+export function importCrontab() {
+  /** @type {Mapping} */
+  let wishes = { time_zone: clock.zone };
+  const plan = new Live(async () => {
+    const body = { ...wishes, where: wishes.where && whereOf(wishes.where) };
+    return wishes.text ? { body, ...await send('POST', 'import:crontab', body, { query: { dry_run: 1 } }) } : null;
+  });
+  const change = (/** @type {Mapping} */ next) => {
+    [wishes, plan.value] = [next, undefined];
+    plan.reload(250);
+  };
+  const apply = async () => {
+    const { items } = await send('POST', 'import:crontab', plan.value.body);
+    notify(t`Imported ${jobsText(items.length)}. Take the lines out of cron, or they run twice.`);
+    go('jobs', '', { sort: '-updated' });
+  };
+  /** @param {Mapping} line */
+  const outcome = ({ job, words, action, notes }) => [
+    job && [h('b', job), ' ', h('span.chip', said(action)), h('small', words)],
+    notes.map((/** @type {string} */ note) => h(action === 'refuse' ? 'small.bad' : 'small', said(note))),
+  ];
+  return () => [
+    heading(t`Import a crontab`), h('.card', controls(fields(), wishes, change)),
+    loaded(plan, value => value && card(t`What will happen`,
+      table(value.lines, [[t`Line`, line => h('code', line.text)], [t`Job`, outcome]]),
+      value.refused > 0 && h('span.bad', t`Lines left out: ${value.refused}`),
+      value.items.length > 0 && button(t`Import ${jobsText(value.items.length)}`, apply, '.primary'))),
+  ];
+}

@@ -1,0 +1,76 @@
+// The members: how they stand, who sees whom, and draining.
+
+import { get, path, send } from '../core/api.js';
+import { h } from '../core/dom.js';
+import { refresh } from '../core/feed.js';
+import { Live } from '../core/live.js';
+import { mayOnCluster } from '../core/place.js';
+import { t } from '../core/texts.js';
+import { timeText } from '../core/time.js';
+import { button, card, heading, input, link, loaded, sentence, table } from '../parts/elements.js';
+import { ask } from '../parts/overlays.js';
+import { icon } from '../parts/states.js';
+
+/**
+ * Shape and word.
+ * @param {string} [state]
+ * @returns {[string, string]}
+ */
+const look = state => (state === 'alive' ? ['succeeded', t`Alive`] : state === 'suspect' ? ['timed-out', t`Suspect`]
+  : state === 'failed' ? ['failed', t`Down`] : state === 'left' ? ['killed', t`Left`] : ['new', t`Unknown`]);
+
+/** @param {Member} node */
+const drain = node => ask(t`Drain ${node.name}`, () => [
+  h('p', t`It starts nothing more. Runs under way: ${node.open_runs}.`),
+  input(t`Kill what is left after (optional)`, 'deadline', { placeholder: '30m' }),
+], t`Drain`, ({ deadline }) => send('POST', path`nodes/${node.name}:drain`, deadline ? { deadline } : {}));
+
+/** @param {Member} member */
+function standing({ state, draining, deadline, open_runs, troubles }) {
+  const [shape, word] = state === 'alive' && draining ? ['paused', open_runs ? t`Draining` : t`Drained`] : look(state);
+  return [
+    h('.line', icon(shape), word), deadline && open_runs > 0 && h('small', t`Runs are killed at ${timeText(deadline)}`),
+    troubles.map(trouble => h('small.bad', sentence(trouble))),
+  ];
+}
+
+/** @param {Member[]} members */
+const memberTable = members => table(members, [
+  [t`Name`, ({ name, role, address, tags }) => [
+    h('b', name), ' ', role === 'master' && h('span.chip', t`Master`), Object.entries(tags).map(tag => h('span.chip', tag.join('='))), h('small', address),
+  ]],
+  [t`State`, standing],
+  [t`Runs`, ({ name, load, open_runs }) => load && [
+    link(t`${open_runs} of ${load.slots}`, 'runs', '', { node: name, state: 'running' }), h('progress', { max: load.slots, value: open_runs, 'aria-label': t`Runs` }),
+  ], '.wide'],
+  [t`Version`, member => member.version, '.wide'],
+  [t`Clock`, ({ clock_offset_ms: offset }) => (offset === null ? '–' : [offset > 0 && '+', t`${offset} ms`]), '.wide'],
+  mayOnCluster('operator') && ['', node => node.role === 'node' && (node.draining
+    ? button(t`Undrain`, () => send('POST', path`nodes/${node.name}:undrain`).then(refresh), '', { 'aria-label': t`Undrain ${node.name}` })
+    : button(t`Drain`, () => drain(node), '', { 'aria-label': t`Drain ${node.name}` })), '.tight'],
+]);
+
+/**
+ * Of a large cluster, only the members that somebody does not see.
+ * @param {{ name: string, sees: Record<string, string> | null }[]} views
+ */
+function matrix(views) {
+  const all = [...new Set(views.flatMap(view => Object.keys(view.sees ?? {})))].sort();
+  const doubted = all.filter(name => views.some(view => view.sees?.[name] !== 'alive'));
+  const names = all.length > 12 ? doubted.slice(0, 12) : all;
+  return [
+    h('p.quiet', doubted.length ? t`Each row tells what one member believes of the others.` : t`Every member sees every other.`),
+    names.length > 0 && h('.matrix', { tabindex: 0, role: 'group', 'aria-label': t`Who sees whom` }, h('table',
+      h('tr', h('td'), names.map(name => h('th', { scope: 'col' }, name))),
+      views.map(view => h('tr', h('th', { scope: 'row' }, view.name), names.map(name => h('td', icon(...look(view.sees?.[name])))))))),
+  ];
+}
+
+/** @type {View} */
+export function nodes() {
+  const members = new Live(() => get('cluster/members'), ['node', 'run'], 5000);
+  const views = new Live(() => get('cluster/views'), [], 5000);
+  return () => [
+    heading(t`Nodes`), h('.card', loaded(members, ({ items }) => memberTable(items))), card(t`Who sees whom`, loaded(views, ({ items }) => matrix(items))),
+  ];
+}

@@ -1,0 +1,74 @@
+// One run: why it ended so, and what it printed.
+
+import { get, path, send } from '../core/api.js';
+import { h } from '../core/dom.js';
+import { Live } from '../core/live.js';
+import { choice, may } from '../core/place.js';
+import { t } from '../core/texts.js';
+import { lengthText } from '../core/time.js';
+import { allFields } from '../editor/fields.js';
+import { specFacts } from '../editor/form.js';
+import { start } from '../parts/actions.js';
+import { button, card, facts, heading, input, jobLink, link, loaded, sentence, time } from '../parts/elements.js';
+import { Log } from '../parts/log.js';
+import { ask } from '../parts/overlays.js';
+import { causeText, icon, outcomeText, runTable } from '../parts/states.js';
+
+/** @param {Run} run */
+const kill = run => ask(t`Kill this run of ${run.job}?`,
+  () => [h('p', t`Its processes get TERM, and after the grace KILL.`), input(t`Grace before KILL`, 'grace', { placeholder: t`As the job says` })],
+  t`Kill`, ({ grace }) => send('POST', path`runs/${run.id}:kill`, grace ? { grace } : {}));
+
+/**
+ * What shells mean by some exit codes.
+ * @param {Run} run
+ */
+const meaning = ({ exit }) => exit?.kind === 'code' && { 126: t`The command cannot be executed.`, 127: t`The command was not found.` }[exit.value];
+
+/**
+ * @param {Run} run
+ * @param {string} [zone]
+ */
+function course(run, zone) {
+  const delay = lengthText(Date.parse(run.claimed) - Date.parse(run.instant));
+  return h('ol.course',
+    h('li', h('small', t`Due`), time(run.instant, zone), h('small', causeText(run))),
+    h('li', h('small', t`Started`), time(run.claimed), h('small', link(t`On ${run.node}, ${delay} later`, 'why', run.job, { at: run.instant }))),
+    run.kill && h('li', h('small', t`Kill`), time(run.kill.at), h('small', run.kill.by)),
+    h('li', h('small', t`Ended`), run.finished ? time(run.finished) : '…'));
+}
+
+/**
+ * Returns what draws all that needs the run to be known.
+ * @param {Run} first
+ */
+function details({ id, job, instant, claimed, state }) {
+  const log = new Log(id, state !== 'succeeded', choice('line') ? Number(choice('line')) || 0 : undefined);
+  const attempts = new Live(() => get('runs', { job, instant }), ['run']);
+  /** @type {Live<Page<Mapping>>} */
+  const versions = new Live(() => get(path`jobs/${job}/versions`));
+  const limits = allFields().filter(([name]) => /^(timeout|kill_grace|retries|keep\.log|shell\.(command|limits)|http\.url|sql\.statement)/.test(name));
+  return (/** @type {Run} */ run) => {
+    const spec = versions.value?.items.find(old => Date.parse(old.updated) <= Date.parse(claimed))?.spec;
+    const action = run.state === 'running' ? button(t`Kill`, () => kill(run), '.bad')
+      : !versions.value?.items[0].deleted && button(t`Start again`, () => start(job), '.primary');
+    return [
+      h('.heading',
+        h('.verdict', icon(run.state), h('div', jobLink(job), h('h1', outcomeText(run)), h('p', meaning(run) || sentence(run.reason.replace(/^exit \d+$/, ''))))),
+        may('operator') && action),
+      run.state === 'running' && run.progress && h('label.line', h('progress', { max: 100, value: run.progress.percent }), run.progress.text),
+      course(run, spec && (spec.time_zone ?? 'UTC')), log.draw(),
+      attempts.value?.items.length > 1 && card(t`Attempts`, runTable(attempts.value.items)),
+      run.results && card(t`Results`, facts(Object.entries(run.results))),
+      spec && card(t`Task and limits`, specFacts(limits, spec)),
+    ];
+  };
+}
+
+/** @type {View} */
+export function run(id) {
+  const run = new Live(() => get(path`runs/${id}`), ['run'], 2000);
+  /** @type {((run: Run) => Child) | undefined} */
+  let draw;
+  return () => [!run.value && heading(t`Run`), loaded(run, value => (draw ??= details(value))(value))];
+}

@@ -1,0 +1,106 @@
+"""Debian's Chromium at a cluster's console."""
+
+import re
+import subprocess
+from contextlib import contextmanager
+
+from axe_core_python.sync_playwright import Axe
+from playwright.sync_api import expect, sync_playwright
+
+from cluster import ROOT, eventually
+
+expect.set_options(timeout=20_000)
+
+
+@contextmanager
+def chromium():
+    subprocess.run([ROOT / "testnet/packages", "chromium", "fonts-inter", "fonts-noto-cjk"], check=True)
+    with sync_playwright() as playwright:
+        yield playwright.chromium.launch(executable_path="/usr/bin/chromium")
+
+
+class Tab:
+    """A page that is signed in by a link, and notes whatever the browser complains of."""
+
+    def __init__(self, browser, cluster, token=None, url=None, **options):
+        self.url, self.faults, self.expected = url or cluster.url, [], "^$"
+        self.context = browser.new_context(
+            **{"locale": "en-GB", "timezone_id": "Europe/Berlin", "viewport": {"width": 1280, "height": 860}} | options
+        )
+        self.page = self.context.new_page()
+        self.page.on("console", lambda message: message.type in ("error", "warning") and self.complain(message.text))
+        self.page.on("pageerror", lambda error: self.complain(error.stack))
+        answer = cluster.session.post(f"{self.url}/v1/sessions:link", headers={"Authorization": f"Bearer {token or cluster.token}"})
+        self.page.goto(answer.json()["link"])
+        self.page.get_by_role("button").click()
+        self.settle()
+
+    def __enter__(self):
+        return self
+
+    def __exit__(self, failure, *_):
+        if failure and not self.page.is_closed():
+            self.picture("failure")
+        self.context.close()
+        assert not self.faults, "\n".join(dict.fromkeys(self.faults))
+
+    def complain(self, text):
+        if not re.search(self.expected, text):
+            self.faults.append(f"{self.page.url}: {text}")
+
+    def expect_refusal(self, status):
+        """Chromium logs every refused request as an error."""
+        self.expected += f"|^Failed to load resource.*({status})"
+
+    def open(self, address):
+        self.page.goto(f"{self.url}/#/{address}")
+        self.settle()
+
+    def settle(self):
+        expect(self.page.locator("nav")).to_be_visible()
+        expect(self.page.locator(".loading")).to_have_count(0)
+
+    def sees(self, text, within="body"):
+        expect(self.page.locator(within).first).to_contain_text(text)
+
+    def reach(self, element):
+        """Presses Tab until the element has the focus."""
+        expect(element).to_be_visible()
+        for _ in range(150):
+            if element.evaluate("element => element === document.activeElement"):
+                return
+            self.page.keyboard.press("Tab")
+        raise AssertionError(f"the keyboard does not reach {element}")
+
+    def front(self):
+        dialog = self.page.locator("dialog")
+        return dialog if dialog.count() else self.page
+
+    def press(self, name, role="button", within=None):
+        self.reach((within or self.front()).get_by_role(role, name=name, exact=True).first)
+        self.page.keyboard.press("Space" if role in ("checkbox", "radio") else "Enter")
+
+    def type(self, label, text, then=None):
+        self.reach(self.front().get_by_label(re.compile(f"^{label}")).and_(self.page.locator("input, textarea")).first)
+        self.page.keyboard.press("Control+A")
+        self.page.keyboard.insert_text(text)
+        if then:
+            self.page.keyboard.press(then)
+
+    def until(self, script, seconds=30):
+        return eventually(lambda: self.page.evaluate(script), seconds)
+
+    def picture(self, name, folder=".build/console", whole=True):
+        self.page.screenshot(path=ROOT / folder / f"{name}.png", full_page=whole, caret="initial")
+
+    def examine(self, name):
+        """Keeps a picture, and notes what axe finds, a page that is too wide, and markup that was text."""
+        self.picture(name)
+        if not self.page.evaluate("'axe' in window"):
+            self.page.evaluate(Axe().axe_script)
+        for fault in self.page.evaluate("axe.run({ preload: false, resultTypes: ['violations'] }).then(found => found.violations)"):
+            self.faults.append(f"{name}: {fault['id']}: {fault['nodes'][0]['html'][:150]}")
+        if self.page.evaluate("document.documentElement.scrollWidth > innerWidth"):
+            self.faults.append(f"{name}: wider than its window")
+        if self.page.locator("body img").count():
+            self.faults.append(f"{name}: text has become an element")

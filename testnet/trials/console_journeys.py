@@ -1,0 +1,282 @@
+"""What people come to the console for, by keyboard alone. Each journey gets a tab at the overview."""
+
+import re
+import subprocess
+
+from playwright.sync_api import expect
+
+from browser import Tab
+from cluster import ROOT, eventually, free_port, is_listening
+from showcase import finish, job_path, start
+
+JOURNEYS = []
+
+
+def journey(steps):
+    JOURNEYS.append(steps)
+
+
+def spec_of(cluster, name):
+    return cluster.ask("GET", job_path(name))["spec"]
+
+
+@journey
+def why_did_it_fail_and_start_it_again(tab, cluster):
+    tab.press("Log", "link", tab.page.locator(".troubles li", has_text="close-day"))
+    tab.sees("Failed with exit 3", "h1")
+    tab.sees("error:", ".log .ansi1")
+    tab.press(re.compile("Reading the ledgers"))
+    expect(tab.page.locator(".log")).not_to_contain_text("lisbon")
+    failed = tab.page.url
+    tab.press("Start again")
+    expect(tab.page).not_to_have_url(failed)
+    tab.sees("admin, by hand")
+
+
+@journey
+def from_a_sentence_to_the_first_run(tab, cluster):
+    tab.press("Jobs", "link")
+    tab.press("New job", "link")
+    tab.type("Name", "greet")
+    tab.type("Command", "echo hello $((6 * 7))")
+    tab.type("Schedule", "every day at 2:30am")
+    tab.sees("clocks of Europe/Berlin go forward")
+    tab.sees("In the same minute as")
+    tab.press("Try it once")
+    tab.sees("hello 42", ".log")
+    tab.examine("editor-tried")
+    assert not cluster.ask("GET", "jobs", q="unsaved")["items"]
+    tab.page.reload()
+    tab.type("Schedule", "every 2 seconds", "Enter")
+    tab.sees("Succeeded in")
+    assert spec_of(cluster, "greet")["schedule"] == "*/2 * * * * *"
+    cluster.ask("DELETE", "jobs/greet")
+    tab.expect_refusal(404)
+
+
+@journey
+def edit_yaml_while_somebody_else_is_faster(tab, cluster):
+    cluster.add({"shared": {"shell": "true", "owner": "ada"}})
+    tab.open("edit/shared")
+    tab.press("YAML")
+    tab.expect_refusal(422)
+    tab.type("YAML", "spec: {shell: 'true', timeuot: 1m}")
+    tab.sees("timeout", ".refusal")
+    tab.examine("editor-wrong")
+    tab.type("YAML", "spec: {shell: echo mine, owner: li, timeout: 1m}")
+    tab.press("Form")
+    expect(tab.page.locator("[name='shell.command']")).to_have_value("echo mine")
+    cluster.add({"shared": {"shell": "true", "owner": "bo", "retries": 2}})
+    tab.press("Save")
+    tab.press("Mine: li", "radio")
+    tab.page.keyboard.press("ArrowDown")
+    tab.examine("editor-merge")
+    tab.press("Merge")
+    tab.sees("echo mine", "dialog")
+    tab.press("Save")
+    tab.sees("History")
+    assert spec_of(cluster, "shared") == {"shell": "echo mine", "owner": "bo", "timeout": "1m", "retries": 2}
+
+
+@journey
+def move_in_a_crontab(tab, cluster):
+    tab.open("jobs")
+    tab.press("Import a crontab", "link")
+    tab.type("Paste", "MAILTO=ops\n30 2 1 1 * /opt/rotate.sh\n@reboot /opt/warm\n0 6 1 1 * echo '<img src=x>'\n")
+    tab.type("Before each name", "web1/")
+    tab.sees("web1/opt-rotate")
+    tab.sees("Lines left out: 1")
+    tab.examine("import-plan")
+    tab.press("Import 2 jobs")
+    tab.sees("Imported 2 jobs")
+    assert spec_of(cluster, "web1/opt-rotate")["time_zone"] == "Europe/Berlin"
+
+
+@journey
+def change_many_and_undo(tab, cluster):
+    def count(terms):
+        return cluster.ask("GET", "jobs", filter=f"many/ {terms}")["total"]
+
+    cluster.add({f"many/{n:02}": {"shell": "true"} for n in range(55)})
+    tab.open("jobs")
+    tab.type("Filter", "many/5")
+    tab.sees("5 jobs", "main [role=status]")
+    expect(tab.page.locator("tbody tr")).to_have_count(5)
+    tab.press("Select this page", "checkbox")
+    tab.examine("jobs-selected")
+    changes = ("Pause", "Reason", "disk", "state:paused"), ("Label", "Add", "x", "label:x"), ("Move", "Nodes", "n2", "node:n2")
+    for verb, label, text, term in changes:
+        tab.press(verb)
+        tab.type(label, text, "Enter")
+        tab.sees(re.compile("(Paused|Changed) 5 jobs"), ".notices")
+        assert count(term) == 5
+        tab.press("Undo")
+        tab.sees("Undone for 5 jobs")
+        assert count(term) == 0
+    tab.type("Filter", "many/")
+    tab.page.get_by_text("Next page").press("Enter")
+    expect(tab.page.locator("tbody tr")).to_have_count(5)
+    tab.press("Select all 55")
+    tab.sees("55 selected")
+    tab.press("Delete")
+    tab.press("Delete")
+    tab.sees("Deleted 55 jobs")
+    assert count("") == 0
+    tab.page.keyboard.press("Control+z")
+    tab.sees("Undone for 55 jobs")
+    assert count("") == 55
+
+
+@journey
+def follow_and_kill(tab, cluster):
+    cluster.add({"endless": {"shell": "seq 20000; for n in $(seq 999); do echo tick $n; sleep 0.2; done"}})
+    tab.page.keyboard.press("Control+k")
+    tab.type("Find a job", "endless", "Enter")
+    tab.sees("endless", "h1")
+    tab.press("Start now")
+    expect(tab.page.get_by_text("tick 25", exact=True)).to_be_in_viewport()
+    tab.type("Find in the log", "12345", "Enter")
+    tab.sees("1 of 1")
+    tab.reach(tab.page.locator(".log [aria-current] a"))
+    tab.page.keyboard.press("Enter")
+    tab.page.reload()
+    expect(tab.page.locator(".log [aria-current]", has_text="12345")).to_be_in_viewport()
+    tab.examine("run-running")
+    tab.press("Kill")
+    tab.press("Kill")
+    tab.sees("Killed by admin", "h1")
+
+
+@journey
+def scroll_back_over_what_a_log_has_dropped(tab, cluster):
+    cluster.add({"cut": {"shell": "seq -f 'line %g' 90000", "keep": {"log": "256KB"}}})
+    tab.open(f"run/{finish(cluster, 'cut')}")
+    tab.sees("bytes in the middle were dropped")
+    tab.press("End")
+    tab.sees("line 90000", ".log")
+    tab.until("document.querySelector('.log').scrollTo(0, 0), document.querySelector('.lines span').textContent === 'line 1'")
+
+
+@journey
+def ask_why_not_and_run_it_after_all(tab, cluster):
+    cluster.add({"yearly": {"shell": "true", "schedule": "0 6 1 7 *"}})
+    tab.open("why/yearly")
+    tab.page.get_by_label("Due").fill("2020-07-01T08:00")
+    tab.sees("The job did not exist yet")
+    tab.examine("why-advice")
+    tab.press("Run it after all")
+    tab.press("Start")
+    tab.sees("A backfill")
+
+
+@journey
+def drain_a_node_with_a_deadline(tab, cluster):
+    cluster.add({"bound": {"shell": "sleep 600", "where": {"nodes": ["n2"]}}})
+    run = start(cluster, "bound")
+    tab.press("Nodes", "link")
+    tab.sees("Every member sees every other")
+    tab.press("Drain n2")
+    tab.type("Kill what is left", "2s", "Enter")
+    tab.sees("Drained")
+    assert cluster.ask("GET", f"runs/{run}")["state"] == "killed"
+    tab.press("Undrain n2")
+    expect(tab.page.locator("main")).not_to_contain_text("Drained")
+
+
+@journey
+def add_holidays_from_a_file(tab, cluster):
+    tab.open("calendar/workdays?year=2030")
+    tab.sees("253 days")
+    tab.press("Add holidays")
+    text = b"BEGIN:VCALENDAR\nBEGIN:VEVENT\nDTSTART;VALUE=DATE:20301003\nSUMMARY:Unity\nEND:VEVENT\nEND:VCALENDAR\n"
+    tab.page.get_by_label("An iCalendar file").set_input_files({"name": "de.ics", "mimeType": "text/calendar", "buffer": text})
+    tab.press("Read")
+    tab.sees("252 days")
+    tab.press("Save")
+    eventually(lambda: "2030-10-03" in cluster.ask("GET", "calendars/workdays")["spec"]["exclude"])
+
+
+@journey
+def invite_a_reader_who_is_offered_nothing_else(tab, cluster):
+    tab.open("tenants")
+    tab.press("Edit")
+    tab.type("Jobs", "5000", "Enter")
+    tab.sees("of 5,000")
+    tab.open("access")
+    tab.press("New token")
+    tab.type("Name", "deploy", "Enter")
+    tab.sees("rota_", "dialog pre")
+    tab.press("Cancel")
+    tab.press("Invite a user")
+    tab.type("Name", "grace", "Enter")
+    tab.page.goto(tab.page.locator("dialog pre").inner_text())
+    tab.examine("welcome")
+    tab.type("Choose a password", "correct horse battery", "Enter")
+    tab.settle()
+    for address in "", "jobs", "job/shop/stock", "nodes", "calendar/workdays", "tenants", "audit":
+        tab.open(address)
+        assert not tab.page.locator("a, button", has_text=re.compile("^(Start|Edit|Delete|New|Drain|Access|Pause$)")).count(), address
+    tab.sees("Your role does not allow this")
+    tab.examine("not-allowed")
+    tab.open("account")
+    tab.expect_refusal(401)
+    tab.press("Sign out")
+    tab.sees("Sign in", "h1")
+    tab.examine("sign-in")
+
+
+@journey
+def eight_tabs_share_one_feed(tab, cluster):
+    feeds = []
+    tab.context.on("request", lambda request: "/v1/events" in request.url and request.frame.page != tab.page and feeds.append(request))
+    others = [tab.context.new_page() for _ in range(7)]
+    for page in others:
+        page.goto(f"{tab.url}/#/jobs?filter=news")
+        expect(page.locator("main")).to_contain_text("No job matches")
+    for number in 0, 1:
+        cluster.add({f"news{number}": {"shell": "true"}})
+        for page in others:
+            expect(page.locator("main")).to_contain_text(f"news{number}", timeout=8000)
+        assert len(feeds) == number, "another tab takes over only when the first has gone"
+        tab.page.close()
+
+
+@journey
+def behind_a_proxy_under_a_path(tab, cluster):
+    subprocess.run([ROOT / "testnet/packages", "nginx-light"], check=True)
+    documented = re.search(r"```nginx\n(.*?)```", (ROOT / "docs/console.md").read_text(), re.S)[1]
+    port, settings = free_port(), cluster.folder / "nginx.conf"
+    server = f"listen 127.0.0.1:{port}; " + documented.replace("https://master:8470", cluster.url)
+    settings.write_text(f"daemon off; pid {settings}.pid; events {{}} http {{ access_log off; server {{ {server} }} }}")
+    with subprocess.Popen(["/usr/sbin/nginx", "-e", "stderr", "-c", settings]) as proxy:
+        try:
+            eventually(lambda: is_listening(port))
+            with Tab(tab.context.browser, cluster, url=f"http://127.0.0.1:{port}/ops/rota") as far:
+                far.open("job/shop/feeds")
+                far.press("Start now")
+                far.sees("done", ".log")
+        finally:
+            proxy.terminate()
+
+
+@journey
+def a_master_dies_under_an_open_page(tab, cluster):
+    tab.expect_refusal("net::ERR")
+    cluster.testnet("kill", "m1")
+    tab.sees("No news from the master")
+    tab.sees("Nothing is known", "h1")
+    tab.examine("overview-broken")
+    tab.press("Jobs", "link")
+    tab.sees("The master does not answer")
+    tab.examine("jobs-broken")
+    cluster.testnet("start", "m1")
+    tab.sees("backup/database")
+    expect(tab.page.locator(".banner")).to_have_count(0)
+    tab.open("")
+    cluster.testnet("kill", "n3")
+    tab.expect_refusal(503)
+    tab.sees("The cluster needs you", "h1")
+    tab.press("Nodes", "link")
+    tab.sees("Each row tells")
+    tab.examine("nodes-down")
+    cluster.testnet("start", "n3")
