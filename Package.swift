@@ -376,7 +376,7 @@ let package = Package(
         tests(of: "Gossip", on: ["GossipSimulator", "Vocabulary"]),
         tests(
             of: "LockLease",
-            on: ["Vocabulary", "Platform", "SQLite", "Postgres"],
+            on: ["Vocabulary", "Platform", "SQLite", "Postgres", "Manifests", "CronEval"],
             exclude: ["Golden"]
         ),
         tests(

@@ -8,8 +8,16 @@ final class Restriction: Sendable {
     let closures: Closures
     /// Added to every fire.
     let delay: Duration
+    /// Of a list of schedules: its fires are theirs, and the timing says nothing.
+    let alternatives: [Schedule]
 
-    private init(calendar: CalendarRule?, closures: Closures, delay: Duration) {
+    init(
+        calendar: CalendarRule?,
+        closures: Closures,
+        delay: Duration,
+        alternatives: [Schedule] = []
+    ) {
+        self.alternatives = alternatives
         self.calendar = calendar
         self.closures = closures
         self.delay = delay
@@ -34,7 +42,8 @@ final class Restriction: Sendable {
         self.init(
             calendar: other?.calendar,
             closures: other?.closures ?? Closures(),
-            delay: delay
+            delay: delay,
+            alternatives: other?.alternatives ?? []
         )
     }
 
@@ -73,6 +82,9 @@ final class Restriction: Sendable {
         of timing: Timing,
         by clock: WallClock
     ) -> Instant? {
+        guard alternatives.isEmpty else {
+            return alternatives.lazy.compactMap { $0.next(after: instant) }.min()
+        }
         guard let calendar else { return timing.next(after: instant, by: clock) }
         return timing.next(after: instant, by: clock, under: calendar)
     }
@@ -82,12 +94,16 @@ final class Restriction: Sendable {
         of timing: Timing,
         by clock: WallClock
     ) -> Instant? {
+        guard alternatives.isEmpty else {
+            return alternatives.lazy.compactMap { $0.previous(before: instant) }.max()
+        }
         guard let calendar else { return timing.previous(before: instant, by: clock) }
         return timing.previous(before: instant, by: clock, under: calendar)
     }
 
     private func ruledCount(in range: Range<Instant>, of timing: Timing, by clock: WallClock) -> Int
     {
+        guard alternatives.isEmpty else { return alternatives.countOnce(in: range) }
         guard let calendar else { return timing.count(in: range, by: clock) }
         return timing.count(in: range, by: clock, under: calendar)
     }
@@ -106,6 +122,6 @@ extension Restriction: Equatable {
     static func == (lhs: Restriction, rhs: Restriction) -> Bool {
         lhs === rhs
             || lhs.calendar == rhs.calendar && lhs.closures == rhs.closures
-                && lhs.delay == rhs.delay
+                && lhs.delay == rhs.delay && lhs.alternatives == rhs.alternatives
     }
 }

@@ -43,6 +43,28 @@ package struct Schedule: Equatable, Sendable {
         guard calendar == nil, jitter == nil || jitter == .zero,
             let rules = zones.rules(named: zone), let plain = PlainReader.read(text)
         else {
+            if case let texts = Self.alternatives(in: text), texts.count > 1 {
+                var all: [Self] = []
+                for text in texts {
+                    all.append(
+                        try Self(
+                            parsing: text,
+                            zone: zone,
+                            in: zones,
+                            seed: seed,
+                            anchor: anchor,
+                            clockChanges: clockChanges,
+                            calendar: calendar
+                        )
+                    )
+                }
+                self = Self(
+                    text,
+                    anyOf: all,
+                    delay: try Spread.delay(upTo: jitter ?? .zero, seed: seed)
+                )
+                return
+            }
             self = try Self.elaborate(
                 text: text,
                 zone: zone,
@@ -130,6 +152,24 @@ package struct Schedule: Equatable, Sendable {
         self.clock = clock
         self.restriction = restriction
         self.warningSet = warningSet
+    }
+
+    private init(_ text: String, anyOf all: [Self], delay: Duration) {
+        var warnings = all.reduce(into: WarningSet()) { $0.formUnion($1.warningSet) }
+        if !all.allSatisfy(\.neverFires) { warnings.remove(.neverFires) }
+        self.init(
+            text: text,
+            zoneName: all[0].zoneName,
+            timing: all[0].timing,
+            clock: all[0].clock,
+            restriction: Restriction(
+                calendar: all[0].restriction?.calendar,
+                closures: Closures(),
+                delay: delay,
+                alternatives: all
+            ),
+            warningSet: warnings
+        )
     }
 
     /// What is accepted but may surprise.

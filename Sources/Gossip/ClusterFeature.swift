@@ -31,10 +31,12 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case runEvents
     /// Claims obey a tenant's quotas, and skips may have them as their reason.
     case runQuotas
+    /// Chains, parts, pools, parameters, approvals, and runs that end as skipped.
+    case flows
 
     package var since: Release {
         switch self {
-        case .runEvents, .runQuotas: Release(0, 2, 0)
+        case .runEvents, .runQuotas, .flows: Release(0, 2, 0)
         }
     }
 }

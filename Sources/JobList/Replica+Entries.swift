@@ -32,8 +32,10 @@ package struct JobDefinition: Equatable, Sendable {
     package let name: ObjectKey
     package let digest: Digest
     package let spec: JobSpec
+    package let links: JobLinks
 
-    package init(name: ObjectKey, digest: Digest, spec: JobSpec) {
+    package init(name: ObjectKey, digest: Digest, spec: JobSpec, links: JobLinks = JobLinks()) {
+        self.links = links
         self.name = name
         self.digest = digest
         self.spec = spec
@@ -109,10 +111,12 @@ extension Replica {
                 )
                 guard let record = records.first else { continue }
                 found[uid] = Result { () throws(DocumentFaults) in
-                    JobDefinition(
+                    let job = try JobDocument.decodeBody(record.body)
+                    return JobDefinition(
                         name: record.key,
                         digest: record.digest,
-                        spec: try JobDocument.decodeBody(record.body).spec
+                        spec: job.spec,
+                        links: job.links
                     )
                 }
             }

@@ -198,8 +198,14 @@ package protocol LeaseStore: Sendable {
         _ job: ObjectKey,
         id: RequestID,
         author: String,
+        inputs: [String: String],
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger
+    /// Carries out `order` in one commit; answers the names of the jobs that it has changed.
+    func steer(
+        _ order: FlowOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> [String]
     /// Gives past instants of a job a run after all: one trigger each, in their order, all in one
     /// commit; answers what becomes of each instant, in the same order.
     ///
@@ -343,7 +349,7 @@ extension LeaseStore {
         id: RequestID,
         author: String
     ) async throws(StoreError) -> Trigger {
-        try await trigger(job, id: id, author: author, posting: [])
+        try await trigger(job, id: id, author: author, inputs: [:], posting: [])
     }
 
     package func backfill(

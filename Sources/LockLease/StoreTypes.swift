@@ -149,6 +149,7 @@ package struct JobGate: Equatable, Sendable {
     package var retries: RetryPolicy
     package var nodeLoss: NodeLossPolicy
     package var keep: Retention
+    package var flow: JobFlow?
 
     package init(
         isEnabled: Bool,
@@ -173,6 +174,11 @@ package struct JobGate: Equatable, Sendable {
             nodeLoss: job.spec.nodeLoss,
             keep: job.spec.keep
         )
+        flow = JobFlow(job)
+        // A refusal is final, and waiting for a person does no harm twice.
+        if case .approval = job.spec.task {
+            (retries, nodeLoss) = (RetryPolicy(), .retry(limit: 100))
+        }
     }
 }
 
@@ -190,6 +196,7 @@ package struct ClaimItem: Equatable, Sendable {
     package let subject: Subject
     /// The calendars that its instants were worked out by; nothing for a trigger.
     package let calendars: [CalendarMark]
+    package var sight: ClaimSight?
 
     package init(
         job: UID,
@@ -256,6 +263,8 @@ package struct Grant: Equatable, Sendable {
     package let fence: Fence
     /// The digest of the body that may be run, and no other.
     package let digest: Digest
+    /// Parameters and results, by ``InputName``.
+    package var inputs: [String: String] = [:]
 
     package init(run: RunID, key: RunKey, cause: Cause, fence: Fence, digest: Digest) {
         self.run = run
@@ -277,6 +286,8 @@ package struct Completion: Equatable, Sendable {
     ///
     /// The shell draws the jitter; the store decides whether there is a next attempt.
     package let retryDelay: Duration
+    /// What its task has printed with `::set`, for the jobs after it.
+    package var results: [String: String] = [:]
 
     package init(
         run: RunID,

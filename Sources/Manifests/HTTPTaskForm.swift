@@ -6,7 +6,7 @@ internal import Vocabulary
 enum HTTPTaskForm {
     private static let fieldNames = [
         "url", "method", "headers", "body", "credentials", "tls", "redirects", "connect_timeout",
-        "expect", "expect_body", "async",
+        "expect", "expect_body", "async", "skip",
     ]
     private static let methods = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
 
@@ -43,6 +43,8 @@ enum HTTPTaskForm {
         task.connectTimeout =
             inner.duration("connect_timeout", in: Limits.connectTimeout) ?? task.connectTimeout
         task.expectedStatus = readStatuses(inner)
+        task.skipStatuses =
+            inner.integers("skip", count: Limits.expectedStatuses, in: Limits.expectedStatus) ?? []
         task.expectedBody = readPattern(inner)
         task.isAsynchronous = inner.bool("async") ?? task.isAsynchronous
         return task.url.isEmpty ? nil : task
@@ -209,6 +211,7 @@ extension HTTPTaskForm {
         fields["tls"] = value(of: task.files)
         fields["redirects"] = task.redirectLimit.map { .integer(Int64($0)) }
         fields.add("connect_timeout", task.connectTimeout, unless: plain.connectTimeout)
+        if !task.skipStatuses.isEmpty { fields["skip"] = .array(task.skipStatuses.map { .of($0) }) }
         if !task.expectedStatus.isEmpty {
             fields["expect"] = .array(
                 task.expectedStatus.map { range in

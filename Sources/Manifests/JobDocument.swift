@@ -80,6 +80,7 @@ package enum JobDocument {
     package static func encodeBody(_ job: Job) -> [UInt8] {
         var fields = ["spec": encodeSpec(job.spec)]
         if let pause = job.pause { fields["pause"] = SpecWriter.value(of: pause) }
+        if !job.links.isEmpty { fields["links"] = FlowForm.value(of: job.links) }
         if !job.eras.isEmpty { fields["eras"] = .array(job.eras.map(SpecWriter.value(of:))) }
         return JSON.bytes(.object(fields))
     }
@@ -127,7 +128,7 @@ package enum JobDocument {
             throw DocumentFaults([DocumentFault(pointer: "#", detail: error.description)])
         }
         let faults = FaultList()
-        let known = ["spec", "pause", "eras"]
+        let known = ["spec", "pause", "eras", "links"]
         let fields = MappingReader(value, at: "#", known: known, faults: faults)
         return (fields.flatMap { SpecReader.job($0) }, faults.faults)
     }

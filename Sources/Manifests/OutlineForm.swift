@@ -29,6 +29,7 @@ package enum OutlineForm {
                 guard let value = scanner.value() else { return false }
                 append(key, body[value], to: &outline)
                 return true
+            case "links": return scanner.value() != nil
             case "spec":
                 hasSpec = true
                 return appendSpec(&scanner, body, to: &outline)

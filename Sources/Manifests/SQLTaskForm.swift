@@ -6,6 +6,7 @@ internal import Vocabulary
 enum SQLTaskForm {
     private static let fieldNames = [
         "connection", "password", "statement", "parameters", "once", "transaction", "row_limit",
+        "skip",
     ]
 
     static func read(_ value: Value, in fields: MappingReader) -> SQLTask? {
@@ -33,6 +34,10 @@ enum SQLTaskForm {
         if let connection { check(connection: connection, inner) }
         task.password = inner.secretTemplate("password", limit: Limits.parameterBytes)
         task.parameters = readParameters(inner)
+        task.skipsWithoutRows = inner["skip"] != nil
+        if let word = inner["skip"], word != "no-rows" {
+            inner.wrong("skip", word, write: "no-rows")
+        }
         task.once = inner.bool("once") ?? task.once
         task.isTransaction = inner.bool("transaction") ?? task.isTransaction
         if task.once, !task.isTransaction {
@@ -51,6 +56,7 @@ enum SQLTaskForm {
         if !task.parameters.isEmpty {
             fields["parameters"] = .array(task.parameters.map { $0.map { .string($0) } ?? .null })
         }
+        if task.skipsWithoutRows { fields["skip"] = "no-rows" }
         if task.once { fields["once"] = true }
         if !task.isTransaction { fields["transaction"] = false }
         if task.rowLimit != plain.rowLimit {

@@ -13,7 +13,8 @@ struct ScheduleCheck {
     /// The schedule without a zone prefix, and the zone either of them names.
     func read() -> (schedule: String?, timeZone: String) {
         let zone = fields.text("time_zone", limit: Limits.tagBytes)
-        let text = fields.text("schedule", limit: Limits.scheduleBytes)
+        let text =
+            ScheduleList(fields)?.text ?? fields.text("schedule", limit: Limits.scheduleBytes)
         let isKnown = checkZone(zone)
         guard let text else { return (nil, zone ?? "UTC") }
         let (prefix, body) = split(text)
@@ -28,7 +29,7 @@ struct ScheduleCheck {
             )
         }
         check(text, zone: isKnown ? zone ?? "UTC" : "UTC")
-        checkRules(body)
+        for text in Schedule.alternatives(in: body) { checkRules(text) }
         return (body, zone ?? prefix ?? "UTC")
     }
 

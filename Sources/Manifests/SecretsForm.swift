@@ -38,7 +38,7 @@ extension TaskSpec {
     fileprivate var secrets: Set<String> {
         let texts: [String?]
         switch self {
-        case .shell: texts = []
+        case .shell, .approval: texts = []
         case .http(let task):
             var credentials: [String] = []
             switch task.credentials {

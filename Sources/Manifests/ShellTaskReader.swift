@@ -6,7 +6,7 @@ internal import Vocabulary
 enum ShellTaskReader {
     private static let fieldNames = [
         "command", "argv", "shell", "directory", "environment", "input", "user", "umask", "nice",
-        "limits", "success", "leftovers",
+        "limits", "success", "leftovers", "skip",
     ]
 
     static func read(_ value: Value, in fields: MappingReader) -> ShellTask? {
@@ -171,6 +171,7 @@ enum ShellTaskReader {
     }
 
     private static func readSuccess(_ fields: MappingReader, into task: inout ShellTask) {
+        task.skipCodes = fields.integers("skip", count: Limits.exitCodes, in: Limits.exitCode) ?? []
         let codes = fields.integers("success", count: Limits.exitCodes, in: Limits.exitCode)
         guard let codes else { return }
         guard !codes.isEmpty else {

@@ -5,13 +5,14 @@ internal import Vocabulary
 
 /// Reads specs, collecting faults in the order of the fields.
 enum SpecReader {
-    static let fieldNames = [
-        "description", "owner", "labels", "schedule", "time_zone", "jitter", "dst", "calendar",
-        "shell", "http", "sql", "secrets",
-        "timeout", "kill_grace", "retries", "overlap", "misfire", "start_deadline",
-        "catch_up_window",
-        "node_loss", "store_loss", "where", "route", "keep",
-    ]
+    static let fieldNames =
+        [
+            "description", "owner", "labels", "schedule", "time_zone", "jitter", "dst", "calendar",
+            "shell", "http", "sql", "secrets",
+            "timeout", "kill_grace", "retries", "overlap", "misfire", "start_deadline",
+            "catch_up_window",
+            "node_loss", "store_loss", "where", "route", "keep", "approval",
+        ] + FlowForm.fieldNames
 
     /// Reads a spec, or `nil` where faults leave nothing to return.
     ///
@@ -47,6 +48,7 @@ enum SpecReader {
         readSelector(fields, into: &spec.selector)
         checkRoute(fields, spec)
         readRetention(fields, into: &spec.keep)
+        FlowForm.read(fields, into: &spec, isStored: zones == nil)
         return task == nil ? nil : spec
     }
 
@@ -201,7 +203,9 @@ extension SpecReader {
                 readEra(item, at: "\(fields.place("eras"))/\(index)", faults: fields.faults)
             }
         }
-        return spec.map { Job(spec: $0, pause: pause, eras: eras) }
+        var job = spec.map { Job(spec: $0, pause: pause, eras: eras) }
+        job?.links = FlowForm.links(fields["links"])
+        return job
     }
 
     private static func readPause(

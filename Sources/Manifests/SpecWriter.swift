@@ -10,12 +10,13 @@ enum SpecWriter {
         fields.add("description", spec.description, unless: plain.description)
         fields.add("owner", spec.owner, unless: plain.owner)
         fields["labels"] = list(spec.labels)
-        fields["schedule"] = spec.schedule.map { .string($0) }
+        fields["schedule"] = ScheduleList.value(of: spec)
         fields.add("time_zone", spec.timeZone, unless: plain.timeZone)
         fields.add(spec.rules)
         switch spec.task {
         case .shell(let task): fields["shell"] = value(of: task)
         case .http(let task): fields["http"] = HTTPTaskForm.value(of: task)
+        case .approval(let task): fields["approval"] = FlowForm.value(of: task)
         case .sql(let task): fields["sql"] = SQLTaskForm.value(of: task)
         }
         fields["secrets"] = SecretsForm.value(of: spec.secrets)
@@ -31,6 +32,7 @@ enum SpecWriter {
         fields["where"] = value(of: spec.selector)
         fields.add("route", spec.route.text, unless: plain.route.text)
         fields["keep"] = value(of: spec.keep)
+        FlowForm.write(spec.flow, to: &fields)
         return .object(fields.all)
     }
 
@@ -70,6 +72,7 @@ enum SpecWriter {
         fields["umask"] = task.umask.map { .string(UmaskText.format($0)) }
         fields["nice"] = task.niceness.map { .integer(Int64($0)) }
         fields["limits"] = value(of: task.limits)
+        if !task.skipCodes.isEmpty { fields["skip"] = .array(task.skipCodes.map { .of($0) }) }
         if !task.successCodes.isEmpty {
             fields["success"] = .array(task.successCodes.map { .integer(Int64($0)) })
         }

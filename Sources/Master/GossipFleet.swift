@@ -14,6 +14,8 @@ struct GossipFleet: Fleet {
 
     var ignoringQuotas: [NodeName] { gossip.members.lacking(.runQuotas).map(\.name).sorted() }
 
+    var ignoringFlows: [NodeName] { gossip.members.lacking(.flows).map(\.name).sorted() }
+
     func tell(_ batch: ChangeBatch) { gossip.publish(batch) }
 
     func tell(_ order: KillOrder, to node: NodeName) async {

@@ -63,7 +63,7 @@ package struct BodyRule: Equatable, Sendable, ExpressibleByArrayLiteral {
 
     package static let bytes = Self(members: nil)
 
-    package static func nothing(not missing: [String: String]) -> Self {
-        Self(members: [], missing: missing)
+    package static func only(_ members: [String], not missing: [String: String]) -> Self {
+        Self(members: members, missing: missing)
     }
 }

@@ -1,5 +1,6 @@
 // Starts by hand, and taking back what waits to start.
 
+internal import Manifests
 internal import LockLease
 internal import Manifests
 package import Vocabulary
@@ -9,6 +10,7 @@ extension Operations {
     ///
     /// - Parameters:
     ///   - name: The job.
+    ///   - parameters: Their values by name, where they are not to be the defaults.
     ///   - expectation: What it is to be like.
     ///   - caller: Who starts it.
     ///   - id: Under the same one again nothing new starts, and the first answer comes again.
@@ -18,17 +20,25 @@ extension Operations {
     /// - Complexity: One read of the store and one write.
     package func start(
         _ name: String,
+        parameters: Value? = nil,
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller,
         _ id: RequestID = .random
     ) async throws(Problem) -> Trigger {
         try caller.demand(.startJob)
-        let (record, _) = try await editor.job(name, tenant: caller.tenant)
+        let (record, job) = try await editor.job(name, tenant: caller.tenant)
         try expectation.check(record)
-        return try await start(record.key, caller, id)
+        return try await start(
+            record.key,
+            try ParameterForm.inputs(parameters, for: job.spec),
+            caller,
+            id
+        )
     }
 
-    /// Starts the job of a run that is over once more, by hand.
+    /// Starts the job of a run that is over once more, by hand and with the same inputs.
+    ///
+    /// In a chain, and of parts, an instant that has failed goes on instead, from this job.
     ///
     /// - Returns: What waits for a node now.
     /// - Throws: That there is no such run, that it is still under way, or that its job is deleted,
@@ -56,7 +66,11 @@ extension Operations {
                 hint: "rota job run \(run.name.name) starts the one that has its name now, if any"
             )
         }
-        return try await start(run.name, caller, id)
+        if let resumed = try await resume(run, of: job, as: caller) { return resumed }
+        let step = try await ask { store async throws(StoreError) in
+            try await store.steps(of: [run.key])[0]
+        }
+        return try await start(run.name, step?.inputs ?? [:], caller, id)
     }
 
     /// Takes back every start of a job that waits: by hand, retries, what is queued, backfills.
@@ -103,6 +117,7 @@ extension Operations {
 
     private func start(
         _ job: ObjectKey,
+        _ inputs: [String: String],
         _ caller: Caller,
         _ id: RequestID
     ) async throws(Problem) -> Trigger {
@@ -111,7 +126,13 @@ extension Operations {
                 job,
                 id: id,
                 author: caller.name,
-                posting: audit("job.start", job.name, by: caller)
+                inputs: inputs,
+                posting: audit(
+                    "job.start",
+                    job.name,
+                    by: caller,
+                    diff: inputs.map { "\($0): \($1)" }.sorted()
+                )
             )
         }
         await fleet.tellOfStarts()

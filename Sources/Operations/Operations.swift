@@ -102,6 +102,8 @@ package protocol Fleet: Sendable {
 
     /// The members whose release would not obey a quota of runs.
     var ignoringQuotas: [NodeName] { get }
+    /// The members whose release knows no chains, parts and pools.
+    var ignoringFlows: [NodeName] { get }
 
     /// The list has changed.
     func tell(_ batch: ChangeBatch)

@@ -196,6 +196,9 @@ extension NodeParts {
             )
         case .place(let lastNodes): await gossip.send(.ran(lastNodes), to: nil)
         case .finish(let item): await completions.add(item)
+        case .triggered:
+            triggerErrand.wish(())
+            await gossip.send(.triggers, to: nil)
         // Neither waits its turn among the news.
         case .start, .refresh: break
         }

@@ -45,6 +45,7 @@ extension NodeParts {
             loop: loop,
             store: store,
             log: log,
+            triggered: { newsQueue.tell(.dispatcher(.triggered)) },
             recorded: { run in runner.assumeIsolated { $0.recorded(run) } }
         )
         let sessions = sessionKeeper(

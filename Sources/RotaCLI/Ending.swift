@@ -9,6 +9,14 @@ enum Ending {
         let given = session.invocation
         let id = given.run
         guard !WaitingStarts.isID(id) else { return try await cancel(start: id, session) }
+        if given.flag("graph") {
+            guard given.duration("grace") == nil else {
+                throw .usage("With --graph each job has its own grace. Leave --grace out")
+            }
+            try session.confirm("Kill all of the chain of run \(id)")
+            _ = try await Chains.steer("kill", done: "kill is ordered", session)
+            return .done
+        }
         let run = try await session.api.get(RunReading.path(id))
         guard run.text("state") == RunState.runningWord else {
             session.note("run \(id) has ended already: \(run.text("state"))")

@@ -159,6 +159,9 @@ enum JobEditing {
 
     /// `resumed`, or why it still is paused when one of several pauses has ended.
     private static func paused(_ job: Value, _ done: String) -> String {
+        if let held = job["status"]?["holds_up"]?.array?.compactMap(\.string) {
+            return "\(done); that holds up \(held.joined(separator: ", "))"
+        }
         guard let pause = job["status"]?["paused"]?.object,
             done != "paused" || (pause["parts"]?.array?.count ?? 0) > 1
         else { return done }

@@ -87,6 +87,12 @@ enum ManifestCommands {
                 return .object(manifest)
             }
         }
+        if kinds.count > 1, manifests.contains(where: { $0["spec"]?["pool"] != nil }) {
+            manifests =
+                try await session.api.list("/v1/pools").map {
+                    ["kind": "pool", "name": $0["name"] ?? .null, "spec": $0["spec"] ?? .null]
+                } + manifests
+        }
         let format = session.settings.format
         session.print(
             (format.isForPeople ? .yaml : format).text(ofAll: manifests, as: OutputFormat.title)

@@ -56,7 +56,9 @@ struct ManifestFiles {
     }
 
     private mutating func readManifests(in path: String) throws(Failure) {
-        let found = try Wire.manifests(session.world.input(path), from: path)
+        let found = try Wire.manifests(session.world.input(path), from: path).map {
+            $0["kind"] == nil && $0["spec"] != nil ? $0.with(["kind": "job"]) : $0
+        }
         for (index, manifest) in found.enumerated() {
             guard let kind = manifest["kind"]?.string, let name = manifest["name"]?.string,
                 manifest["spec"]?.object != nil

@@ -112,7 +112,14 @@ extension RotaTable {
             "job run",
             "Run a job now",
             arguments: [jobName],
-            options: waiting,
+            options: waiting + [
+                .repeated(
+                    "parameter",
+                    short: "p",
+                    "KEY=VALUE",
+                    "The value of one of its parameters"
+                ), .flag("graph", "Wait for the jobs after it as well"),
+            ],
             examples: [
                 Example("rota job run hello --follow", "And watch it."),
                 Example("rota job run backup --wait --timeout 1h", "For scripts."),
@@ -306,7 +313,9 @@ extension RotaTable {
             "run retry",
             "Run it again",
             arguments: [runID],
-            options: waiting,
+            options: waiting + [
+                .flag("graph", "All that has failed in its chain, and what follows")
+            ],
             examples: [Example("rota run retry 01JD8ZQ4V0000000000000000A", "")]
         ),
         killCommand("kill"),
@@ -319,7 +328,7 @@ extension RotaTable {
     ]
 
     private static let runStates = [
-        "running", "succeeded", "failed", "timed-out", "killed", "lost", "waiting",
+        "running", "succeeded", "skipped", "failed", "timed-out", "killed", "lost", "waiting",
     ]
 
     private static func killCommand(_ path: String) -> Command {
@@ -331,6 +340,7 @@ extension RotaTable {
             arguments: [Argument("RUN", "The run's id, or a start's", from: .names(of: "run"))],
             options: [
                 .duration("grace", "TIME", "Between TERM and KILL, instead of the job's own"),
+                .flag("graph", "Its instant in the whole chain, with all parts"),
                 .flag("wait", "Wait until it is over"),
                 .duration("timeout", "TIME", "Wait no longer than this; exit 7"), confirmed,
             ],
@@ -442,6 +452,9 @@ extension RotaTable {
             "Which node goes first: spread, least-loaded, sticky, round-robin, node=NAME"
         ),
         .text("description", "TEXT", "What the job is for"),
+        .repeated("after", "JOB", "Run when this job has succeeded", from: .names(of: "job")),
+        .text("shards", "N", "Divide each instant into N parts, or by nodes"),
+        .text("pool", "NAME", "Count its runs against this pool"),
         .text("owner", "TEXT", "Whom to ask about the job"),
         .repeated("label", "TEXT", "A word to find the job by"),
     ]

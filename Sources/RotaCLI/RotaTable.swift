@@ -17,6 +17,7 @@ package enum RotaTable {
             CommandGroup("cluster", "The members, and what they trust one another by"),
             CommandGroup("cluster key", "The keys that gossip is sealed with"),
             CommandGroup("calendar", "Days on which jobs may be due"),
+            CommandGroup("pool", "Limits over several jobs"),
             CommandGroup("tenant", "The teams that share the cluster"),
             CommandGroup("user", "The people who sign in"),
             CommandGroup("token", "What programs sign in with"),
@@ -24,14 +25,14 @@ package enum RotaTable {
             CommandGroup("context", "The clusters you talk to"),
         ],
         commands: overview + jobs + jobActions + runs + nodes + clusters + backups + calendars
-            + manifests + people + own,
+            + flows + manifests + people + own,
         globalOptions: [
             .text(
                 "output",
                 short: "o",
                 "FORMAT",
                 "How to print",
-                from: .choices(OutputFormat.allCases.map(\.rawValue))
+                from: .choices(OutputFormat.allCases.map(\.rawValue) + GraphPicture.formats)
             ),
             .flag("json", "The same as --output json"),
             .text("context", "NAME", "Which cluster, by its context", from: .names(of: "context")),

@@ -12,12 +12,19 @@ enum Running {
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
         let name = given.argument("JOB") ?? ""
+        var parameters: [String: Value] = [:]
+        for word in given.texts("parameter") {
+            guard let sign = word.firstIndex(of: "=") else {
+                throw .usage("-p is \(word.quoted). Write KEY=VALUE")
+            }
+            parameters[String(word[..<sign])] = .string(String(word[sign...].dropFirst()))
+        }
         let answer: (object: Value, revision: String?)
         do throws(Failure) {
             answer = try await session.api.change(
                 "POST",
                 JobEditing.path(name) + "/runs",
-                body: [:],
+                body: parameters.isEmpty ? [:] : ["parameters": .object(parameters)],
                 key: session.world.clock.uniqueKey()
             )
         } catch {
@@ -34,7 +41,7 @@ enum Running {
         _ session: Session
     ) async throws(Failure) -> ExitCode {
         let given = session.invocation
-        guard given.flag("wait") || given.flag("follow") else {
+        guard given.flag("wait") || given.flag("follow") || given.flag("graph") else {
             session.report(
                 change,
                 revision: nil,
@@ -55,6 +62,14 @@ enum Running {
                 try await follower.follow(writer, .reached)
             }
             let run = try await end(of: id, deadline, session)
+            if given.flag("graph") || run["cause"] == "part" {
+                return try await Chains.attend(
+                    id,
+                    only: given.flag("graph") ? nil : name,
+                    deadline,
+                    session
+                )
+            }
             guard let next = try await attempt(after: run, deadline, session) else {
                 return tell(run, session)
             }
@@ -63,6 +78,9 @@ enum Running {
     }
 
     static func retry(_ session: Session) async throws(Failure) -> ExitCode {
+        if session.invocation.flag("graph") {
+            return try await Chains.steer("retry", done: "will be run again", session)
+        }
         let id = session.invocation.run
         let (answer, _) = try await session.api.change(
             "POST",
@@ -98,7 +116,10 @@ enum Running {
         var hasSaidWaiting = false
         while true {
             let found = try await asking.get(JobEditing.path(job) + "/runs", [("instant", instant)])
-            if let id = found?["items"]?.array?.first?["id"]?.string { return id }
+            let run = found?["items"]?.array?.first {
+                $0["attempt"]?.integer ?? 1 >= trigger["attempt"]?.integer ?? 1
+            }
+            if let id = run?["id"]?.string { return id }
             if !hasSaidWaiting { session.note("waiting for a node to start it") }
             hasSaidWaiting = true
             try await asking.pause(pace, while: "no node has started it: rota why \(job)")
@@ -111,7 +132,7 @@ enum Running {
         _ deadline: Deadline,
         _ session: Session
     ) async throws(Failure) -> String? {
-        guard run.text("state") != RunState.succeeded.rawValue else { return nil }
+        guard RunState(rawValue: run.text("state"))?.wentWell != true else { return nil }
         let (job, number) = (run.text("job"), run["attempt"]?.integer ?? 0)
         func later(at path: String, _ query: [(String, String)]) async throws(Failure) -> Value? {
             do throws(Failure) {
@@ -173,7 +194,7 @@ enum Running {
 
     private static func tell(_ run: Value, _ session: Session) -> ExitCode {
         let state = run.text("state")
-        let isGood = state == RunState.succeeded.rawValue
+        let isGood = RunState(rawValue: state)?.wentWell == true
         if let text = session.settings.format.text(of: run, as: ["run/\(run.text("id"))"]) {
             session.print(text)
         } else {

@@ -19,6 +19,11 @@ struct Settings: Sendable {
 
     init(_ invocation: Invocation, world: World) throws(Failure) {
         format = OutputFormat(invocation)
+        if let word = invocation.text("output"), ["dot", "svg"].contains(word),
+            !["graph", "tree"].contains(invocation.path.last)
+        {
+            throw .usage("Only graphs are drawn as \(word)", next: "rota job graph JOB -o \(word)")
+        }
         verbosity =
             invocation.flag("quiet") ? .quiet : invocation.flag("verbose") ? .verbose : .normal
         paint = Paint(option: invocation.text("color"), world: world, stream: .output)

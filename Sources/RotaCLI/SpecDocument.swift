@@ -16,9 +16,10 @@ enum SpecDocument {
         spec[kind] = task
         let secrets = try pairs(given, "secret")
         if !secrets.isEmpty { spec["secrets"] = .object(secrets) }
-        for (option, member) in [("description", "description"), ("owner", "owner")] {
-            spec[member] = given.text(option).map { .string($0) }
+        for name in ["description", "owner", "shards", "pool"] {
+            spec[name] = given.text(name).map { .string($0) }
         }
+        if given.flag("after") { spec["after"] = .array(given.texts("after").map { .string($0) }) }
         let labels = given.texts("label")
         if !labels.isEmpty { spec["labels"] = .array(labels.map { .string($0) }) }
         for (option, member) in [

@@ -18,6 +18,9 @@ extension RunOrder {
         members["body"] = .string(
             String(decoding: JobDocument.encodeBody(Job(spec: spec)), as: UTF8.self)
         )
+        if !grant.inputs.isEmpty {
+            members["inputs"] = .object(grant.inputs.mapValues { .string($0) })
+        }
         members["node"] = .string(node.text)
         members["session"] = .integer(session.rawValue)
         return .object(members)
@@ -50,6 +53,7 @@ extension RunOrder {
             node: NodeName(node),
             session: SessionID(session)
         )
+        grant.inputs = value["inputs"]?.object?.compactMapValues(\.string) ?? [:]
     }
 }
 
@@ -60,6 +64,7 @@ extension RunReport {
         members["fence"] = .integer(fence.rawValue)
         members["state"] = .string(state.rawValue)
         members["exit"] = exit.map { .string($0.description) }
+        if !results.isEmpty { members["results"] = .object(results.mapValues { .string($0) }) }
         members["reason"] = .string(reason)
         return .object(members)
     }
@@ -77,6 +82,7 @@ extension RunReport {
             exit: value["exit"]?.string.flatMap(ExitStatus.init),
             reason: value["reason"]?.string ?? ""
         )
+        results = value["results"]?.object?.compactMapValues(\.string) ?? [:]
     }
 }
 

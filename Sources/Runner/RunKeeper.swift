@@ -296,7 +296,7 @@ package actor RunKeeper {
         switch order.spec.task {
         case .shell(let task):
             return try ShellExecutor(
-                task,
+                TaskVariables.giving(values, to: task, of: order.spec),
                 for: order,
                 at: host,
                 secrets: secrets,
@@ -314,6 +314,9 @@ package actor RunKeeper {
                 on: loop,
                 receive: receive
             )
+        case .approval:
+            note("waits for a person: rota run approve \(run), or refuse", in: run)
+            return ApprovalWait(loop: loop, receive: receive)
         case .sql(let task):
             return SQLExecutor(
                 task,
@@ -365,7 +368,9 @@ package actor RunKeeper {
         let words = [reason, logs[run]?.loss ?? ""].filter { !$0.isEmpty }.joined(separator: "; ")
         let reason = logs[run]?.covered(words) ?? words
         log.debug("run.finished", ["run": run.text, "state": state.rawValue, "reason": reason])
-        conclude(RunReport(entry.order.grant, state, exit, reason), of: entry.order)
+        var report = RunReport(entry.order.grant, state, exit, reason)
+        report.results = logs[run]?.results(at: SystemClock.wall) ?? [:]
+        conclude(report, of: entry.order)
         endLog(of: run)
         releaseStopWaiters()
     }

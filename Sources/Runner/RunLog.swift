@@ -127,6 +127,14 @@ struct RunLog {
         return String(decoding: filter.redact(Array(text.utf8)) + filter.end(), as: UTF8.self)
     }
 
+    /// What the task has set, also in lines that the sink has not had yet.
+    func results(at wall: Instant) -> [String: String] {
+        var rest = self
+        rest.collector.endLines(at: wall)
+        while case let batch = rest.collector.takeBatch(), !batch.isEmpty { rest.read(batch) }
+        return rest.facts.results.travelling
+    }
+
     /// No more output comes.
     mutating func finish(at now: MonotonicInstant, _ wall: Instant) {
         collector.endLines(at: wall)

@@ -14,6 +14,10 @@ extension RunMachine {
         package var expectedStatus: [ClosedRange<Int>] = []
         /// Exit codes that count as success; empty: 0.
         package var successCodes: [Int32] = []
+        /// Ends by which the task says that it had nothing to do.
+        package var skips: [ExitStatus] = []
+        /// Of an approval: what its timeout means.
+        package var unanswered: ApprovalTask.Fallback?
         /// What the task's processes were given; they explain some ends.
         package var limits = TaskLimits()
         /// What becomes of processes that are there when the main one has ended.
@@ -37,10 +41,16 @@ extension RunMachine {
             switch spec.task {
             case .http(let task):
                 expectedStatus = task.expectedStatus
+                skips = task.skipStatuses.map { .httpStatus($0) }
             case .shell(let task):
                 successCodes = task.successCodes.map { Int32($0) }
+                skips = task.skipCodes.map { .code(Int32($0)) }
                 limits = task.limits
                 leftovers = task.leftovers
+            case .approval(let task):
+                (timeout, unanswered) = (
+                    min(task.deadline, spec.timeout ?? task.deadline), task.otherwise
+                )
             case .sql: break
             }
         }
@@ -55,6 +65,8 @@ extension RunMachine {
         case failed(String)
         /// Whoever ran the task knows by itself what to make of it; `nil`: it succeeded.
         case judged(ExitStatus?, failure: String?)
+        /// A statement has found and changed no row, and its job calls that nothing to do.
+        case noRows
     }
 
     /// What happened to the run.

@@ -280,18 +280,25 @@ extension RunMachine {
         switch ending {
         case .exit(let status), .limited(let status, _): status
         case .judged(let status, failure: _): status
-        case .failed, nil: nil
+        case .failed, .noRows, nil: nil
         }
     }
 
     private var verdict: (RunState, String) {
         if let stop {
+            if state(for: stop) == .timedOut, let fallback = rules.unanswered {
+                return fallback.verdict
+            }
             let after = DurationText.format(givenGrace ?? rules.grace)
             let tail =
                 ignoredTerm ? "; it did not end on TERM within \(after) and was sent KILL" : ""
             return (state(for: stop), words(for: stop) + tail)
         }
+        if let status, rules.skips.contains(status) {
+            return (.skipped, "the task had nothing to do (\(status.description))")
+        }
         return switch ending {
+        case .noRows: (.skipped, "the task had nothing to do (no rows)")
         case .exit(let status): verdict(for: status)
         case .limited(_, let why): (.failed, why)
         case .failed(let why): (.failed, why)

@@ -5,7 +5,7 @@ package import Vocabulary
 
 /// A granted run with the body that may be run.
 package struct RunOrder: Equatable, Sendable {
-    package let grant: Grant
+    package var grant: Grant
     package let name: ObjectKey
     package let spec: JobSpec
     package let node: NodeName
@@ -37,6 +37,8 @@ package struct RunReport: Equatable, Sendable {
     package let exit: ExitStatus?
     /// Why it ended as it did, in words; empty for a success.
     package let reason: String
+    /// What its task has printed with `::set`.
+    package var results: [String: String] = [:]
 
     package init(
         run: RunID,
@@ -55,7 +57,7 @@ package struct RunReport: Equatable, Sendable {
     }
 
     /// The report of `grant`.
-    init(_ grant: Grant, _ state: RunState, _ exit: ExitStatus?, _ reason: String) {
+    package init(_ grant: Grant, _ state: RunState, _ exit: ExitStatus?, _ reason: String) {
         self.init(
             run: grant.run,
             key: grant.key,

@@ -46,8 +46,8 @@ package enum RunnerNews: Equatable, Sendable {
 ///
 /// A node that is updated finds the runner of its former release, with tasks under way: version 1,
 /// that of release 0.1.0, stays among them. What a later version adds is said only where both sides
-/// speak it.
-package let runnerWords = SpokenVersions(1...1)
+/// speak it. Version 2 adds flows: inputs, results, approvals and the state `skipped`.
+package let runnerWords = SpokenVersions(1...2)
 
 extension RunnerRequest {
     package var line: [UInt8] { JSON.bytes(value) }

@@ -293,8 +293,13 @@ extension SchedulerMachine {
 
     private mutating func consider(_ entry: TriggerTable.Entry, at now: Moment) {
         let id = entry.trigger.id
+        if case .part(let owner?) = entry.trigger.cause,
+            let slot = jobs.slot(of: entry.trigger.key.job), let plan = jobs.plan(of: slot)
+        {
+            return consider(entry, of: owner, plan, at: now)
+        }
         guard let slot = jobs.slot(of: entry.trigger.key.job),
-            let rank = rank(slot, trigger: id)
+            let rank = rank(slot, trigger: entry.trigger)
         else {
             // Unknown yet, or for others to run.
             return triggers.wait(id, .waiting, until: now.wall.advanced(by: stagger * 4))

@@ -273,12 +273,15 @@ extension SchedulerMachine {
     }
 
     /// This node's place for a trigger of the job.
-    mutating func rank(_ slot: JobSlot, trigger: TriggerID) -> Int? {
+    mutating func rank(_ slot: JobSlot, trigger: Trigger) -> Int? {
         guard let audience = audience(of: slot) else { return nil }
         var question = RouteQuestion(route: ranking.route(of: audience))
         question.last = lastNodes[slot]?.node
-        question.ordinal = trigger.rawValue
-        return rank(slot, audience, question)
+        question.ordinal = trigger.id.rawValue
+        let rank = rank(slot, audience, question)
+        guard trigger.cause.isPart, question.route != .roundRobin else { return rank }
+        // The parts of one instant go round the nodes.
+        return rank.map { ($0 + trigger.key.shard.index) % max(1, ranking.count(audience)) }
     }
 
     private mutating func rank(

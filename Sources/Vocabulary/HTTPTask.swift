@@ -17,6 +17,8 @@ package struct HTTPTask: Hashable, Sendable {
     package var connectTimeout = HTTPTask.standardConnectTimeout
     /// Status codes that count as success; empty: 200 to 299.
     package var expectedStatus: [ClosedRange<Int>] = []
+    /// Statuses by which the server says that there was nothing to do.
+    package var skipStatuses: [Int] = []
     /// A ``BytePattern`` that the answer's first MiB must contain.
     package var expectedBody: String?
     /// Whether a 202 only begins the work, which a call to `Rota-Callback` ends.

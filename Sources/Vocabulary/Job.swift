@@ -11,6 +11,7 @@ package struct Job: Hashable, Sendable {
     /// before an edit is neither lost nor run under a schedule that came later. At most
     /// ``JobSpec/eraLimit``; the oldest are dropped.
     package var eras: [Era]
+    package var links = JobLinks()
 
     package init(spec: JobSpec, pause: Pause? = nil, eras: [Era] = []) {
         self.spec = spec
@@ -97,6 +98,7 @@ package struct JobSpec: Hashable, Sendable {
     /// Who of those that may run it goes first.
     package var route = RoutePolicy.spread
     package var keep = Retention()
+    package var flow = FlowSpec()
 
     package init(task: TaskSpec, schedule: String? = nil) {
         self.task = task
@@ -109,6 +111,7 @@ package enum TaskSpec: Hashable, Sendable {
     case shell(ShellTask)
     case http(HTTPTask)
     case sql(SQLTask)
+    case approval(ApprovalTask)
 }
 
 /// How often and how soon a failed run is tried again.

@@ -33,6 +33,10 @@ package enum Cause: Hashable, Sendable {
     case replacement
     /// A past instant that somebody asked for.
     case backfill(by: String)
+    /// The jobs in its `after` have ended.
+    case after
+    /// Any attempt at one part of an instant; a part of a broadcast names its node.
+    case part(on: NodeName?)
 }
 
 extension Cause {
@@ -47,6 +51,8 @@ extension Cause {
         case .queued: "queued"
         case .replacement: "replacement"
         case .backfill: "backfill"
+        case .after: "after"
+        case .part: "part"
         }
     }
 
@@ -55,9 +61,12 @@ extension Cause {
         switch self {
         case .manual(let author), .backfill(let author): author
         case .retry(let run), .nodeLoss(let run): run.text
-        case .schedule, .catchUp, .queued, .replacement: ""
+        case .part(let node): node?.text ?? ""
+        case .schedule, .catchUp, .queued, .replacement, .after: ""
         }
     }
+
+    package var isPart: Bool { if case .part = self { true } else { false } }
 
     package init?(word: String, detail: String) {
         switch word {
@@ -66,6 +75,8 @@ extension Cause {
         case "manual": self = .manual(by: detail)
         case "retry": self = .retry(of: RunID(detail))
         case "node-loss": self = .nodeLoss(of: RunID(detail))
+        case "after": self = .after
+        case "part": self = .part(on: detail.isEmpty ? nil : NodeName(detail))
         case "queued": self = .queued
         case "replacement": self = .replacement
         case "backfill": self = .backfill(by: detail)
@@ -86,8 +97,11 @@ package enum RunState: String, CaseIterable, Hashable, Sendable {
     case killed
     /// Its node died or lost its session before it could report.
     case lost
+    /// Its task said that there was nothing to do.
+    case skipped
 
     package var isOpen: Bool { self == .open }
+    package var wentWell: Bool { self == .succeeded || self == .skipped }
 
     /// How runs end that somebody should look at.
     package static let troubles: Set<Self> = [.failed, .timedOut, .lost]
@@ -198,6 +212,8 @@ package enum SkipReason: String, CaseIterable, Hashable, Sendable {
     case history
     /// It waited for its tenant's quota until it was too late.
     case quota
+    /// The jobs in its `after` did not end as it wants, or not in time.
+    case after
 }
 
 /// Instants of one job that were not run, as one row: `(from, through]`.

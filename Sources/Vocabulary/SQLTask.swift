@@ -11,6 +11,8 @@ package struct SQLTask: Hashable, Sendable {
     package var parameters: [String?] = []
     /// Whether a guard row in the task's own transaction makes the effect happen at most once.
     package var once = false
+    /// Whether a statement that finds and changes no row had nothing to do.
+    package var skipsWithoutRows = false
     /// Whether all of the statement takes effect together or not at all.
     package var isTransaction = true
     /// How many rows are printed; further ones are only counted.

@@ -40,6 +40,8 @@ package struct ShellTask: Hashable, Sendable {
     package var limits = TaskLimits()
     /// Exit codes that count as success; empty: 0.
     package var successCodes: [Int] = []
+    /// Exit codes by which the task says that it had nothing to do.
+    package var skipCodes: [Int] = []
     package var leftovers = Leftovers.end
 
     package init(command: String) {

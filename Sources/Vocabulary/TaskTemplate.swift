@@ -51,7 +51,7 @@ package struct TaskTemplate: Hashable, Sendable {
     private mutating func append(_ name: String) throws(Flaw) {
         if name == Self.braces {
             pieces.append(.text("{{"))
-        } else if Self.names.contains(name) {
+        } else if Self.names.contains(name) || InputName.isOne(name) {
             pieces.append(.name(name))
         } else if name.hasPrefix(Self.secretPrefix), name.count > Self.secretPrefix.count {
             pieces.append(.secret(String(name.dropFirst(Self.secretPrefix.count))))
@@ -71,6 +71,13 @@ package struct TaskTemplate: Hashable, Sendable {
                 if case .secret(let name) = $0 { name } else { nil }
             }
         )
+    }
+
+    /// The parameters and results it asks for.
+    package var inputs: [String] {
+        pieces.compactMap {
+            if case .name(let name) = $0, InputName.isOne(name) { name } else { nil }
+        }
     }
 
     /// Whether it is the same text for every run.
@@ -96,7 +103,10 @@ package struct TaskTemplate: Hashable, Sendable {
             case .secret(let own): name = Self.secretPrefix + own
             }
             guard let value = values[name] else {
-                throw Flaw(detail: "{{\(name)}} has no value on this node")
+                let why =
+                    name.hasPrefix(InputName.resultPrefix)
+                    ? "for this instant: that job has to print it with ::set" : "on this node"
+                throw Flaw(detail: "{{\(name)}} has no value \(why)")
             }
             text += escape(value)
         }

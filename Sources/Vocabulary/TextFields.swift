@@ -28,11 +28,11 @@ package struct TextFields: Sendable {
         single: [
             "name", "description", "owner", "schedule", "time_zone", "command", "directory",
             "input", "user", "url", "method", "body", "expect_body", "connection", "password",
-            "token", "statement", "only",
+            "token", "statement", "only", "default", "pattern", "pool",
         ],
         several: [
             "labels", "environment", "headers", "secrets", "tags", "nodes", "argv", "parameters",
-            "except",
+            "except", "choices",
         ]
     )
 

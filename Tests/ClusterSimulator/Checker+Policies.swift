@@ -38,6 +38,7 @@ extension Checker {
         let specs = account.edits.compactMap { $0.job?.spec }
         let at = world.time(of: target.instant)
         switch reason {
+        case .after: return "it comes after no job"
         case .quota: return "no tenant has a quota"
         case .overlap:
             return specs.contains { $0.overlap != .allow(limit: nil) && $0.overlap != .replace }
@@ -137,7 +138,9 @@ extension Checker {
         var byJob: [UID: [Evidence.Start]] = [:]
         for start in evidence.starts { byJob[start.key.job, default: []].append(start) }
         for uid in byJob.keys.sorted() {
-            guard let edits = inspector.edits[uid], edits.allSatisfy(\.keepsApart) else { continue }
+            guard let edits = inspector.edits[uid], edits.allSatisfy(\.keepsApart),
+                edits.last?.job?.spec.flow.shards == nil
+            else { continue }
             let starts = (byJob[uid] ?? []).sorted { ($0.at, $0.run) < ($1.at, $1.run) }
             for (index, start) in starts.enumerated() {
                 for older in starts[..<index] where older.endedAt.map({ $0 > start.at }) ?? true {

@@ -58,6 +58,7 @@ struct Checker {
                 cursor: model.cursor(of: uid)
             )
             guard let last = account.edits.last, let first = account.edits.first else { continue }
+            if last.job?.spec.needsFlows == true { continue }
             let targets = targets(of: account, from: first.createdAt)
             checkVerdicts(account, targets)
             checkOrigins(account, targets)
@@ -70,6 +71,7 @@ struct Checker {
             checkLaw(account)
         }
         checkOverlaps()
+        checkFlows(rows)
         checkRest()
     }
 

@@ -249,7 +249,10 @@ struct Inspector {
             case .forbid?, .queue?, .replace?: 1
             case nil: 0
             }
-        if open[item.job, default: 0] > capacity {
+        if edit.job?.spec.flow.pool != nil, world.poolUse > World.poolLimit {
+            report("F4", name, "its pool has \(world.poolUse) runs", world)
+        }
+        if open[item.job, default: 0] > capacity, !grant.cause.isPart {
             report("I9", name, "\(open[item.job, default: 0]) open runs of \(capacity)", world)
         }
         claimed[grant.run] = Claimed(record: record, digest: edit.digest, at: world.now)
@@ -316,6 +319,9 @@ struct Inspector {
         }
         startsOfKeys[key] = start.run
         checkAttempts(start, claim, world)
+        if case .part(let owner?) = claim.record.cause, owner != node.name {
+            report("F3", start.name, "the part of \(owner) runs on \(node.name)", world)
+        }
         let body = world.evidence.bodies[start.run]
         if let body, body.digest != claim.digest {
             report("I15", start.name, "a body was run that is not the store's", world)
@@ -338,7 +344,7 @@ struct Inspector {
         _ claim: Claimed,
         _ world: World
     ) {
-        let whole = RunKey(job: start.key.job, instant: start.key.instant)
+        let whole = RunKey(job: start.key.job, instant: start.key.instant, shard: start.key.shard)
         startsOfInstants[whole, default: 0] += claim.isForgotten ? 0 : 1
         guard let spec = current(start.key.job)?.job?.spec, spec.retries.limit == 0,
             spec.nodeLoss == .lost, (edits[start.key.job]?.count ?? 0) == 1,

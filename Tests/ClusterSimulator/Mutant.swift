@@ -52,4 +52,10 @@ package enum Mutant: String, CaseIterable, Sendable {
     case silentSkip = "silent-skip"
     /// Nobody gives the runs of a dead session their verdict.
     case noTakeover = "no-takeover"
+    /// What follows an end is written after it, by somebody who may die in between.
+    case followUpApart = "follow-up-apart"
+    /// The end of a part counts for two.
+    case partCountedTwice = "part-counted-twice"
+    /// A node looks whether a pool has room, and claims afterwards.
+    case poolCheckedBefore = "pool-checked-before"
 }

@@ -40,6 +40,8 @@ package enum MutationGate {
         case .queueDropped: []
         case .silentSkip: [.power]
         case .noTakeover: [.crash]
+        case .followUpApart, .partCountedTwice: [.flows]
+        case .poolCheckedBefore: [.flows, .slowStore]
         }
     }
 
@@ -48,7 +50,8 @@ package enum MutationGate {
         for seed in 1...(limit ?? bound(of: mutant)) {
             let drawn = Scenario(seed: seed).troubles
             let troubles = Trouble.allCases.filter {
-                drawn.contains($0) && $0 != .blackout || needed(for: mutant).contains($0)
+                drawn.contains($0) && ![.blackout, .flows].contains($0)
+                    || needed(for: mutant).contains($0)
             }
             let outcome = Scenario(seed: seed, troubles: troubles, mutant: mutant, hours: 1).run()
             guard let violation = outcome.violations.first else { continue }

@@ -50,11 +50,12 @@ package struct Scenario: Sendable {
         func draw(_ range: ClosedRange<Int>) -> Int { .random(in: range, using: &chance) }
         var setup = Setup()
         // One that came later is drawn by itself: the others' seeds keep what they were known for.
-        let isLate = { (trouble: Trouble) in trouble == .masterClock }
+        let isLate = { (trouble: Trouble) in trouble == .masterClock || trouble == .flows }
         var drawn = Trouble.allCases.filter { trouble in
             !isLate(trouble) && draw(0...(trouble == .blackout ? 29 : 3)) == 0
         }
         if SeededGenerator.mixed(seed ^ 0x3A57_E4C1) % 4 == 0 { drawn.append(.masterClock) }
+        if SeededGenerator.mixed(seed ^ 0xF10E) % 3 == 0 { drawn.append(.flows) }
         setup.troubles = troubles ?? drawn
         setup.epoch = Self.beginnings[draw(0...Self.beginnings.count - 1)]
             .advanced(by: .seconds(draw(-3 * 3_600...0)))
@@ -98,6 +99,7 @@ package struct Scenario: Sendable {
         if isTelling { world.lines = [] }
         world.nodes = (0..<setup.nodes).map { SimulatedNode($0, in: world) }
         world.makeJobs()
+        if setup.has(.flows) { world.makeFlows() }
         // Masters and nodes of a new cluster need a moment to find each other.
         world.evidence.trouble(nil, from: 0, to: setup.term)
         for node in world.nodes { node.start() }

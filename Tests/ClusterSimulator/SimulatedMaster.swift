@@ -32,6 +32,21 @@ final class SimulatedMaster {
         put(job, key(name), expecting: .absent, uid: uid, declaredAt: nil)
     }
 
+    /// Makes the jobs of a graph in one commit; nobody edits them.
+    func create(_ graph: JobGraph?) {
+        let edits = (graph?.members ?? [:]).sorted { $0.key < $1.key }.map { name, member in
+            let body = JobDocument.encodeBody(member.job)
+            world.bodies[ChainDigest.digest(ofBody: body)] = member.job
+            return ObjectEdit(
+                key: key(name),
+                expecting: .absent,
+                uid: member.uid,
+                change: .put(body: body, gate: JobGate(member.job))
+            )
+        }
+        commit(edits, declaredAt: nil)
+    }
+
     /// The moment of an edit.
     private var moment: Instant {
         let ours = clock.wall(at: world.now)

@@ -60,7 +60,8 @@ extension SimulatedNode {
             known[record.uid] = JobDefinition(
                 name: record.key,
                 digest: record.digest,
-                spec: job.spec
+                spec: job.spec,
+                links: job.links
             )
             entries.append(entry)
         }

@@ -160,6 +160,9 @@ extension SimulatedNode {
         }
         if world.mutant == .unknownIsRead, claims[id] != nil { return read(id, items) }
         claims[id] = items
+        if world.mutant == .poolCheckedBefore, world.poolUse < World.poolLimit {
+            world.sawRoom.insert(id)
+        }
         var wire = id
         if world.mutant == .newIDForUnknown {
             wireIDs[id, default: 0] += 1
@@ -240,7 +243,7 @@ extension SimulatedNode {
     private func refuse(_ grant: Grant, _ why: DispatchMachine.Refusal) {
         let isMistaken =
             switch why {
-            case .notInList: false
+            case .notInList, .ownerAway: false
             case .differs: world.mutant == .bodyNotCompared
             case .untrusted: world.mutant == .startWithoutTrust
             }

@@ -60,6 +60,8 @@ package enum Trouble: String, CaseIterable, Sendable {
     case kills
     /// The master's wall clock jumps by seconds, minutes, hours and days.
     case masterClock = "master-clock"
+    /// A chain with parts, a broadcast and a pool runs beside the other jobs.
+    case flows
 }
 
 /// Where a process may stop or die, exactly.

@@ -28,6 +28,7 @@ extension World {
                 for uid in uids { cursors[uid] = store.model.cursor(of: uid) }
                 return .cursors(cursors)
             case .finish(let session, let completions):
+                defer { spoilFlows(after: completions) }
                 return .finished(finish(session, completions))
             case .triggers:
                 return .triggers(
@@ -125,6 +126,7 @@ extension World {
         from sender: Int
     ) throws(StoreError) -> [ClaimOutcome] {
         let taken = mutated(items)
+        if mutant == .poolCheckedBefore { setPool(to: sawRoom.contains(id) ? 100 : 0) }
         var clock = storeClock
         if mutant == .futureTaken { clock = clock.advanced(by: .seconds(600)) }
         var claimant = session

@@ -1,5 +1,6 @@
 // Virtual time, one source of chance, and everything that waits for its moment.
 
+internal import Manifests
 internal import GossipSimulator
 internal import Vocabulary
 
@@ -36,6 +37,10 @@ final class World {
     var network = Network()
     let evidence: Evidence
     var inspector: Inspector
+    /// The jobs of the trouble `flows`.
+    var graph: JobGraph?
+    /// Claims whose sender has seen room in the pool.
+    var sawRoom: Set<RequestID> = []
     var bodies: [Digest: Job] = [:]
     /// Lines for people, if somebody asked for them.
     var lines: [Line]?

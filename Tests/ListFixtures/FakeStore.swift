@@ -111,6 +111,7 @@ extension FakeStore {
         _: ObjectKey,
         id: RequestID,
         author: String,
+        inputs: [String: String],
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger {
         throw nothing
@@ -126,6 +127,11 @@ extension FakeStore {
     package func waitingTriggers(in _: String?, limit _: Int) throws(StoreError) -> [Trigger] {
         throw nothing
     }
+    package func steer(
+        _ order: FlowOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> [String] { throw .unavailable("no flows here") }
+
     package func cancel(
         _: TriggerID,
         of _: UID,

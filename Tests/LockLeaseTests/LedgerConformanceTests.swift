@@ -64,6 +64,7 @@ import Vocabulary
                 job.key,
                 id: RequestID("1"),
                 author: "ann",
+                inputs: [:],
                 posting: entry("start")
             )
             _ = try await store.cancel(trigger.id, of: job.uid, posting: entry("cancel"))

@@ -3,6 +3,19 @@ import Testing
 import Vocabulary
 
 @Suite struct `A run` {
+    @Test func `recent runs follow every commit, whoever has made it`() async throws {
+        let bench = try Bench(.sqlite)
+        let (session, job) = (try await bench.session(), try await bench.put())
+        let states = {
+            try await bench.store.recentRuns(of: [job.uid], count: 1).runs[job.uid]?.map(\.state)
+        }
+        #expect(try await states() == nil)
+        _ = try await bench.run(session, job)
+        #expect(try await states() == [.open])
+        try await bench.other.closeSession(session)
+        #expect(try await states() == [.lost])
+    }
+
     @Test(arguments: BackEnd.allCases)
     func `is finished once, and the same report again is the same`(
         _ backEnd: BackEnd

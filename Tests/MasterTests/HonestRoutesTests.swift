@@ -122,7 +122,7 @@ struct `The API` {
         let items: Value = [
             ["name": "a", "spec": ["shell": "true"]],
             ["name": "b", "spec": ["shell": "true"], "schedule": "0 3 * * *"],
-            ["name": "Z 3", "spec": ["shell": "true"]], ["kind": "pool", "name": "p"],
+            ["name": "Z 3", "spec": ["shell": "true"]], ["kind": "pond", "name": "p"],
             ["name": "c", "spec": ["shell": "true", "schedule": "61 * * * *"]],
         ]
         let answer = try await yard.ask("POST", "/v1/apply", ["items": items])

@@ -29,7 +29,7 @@ import Vocabulary
             Route("POST", "/x", .role(.reader), takes: [.trial], body: ["reason"]) {
                 .text("\($0.isTrial)")
             },
-            Route("PUT", "/x", .role(.reader), body: .nothing(not: ["environment": "no"])) { _ in
+            Route("PUT", "/x", .role(.reader), body: .only([], not: ["environment": "no"])) { _ in
                 .text("done")
             },
         ]

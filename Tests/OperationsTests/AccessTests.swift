@@ -17,6 +17,8 @@ import Vocabulary
         case .pauseJob: _ = try await operations.pause("a", as: caller)
         case .resumeJob: _ = try await operations.resume("a", as: caller)
         case .startJob: _ = try await operations.start("a", as: caller)
+        case .approveRun:
+            _ = try await operations.answer(RunID("r"), approving: true, reason: "", as: caller)
         case .backfillJob: _ = try await operations.backfill("a", wish, as: caller)
         case .cancelStarts:
             _ = try await operations.cancelStarts(of: "a", as: caller)

@@ -117,6 +117,7 @@ final class ListeningFleet: Fleet {
     private let heard = Mutex<[String]>([])
 
     let ignoringQuotas: [NodeName] = []
+    let ignoringFlows: [NodeName] = []
     let nodes = [NodeName("n1"), NodeName("n2")]
     var words: [String] { heard.withLock { $0 } }
 

@@ -123,7 +123,7 @@ struct SoakCheck {
             switch run.cause {
             case .manual, .backfill: return true
             case .retry(let before), .nodeLoss(let before): next = before
-            case .schedule, .catchUp, .queued, .replacement: return false
+            case .schedule, .catchUp, .queued, .replacement, .after, .part: return false
             }
         }
         return false
@@ -150,7 +150,7 @@ struct SoakCheck {
         for run in contents.runs {
             switch run.state {
             case .lost: report.explained += 1
-            case .succeeded, .failed, .timedOut, .killed:
+            case .succeeded, .skipped, .failed, .timedOut, .killed:
                 if !started.contains(run.id) { fault("run \(run.id) ended and never started") }
             case .open: fault("run \(run.id) of \(run.node) is still open")
             }

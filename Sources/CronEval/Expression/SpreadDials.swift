@@ -20,9 +20,11 @@ package struct SpreadDials: Equatable, Sendable {
     ///
     /// - Throws: The first fault, as reading the schedule would; of zones nothing is said.
     package init?(of text: String) throws(ScheduleError) {
-        var reader = try ScheduleReader(text: text, seed: "", anchor: .epoch)
-        _ = try reader.readZonePrefix()
-        let dials = try reader.readDials()
+        let dials = try Schedule.alternatives(in: text).map { text throws(ScheduleError) in
+            var reader = try ScheduleReader(text: text, seed: "", anchor: .epoch)
+            _ = try reader.readZonePrefix()
+            return try reader.readDials()
+        }.flatMap(\.self)
         guard !dials.isEmpty else { return nil }
         self.dials = dials.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
         var count: UInt64? = 1

@@ -52,6 +52,9 @@ extension Schedule {
     /// What goes on through every hour by the real clock meets none. Changes of more than three
     /// hours are corrections of the calendar and are passed over.
     func clockChanges(in instants: Range<Instant>) -> [ClockChangeEffect] {
+        guard alternatives.isEmpty else {
+            return alternatives.flatMap { $0.clockChanges(in: instants) }
+        }
         guard case .fields(let pattern) = timing else { return [] }
         if pattern.times.hours == 0xFF_FFFF, clock.followsChanges { return [] }
         let seconds = instants.lowerBound.unixSeconds..<instants.upperBound.unixSeconds

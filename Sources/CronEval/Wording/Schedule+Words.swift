@@ -13,6 +13,9 @@ extension Schedule {
     package func words(in language: Language) -> String { words(by: language.phrases) }
 
     func words(by phrases: Phrases) -> String {
+        guard alternatives.isEmpty else {
+            return phrases.list(alternatives.map { $0.words(by: phrases) })
+        }
         switch timing {
         case .fields(let pattern):
             let words = PatternWords(pattern: pattern, phrases: phrases).sentence

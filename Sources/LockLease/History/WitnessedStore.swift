@@ -261,10 +261,11 @@ extension WitnessedStore {
         _ job: ObjectKey,
         id: RequestID,
         author: String,
+        inputs: [String: String],
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger {
         try await writing { store async throws(StoreError) in
-            try await store.trigger(job, id: id, author: author, posting: writes)
+            try await store.trigger(job, id: id, author: author, inputs: inputs, posting: writes)
         }
     }
 
@@ -297,6 +298,15 @@ extension WitnessedStore {
     ) async throws(StoreError) -> [Trigger] {
         try await reading { store async throws(StoreError) in
             try await store.waitingTriggers(in: tenant, limit: limit)
+        }
+    }
+
+    package func steer(
+        _ order: FlowOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> [String] {
+        try await writing { store async throws(StoreError) in
+            try await store.steer(order, posting: writes)
         }
     }
 

@@ -149,10 +149,23 @@ struct DeltaWriter {
         \(JobCursor.postgresColumns.assignments(except: ["uid"], from: "excluded"))
         """
 
+    /// Apart from `job_state`, a type that older releases send as well.
+    private static let putFlow = """
+        UPDATE cursor SET flow=v.flow FROM unnest($1::text[], $2::bytea[]) AS v(uid, flow)
+        WHERE cursor.uid=v.uid
+        """
+
     private mutating func putCursors() {
         let cursors = delta.cursors.put.map(\.value)
         guard delta.batches.isEmpty, !delta.cursors.put.contains(where: { $0.isNew }) else {
             if !cursors.isEmpty { add(Self.putCursor, "job_state", cursors.map(\.row)) }
+            let flows = cursors.filter { $0.gate.flow != before.jobs[$0.uid]?.cursor.gate.flow }
+            if !flows.isEmpty {
+                add(
+                    Self.putFlow,
+                    [.texts(flows.map(\.uid)), .blobs(flows.map { $0.gate.flow?.bytes ?? [] })]
+                )
+            }
             return
         }
         if !cursors.isEmpty {

@@ -102,7 +102,7 @@ extension JobMemory.Known {
     /// Whether nothing but the job's own row has a say in a claim of its instants.
     fileprivate var isPlain: Bool {
         switch cursor.gate.overlap {
-        case .forbid, .allow: true
+        case .forbid, .allow: cursor.gate.flow == nil
         case .queue, .replace: false
         }
     }

@@ -4,7 +4,7 @@ internal import Postgres
 internal import Vocabulary
 
 extension PostgresLeaseStore {
-    private static let values = "SELECT key, value FROM ledger WHERE key=ANY($1)"
+    static let values = "SELECT key, value FROM ledger WHERE key=ANY($1)"
 
     /// The tenants with a quota, among those of some jobs.
     static let limitedTenants = """
@@ -80,7 +80,7 @@ extension PostgresLeaseStore {
 }
 
 extension Rows {
-    fileprivate func ledger() throws(StoreError) -> [String: [UInt8]] {
+    func ledger() throws(StoreError) -> [String: [UInt8]] {
         Dictionary(try all("the ledger") { ($0.text(), $0.bytes()) }) { $1 }
     }
 }

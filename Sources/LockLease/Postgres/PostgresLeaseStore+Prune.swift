@@ -75,9 +75,10 @@ extension PostgresLeaseStore {
         ).all("a job") { $0.text() }
         let sql = """
             SELECT id FROM cursor CROSS JOIN LATERAL (
-                SELECT id, finished_at, state='succeeded' AS is_good,
+                SELECT id, finished_at, state IN ('succeeded', 'skipped') AS is_good,
                     row_number() OVER (ORDER BY id DESC) AS place, row_number() OVER (
-                        PARTITION BY state='succeeded' ORDER BY id DESC) AS own_place
+                        PARTITION BY state IN ('succeeded', 'skipped')
+                        ORDER BY id DESC) AS own_place
                 FROM closed_run WHERE closed_run.uid=cursor.uid) AS run
             WHERE cursor.uid=ANY($2) AND (finished_at<$1-keep_ms OR place>keep_runs
                 AND (is_good OR own_place>least(keep_runs, \(RunUpkeep.keptFailures))))

@@ -8,11 +8,12 @@ extension PostgresLeaseStore {
         _ job: ObjectKey,
         id: RequestID,
         author: String,
+        inputs: [String: String],
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger {
         let deadline = link.deadline()
         let call = WriteCall(counter: .store, writes: writes) { model, now throws(StoreError) in
-            try model.trigger(job, id: id, author: author, at: now)
+            try model.trigger(job, id: id, author: author, inputs: inputs, at: now)
         }
         return try write(call, until: deadline) { _ throws(LinkFailure) in
             try loadTrigger(job, id, author, deadline)
@@ -81,11 +82,13 @@ extension PostgresLeaseStore {
         let sql = """
             SELECT \(PendingTrigger.postgresColumns.names("due.")) FROM (
                 SELECT pending.*, row_number() OVER (
-                    PARTITION BY pending.uid ORDER BY not_before, pending.id) AS place,
+                    PARTITION BY pending.uid, cause='part'
+                    ORDER BY not_before, pending.id) AS place,
                 CASE WHEN overlap='allow' THEN overlap_limit ELSE 1 END - open AS room
                 FROM pending JOIN cursor ON cursor.uid=pending.uid
-                WHERE not_before<=\(SliceQuery.clock(1)) AND (enabled OR cause='manual')) AS due
-            WHERE room IS NULL OR place<=room ORDER BY not_before, id LIMIT $2
+                WHERE not_before<=\(SliceQuery.clock(1))
+                    AND (enabled OR cause IN ('manual', 'part'))) AS due
+            WHERE room IS NULL OR place<=room OR cause='part' ORDER BY not_before, id LIMIT $2
             """
         return try link.read(sql, [clock, .integer(bounded(limit))])
             .all("a trigger") { PendingTrigger(&$0)?.trigger }

@@ -22,6 +22,8 @@ private struct Decision<Answer> {
     let answer: Answer
     let delta: StoreDelta
     let after: StoreModel
+
+    var lacking: Set<StoreFact> { after.facts?.lacking ?? [] }
 }
 
 extension PostgresLeaseStore {
@@ -38,13 +40,25 @@ extension PostgresLeaseStore {
         until deadline: Connection.Deadline,
         load: (Holding) throws(LinkFailure) -> Slice
     ) throws(StoreError) -> Answer {
-        var (attempt, holding) = (0, call.first)
+        var isInFlow = call.items.contains { $0.sight != nil }
+        var (attempt, holding) = (0, isInFlow ? .locking : call.first)
         while true {
             do throws(LinkFailure) {
                 try link.prepare(until: deadline)
+                link.opening = isInFlow ? flowLock : nil
                 var slice = try load(holding)
                 if !call.writes.isEmpty { try lockLedger(for: call.writes, &slice, deadline) }
-                return try settle(call, slice, holding, deadline)
+                var decision = try Self.decide(call, slice)
+                while isInFlow, !decision.lacking.isEmpty {
+                    try self.load(decision.lacking, into: &slice, deadline)
+                    decision = try Self.decide(call, slice)
+                }
+                if decision.lacking.isEmpty {
+                    return try settle(decision, call, slice, holding, deadline)
+                }
+                // Once more, with the lock of flows before any other.
+                link.rollBack()
+                (isInFlow, holding) = (true, .locking)
             } catch {
                 if !error.isBeforeAnything { link.rollBack() }
                 guard case .collision = error, attempt < Self.attemptLimit,
@@ -83,13 +97,13 @@ extension PostgresLeaseStore {
     }
 
     private func settle<Answer>(
+        _ first: Decision<Answer>,
         _ call: WriteCall<Answer>,
         _ loaded: Slice,
         _ holding: Holding,
         _ deadline: Connection.Deadline
     ) throws(LinkFailure) -> Answer {
-        var slice = loaded
-        var decision = try Self.decide(call, slice)
+        var (slice, decision) = (loaded, first)
         if !decision.delta.needsNoIDs {
             // The decision is the same again, only the numbers are now the store's.
             try number(decision.delta.newIDs, &slice, deadline)

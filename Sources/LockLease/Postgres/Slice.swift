@@ -30,12 +30,15 @@ struct Slice {
             tolerance: settings.tolerance,
             requestMemory: settings.requestMemory
         )
+        model.facts = SliceFacts()
     }
 
     /// Jobs, from ``SliceQuery/cursors(where:_:)``.
     mutating func addJobs(_ rows: Rows) throws(StoreError) {
         let jobs = try rows.all("a job") { columns -> (JobCursor, Int64)? in
-            guard let cursor = JobCursor(&columns) else { return nil }
+            guard var cursor = JobCursor(&columns),
+                cursor.gate.readFlow(columns.optionalBytes() ?? [])
+            else { return nil }
             return (cursor, columns.integer())
         }
         for (cursor, turn) in jobs {
@@ -83,7 +86,7 @@ enum SliceQuery {
     /// Jobs; always read before what they stand for.
     static func cursors(where condition: String, _ holding: Holding) -> String {
         let columns = JobCursor.postgresColumns.names()
-        let looking = "SELECT \(columns), turn FROM cursor WHERE \(condition)"
+        let looking = "SELECT \(columns), flow, turn FROM cursor WHERE \(condition)"
         return switch holding {
         case .looking: looking
         case .locking: "\(looking) ORDER BY uid FOR NO KEY UPDATE"

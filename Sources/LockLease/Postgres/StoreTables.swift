@@ -83,8 +83,8 @@ struct StoreTables {
 
     /// Whether the schema has what a release may lack that made it, and that does not mind it.
     private func hasAdditions() throws(StoreError) -> Bool {
-        let sql = "SELECT to_regclass($1) IS NOT NULL"
-        return try ask(Step.once(sql, [.text("\(schema).ledger")])).first?.flag(0) == true
+        let sql = "SELECT true FROM pg_attribute WHERE attrelid=to_regclass($1) AND attname='flow'"
+        return try ask(Step.once(sql, [.text("\(schema).cursor")])).first?.flag(0) == true
     }
 
     private func checkIsOurs() throws(StoreError) {
@@ -148,6 +148,7 @@ struct Migration {
         INSERT INTO event(at, body) SELECT 0, ''::bytea WHERE NOT EXISTS(SELECT 1 FROM event);
         CREATE TABLE IF NOT EXISTS ledger(key text COLLATE "C" PRIMARY KEY, value bytea NOT NULL)
             WITH (fillfactor=80, autovacuum_vacuum_scale_factor=0.02);
+        ALTER TABLE cursor ADD COLUMN IF NOT EXISTS flow bytea;
         """
 
     static let all = [first]

@@ -155,10 +155,11 @@ package actor InMemoryLeaseStore: LeaseStore {
         _ job: ObjectKey,
         id: RequestID,
         author: String,
+        inputs: [String: String],
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger {
         try model.posting(writes, at: clock()) { model throws(StoreError) in
-            try model.trigger(job, id: id, author: author, at: clock())
+            try model.trigger(job, id: id, author: author, inputs: inputs, at: clock())
         }
     }
 
@@ -185,6 +186,13 @@ package actor InMemoryLeaseStore: LeaseStore {
 
     package func waitingTriggers(in tenant: String?, limit: Int) -> [Trigger] {
         model.waitingTriggers(in: tenant, limit: limit)
+    }
+
+    package func steer(
+        _ order: FlowOrder,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> [String] {
+        try model.posting(writes, at: clock()) { $0.steer(order, at: clock()) }
     }
 
     package func cancel(

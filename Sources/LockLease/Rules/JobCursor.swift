@@ -38,8 +38,8 @@ struct JobCursor: Equatable {
     /// does a backfill: that is many runs, and a pause says that none are wanted.
     func admits(_ cause: Cause) -> Bool {
         switch cause {
-        case .manual: true
-        case .schedule, .catchUp, .retry, .nodeLoss, .queued, .replacement, .backfill:
+        case .manual, .part: true
+        case .schedule, .catchUp, .retry, .nodeLoss, .queued, .replacement, .backfill, .after:
             gate.isEnabled
         }
     }
@@ -80,7 +80,7 @@ struct Lineage: Equatable {
             guard case .retry(let limit) = gate.nodeLoss, losses < limit else { return nil }
             lineage.losses += 1
             return (.nodeLoss(of: run), lineage)
-        case .open, .succeeded, .killed:
+        case .open, .succeeded, .skipped, .killed:
             return nil
         }
     }

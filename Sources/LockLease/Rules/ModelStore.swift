@@ -97,6 +97,10 @@ package struct ModelStore: Sendable {
         try model.commit(edits, id: id, author: author, at: now)
     }
 
+    package mutating func post(_ writes: [LedgerWrite], at now: Instant) throws(StoreError) {
+        try model.apply(writes, at: now)
+    }
+
     package func object(_ key: ObjectKey) -> ObjectRecord? { model.objects[key] }
 
     package func changes(
@@ -214,6 +218,11 @@ extension ModelStore {
         model.runs[run]?.record.state = .open
         model.openRuns.insert(run)
         model.jobs[job]?.cursor.open += 1
+    }
+
+    /// Counts a part as done that is not.
+    package mutating func forgeEnd(ofPart key: RunKey, at now: Instant) {
+        model.conclude(key, .part(on: nil), as: .succeeded, at: now)
     }
 
     /// Forgets something that waits.

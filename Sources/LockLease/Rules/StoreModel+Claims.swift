@@ -39,8 +39,15 @@ extension StoreModel {
         runs.reserveCapacity(runs.count + items.count)
         openRuns.reserveCapacity(openRuns.count + items.count)
         var hasKilled = false
-        let outcomes = items.map { decide($0, for: claim, &hasKilled) }
-        guard outcomes.contains(where: \.isWon) else { return outcomes }
+        let outcomes = items.map { item -> ClaimOutcome in
+            // Parts must not make one commit larger than a store takes: the rest comes later.
+            let isFull = item.sight != nil && counters.triggers - triggersBefore >= 1_000
+            return isFull ? .early(clock: now) : decide(item, for: claim, &hasKilled)
+        }
+        guard outcomes.contains(where: \.isWon) else {
+            isInFlow = false
+            return outcomes
+        }
         raiseBeat(of: session)
         remember(id, .claim(outcomes), at: now)
         count(triggers: triggersBefore != counters.triggers, kills: hasKilled)
@@ -54,6 +61,7 @@ extension StoreModel {
     ) -> ClaimOutcome {
         guard let job = jobs[item.job]?.cursor, !job.isDeleted else { return .gone }
         guard job.revision == item.revision else { return .stale(current: job.revision) }
+        enterFlow(of: job)
         switch item.subject {
         case .instants(let from, let to, let runs, let skips):
             if let newer = staleCalendar(of: item, tenant: job.name.tenant) {
@@ -65,8 +73,8 @@ extension StoreModel {
             let isQueued = pending.values.contains {
                 $0.trigger.key.job == job.uid && $0.trigger.cause == .queued
             }
-            let plan = OverlapPlan(runs, job: job, isQueued: isQueued)
-            let starts = plan.verdicts.count { $0 == .start }
+            let plan = OverlapPlan(runs, job: overlapping(job), isQueued: isQueued)
+            let starts = job.gate.flow?.defers == true ? 0 : plan.verdicts.count { $0 == .start }
             guard admit(starts, of: job.name.tenant, at: claim.now) else { return .overQuota }
             for skip in skips { put(skip, of: job.uid, at: claim.now) }
             if plan.supersedesWaiting { supersedeWaiting(job.uid, at: claim.now) }
@@ -75,7 +83,7 @@ extension StoreModel {
                 hasKilled = killed || hasKilled
             }
             jobs[job.uid]?.cursor.at = to
-            return .won(settle(Array(zip(runs, plan.verdicts)), of: job, for: claim))
+            return .won(settle(Array(zip(runs, plan.verdicts)), of: job, item.sight, for: claim))
         case .trigger(let id, let run):
             guard let waiting = pending[id], waiting.trigger.key.job == item.job else {
                 return .taken(cursor: job.at)
@@ -84,7 +92,15 @@ extension StoreModel {
             guard !claim.isEarly(waiting.trigger.notBefore) else {
                 return .early(clock: claim.now)
             }
-            guard job.hasRoom else { return .taken(cursor: job.at) }
+            if let outcome = detour(
+                of: waiting.trigger,
+                job,
+                by: claim.node,
+                item.sight,
+                at: claim.now
+            ) {
+                return outcome
+            }
             guard admit(1, of: job.name.tenant, at: claim.now) else { return .overQuota }
             pending[id] = nil
             let (key, cause) = (waiting.trigger.key, waiting.trigger.cause)
@@ -106,12 +122,15 @@ extension StoreModel {
     private mutating func settle(
         _ verdicts: [(PlannedRun, OverlapPlan.Verdict)],
         of job: JobCursor,
+        _ sight: ClaimSight?,
         for claim: Claim
     ) -> [Grant] {
         var grants: [Grant] = []
         for (planned, verdict) in verdicts {
             let key = RunKey(job: job.uid, instant: planned.instant)
             switch verdict {
+            case .start where job.gate.flow?.defers == true:
+                postpone(key, planned.cause, of: job, sight, at: claim.now)
             case .start:
                 grants.append(
                     open(planned.run, key, planned.cause, Lineage(), of: job.uid, for: claim)
@@ -134,6 +153,8 @@ extension StoreModel {
         for claim: Claim
     ) -> Grant {
         guard var job = jobs[uid]?.cursor else { preconditionFailure("job \(uid) is gone") }
+        if job.gate.flow != nil || cause.isPart { begin(key, cause, of: job, at: claim.now) }
+        let node = if case .part(let owner?) = cause { owner } else { claim.node }
         let fence = job.takeFence()
         jobs[uid]?.cursor = job
         let record = RunRecord(
@@ -143,7 +164,7 @@ extension StoreModel {
             cause: cause,
             fence: fence,
             revision: job.revision,
-            node: claim.node,
+            node: node,
             session: claim.session,
             state: .open,
             claimedAt: claim.now
@@ -170,6 +191,11 @@ extension StoreModel {
 
     /// Answers whether any run was given the order.
     private mutating func killOpenRuns(of job: UID, author: String, at now: Instant) -> Bool {
+        if let cursor = jobs[job]?.cursor, cursor.gate.flow?.shards != nil {
+            for instant in instantsUnderWay(of: job, counting: \.isPart) {
+                stop(cursor, instant, at: now)
+            }
+        }
         let running = open { $0.key.job == job && $0.kill == nil }
         for run in running {
             runs[run.record.id]?.record.kill = KillOrder(
@@ -188,6 +214,7 @@ extension StoreModel {
         _ name: ObjectKey,
         id: RequestID,
         author: String,
+        inputs: [String: String] = [:],
         at now: Instant
     ) throws(StoreError) -> Trigger {
         if case .trigger(let kept) = requests[id] { return kept }
@@ -211,6 +238,11 @@ extension StoreModel {
             Lineage(isByHand: true),
             notBefore: now
         )
+        if let flow = job.gate.flow {
+            var step = step(job.uid, trigger.key.instant)
+            (step.inputs, step.isAlone) = (inputs, flow.isFollower)
+            save(step, job.uid, trigger.key.instant, at: now)
+        }
         remember(id, .trigger(trigger), at: now)
         count(triggers: true, kills: hasKilled)
         return trigger
@@ -237,6 +269,7 @@ extension StoreModel {
                 guard let job = jobs[trigger.key.job]?.cursor, job.admits(trigger.cause) else {
                     return false
                 }
+                if trigger.cause.isPart { return true }
                 places[job.uid, default: 0] += 1
                 return places[job.uid, default: 0] <= max(0, job.capacity - job.open)
             }
@@ -252,7 +285,8 @@ extension StoreModel {
 
     mutating func cancel(_ id: TriggerID, of job: UID, at now: Instant) -> Trigger? {
         guard let trigger = pending[id]?.trigger, trigger.key.job == job else { return nil }
-        pending[id] = nil
+        if trigger.cause.isPart { haltParts(of: job, trigger.key.instant, at: now) }
+        withdraw(trigger, at: now)
         if trigger.cause.isOfSchedule {
             put(.single(trigger.key.instant, because: .overlap), of: job, at: now)
         }
@@ -267,20 +301,21 @@ extension StoreModel {
     mutating func kill(_ order: KillOrder) -> RunRecord? {
         guard let run = runs[order.run] else { return nil }
         let key = run.record.key
-        let before = pending.count
-        pending = pending.filter { _, waiting in
+        if jobs[key.job]?.cursor.gate.flow != nil { has(.work(key.job)) }
+        let next = pending.values.filter { waiting in
             let other = waiting.trigger.key
             let isNextAttempt =
                 switch waiting.trigger.cause {
-                case .retry, .nodeLoss: true
-                case .schedule, .catchUp, .manual, .queued, .replacement, .backfill: false
+                case .retry, .nodeLoss, .part: true
+                case .schedule, .catchUp, .manual, .queued, .replacement, .backfill, .after: false
                 }
-            return !isNextAttempt || other.job != key.job || other.instant != key.instant
-                || other.shard != key.shard || waiting.lineage.isByHand != run.lineage.isByHand
+            return isNextAttempt && other.job == key.job && other.instant == key.instant
+                && other.shard == key.shard && waiting.lineage.isByHand == run.lineage.isByHand
         }
+        for waiting in next { withdraw(waiting.trigger, at: order.requestedAt) }
         let isNew = run.record.state.isOpen && run.record.kill == nil
         if isNew { runs[order.run]?.record.kill = order }
-        if isNew || pending.count != before { count(kills: isNew) }
+        if isNew || !next.isEmpty { count(kills: isNew) }
         return runs[order.run]?.record
     }
 

@@ -64,7 +64,7 @@ extension Cause {
     var isOfSchedule: Bool {
         switch self {
         case .schedule, .catchUp, .queued, .replacement: true
-        case .manual, .retry, .nodeLoss, .backfill: false
+        case .manual, .retry, .nodeLoss, .backfill, .after, .part: false
         }
     }
 }

@@ -33,7 +33,8 @@ extension StoreModel {
             staged[edit.key] = record
             records.append(record)
         }
-        var moved = false
+        // A pool may have more room now.
+        var moved = edits.contains { $0.key.kind == .pool }
         for (index, edit) in edits.enumerated() where edit.key.kind == .job {
             if let origin = edit.origin {
                 restoreJob(records[index], from: origin, at: now)
@@ -117,9 +118,9 @@ extension StoreModel {
             let oldest = now.advanced(by: .zero - keep.age)
             var failures = 0
             for (place, run) in records.sorted(by: { $0.id > $1.id }).enumerated() {
-                if run.state != .succeeded { failures += 1 }
+                if !run.state.wentWell { failures += 1 }
                 let isLateFailure =
-                    run.state != .succeeded && failures <= min(RunUpkeep.keptFailures, keep.runs)
+                    !run.state.wentWell && failures <= min(RunUpkeep.keptFailures, keep.runs)
                 let isOld = run.finishedAt.map { $0 < oldest } == true
                 guard isOld || place >= keep.runs && !isLateFailure else { continue }
                 runs[run.id] = nil

@@ -3,18 +3,25 @@
 internal import Vocabulary
 
 /// How a run ends.
-private struct RunEnding {
+struct RunEnding {
     var state: RunState
     var exit: ExitStatus?
     var reason: String
     var retryDelay: Duration
+    var results: [String: String] = [:]
 }
 
 extension Completion {
     /// Traps on a completion that completes nothing.
     fileprivate var ending: RunEnding {
         precondition(!state.isOpen, "run \(run) was finished as open")
-        return RunEnding(state: state, exit: exit, reason: reason, retryDelay: retryDelay)
+        return RunEnding(
+            state: state,
+            exit: exit,
+            reason: reason,
+            retryDelay: retryDelay,
+            results: results
+        )
     }
 }
 
@@ -170,7 +177,7 @@ extension StoreModel {
         return close(run, ending, at: now).hasMovedTriggers
     }
 
-    private mutating func close(
+    mutating func close(
         _ run: StoredRun,
         _ ending: RunEnding,
         at now: Instant
@@ -195,12 +202,16 @@ extension StoreModel {
                         attempt: key.attempt + 1
                     ),
                     of: job.name,
-                    next.cause,
+                    run.record.cause.isPart ? run.record.cause : next.cause,
                     next.lineage,
                     notBefore: now.advanced(by: max(.zero, ending.retryDelay))
                 ).id
         }
         record(ending, of: run, now)
+        usePool(of: key.job, freeingAt: now)
+        if run.retry == nil {
+            conclude(key, run.record.cause, as: ending.state, results: ending.results, at: now)
+        }
         return (run.retry, hasPending(key.job))
     }
 

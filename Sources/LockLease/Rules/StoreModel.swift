@@ -66,6 +66,10 @@ struct StoreModel {
     var ledger: [String: [UInt8]] = [:]
     /// In a slice, which has not all runs: how many are open, of each tenant with a quota.
     var runningByTenant: [String: Int] = [:]
+    /// `nil`: this is the whole store.
+    var facts: SliceFacts?
+    /// Whether the running call has to do with a ``JobFlow``; then it moves the triggers' pulse.
+    var isInFlow = false
     var requests: [RequestID: Remembered] = [:]
     var requestAges: [(id: RequestID, at: Instant)] = []
 
@@ -78,7 +82,8 @@ struct StoreModel {
     /// Counts one write; the pulses move by at most one per call.
     mutating func count(triggers: Bool = false, kills: Bool = false) {
         counters.writes += 1
-        if triggers { counters.triggerPulse += 1 }
+        if triggers || isInFlow { counters.triggerPulse += 1 }
+        isInFlow = false
         if kills { counters.killPulse += 1 }
     }
 
@@ -109,6 +114,7 @@ struct StoreModel {
         _ lineage: Lineage,
         notBefore: Instant
     ) -> Trigger {
+        usePool(of: key.job)
         counters.triggers += 1
         let trigger = Trigger(
             id: TriggerID(counters.triggers),

@@ -102,7 +102,7 @@ extension ObjectRecord {
 extension JobCursor {
     static let columns = """
         uid, tenant, name, epoch, sequence, enabled, overlap, overlap_limit, retries, losses, \
-        keep_runs, keep_ms, digest, at, fence, open, deleted_at
+        keep_runs, keep_ms, digest, at, fence, open, deleted_at, flow
         """
 
     init?(row: borrowing Row) {
@@ -134,6 +134,7 @@ extension JobCursor {
         fence = Fence(columns.integer(row))
         open = Int(columns.integer(row))
         deletedAt = columns.optionalInteger(row).map(Instant.init(unixMilliseconds:))
+        guard gate.readFlow(columns.blob(row)) else { return nil }
     }
 
     /// The values of ``columns``.
@@ -149,7 +150,7 @@ extension JobCursor {
             .optional(gate.overlap.limit.map(Int64.init)), .integer(gate.retries.limit),
             .optional(losses), .integer(gate.keep.runs), .integer(gate.keep.age.milliseconds),
             .digest(digest), .instant(at), .integer(fence.rawValue), .integer(open),
-            .optional(deletedAt?.unixMilliseconds),
+            .optional(deletedAt?.unixMilliseconds), .blob(gate.flow?.bytes ?? []),
         ]
     }
 }

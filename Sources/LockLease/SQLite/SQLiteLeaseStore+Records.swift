@@ -42,6 +42,13 @@ extension SQLiteLeaseStore {
     package func recentRuns(of jobs: [UID], count: Int) throws(StoreError) -> RecentRuns {
         let file = try file()
         let found = try file.read { () throws(StoreError) in
+            // The one moves with others' commits, the other with our own.
+            let changes = try file.first(
+                "SELECT data_version, total_changes() FROM pragma_data_version"
+            ) { [$0.integer(0), $0.integer(1)] }
+            if let recent, recent.changes == changes, recent.count == count, recent.jobs == jobs {
+                return recent.runs
+            }
             var found: [StoredRun] = []
             let open = try file.rows(
                 "SELECT uid, id FROM run INDEXED BY run_open WHERE state='open'"
@@ -56,7 +63,9 @@ extension SQLiteLeaseStore {
                     [.text(job.text), .integer(count)]
                 )
             }
-            return found.map(\.record)
+            let runs = found.map(\.record)
+            recent = (jobs, count, changes, runs)
+            return runs
         }
         return RecentRuns(
             found,
@@ -126,9 +135,11 @@ extension StoreFile {
         for job in jobs {
             ids += try rows(
                 """
-                SELECT id FROM (SELECT id, finished_at, state='succeeded' AS is_good,
+                SELECT id FROM (SELECT id, finished_at,
+                    state IN ('succeeded', 'skipped') AS is_good,
                     row_number() OVER (ORDER BY id DESC) AS place, row_number() OVER (
-                        PARTITION BY state='succeeded' ORDER BY id DESC) AS own_place
+                        PARTITION BY state IN ('succeeded', 'skipped')
+                        ORDER BY id DESC) AS own_place
                     FROM run WHERE uid=?1 AND state<>'open'),
                 (SELECT keep_runs, keep_ms FROM cursor WHERE uid=?1)
                 WHERE finished_at<?2-keep_ms OR place>keep_runs

@@ -8,6 +8,7 @@ extension SQLiteLeaseStore {
         _ job: ObjectKey,
         id: RequestID,
         author: String,
+        inputs: [String: String],
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> Trigger {
         let file = try file()
@@ -20,7 +21,7 @@ extension SQLiteLeaseStore {
                     try file.loadWhatIsInTheWay(of: job, at: now, into: &model)
                 }
             } call: { model throws(StoreError) in
-                try model.trigger(job, id: id, author: author, at: now)
+                try model.trigger(job, id: id, author: author, inputs: inputs, at: now)
             }
         }
     }
@@ -30,11 +31,12 @@ extension SQLiteLeaseStore {
         let sql = """
             SELECT \(PendingTrigger.columns) FROM (
                 SELECT pending.*, row_number() OVER (
-                    PARTITION BY pending.uid ORDER BY not_before, pending.id) AS place,
+                    PARTITION BY pending.uid, cause='part'
+                    ORDER BY not_before, pending.id) AS place,
                 CASE WHEN overlap='allow' THEN overlap_limit ELSE 1 END - open AS room
                 FROM pending JOIN cursor ON cursor.uid=pending.uid
-                WHERE not_before<=? AND (enabled=1 OR cause='manual'))
-            WHERE room IS NULL OR place<=room
+                WHERE not_before<=? AND (enabled=1 OR cause IN ('manual', 'part')))
+            WHERE room IS NULL OR place<=room OR cause='part'
             ORDER BY not_before, id LIMIT ?
             """
         let file = try file()

@@ -19,6 +19,8 @@ package actor SQLiteLeaseStore: LeaseStore {
     let settings: SQLiteStoreSettings
     var locks: SessionLocks
     var runUpkeep = RunUpkeep()
+    /// The last answer of ``recentRuns(of:count:)``: after an event, every open console asks alike.
+    var recent: (jobs: [UID], count: Int, changes: [Int64]?, runs: [RunRecord])?
     private var openFile: StoreFile?
     private let renewals: RenewalLane
     private let upkeep: UpkeepLane

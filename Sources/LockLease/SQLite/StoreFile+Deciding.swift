@@ -11,7 +11,7 @@ extension StoreFile {
     ///   - items: What a claim asks for; its memory is packed against them.
     ///   - writes: What goes into the ledger if the call changes anything.
     ///   - load: Reads all that the rules look at.
-    ///   - call: Makes the call; may be made twice.
+    ///   - call: Makes the call; may be made several times.
     /// - Returns: What the call answers.
     /// - Throws: What `load` or `call` throws, or the file's own failure.
     func decide<Answer>(
@@ -26,10 +26,16 @@ extension StoreFile {
             tolerance: settings.tolerance,
             requestMemory: settings.requestMemory
         )
+        before.facts = SliceFacts()
         try load(&before)
         for key in writes.loadedKeys { before.ledger[key] = try ledger(key) }
         var after = before
         var answer = try after.posting(writes, at: now, with: call)
+        while let lacking = after.facts?.lacking, !lacking.isEmpty {
+            try self.load(lacking, into: &before)
+            after = before
+            answer = try after.posting(writes, at: now, with: call)
+        }
         if after.counters.triggers != before.counters.triggers {
             // The decision is the same again, only the numbers are now the store's.
             before.counters.triggers = try newestNumber(in: "pending")
@@ -131,7 +137,7 @@ extension StoreFile {
         try run(
             """
             INSERT OR REPLACE INTO cursor(\(JobCursor.columns))
-            VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)
+            VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)
             """,
             job.values
         )

@@ -157,6 +157,9 @@ extension StoreFile {
             try execute("BEGIN IMMEDIATE; \(script) PRAGMA user_version=\(next); COMMIT")
         }
         try execute(StoreSchema.additions)
+        let column = "SELECT 1 FROM pragma_table_info('cursor') WHERE name='flow'"
+        guard try first(column, row: { $0.integer(0) }) == nil else { return }
+        try execute("ALTER TABLE cursor ADD COLUMN flow BLOB")
     }
 
     /// Looks through the whole file for damage.

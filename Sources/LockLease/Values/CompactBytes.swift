@@ -168,3 +168,35 @@ struct CompactReader {
         return bytes[offset]
     }
 }
+
+extension CompactWriter {
+    mutating func put<Value>(named values: [String: Value], _ put: (inout Self, Value) -> Void) {
+        self.put(each: values.sorted { $0.key < $1.key }) { writer, pair in
+            writer.put(pair.key)
+            put(&writer, pair.value)
+        }
+    }
+}
+
+extension CompactReader {
+    mutating func named<Value>(
+        _ read: (inout Self) throws(UnreadableValue) -> Value
+    ) throws(UnreadableValue) -> [String: Value] {
+        Dictionary(
+            try list { reader throws(UnreadableValue) in (try reader.text(), try read(&reader)) }
+        ) { $1 }
+    }
+
+    mutating func texts() throws(UnreadableValue) -> [String] {
+        try list { reader throws(UnreadableValue) in try reader.text() }
+    }
+
+    mutating func numbers() throws(UnreadableValue) -> [Int] {
+        try list { reader throws(UnreadableValue) in Int(try reader.number()) }
+    }
+
+    mutating func choice<Choice: RawRepresentable<String>>() throws(UnreadableValue) -> Choice {
+        guard let choice = Choice(rawValue: try text()) else { throw UnreadableValue() }
+        return choice
+    }
+}

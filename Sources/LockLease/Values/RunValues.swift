@@ -227,7 +227,7 @@ extension ClosedMark {
     init(_ run: RunRecord) {
         instant = run.key.instant
         finishedAt = run.finishedAt ?? run.claimedAt
-        isFailure = run.state != .succeeded
+        isFailure = !run.state.wentWell
     }
 
     var bytes: [UInt8] {

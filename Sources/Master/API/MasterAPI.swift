@@ -37,6 +37,7 @@ enum MasterAPI {
             VersionRoutes(master: master).routes, AttentionRoutes(master: master).routes,
             ImportRoutes(master: master).routes,
             LoadRoutes(master: master).routes, CalendarDayRoutes(master: master).routes,
+            FlowRoutes(master: master).routes, PoolRoutes(master: master).routes,
             ConsoleRoutes(sessions: master.sessions).routes,
             [MemberRoute.route(master.settings.name, master.keys.keys, master.gossip)],
         ]

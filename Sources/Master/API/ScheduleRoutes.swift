@@ -30,7 +30,13 @@ struct ScheduleRoutes: Sendable {
     }
 
     private func preview(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let document = try call.document()
+        var document = try call.document()
+        if let list = document["schedule"]?.array, !list.isEmpty {
+            let texts = list.map { ($0["cron"] ?? $0).string ?? "" }
+            document = document.with([
+                "schedule": .string(texts.joined(separator: Schedule.separator))
+            ])
+        }
         guard let text = try call.text("schedule", of: document, example: "\"*/5 * * * *\"") else {
             throw Problem(.fieldInvalid, "Send a schedule, as in {\"schedule\": \"*/5 * * * *\"}.")
         }

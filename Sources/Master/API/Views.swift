@@ -40,6 +40,7 @@ enum Views {
         _ schedule: Schedule?,
         in language: Language = .english
     ) -> String {
+        if job.spec.isFollower { return "after \(job.spec.flow.afterWords)" }
         guard job.spec.schedule != nil else { return "only by hand" }
         let use = job.spec.rules.calendar
         guard let schedule else {

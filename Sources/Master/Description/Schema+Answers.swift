@@ -22,7 +22,7 @@ extension Schema {
         "JobStatus",
         [
             "words": .text, "next": .instant.orNull, "paused": pause.orNull, "open_runs": .integer,
-            "last": run.orNull,
+            "last": run.orNull, "followers?": .list(.text), "holds_up?": .list(.text),
             "runs?": .list([
                 "id": .text, "state": runState, "claimed": .instant, "duration_ms": .integer.orNull,
             ]),
@@ -64,7 +64,7 @@ extension Schema {
     static let start = named(
         "Start",
         [
-            "trigger": .integer, "job": .text, "instant": .instant,
+            "trigger": .integer, "attempt": .integer, "job": .text, "instant": .instant,
             "run": .text.orNull.saying("Its id, if a node claims it within wait."),
         ]
     )
@@ -83,6 +83,22 @@ extension Schema {
             "mend": .list(.text), "runs": .list(run), "skip": .mapping.orNull,
             "before": .instant.orNull, "after": .instant.orNull, "next": .instant.orNull,
             "places": .list(["node": .text, "rank": .integer, "obstacle": .text.orNull]),
+        ]
+    )
+    static let pool = named(
+        "Pool",
+        Schema(fields: objectFields + [("spec", ["limit": .integer]), ("status", .map(.integer))])
+    )
+    static let graph = named(
+        "Graph",
+        [
+            "instant": .instant.orNull, "instants": .list(.instant), "over": .flag,
+            "items": .list([
+                "name": .text, "after": .map(.text), "first": .text, "schedule": .text.orNull,
+                "column": .integer, "row": .integer,
+                "state?": .text.saying("A run's, or waiting or not-run."), "note?": .text,
+                "run?": run.orNull, "parts?": .map(.integer), "results?": .map(.text),
+            ]),
         ]
     )
     static let backfill: Schema = [

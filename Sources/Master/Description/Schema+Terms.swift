@@ -9,7 +9,11 @@ extension Schema {
     static let jobSpec = named(
         "JobSpec",
         ([
-            "description?": .text, "owner?": .text, "labels?": .list(.text), "schedule?": .text,
+            "description?": .text, "owner?": .text, "labels?": .list(.text),
+            "schedule?": .text.or(.list(.text.or(.mapping))),
+            "after?": .text.or(.list(.text)).or(.map(.text)), "within?": .duration,
+            "shards?": .integer.or(.text), "pool?": .text, "priority?": .integer,
+            "parameters?": .map(.mapping), "approval?": .mapping,
             "time_zone?": .text, "jitter?": .duration, "dst?": .mapping,
             "calendar?": .text.or(.mapping),
             "shell?": .text.or(.mapping), "http?": .text.or(.mapping), "sql?": .mapping,
@@ -21,7 +25,7 @@ extension Schema {
             "node_loss?": .text, "store_loss?": .words(["hold", "skip"]), "route?": .text,
             "where?": selector, "keep?": ["runs?": .integer, "age?": .duration, "log?": .text],
         ] as Schema).saying(
-            "What runs, and when; it has one of shell, http and sql.",
+            "What runs, and when; it has one of shell, http, sql and approval.",
             as: ["schedule": "0 6 * * *", "shell": "echo report"]
         )
     )
@@ -44,7 +48,8 @@ extension Schema {
     static let manifest = named(
         "Manifest",
         [
-            "kind?": .words(["job", "calendar"]), "name": .text, "spec": jobSpec.or(calendarSpec),
+            "kind?": .words(["job", "calendar", "pool"]), "name": .text,
+            "spec": jobSpec.or(calendarSpec),
             "version?": .integer, "pause?": .mapping,
         ]
     )
@@ -64,7 +69,8 @@ extension Schema {
         "status": .mapping.saying("What GET has answered; it is ignored."),
         "dry_run": .flag.saying("Change nothing, and answer what would happen."),
         "prune": .flag.saying("Delete the jobs that no manifest names."),
-        "reason": .text.saying("Why it is paused.", as: "moving the disk"),
+        "reason": .text.saying("Why.", as: "moving the disk"),
+        "parameters": .mapping.saying("Their values by name."),
         "again": .flag.saying("Also instants that have run."),
         "plan": .flag.saying("The same as dry_run."),
         "If-Match": .text.saying("The version that a change is based on, or *.", as: "*"),

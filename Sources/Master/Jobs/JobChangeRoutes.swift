@@ -61,7 +61,7 @@ struct JobChangeRoutes: Sendable {
                 .to(.startJob),
                 .does("Starts a job now", .start, statuses: [201]),
                 takes: ["wait"],
-                body: .nothing(not: ["environment": Self.noEnvironment]),
+                body: .only(["parameters"], not: ["environment": Self.noEnvironment]),
                 start
             ),
             Route(
@@ -148,7 +148,9 @@ struct JobChangeRoutes: Sendable {
         let request = try call.requestID()
         let name = "unsaved/\(request.text.prefix(8))"
         var spec = try call.manifest()["spec"]?.object ?? [:]
-        for field in ["schedule", "calendar", "jitter", "dst"] { spec[field] = nil }
+        for field in ["schedule", "calendar", "jitter", "dst", "after", "within", "shards"] {
+            spec[field] = nil
+        }
         spec["retries"] = 0
         _ = try await operations.addJob(name, .object(spec), as: caller)
         let answer: Result<HTTPResponse, Problem>
@@ -167,6 +169,7 @@ struct JobChangeRoutes: Sendable {
         try await master.start(call) { () async throws(Problem) in
             try await master.operations.start(
                 call.capture("name"),
+                parameters: try call.document()["parameters"],
                 expecting: try Conditions(call.request).expectation,
                 as: master.caller(call),
                 try call.requestID()
@@ -197,13 +200,14 @@ extension MasterParts {
             (try? await Task.sleep(for: pause)) != nil
         {
             // The start is made, whatever becomes of this question.
-            run = try? await runs(filter).last?.id
+            run = try? await runs(filter).last { $0.key.attempt >= trigger.key.attempt }?.id
             pause = min(pause * 2, .milliseconds(250))
         }
         return .json(
             [
                 "trigger": .integer(trigger.id.rawValue), "job": .string(trigger.name.name),
                 "instant": .of(trigger.key.instant), "run": .of(run?.text),
+                "attempt": .of(trigger.key.attempt),
             ],
             status: 201
         )

@@ -70,6 +70,7 @@ struct JobQuery: Sendable {
         switch key {
         case "label:", "tag:": return { $0.job.labels.contains(value) }
         case "calendar:": return { $0.job.calendars.contains(value) }
+        case "pool:": return { $0.job.pool == value }
         case "owner:": return { $0.job.owner == value }
         case "name:": return { $0.job.key.name.hasPrefix(value) }
         case "state:": return try state(value, at: now)
@@ -102,7 +103,7 @@ struct JobQuery: Sendable {
         case _:
             throw Self.wrong(
                 "state:" + word,
-                "running, paused, new, succeeded, failed, timed-out, killed or lost"
+                "running, paused, new, succeeded, skipped, failed, timed-out, killed or lost"
             )
         }
     }

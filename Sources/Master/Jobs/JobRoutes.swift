@@ -117,6 +117,9 @@ struct JobRoutes: Sendable {
             let job = try JobDocument.decodeBody(record.body)
             let (schedule, pause) = (await master.schedule(of: record, job), job.pause(at: now))
             status["paused"] = Views.pause(pause)
+            if !job.links.followers.isEmpty {
+                status["followers"] = .of(job.links.followers.keys.sorted())
+            }
             status["next"] = .of(pause == nil ? schedule?.next(after: now) : nil)
             status["words"] = .string(Views.words(of: job, schedule, in: language))
             return Views.job(record, job, status: .object(status))

@@ -13,6 +13,7 @@ struct JobSummary: Sendable {
     let owner: String
     let description: String
     let labels: [String]
+    let pool: String?
     let calendars: [String]
     /// The nodes that it is bound to.
     let nodes: [NodeName]
@@ -26,6 +27,7 @@ struct JobSummary: Sendable {
         description = job?.spec.description.lowercased() ?? ""
         labels = job?.spec.labels.map { $0.lowercased() } ?? []
         calendars = job?.spec.rules.calendar?.names ?? []
+        pool = job?.spec.flow.pool
         nodes = job?.spec.selector.nodes ?? []
     }
 }

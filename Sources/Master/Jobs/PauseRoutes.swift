@@ -1,5 +1,6 @@
 // Pauses and their ends.
 
+internal import Manifests
 internal import HTTPService
 internal import MemberAPI
 internal import Operations
@@ -43,7 +44,15 @@ struct PauseRoutes: Sendable {
             as: master.caller(call),
             try call.intent()
         )
-        return try await JobRoutes(master: master).changed(record, call)
+        let job = try await JobRoutes(master: master).view(record)
+        guard let status = job["status"], status["followers"] != nil,
+            let graph = try? await master.operations.graph(
+                around: record.key.name,
+                as: master.caller(call)
+            )
+        else { return .changed(job, call, headers: record.tags) }
+        let held = status.with(["holds_up": .of(graph.followers(of: record.key.name))])
+        return .changed(job.with(["status": held]), call, headers: record.tags)
     }
 
     private func resume(_ call: Call) async throws(Problem) -> HTTPResponse {

@@ -62,6 +62,7 @@ struct SkipWords: Equatable, Sendable {
                 "it waited for its tenant's quota until start_deadline (\(deadline))"
                 + " or its next instant"
             mend = ("rota tenant show", "see the quotas and their use")
+        case .after: (verdict, sentence, setting, mend) = Self.after(facts)
         case .history:
             verdict = .missed
             setting = nil
@@ -74,6 +75,14 @@ struct SkipWords: Equatable, Sendable {
         verdict: WhyVerdict, sentence: String, setting: String?,
         mend: (command: String, effect: String)?
     )
+
+    private static func after(_ facts: WhyFacts) -> Parts {
+        (
+            .skipped, "the jobs before it did not end as after wants",
+            "after=\(facts.job.spec.flow.afterWords)",
+            ("rota job graph \(facts.name) --at \(facts.at)", "see its chain")
+        )
+    }
 
     private static func misfire(_ facts: WhyFacts) -> Parts {
         let policy = facts.job.spec.misfire

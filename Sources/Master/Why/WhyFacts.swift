@@ -60,6 +60,11 @@ struct WhyFacts: Sendable {
     var living: Set<SessionID> = []
     /// The quotas of runs that its tenant has now, with their use, in words.
     var quotas: [String] = []
+    /// Of a job that follows others: its first job, and whether that has begun this instant.
+    var first: (name: String, hasBegun: Bool)?
+    var step: FlowStep?
+    /// How full its pool is, in words.
+    var pool: String?
     var placement = Placement([])
 }
 

@@ -26,6 +26,8 @@ struct WhyReport: Equatable, Sendable {
             lines.append(Self.paused(pause))
         }
         decide(facts)
+        lines += facts.step?.words(under: facts.job.spec.flow).map { "chain     \($0)" } ?? []
+        if verdict == .waiting, let pool = facts.pool { lines.append("pool      \(pool)") }
         if verdict != .ran { lines += facts.quotas.map { "quota     \($0)" } }
         let others = facts.waiting.count { $0.key.instant != facts.at }
         if others > 0 {
@@ -36,6 +38,9 @@ struct WhyReport: Equatable, Sendable {
     }
 
     private static func due(_ facts: WhyFacts) -> String {
+        if let first = facts.first?.name {
+            return "due       \(facts.at)  after \(facts.job.spec.flow.afterWords), with \(first)"
+        }
         guard let schedule = facts.clock.schedule else {
             return facts.isDeleted
                 ? "due       nobody can tell: a deleted job's schedule is not kept"
@@ -71,17 +76,46 @@ struct WhyReport: Equatable, Sendable {
         if let skip = facts.skip, facts.calling != .takenOut { skipped(skip, facts) }
         if !facts.runs.isEmpty { ran(facts) }
         if let trigger = facts.waiting.first(where: { $0.key.instant == facts.at }) {
-            lines.append("waiting   \(trigger.wait())")
+            let isHeld = trigger.cause == .after && facts.step?.phase == .waiting
+            let words =
+                isHeld
+                ? "for \(facts.job.spec.flow.afterWords) until \(trigger.notBefore)"
+                : trigger.wait()
+            lines.append("waiting   \(words)")
             if facts.runs.isEmpty { verdict = .waiting }
         }
         guard facts.runs.isEmpty, facts.skip == nil || facts.calling == .takenOut, !isWaiting else {
             return
         }
+        if let first = facts.first, follows(first, facts) { return }
         switch facts.calling {
         case .takenOut: verdict = .calendar
         case .noSchedule, .notDue: notDue(facts)
         case .due: undecided(facts)
         }
+    }
+
+    /// Decides about a past instant of a chain of which this job has no record.
+    private mutating func follows(
+        _ first: (name: String, hasBegun: Bool),
+        _ facts: WhyFacts
+    ) -> Bool {
+        guard
+            facts.step != nil
+                || facts.createdAt < facts.at && facts.at <= facts.now
+                    && (first.hasBegun || facts.calling == .due)
+        else { return false }
+        if facts.step?.isOver == true {
+            pruned(facts)
+        } else if first.hasBegun || facts.step != nil {
+            verdict = .waiting
+            lines.append("waiting   for \(facts.job.spec.flow.afterWords), however long that takes")
+        } else {
+            verdict = .skipped
+            lines.append("not run   no start of \(first.name) is known for this instant")
+            mends.append("rota why \(first.name) --at \(facts.at): see why")
+        }
+        return true
     }
 
     private mutating func notDue(_ facts: WhyFacts) {
@@ -182,7 +216,7 @@ struct WhyReport: Equatable, Sendable {
         }
         guard !facts.isDeleted else { return }
         if let mend = words.mend { mends.append("\(mend.command): \(mend.effect)") }
-        guard facts.runs.isEmpty else { return }
+        guard facts.runs.isEmpty, facts.first == nil else { return }
         mends.append(skip.reason == .history ? Self.again(facts) : Self.backfill(facts))
     }
 
@@ -194,10 +228,12 @@ struct WhyReport: Equatable, Sendable {
         // Asked for afterwards: the instant keeps the verdict it had, if that is known.
         case .backfill where facts.skip != nil: return
         case .backfill, .catchUp: verdict = .late
+        case .after, .part: verdict = .ran
         case .schedule, .manual, .retry, .nodeLoss, .queued, .replacement:
             verdict = delay > Self.punctual ? .late : .ran
         }
         lateness = max(.zero, delay)
+        if last.state == .skipped, !last.cause.isPart { lines.append("ran: \(last.reason)") }
         if Self.isLost(last, facts) { verdict = .lost }
         if verdict == .late, let line = Self.turn(first, facts) { lines.append(line) }
     }
@@ -213,7 +249,9 @@ struct WhyReport: Equatable, Sendable {
             ? RunState.lost.rawValue : run.state.isOpen ? "under way" : run.state.rawValue
         let exit = run.exit.map { ", \($0.description)" } ?? ""
         let reason = run.reason.isEmpty ? "" : ": \(run.reason)"
-        let detail = run.cause.detail.isEmpty ? "" : " of \(run.cause.detail)"
+        let detail =
+            run.cause.isPart
+            ? " \(run.key.shard)" : run.cause.detail.isEmpty ? "" : " of \(run.cause.detail)"
         return """
             attempt \(run.key.attempt) \(run.id) on \(run.node), \(delay) after it was due \
             (\(run.cause.word)\(detail)): \(end)\(exit)\(reason)
@@ -264,7 +302,9 @@ extension Trigger {
         case .queued, .replacement, .catchUp: "for the run under way to end (\(cause.word))"
         case .retry, .nodeLoss: "until \(notBefore) for attempt \(key.attempt)"
         case .backfill(let author): "for its turn in the backfill of \(author)"
-        case .schedule, .manual: "for a node to take it"
+        case .after where !isDue: "for the jobs before it, or for the run under way to end"
+        case .part(let node): "for \(node?.text ?? "a node") to take part \(key.shard)"
+        case .schedule, .manual, .after: "for a node to take it"
         }
     }
 }

@@ -34,15 +34,17 @@ struct WhyRoutes: Sendable {
     private func why(_ call: Call) async throws(Problem) -> HTTPResponse {
         let (record, job) = try await find(call)
         let now = master.clock.now
-        let asked = try call.instant("at")
+        let first = try await first(of: record, job)
+        let steps = try await stepInstants(of: first.record, first.job)
+        let asked = try call.instant("at") ?? (first.job.spec.schedule == nil ? steps.last : nil)
         let timeline = JobTimeline(
-            record: record,
-            job: job,
-            calendars: await master.calendars.all(of: job, in: call.tenant),
+            record: first.record,
+            job: first.job,
+            calendars: await master.calendars.all(of: first.job, in: call.tenant),
             zones: master.zones
         )
         let waiting = try await waiting(record.uid)
-        var others = waiting.map(\.key.instant)
+        var others = waiting.map(\.key.instant) + steps
         if let asked {
             let found = try await runs(record.uid, in: WhyQuestion.reach(of: asked))
             others += found.map(\.key.instant)
@@ -68,6 +70,55 @@ struct WhyRoutes: Sendable {
             facts.calendars = CalendarWords.lines(on: question.at, in: span, zones: master.zones)
         }
         try await addRecords(of: record, to: &facts)
+        if job.spec.isFollower {
+            facts.first = (first.record.key.name, steps.contains(question.at))
+        }
+        try await addFlow(of: record, to: &facts)
+        try await addQuotas(call, to: &facts)
+        return .json(WhyView.document(facts, WhyReport(facts), of: record))
+    }
+
+    /// The job whose instants this one has.
+    private func first(
+        of record: ObjectRecord,
+        _ job: Job
+    ) async throws(Problem) -> (record: ObjectRecord, job: Job) {
+        guard job.spec.isFollower, let name = job.spec.flow.after.keys.min() else {
+            return (record, job)
+        }
+        let before = try await master.editor.job(name, tenant: record.key.tenant)
+        return try await first(of: before.record, before.job)
+    }
+
+    private func stepInstants(
+        of record: ObjectRecord,
+        _ job: Job
+    ) async throws(Problem) -> [Instant] {
+        guard JobFlow(job) != nil else { return [] }
+        return try await master.ask { store async throws(StoreError) in
+            try await store.stepInstants(of: record.uid)
+        }
+    }
+
+    private func addFlow(of record: ObjectRecord, to facts: inout WhyFacts) async throws(Problem) {
+        guard JobFlow(facts.job) != nil else { return }
+        let key = RunKey(job: record.uid, instant: facts.at)
+        facts.step = try await master.ask { store async throws(StoreError) in
+            try await store.steps(of: [key])[0]
+        }
+        guard let name = facts.job.spec.flow.pool else { return }
+        let pool = try await master.editor.record(
+            ObjectKey(tenant: record.key.tenant, kind: .pool, name: name)
+        )
+        facts.pool = try await PoolRoutes(master: master).views(of: [pool]).first.map { view in
+            let (limit, used) = (
+                view["spec"]?["limit"]?.integer, view["status"]?["running"]?.integer
+            )
+            return "\(name) has \(used ?? 0) of \(limit ?? 0) places taken"
+        }
+    }
+
+    private func addQuotas(_ call: Call, to facts: inout WhyFacts) async throws(Problem) {
         let limits = try await master.editor.tenant(call.tenant).quotas
         for quota in [Quota.running, .starts] {
             guard let limit = limits[quota] else { continue }
@@ -77,7 +128,6 @@ struct WhyRoutes: Sendable {
                     + (used >= limit ? ": further runs wait" : "")
             )
         }
-        return .json(WhyView.document(facts, WhyReport(facts), of: record))
     }
 
     /// The job, or what is left of a deleted one.

@@ -11,6 +11,7 @@ package enum Permission: CaseIterable, Sendable {
     case cancelStarts
     case killRun
     case retryRun
+    case approveRun
     case drainNode
     case editJob
     case editCalendar
@@ -30,6 +31,7 @@ package enum Permission: CaseIterable, Sendable {
     package var role: Role {
         switch self {
         case .pauseJob, .resumeJob, .startJob, .backfillJob, .cancelStarts, .killRun, .retryRun,
+            .approveRun,
             .drainNode:
             .operator
         case .editJob, .editCalendar, .applyManifests: .editor
@@ -44,6 +46,7 @@ package enum Permission: CaseIterable, Sendable {
         switch self {
         case .drainNode, .backUpCluster, .restoreCluster, .governTenants, .governAccess: true
         case .pauseJob, .resumeJob, .startJob, .backfillJob, .cancelStarts, .killRun, .retryRun,
+            .approveRun,
             .editJob, .editCalendar, .applyManifests, .editTenant, .manageUsers, .manageTokens,
             .readAudit:
             false

@@ -29,17 +29,31 @@ package struct Editor: Sendable {
         knowing known: [DocumentFault] = []
     ) async throws(Problem) -> ChangeBatch {
         try Self.check(edits, knowing: known)
+        var former: [ObjectRecord?] = []
+        for edit in edits { former.append(try await replaced(by: edit)) }
+        guard zip(edits, former).contains(where: Self.touchesFlows) else {
+            return try await change(Array(zip(edits, former)), guarded: [], as: caller, intent)
+        }
+        return try await linking(edits, in: caller.tenant) { linked, guards async throws(Problem) in
+            try await change(linked, guarded: guards, as: caller, intent)
+        }
+    }
+
+    private func change(
+        _ steps: [(ObjectEdit, ObjectRecord?)],
+        guarded ownGuards: [LedgerWrite],
+        as caller: Caller,
+        _ intent: Intent
+    ) async throws(Problem) -> ChangeBatch {
+        let edits = steps.map(\.0)
         guard case .change(let id) = intent else {
             _ = try await admit(edits)
             return try await plan(edits, author: caller.name)
         }
         let trail = EditTrail(by: caller.source, at: clock.now)
-        var writes: [LedgerWrite] = []
-        for edit in edits {
-            writes += trail.writes(for: edit, replacing: try await replaced(by: edit))
-        }
-        return try await Ledger.retrying { () async throws(Problem) in
-            let guards = try await admit(edits)
+        let writes = steps.flatMap(trail.writes)
+        func attempt() async throws(Problem) -> ChangeBatch {
+            let guards = try await admit(edits) + ownGuards
             do throws(Problem) {
                 return try await commit(
                     edits,
@@ -58,6 +72,8 @@ package struct Editor: Sendable {
                 )
             }
         }
+        // Whoever has guards of his own looks again himself.
+        return ownGuards.isEmpty ? try await Ledger.retrying(attempt) : try await attempt()
     }
 
     /// What `edit` takes the place of; this member's copy mostly has it.

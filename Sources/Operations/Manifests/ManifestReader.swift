@@ -1,5 +1,6 @@
 // What the manifests of one request come to, beside what there is.
 
+internal import Documents
 internal import LockLease
 internal import Manifests
 internal import Vocabulary
@@ -93,8 +94,16 @@ struct ManifestReader {
             }
             let key = ObjectKey(tenant: tenant, kind: .calendar, name: name)
             return try await calendar(key, spec, basedOn: version, at: pointer)
+        case "pool":
+            try item.demandMembers(Self.fields.filter { $0 != "pause" }, at: pointer)
+            return try await pool(
+                ObjectKey(tenant: tenant, kind: .pool, name: name),
+                spec,
+                basedOn: version,
+                at: pointer
+            )
         case let other:
-            let detail = "there are no manifests of kind \(other); write job or calendar"
+            let detail = "there are no manifests of kind \(other); write job, calendar or pool"
             throw Self.fault(detail, detail, "\(pointer)/kind")
         }
     }
@@ -197,6 +206,28 @@ struct ManifestReader {
             ),
             edit: Editor.put(body, as: key, expecting: .version(present.version))
         )
+    }
+
+    private func pool(
+        _ key: ObjectKey,
+        _ value: Value,
+        basedOn version: Version?,
+        at pointer: String
+    ) async throws(Problem) -> ManifestStep {
+        try ObjectName.check(key.name, at: "\(pointer)/name")
+        let spec = try PoolDocument.spec(value, at: "\(pointer)/spec")
+        let present = try await operations.editor.current(key)
+        let old = present.flatMap { ObjectDocument.value(of: $0)["spec"] }
+        if old == spec { return ManifestStep(key, .unchanged, edit: nil) }
+        try Self.check(version, key, present, at: pointer)
+        let edit = ObjectEdit(
+            key: key,
+            expecting: present.map { .version($0.version) } ?? .absent,
+            uid: Editor.newUID(),
+            change: .put(body: JSON.bytes(["spec": spec]), gate: nil)
+        )
+        guard let old else { return ManifestStep(key, .create, edit: edit) }
+        return ManifestStep(key, .update, diff: SpecDiff.lines(from: old, to: spec), edit: edit)
     }
 
     /// Refuses a change of what is not as its author saw it.

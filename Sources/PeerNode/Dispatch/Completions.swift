@@ -10,8 +10,11 @@ package actor Completions {
     package struct Item: Sendable {
         package let session: SessionID
         package let completion: Completion
+        /// Whether other runs may start once this is recorded.
+        let isAwaited: Bool
 
-        package init(session: SessionID, completion: Completion) {
+        package init(session: SessionID, completion: Completion, isAwaited: Bool = false) {
+            self.isAwaited = isAwaited
             self.session = session
             self.completion = completion
         }
@@ -24,6 +27,7 @@ package actor Completions {
     private let store: any LeaseStore
     private let log: DaemonLog
     private let recorded: @Sendable (RunID) -> Void
+    private let triggered: @Sendable () -> Void
     private var waiting: [Item] = []
     private var wakeUp: CheckedContinuation<Void, Never>?
     private var isStopping = false
@@ -33,12 +37,14 @@ package actor Completions {
         loop: EventLoop,
         store: any LeaseStore,
         log: DaemonLog,
+        triggered: @escaping @Sendable () -> Void = {},
         recorded: @escaping @Sendable (RunID) -> Void
     ) {
         self.loop = loop
         self.store = store
         self.log = log
         self.recorded = recorded
+        self.triggered = triggered
     }
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -69,7 +75,7 @@ package actor Completions {
                 if isStopping { return }
                 await withCheckedContinuation { wakeUp = $0 }
                 // What ends at the same moment goes in one commit.
-                try? await Task.sleep(for: Self.pause)
+                if !waiting.contains(where: \.isAwaited) { try? await Task.sleep(for: Self.pause) }
                 continue
             }
             do throws(StoreError) {
@@ -89,6 +95,7 @@ package actor Completions {
         guard let session = waiting.first?.session else { return }
         let batch = Array(waiting.prefix { $0.session == session }.prefix(Self.batchLimit))
         let outcomes = try await store.finish(session, completions: batch.map(\.completion))
+        if batch.contains(where: \.isAwaited) { triggered() }
         for (item, outcome) in zip(batch, outcomes) {
             report(outcome, of: item.completion)
             recorded(item.completion.run)

@@ -58,12 +58,13 @@ package struct DispatchMachine: Sendable {
     /// Why a run that was won is not started.
     package enum Refusal: String, Sendable {
         case notInList = "the job is not in this node's list"
+        case ownerAway = "its node has not taken this part within start_deadline"
         case differs = "this node's copy of the job differs from the store's"
         case untrusted = "the session was no longer to be trusted when the claim came back"
     }
 
     private struct Request {
-        let items: [ClaimItem]
+        var items: [ClaimItem]
         let session: SessionID
         /// What its jobs are; `nil`: that is being read, and nothing was sent yet.
         var definitions: [UID: JobDefinition]?
@@ -75,6 +76,7 @@ package struct DispatchMachine: Sendable {
         let session: SessionID
         /// How its job is tried again; `nil`: it was never started.
         let retries: RetryPolicy?
+        var hasFlow = false
     }
 
     private let me: NodeName
@@ -182,7 +184,7 @@ package struct DispatchMachine: Sendable {
                     refused.append((grant, why))
                 } else if let known = granted[grant.key.job] {
                     let order = RunOrder(
-                        grant: grant,
+                        grant: withParameters(grant, known.spec.flow),
                         name: known.name,
                         spec: known.spec,
                         node: me,
@@ -209,7 +211,9 @@ package struct DispatchMachine: Sendable {
     ) -> [Action] {
         guard let session else { return schedule(.claimRefused(id), at: now) }
         // Looked up once for each request: one that is sent again must name the same items.
-        if requests[id]?.definitions != nil { return [.claim(id, items, session)] }
+        if let sent = requests[id], sent.definitions != nil {
+            return [.claim(id, sent.items, session)]
+        }
         requests[id] = Request(items: items, session: session)
         return [.define(id, items.map(\.job))]
     }
@@ -223,7 +227,13 @@ package struct DispatchMachine: Sendable {
         guard let request = requests[id] else { return schedule(.claimRefused(id), at: now) }
         requests[id]?.definitions = found
         let missing = Set(request.items.map(\.job)).filter { found[$0] == nil }
-        let rest = request.items.filter { !missing.contains($0.job) }
+        let rest = request.items.compactMap { item -> ClaimItem? in
+            guard let job = found[item.job] else { return nil }
+            var item = item
+            if job.hasFlow { item.sight = scheduler.sight(for: item, job.spec, job.links) }
+            return item
+        }
+        requests[id]?.items = rest
         if rest.isEmpty { requests[id] = nil }
         let claim = rest.isEmpty ? [] : [Action.claim(id, rest, request.session)]
         return missing.isEmpty
@@ -235,12 +245,31 @@ package struct DispatchMachine: Sendable {
     private mutating func open(_ grant: Grant) {
         guard let session else { return }
         let retries = granted[grant.key.job]?.spec.retries
-        openRuns[grant.run] = OpenRun(session: session, retries: retries)
+        openRuns[grant.run] = OpenRun(
+            session: session,
+            retries: retries,
+            hasFlow: granted[grant.key.job]?.hasFlow ?? false
+        )
+    }
+
+    /// What was given by hand goes before the schedule's values, and those before the defaults.
+    private func withParameters(_ grant: Grant, _ flow: FlowSpec) -> Grant {
+        guard !flow.parameters.isEmpty else { return grant }
+        let scheduled = scheduler.schedule(naming: grant.key).flatMap {
+            flow.scheduleParameters.dropFirst($0).first
+        }
+        var grant = grant
+        for (name, parameter) in flow.parameters
+        where grant.inputs[InputName.parameter(name)] == nil {
+            grant.inputs[InputName.parameter(name)] = scheduled?[name] ?? parameter.standard
+        }
+        return grant
     }
 
     /// Why what this node holds or trusts no longer permits a run that it has won.
     private func refusal(of grant: Grant, at now: MonotonicInstant) -> Refusal? {
         guard let known = granted[grant.key.job] else { return .notInList }
+        if case .part(let owner?) = grant.cause, owner != me { return .ownerAway }
         // Forged or stale gossip starts nothing: the store names the body that may run.
         guard known.digest == grant.digest else { return .differs }
         return isTrusted(at: now) ? nil : .untrusted
@@ -265,7 +294,8 @@ package struct DispatchMachine: Sendable {
         let ended = EndedRun(
             session: run.session,
             report: report,
-            retries: run.retries ?? RetryPolicy()
+            retries: run.retries ?? RetryPolicy(),
+            hasFlow: run.hasFlow
         )
         return [.finish(ended)] + schedule(.slots(free: freeSlots), at: now)
     }
@@ -276,10 +306,12 @@ package struct EndedRun: Sendable {
     package let session: SessionID
     package let report: RunReport
     package let retries: RetryPolicy
+    /// Whether other runs may be waiting for this end.
+    var hasFlow = false
 
     /// `chance`: In `[0, 1)`; spreads what is tried again.
     package func completion(chance: Double) -> Completion {
-        Completion(
+        var completion = Completion(
             run: report.run,
             fence: report.fence,
             state: report.state,
@@ -287,6 +319,8 @@ package struct EndedRun: Sendable {
             reason: report.reason,
             retryDelay: retries.delay(beforeAttempt: report.key.attempt + 1, chance: chance)
         )
+        completion.results = report.results
+        return completion
     }
 }
 
@@ -332,4 +366,8 @@ extension RetryPolicy {
         // Half of it is certain, so that a failing task cannot be tried again at once.
         return ceiling / 2 + ceiling / 2 * chance
     }
+}
+
+extension JobDefinition {
+    fileprivate var hasFlow: Bool { spec.needsFlows || !links.isEmpty }
 }

@@ -20,6 +20,8 @@ package actor Dispatcher: ListHolder {
         /// The replica of these jobs is behind the store.
         case refresh([UID])
         case finish(Completions.Item)
+        /// A claim has left triggers, for this node and the others.
+        case triggered
     }
 
     private enum Work: Sendable {
@@ -211,7 +213,15 @@ package actor Dispatcher: ListHolder {
                 log.warning("run.not-started", ["run": grant.run.text, "reason": why.rawValue])
             case .finish(let run):
                 let completion = run.completion(chance: .random(in: 0..<1))
-                tell(.finish(Completions.Item(session: run.session, completion: completion)))
+                tell(
+                    .finish(
+                        Completions.Item(
+                            session: run.session,
+                            completion: completion,
+                            isAwaited: run.hasFlow
+                        )
+                    )
+                )
             case .readCursors(let uids): queue.yield(.readCursors(uids))
             case .readLastNodes(let uids): queue.yield(.readLastNodes(uids))
             case .settle(let notes): tell(.settle(notes))
@@ -286,9 +296,12 @@ package actor Dispatcher: ListHolder {
         do throws(StoreError) {
             claims.sent += 1
             claims.items += items.count
-            let outcomes = try await store.claim(session, id: id, items: items)
+            let outcomes = try await store.claimWithInputs(session, id: id, items: items)
             claims.count(outcomes)
             handle(.claimed(id, outcomes))
+            if zip(items, outcomes).contains(where: { $0.sight != nil && $1 == .won([]) }) {
+                tell(.triggered)
+            }
         } catch {
             let event = error.mayBeDone ? "claim.unknown" : "claim.refused"
             log.warning(event, ["request": id.text, "error": "\(error)"])

@@ -34,6 +34,7 @@ package actor RunnerLink {
     private(set) var isReady = false
     /// Whether the runner that is there shares no version of the words with this node.
     private(set) var hasOtherWords = false
+    private var knowsFlows = true
     private var isClosed = false
     private var isWaitedFor = true
     private var process: DetachedProcess?
@@ -83,7 +84,14 @@ package actor RunnerLink {
 
     package func start(_ order: RunOrder) {
         ordered[order.grant.run] = order
-        send(.start(order))
+        hand(order)
+    }
+
+    /// A runner of release 0.1.0 would drop an order that it cannot read.
+    private func hand(_ order: RunOrder) {
+        guard isReady, !knowsFlows, order.spec.needsFlows else { return send(.start(order)) }
+        let why = "not started: the runner of \(order.node) is of an older release; restart it"
+        receive(.report(RunReport(order.grant, .failed, nil, why)))
     }
 
     package func kill(_ order: KillOrder) {
@@ -255,6 +263,7 @@ package actor RunnerLink {
         switch news {
         case .hello(let spoken):
             hasOtherWords = spoken.common(with: runnerWords) == nil
+            knowsFlows = spoken.newest >= 2
             guard hasOtherWords else { return }
             log.error(
                 "runner.other-version",
@@ -287,7 +296,7 @@ package actor RunnerLink {
         if let holdPath { send(.hold(path: holdPath)) }
         if let trust { send(.rely(trust)) }
         for (run, order) in ordered.sorted(by: { $0.key < $1.key }) where known[run] == nil {
-            send(.start(order))
+            hand(order)
         }
         ordered.merge(known) { ours, _ in ours }
         known = [:]

@@ -1,5 +1,6 @@
 // What the templates of a task are filled with.
 
+internal import Platform
 internal import LockLease
 internal import Vocabulary
 
@@ -21,6 +22,28 @@ extension TaskVariables {
             "shard": key.shard.description,
             "node": order.node.text,
         ]
-        return own.merging(TaskTemplate.secretValues(secrets)) { mine, _ in mine }
+        return own.merging(TaskTemplate.secretValues(secrets)) { mine, _ in mine }.merging(
+            order.grant.inputs
+        ) { mine, _ in mine }
+    }
+
+    /// `task` with its parameters and the results of other jobs in its environment.
+    ///
+    /// The host's rule judges them afterwards, as it does the rest.
+    static func giving(
+        _ values: [String: String],
+        to task: ShellTask,
+        of spec: JobSpec
+    ) throws(SpawnError) -> ShellTask {
+        var task = task
+        for name in spec.flow.parameters.keys {
+            task.environment[name] = values[InputName.parameter(name)]
+        }
+        for (name, text) in spec.environmentTemplates {
+            do throws(TaskTemplate.Flaw) {
+                task.environment[name] = try TaskTemplate(text).filled(with: values)
+            } catch { throw .forbidden(error.detail) }
+        }
+        return task
     }
 }

@@ -53,6 +53,7 @@ extension PartialStore {
         _: ObjectKey,
         id: RequestID,
         author: String,
+        inputs: [String: String],
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger { throw nothing }
     func backfill(
@@ -67,6 +68,11 @@ extension PartialStore {
         in _: String?,
         limit _: Int
     ) async throws(StoreError) -> [Trigger] { throw nothing }
+    func steer(
+        _ order: FlowOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> [String] { throw .unavailable("no flows here") }
+
     func cancel(
         _: TriggerID,
         of _: UID,

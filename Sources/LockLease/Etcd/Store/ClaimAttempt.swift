@@ -21,7 +21,9 @@ struct ClaimParts {
         var jobs: Set<UID> = []
         var runs = 0
         let total = Set(items.map(\.job)).count
-        let parts = max(1, (total + Self.jobs - 1) / Self.jobs)
+        // A claim with a flow in it is one whole, and needs room beside its jobs' conditions.
+        let most = items.contains { $0.sight != nil } ? Self.jobs / 3 : Self.jobs
+        let parts = max(1, (total + most - 1) / most)
         let share = (total + parts - 1) / parts
         for (index, item) in items.enumerated() {
             let more = item.runIDs.count + 1
@@ -37,7 +39,7 @@ struct ClaimParts {
         ranges.append(start..<items.count)
         self.ranges = ranges
         let each = ranges.map { Set(items[$0].map(\.job)).count }
-        shareJobs = each.reduce(0, +) > total
+        shareJobs = each.reduce(0, +) > total || most < Self.jobs
     }
 }
 

@@ -26,15 +26,18 @@ extension EtcdLeaseStore {
             case nil: break
             }
             try add(counters: first.answers[1], in: &slice)
+            slice.revision = first.revision
             try reading("\(order.job)") { () throws(UnreadableValue) in
                 try slice.add(object: order.job, at: object, first.answers[0])
             }
             if let record = slice.model.objects[order.job], !record.isDeleted {
                 try await load(order, of: record.uid, at: first.revision, into: &slice)
             }
-            var model = slice.model
+
             let now = gateway.clock
-            let verdicts = try model.backfill(order, id: id, author: author, at: now)
+            var (model, verdicts) = try await decide(on: &slice) { model throws(StoreError) in
+                try model.backfill(order, id: id, author: author, at: now)
+            }
             guard model.counters != slice.model.counters else { return verdicts }
             try await post(writes, &slice, &model)
             let failed = try await write(
@@ -51,7 +54,7 @@ extension EtcdLeaseStore {
     }
 
     /// Loads what is recorded of the order's instants: runs, triggers and skips.
-    private func load(
+    func load(
         _ order: BackfillOrder,
         of uid: UID,
         at revision: Int64,

@@ -73,19 +73,20 @@ extension EtcdLeaseStore {
         var rounds = 0
         while true {
             let places = requestKeys(attempt.id)
-            guard let slice = try await slice(for: &attempt, places, cached: isCached) else {
+            guard var slice = try await slice(for: &attempt, places, cached: isCached) else {
                 isCached = false
                 continue
             }
             if attempt.open.isEmpty, !attempt.items.isEmpty { return }
-            var model = slice.model
             let items = attempt.openItems
-            let decided = try model.claim(
-                attempt.session,
-                id: attempt.id,
-                items: items,
-                at: gateway.clock
-            )
+            let (model, decided) = try await decide(on: &slice) { model throws(StoreError) in
+                try model.claim(
+                    attempt.session,
+                    id: attempt.id,
+                    items: items,
+                    at: gateway.clock
+                )
+            }
             let winsAll = !decided.isEmpty && decided.allSatisfy(\.isWon)
             // What is cached may be old: it is good enough to win by, since that is checked, but
             // not to number triggers by.
@@ -124,7 +125,9 @@ extension EtcdLeaseStore {
         var transaction = EtcdTransaction(conditions: [.exists(keys.living(attempt.session))])
         if !isTold { transaction.conditions += places.map(slice.unchanged) }
         transaction.conditions += slice.quotaConditions(keys)
-        if calendars.all.count + slice.rooms.count + Self.jobWidth + 8 <= EtcdTransaction.width {
+        if !slice.isInFlow,
+            calendars.all.count + slice.rooms.count + Self.jobWidth + 8 <= EtcdTransaction.width
+        {
             // Several jobs go by one calendar as a rule; its edit has all of them decided anew.
             transaction.conditions += calendars.all.sorted().map(slice.unchanged)
         } else {
@@ -140,6 +143,14 @@ extension EtcdLeaseStore {
         if let (condition, operation) = slice.counterWrite(to: model, keys) {
             transaction.conditions.append(condition)
             beat.append(operation)
+        }
+        if slice.isInFlow {
+            transaction.success = beat + delta.ledgerOperations(keys)
+            guard let revision = try await send(transaction, wholly: jobs, of: slice) else {
+                return
+            }
+            attempt.place = (places[0], revision)
+            return attempt.settle(decided) { _ in true }
         }
         beat += EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 8)
         form.fill(&transaction, with: jobs, beat) { slice.isLost($0, keys) }
@@ -204,6 +215,7 @@ extension EtcdLeaseStore {
         }
         cache.sessions[attempt.session] = slice.sessions[attempt.session]
         try add(counters: reading.answers[1], in: &slice)
+        slice.revision = reading.revision
         let kept = try remembered(places, reading.answers[2..<4], in: &slice)
         try add(jobs, Array(reading.answers[5...]), in: &slice)
         try await loadQuotas(reading.answers[4], at: reading.revision, into: &slice)
@@ -343,7 +355,8 @@ extension ClaimItem {
         switch subject {
         case .trigger: false
         case .instants:
-            cursor.special.isEmpty && (gate.gate.overlap != .replace || cursor.open.count == 0)
+            gate.gate.flow == nil && cursor.special.isEmpty
+                && (gate.gate.overlap != .replace || cursor.open.count == 0)
         }
     }
 }

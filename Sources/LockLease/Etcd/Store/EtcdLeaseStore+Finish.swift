@@ -17,7 +17,13 @@ extension EtcdLeaseStore {
             do throws(StoreError) {
                 outcomes += try await finish(session, part: Array(completions[start..<end]))
             } catch {
-                throw start == 0 ? error : error.partlyApplied
+                guard case .tooLarge = error, end - start > 1 else {
+                    throw start == 0 ? error : error.partlyApplied
+                }
+                // What follows from each end is bounded, but not what follows from ninety.
+                for completion in completions[start..<end] {
+                    outcomes += try await finish(session, part: [completion])
+                }
             }
         }
         return outcomes
@@ -35,10 +41,11 @@ extension EtcdLeaseStore {
             let reports = open.map { completions[$0] }
             guard !reports.isEmpty else { return outcomes.compactMap { $0 } }
             let cached = isCached ? cachedSlice(for: reports) : nil
-            let slice: EtcdSlice
+            var slice: EtcdSlice
             if let cached { slice = cached } else { slice = try await load(for: reports) }
-            var model = slice.model
-            let decided = model.finish(session, completions: reports, at: gateway.clock)
+            let (model, decided) = try await decide(on: &slice) { model throws(StoreError) in
+                model.finish(session, completions: reports, at: gateway.clock)
+            }
             let endsAll = decided.allSatisfy { outcome in
                 if case .recorded = outcome { true } else { false }
             }
@@ -66,14 +73,21 @@ extension EtcdLeaseStore {
         with operations: [KeyOperation] = []
     ) async throws(StoreError) -> Set<UID>? {
         let delta = StoreDelta(from: slice.model, to: model)
+        if slice.isInFlow, delta.isEmpty, operations.isEmpty { return [] }
         let jobs = slice.jobWrites(delta, to: model, keys)
         var transaction = EtcdTransaction(
             conditions: conditions + slice.ledgerConditions,
-            success: operations + EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 64)
+            success: operations
+                + (slice.isInFlow
+                    ? delta.ledgerOperations(keys)
+                    : EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 64))
         )
         if let (condition, operation) = slice.counterWrite(to: model, keys) {
             transaction.conditions.append(condition)
             transaction.success.append(operation)
+        }
+        if slice.isInFlow {
+            return try await send(transaction, wholly: jobs, of: slice) == nil ? nil : []
         }
         let first = transaction.success.count
         let width = EtcdTransaction.width - max(transaction.conditions.count, first + jobs.count)
@@ -91,7 +105,9 @@ extension EtcdLeaseStore {
     private func cachedSlice(for reports: [Completion]) -> EtcdSlice? {
         var slice = slice()
         for report in reports {
-            guard let (run, room) = cache[report.run], room.cursor?.waiting == 0 else {
+            guard let (run, room) = cache[report.run], room.cursor?.waiting == 0,
+                room.gate?.gate.flow == nil, !run.record.cause.isPart
+            else {
                 return nil
             }
             let uid = run.record.key.job
@@ -106,6 +122,7 @@ extension EtcdLeaseStore {
         let first = try await read(fixed + reports.map { .one(keys.run($0.run)) })
         var slice = slice()
         try add(counters: first.answers[0], in: &slice)
+        slice.revision = first.revision
         try await load(runs: zip(reports, first.answers[1...]), at: first.revision, into: &slice)
         return slice
     }
@@ -165,13 +182,14 @@ extension EtcdLeaseStore {
                     try slice.add(session: dead, living.answers[1].entries.first)
                 }
             }
-            var model = slice.model
-            let taken = try model.takeOver(
-                dead,
-                by: session,
-                limit: limit - lost.count,
-                at: gateway.clock
-            )
+            let (model, taken) = try await decide(on: &slice) { model throws(StoreError) in
+                try model.takeOver(
+                    dead,
+                    by: session,
+                    limit: limit - lost.count,
+                    at: gateway.clock
+                )
+            }
             guard !taken.isEmpty else { return lost.sorted { $0.id < $1.id } }
             let failed = try await write(slice, model, if: [.exists(keys.living(session))])
             let closed = taken.filter { run in
@@ -195,6 +213,7 @@ extension EtcdLeaseStore {
         let first = try await read([.one(keys.counters), index])
         var slice = slice()
         try add(counters: first.answers[0], in: &slice)
+        slice.revision = first.revision
         let ids = first.answers[1].entries.map { RunID(keys.lastPart($0.key)) }
         guard !ids.isEmpty else { return slice }
         let runs = try await read(ids.map { .one(keys.run($0)) }, at: first.revision)
@@ -227,8 +246,9 @@ extension EtcdLeaseStore {
             var living = value
             living.end = nil
             slice.add(session: session, living, beat: Beat(entry.version - 1))
-            var model = slice.model
-            try model.closeSession(session, at: gateway.clock)
+            let (model, _) = try await decide(on: &slice) { model throws(StoreError) in
+                try model.closeSession(session, at: gateway.clock)
+            }
             let beat = Beat(entry.version - 1)
             let failed = try await write(
                 slice,

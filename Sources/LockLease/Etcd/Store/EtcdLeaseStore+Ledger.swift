@@ -42,11 +42,11 @@ extension EtcdLeaseStore {
         guard !writes.isEmpty, model.counters != slice.model.counters else { return }
         try await load(ledger: writes.loadedKeys, into: &slice)
         slice.ledgerConditions = writes.decidingKeys.map(keys.ledger).map(slice.unchanged)
-        model.ledger = slice.model.ledger
+        for key in writes.loadedKeys { model.ledger[key] = slice.model.ledger[key] }
         try model.apply(writes, at: gateway.clock)
     }
 
-    private func load(
+    func load(
         ledger names: [String],
         at revision: Int64 = 0,
         into slice: inout EtcdSlice

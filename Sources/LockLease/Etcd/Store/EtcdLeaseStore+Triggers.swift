@@ -8,6 +8,7 @@ extension EtcdLeaseStore {
         _ job: ObjectKey,
         id: RequestID,
         author: String,
+        inputs: [String: String],
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger {
         try await ready()
@@ -26,6 +27,7 @@ extension EtcdLeaseStore {
             case nil: break
             }
             try add(counters: first.answers[1], in: &slice)
+            slice.revision = first.revision
             try reading("\(job)") { () throws(UnreadableValue) in
                 try slice.add(object: job, at: object, first.answers[0])
             }
@@ -33,8 +35,9 @@ extension EtcdLeaseStore {
             if let record = slice.model.objects[job], !record.isDeleted, job.kind == .job {
                 try await load(for: record.uid, at: now, revision: first.revision, into: &slice)
             }
-            var model = slice.model
-            let trigger = try model.trigger(job, id: id, author: author, at: now)
+            var (model, trigger) = try await decide(on: &slice) { model throws(StoreError) in
+                try model.trigger(job, id: id, author: author, inputs: inputs, at: now)
+            }
             try await post(writes, &slice, &model)
             let failed = try await write(
                 slice,
@@ -93,6 +96,7 @@ extension EtcdLeaseStore {
             }
             var slice = slice()
             try add(counters: first.answers[1], in: &slice)
+            slice.revision = first.revision
             let uid = run.record.key.job
             let room = try await read([.all(under: keys.job(uid))], at: first.revision)
             try add([uid], room.answers, in: &slice)
@@ -101,8 +105,7 @@ extension EtcdLeaseStore {
             if (slice.rooms[uid]?.cursor?.waiting ?? 0) > 0 {
                 try await load(allWaitingFor: uid, at: first.revision, into: &slice)
             }
-            var model = slice.model
-            let record = model.kill(order)
+            var (model, record) = try await decide(on: &slice) { $0.kill(order) }
             try await post(writes, &slice, &model)
             if try await write(slice, model, together: true) == [] { return record }
             rounds += 1
@@ -123,7 +126,7 @@ extension EtcdLeaseStore {
         return try await write(
             slice,
             model,
-            if: conditions + jobs.flatMap(\.conditions),
+            if: conditions + (slice.isInFlow ? [] : jobs.flatMap(\.conditions)),
             with: operations
         )
     }
@@ -226,10 +229,13 @@ extension EtcdLeaseStore {
             var slice = slice()
             try add([job], [first.answers[0]], in: &slice)
             try add(counters: first.answers[1], in: &slice)
+            slice.revision = first.revision
             guard slice.model.jobs[job] != nil else { return nil }
             try await load(allWaitingFor: job, at: first.revision, into: &slice)
-            var model = slice.model
-            guard let cancelled = model.cancel(trigger, of: job, at: gateway.clock) else {
+            var (model, found) = try await decide(on: &slice) {
+                $0.cancel(trigger, of: job, at: gateway.clock)
+            }
+            guard let cancelled = found else {
                 return nil
             }
             try await post(writes, &slice, &model)

@@ -15,6 +15,8 @@ struct EtcdSlice {
     var model: StoreModel
     var rooms: [UID: Room] = [:]
     var sessions: [SessionID: SessionValue] = [:]
+    /// At which its counters were read.
+    var revision: Int64 = 0
     var head = HeadValue()
     var counters = CounterValue()
     /// When keys that are read one by one were last written; 0: not there.
@@ -28,6 +30,7 @@ struct EtcdSlice {
             tolerance: settings.tolerance,
             requestMemory: settings.requestMemory
         )
+        model.facts = SliceFacts()
     }
 
     /// The condition that nobody has written `key` since it was read.

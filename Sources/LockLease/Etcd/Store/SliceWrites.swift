@@ -174,7 +174,7 @@ extension Cause {
     fileprivate var isAskedForByClaims: Bool {
         switch self {
         case .queued, .replacement: true
-        case .schedule, .catchUp, .manual, .retry, .nodeLoss, .backfill: false
+        case .schedule, .catchUp, .manual, .retry, .nodeLoss, .backfill, .after, .part: false
         }
     }
 }

@@ -119,6 +119,7 @@ extension GateValue {
         writer.put(Int64(gate.keep.logBytes))
         writer.put(digest)
         writer.put(deletedAt) { $0.put($1) }
+        if let flow = gate.flow { writer.put(flow.bytes) }
         return writer.bytes
     }
 
@@ -156,6 +157,7 @@ extension GateValue {
         )
         digest = try reader.digest()
         deletedAt = try reader.optional { reader throws(UnreadableValue) in try reader.instant() }
+        gate.flow = reader.isAtEnd ? nil : try JobFlow(reader.data())
     }
 }
 

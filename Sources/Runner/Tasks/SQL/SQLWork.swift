@@ -43,14 +43,15 @@ struct SQLWork {
     /// Does it, and answers how it ended.
     func run(_ watch: some SQLWatch) -> RunMachine.Ending {
         do throws(SQLFailure) {
-            try perform(watch)
-            return .judged(nil, failure: nil)
+            return try perform(watch) == 0 && task.skipsWithoutRows
+                ? .noRows : .judged(nil, failure: nil)
         } catch {
             return .judged(nil, failure: error.words)
         }
     }
 
-    private func perform(_ watch: some SQLWatch) throws(SQLFailure) {
+    /// Answers how many rows it has found and changed; `nil`: an earlier attempt has done it.
+    private func perform(_ watch: some SQLWatch) throws(SQLFailure) -> Int? {
         try watch.check()
         let session = try SQLFailure.wrap { () throws(ODBCError) in
             try Connection(to: connection, within: connectPatience)
@@ -68,10 +69,11 @@ struct SQLWork {
                 )
             }
             try prepareGuard(guardRow, on: session)
-            if try isDone(guardRow, on: session, watch) { return }
+            if try isDone(guardRow, on: session, watch) { return nil }
         }
+        let rows: Int
         do throws(SQLFailure) {
-            try runStatement(on: session, watch)
+            rows = try runStatement(on: session, watch)
             try watch.check()
         } catch {
             rollBack(session, watch)
@@ -79,6 +81,7 @@ struct SQLWork {
             throw error
         }
         try commit(session, watch)
+        return rows
     }
 
     // MARK: The statement
@@ -86,27 +89,30 @@ struct SQLWork {
     private func runStatement(
         on session: Connection,
         _ watch: some SQLWatch
-    ) throws(SQLFailure) {
+    ) throws(SQLFailure) -> Int {
         let statement = try SQLFailure.wrap { () throws(ODBCError) in try session.statement() }
         try watch.begin(statement.canceller)
         defer { watch.endStatement() }
         try SQLFailure.wrap { () throws(ODBCError) in
             try statement.run(task.statement, parameters)
         }
+        var rows = 0
         repeat {
             if statement.header.isEmpty {
+                rows += statement.changedRows ?? 0
                 if let count = statement.changedRows { watch.note(Self.rows(count) + " changed") }
             } else {
-                try printRows(of: statement, watch)
+                rows += try printRows(of: statement, watch)
             }
             try watch.check()
         } while try SQLFailure.wrap({ () throws(ODBCError) in try statement.nextAnswer() })
+        return rows
     }
 
     private func printRows(
         of statement: Statement,
         _ watch: some SQLWatch
-    ) throws(SQLFailure) {
+    ) throws(SQLFailure) -> Int {
         watch.print(RowText.line(statement.header))
         var count = 0
         while try SQLFailure.wrap({ () throws(ODBCError) in try statement.advance() }) {
@@ -118,6 +124,7 @@ struct SQLWork {
         }
         let left = count - task.rowLimit
         watch.note(Self.rows(count) + (left > 0 ? ", of which \(left) are not shown" : ""))
+        return count
     }
 
     private static func rows(_ count: Int) -> String { count == 1 ? "1 row" : "\(count) rows" }

@@ -1,0 +1,196 @@
+// How one instant of one job stands, over all its attempts and parts.
+
+package import Vocabulary
+
+/// One instant of a job that has a ``JobFlow``, as the ledger keeps it.
+package struct FlowStep: Equatable, Sendable {
+    package enum Phase: String, Sendable {
+        /// For the jobs before it.
+        case waiting
+        /// It has a trigger or a run.
+        case begun
+        /// No further attempt comes.
+        case ended
+        /// It ended without a run.
+        case passed
+    }
+
+    package internal(set) var phase = Phase.waiting
+    /// How it has ended; of parts, the worst so far.
+    package internal(set) var state = RunState.skipped
+    /// Why it ended, where no run says so.
+    package internal(set) var reason = ""
+    /// How the jobs before it have ended, by name.
+    package internal(set) var heard: [String: RunState] = [:]
+    /// Of a job with a schedule: which instant of each it waits for.
+    package internal(set) var awaited: [String: Instant] = [:]
+    /// By ``InputName``.
+    package internal(set) var inputs: [String: String] = [:]
+    package internal(set) var results: [String: String] = [:]
+    package internal(set) var parts = StepParts()
+    /// The highest that any of its runs has had.
+    package internal(set) var attempt = 0
+    /// Started by hand in the middle of a chain: no other job has this instant.
+    package internal(set) var isAlone = false
+
+    package var isOver: Bool { phase == .ended || phase == .passed }
+
+    /// Where all is kept that the store knows of a job's steps.
+    package static func prefix(of job: UID) -> String { "local/flow/\(job)/" }
+
+    static func key(_ job: UID, _ instant: Instant) -> String {
+        prefix(of: job) + instant.unixMilliseconds.ledgerKey
+    }
+}
+
+/// The parts of a step, by their numbers from 1.
+package struct StepParts: Equatable, Sendable {
+    /// So many have a trigger or a run at once, so that no commit grows with their number.
+    static let window = 256
+
+    /// 0: it is not divided.
+    package internal(set) var count = 0
+    package internal(set) var failed: [Int] = []
+    /// How many have been given a trigger, from the first on.
+    var issued = 0
+    var live: [Int] = []
+    /// Those that are to run once more.
+    var again: [Int] = []
+    var firstAttempt = 1
+    var isStopped = false
+    /// Of a broadcast, the node of each.
+    var nodes: [NodeName] = []
+
+    package var ended: Int { issued - live.count - again.count }
+
+    /// The next one to be given a trigger, if there is room.
+    mutating func issue() -> Int? {
+        guard !isStopped, live.count < Self.window, !again.isEmpty || issued < count else {
+            return nil
+        }
+        if again.isEmpty { issued += 1 }
+        live.append(again.popLast() ?? issued)
+        return live.last
+    }
+}
+
+/// Which steps of a job are kept.
+struct StepIndex {
+    static let keptOver = 100
+    /// More starts than this do not wait for one job.
+    static let backlog = 1_000
+
+    /// Up to here an instant may have run although it has no step.
+    var horizon: Instant
+    var open: [Instant] = []
+    var over: [Instant] = []
+
+    static func key(_ job: UID) -> String { FlowStep.prefix(of: job) + "index" }
+
+    /// Lists a step; answers the one that is forgotten for it.
+    mutating func put(_ instant: Instant, isOver: Bool) -> Instant? {
+        open.removeAll { $0 == instant }
+        over.removeAll { $0 == instant }
+        if isOver { over.append(instant) } else { open.append(instant) }
+        let forgotten =
+            over.count > Self.keptOver
+            ? over.removeFirst() : open.count > 2 * Self.backlog ? open.removeFirst() : nil
+        horizon = max(horizon, forgotten ?? horizon)
+        return forgotten
+    }
+}
+
+extension FlowStep {
+    var bytes: [UInt8] {
+        var writer = CompactWriter()
+        for text in [phase.rawValue, state.rawValue, reason] { writer.put(text) }
+        writer.put(named: heard) { $0.put($1.rawValue) }
+        writer.put(named: awaited) { $0.put($1) }
+        for texts in [inputs, results] { writer.put(named: texts) { $0.put($1) } }
+        for number in [attempt, parts.count, parts.issued, parts.firstAttempt] {
+            writer.put(Int64(number))
+        }
+        for flag in [isAlone, parts.isStopped] { writer.put(flag) }
+        for list in [parts.failed, parts.live, parts.again] {
+            writer.put(each: list) { $0.put(Int64($1)) }
+        }
+        writer.put(each: parts.nodes) { $0.put($1.text) }
+        return writer.bytes
+    }
+
+    init(_ bytes: [UInt8]) throws(UnreadableValue) {
+        var reader = CompactReader(bytes)
+        (phase, state, reason) = try (reader.choice(), reader.choice(), reader.text())
+        heard = try reader.named { reader throws(UnreadableValue) in try reader.choice() }
+        awaited = try reader.named { reader throws(UnreadableValue) in try reader.instant() }
+        inputs = try reader.named { reader throws(UnreadableValue) in try reader.text() }
+        results = try reader.named { reader throws(UnreadableValue) in try reader.text() }
+        (attempt, parts.count) = try (Int(reader.number()), Int(reader.number()))
+        (parts.issued, parts.firstAttempt) = try (Int(reader.number()), Int(reader.number()))
+        (isAlone, parts.isStopped) = try (reader.flag(), reader.flag())
+        (parts.failed, parts.live, parts.again) = try (
+            reader.numbers(), reader.numbers(), reader.numbers()
+        )
+        parts.nodes = try reader.texts().map { NodeName($0) }
+    }
+}
+
+extension StepIndex {
+    var bytes: [UInt8] {
+        var writer = CompactWriter()
+        writer.put(horizon)
+        for list in [open, over] { writer.put(each: list) { $0.put($1) } }
+        return writer.bytes
+    }
+
+    init(_ bytes: [UInt8]) throws(UnreadableValue) {
+        var reader = CompactReader(bytes)
+        horizon = try reader.instant()
+        open = try reader.list { reader throws(UnreadableValue) in try reader.instant() }
+        over = try reader.list { reader throws(UnreadableValue) in try reader.instant() }
+    }
+}
+
+extension LeaseStore {
+    /// The steps that are kept of these instants, in their order; one read.
+    package func steps(of runs: [RunKey]) async throws(StoreError) -> [FlowStep?] {
+        let keys = runs.map { FlowStep.key($0.job, $0.instant) }
+        let found = try await ledger(keys: Array(Set(keys))).compactMapValues { try? FlowStep($0) }
+        return keys.map { found[$0] }
+    }
+
+    /// The instants of `job` whose steps are kept, oldest first.
+    package func stepInstants(of job: UID) async throws(StoreError) -> [Instant] {
+        try await ledger(StepIndex.key(job)).flatMap { try? StepIndex($0) }.map {
+            ($0.open + $0.over).sorted()
+        } ?? []
+    }
+
+    /// Claims, and gives each grant its inputs where its item asks for them.
+    ///
+    /// - Throws: As ``claim(_:id:items:)``; `unknown` if only the inputs could not be read.
+    package func claimWithInputs(
+        _ session: SessionID,
+        id: RequestID,
+        items: [ClaimItem]
+    ) async throws(StoreError) -> [ClaimOutcome] {
+        let outcomes = try await claim(session, id: id, items: items)
+        var keys: [RunKey] = []
+        for case (let item, .won(let grants)) in zip(items, outcomes)
+        where item.sight?.needsInputs == true {
+            keys += grants.map(\.key)
+        }
+        guard !keys.isEmpty else { return outcomes }
+        let found: [RunKey: FlowStep?]
+        do { found = Dictionary(zip(keys, try await steps(of: keys))) { $1 } } catch {
+            throw .unknown("\(error)")
+        }
+        return outcomes.map { outcome in
+            guard case .won(var grants) = outcome else { return outcome }
+            for index in grants.indices {
+                grants[index].inputs = found[grants[index].key]??.inputs ?? [:]
+            }
+            return .won(grants)
+        }
+    }
+}

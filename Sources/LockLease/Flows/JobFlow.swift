@@ -1,0 +1,110 @@
+// What the store knows of a job's chain, parts and pool.
+
+package import Vocabulary
+
+/// The part of a ``JobGate`` that most jobs do not have, and for which they pay nothing.
+package struct JobFlow: Equatable, Sendable {
+    /// A job that must have ended first.
+    struct Need: Equatable {
+        let name: String
+        let job: UID
+        let end: WantedEnd
+        /// The first job of its chain, if the job that needs it has a schedule.
+        let first: UID?
+    }
+
+    var needs: [Need] = []
+    /// Set if it has needs and a schedule.
+    var within: Duration?
+    var followers: [UID] = []
+    /// Only these results are handed to it.
+    var inputNames: [String] = []
+    var shards: Sharding?
+    /// How long a part waits for its node.
+    var startDeadline = Duration.zero
+    var pool: String?
+    var priority = 0
+    var pausedUntil: Instant?
+
+    init() {}
+
+    /// `nil` for a job each of whose instants is one run by itself.
+    package init?(_ job: Job) {
+        guard job.spec.needsFlows || !job.links.isEmpty else { return nil }
+        let flow = job.spec.flow
+        needs = flow.after.sorted { $0.key < $1.key }.compactMap { name, end in
+            job.links.after[name].map {
+                Need(name: name, job: $0, end: end, first: job.links.firsts[name])
+            }
+        }
+        within = needs.isEmpty || job.spec.isFollower ? nil : flow.within
+        followers = job.links.followers.values.sorted()
+        inputNames = job.spec.inputNames.sorted()
+        (shards, startDeadline) = (flow.shards, job.spec.startDeadline)
+        (pool, priority) = (flow.pool, flow.priority)
+        pausedUntil = job.pause.map { $0.until ?? .endOfTime }
+    }
+
+    var isFollower: Bool { !needs.isEmpty && within == nil }
+    /// Whether the claim of an instant starts nothing, and leaves triggers instead.
+    var defers: Bool { within != nil || shards != nil || pool != nil }
+}
+
+extension JobFlow {
+    var bytes: [UInt8] {
+        var writer = CompactWriter()
+        writer.put(each: needs) { writer, need in
+            for text in [need.name, need.job.text, need.end.rawValue] { writer.put(text) }
+            writer.put(need.first) { $0.put($1.text) }
+        }
+        writer.put(within) { $0.put($1) }
+        writer.put(each: followers) { $0.put($1.text) }
+        writer.put(each: inputNames) { $0.put($1) }
+        writer.put(shards?.text ?? "")
+        writer.put(startDeadline)
+        writer.put(pool) { $0.put($1) }
+        writer.put(Int64(priority))
+        writer.put(pausedUntil) { $0.put($1) }
+        return writer.bytes
+    }
+
+    init(_ bytes: [UInt8]) throws(UnreadableValue) {
+        var reader = CompactReader(bytes)
+        needs = try reader.list { reader throws(UnreadableValue) in
+            Need(
+                name: try reader.text(),
+                job: UID(try reader.text()),
+                end: try reader.choice(),
+                first: try reader.flag() ? UID(reader.text()) : nil
+            )
+        }
+        within = try reader.flag() ? reader.duration() : nil
+        followers = try reader.texts().map { UID($0) }
+        inputNames = try reader.texts()
+        shards = Sharding(text: try reader.text())
+        startDeadline = try reader.duration()
+        pool = try reader.flag() ? reader.text() : nil
+        priority = Int(try reader.number())
+        pausedUntil = try reader.flag() ? reader.instant() : nil
+    }
+}
+
+/// What only a node knows, and tells the store with its claim of a job that has a ``JobFlow``.
+package struct ClaimSight: Equatable, Sendable {
+    /// The nodes that may run the job.
+    package var nodes: [NodeName] = []
+    /// For each claimed instant, and each first job in ``JobLinks``: when that was last due.
+    package var lastDue: [Instant: [UID: Instant]] = [:]
+    /// Whether its runs are to be given their inputs.
+    package var needsInputs = false
+
+    package init() {}
+}
+
+extension JobGate {
+    /// Takes the flow from a column, which is empty without one; answers whether it makes sense.
+    mutating func readFlow(_ bytes: [UInt8]) -> Bool {
+        flow = bytes.isEmpty ? nil : try? JobFlow(bytes)
+        return bytes.isEmpty || flow != nil
+    }
+}

@@ -1,0 +1,223 @@
+// What the end of one job makes of the jobs after it, in the same call.
+
+internal import Vocabulary
+
+extension StoreModel {
+    /// Notes that an attempt at `key` begins.
+    ///
+    /// An instant that runs anew has the jobs after it wait for it again.
+    mutating func begin(_ key: RunKey, _ cause: Cause, of job: JobCursor, at now: Instant) {
+        var step = step(job.uid, key.instant)
+        let before = step
+        if case .backfill = cause { reopenFollowers(of: job, key.instant, at: now) }
+        (step.phase, step.reason, step.attempt) = (.begun, "", max(step.attempt, key.attempt))
+        if !cause.isPart { (step.results, step.parts) = ([:], StepParts()) }
+        if step != before { save(step, job.uid, key.instant, at: now) }
+    }
+
+    /// Notes that no further attempt at `key` comes.
+    mutating func conclude(
+        _ key: RunKey,
+        _ cause: Cause,
+        as state: RunState,
+        results: [String: String] = [:],
+        at now: Instant
+    ) {
+        guard let job = jobs[key.job]?.cursor, !job.isDeleted, job.gate.flow != nil || cause.isPart
+        else { return }
+        var step = step(job.uid, key.instant)
+        step.results = step.results.merging(results) { $1 }.travelling
+        guard cause.isPart else {
+            (step.phase, step.state) = (.ended, state)
+            return end(step, of: job, key.instant, at: now)
+        }
+        guard let place = step.parts.live.firstIndex(of: key.shard.index) else { return }
+        step.parts.live.remove(at: place)
+        step.state = step.state.worse(state)
+        if !state.wentWell { step.parts.failed.append(key.shard.index) }
+        issueParts(step, of: job, key.instant, at: now)
+    }
+
+    /// Takes a trigger back, and ends the step that has waited for it.
+    mutating func withdraw(_ trigger: Trigger, at now: Instant) {
+        pending[trigger.id] = nil
+        guard jobs[trigger.key.job]?.cursor.gate.flow != nil || trigger.cause.isPart else { return }
+        var step = step(trigger.key.job, trigger.key.instant)
+        if case .manual = trigger.cause {
+            (step.phase, step.reason) = (.passed, "its start was taken back")
+            return save(step, trigger.key.job, trigger.key.instant, at: now)
+        }
+        guard step.phase == .begun || trigger.cause == .after else { return }
+        conclude(trigger.key, trigger.cause, as: .killed, at: now)
+    }
+
+    /// Saves a step that is over, and lets the jobs after it go on.
+    mutating func end(_ step: FlowStep, of job: JobCursor, _ instant: Instant, at now: Instant) {
+        save(step, job.uid, instant, at: now)
+        for uid in step.isAlone ? [] : job.flow.followers {
+            // Asked for beside the job, which spares a round trip.
+            for key in [FlowStep.key(uid, instant), StepIndex.key(uid)] { has(.ledger(key)) }
+            guard let follower = self.job(uid) else { continue }
+            if follower.flow.isFollower {
+                follow(follower, instant, at: now)
+            } else {
+                release(follower, after: job, instant, at: now)
+            }
+        }
+    }
+
+    /// Starts or passes over a job without a schedule, once all before it have ended.
+    mutating func follow(_ job: JobCursor, _ instant: Instant, at now: Instant) {
+        var step = step(job.uid, instant)
+        guard step.phase == .waiting else { return }
+        for need in job.flow.needs where step.heard[need.name] == nil {
+            hear(need, instant, &step, for: job)
+        }
+        guard job.flow.needs.allSatisfy({ step.heard[$0.name] != nil }) else {
+            return save(step, job.uid, instant, at: now)
+        }
+        if !step.meets(job.flow) {
+            pass(step, of: job, instant, because: .after, at: now)
+        } else if now <= job.flow.pausedUntil ?? .startOfTime {
+            pass(step, of: job, instant, because: .paused, at: now)
+        } else if isBacklogged(job) {
+            pass(step, of: job, instant, because: .overlap, at: now)
+        } else {
+            start(step, of: job, instant, .after, at: now)
+        }
+    }
+
+    /// Gives a step its trigger, or those of its parts that have not gone well.
+    mutating func start(
+        _ step: FlowStep,
+        of job: JobCursor,
+        _ instant: Instant,
+        _ cause: Cause,
+        at now: Instant
+    ) {
+        var step = step
+        (step.phase, step.reason) = (.begun, "")
+        guard step.parts.count == 0 else { return resumeParts(step, of: job, instant, at: now) }
+        save(step, job.uid, instant, at: now)
+        let key = RunKey(job: job.uid, instant: instant, attempt: step.attempt + 1)
+        _ = add(key, of: job.name, cause, Lineage(), notBefore: now)
+    }
+
+    /// Ends a step without a run; to the jobs after it, it counts as skipped.
+    mutating func pass(
+        _ step: FlowStep,
+        of job: JobCursor,
+        _ instant: Instant,
+        because reason: SkipReason,
+        at now: Instant
+    ) {
+        var step = step
+        (step.phase, step.state) = (.passed, .skipped)
+        put(.single(instant, because: reason), of: job.uid, at: now)
+        end(step, of: job, instant, at: now)
+    }
+
+    /// Has the jobs after `job` forget how it ended; those that are under way go on.
+    mutating func reopenFollowers(of job: JobCursor, _ instant: Instant, at now: Instant) {
+        for uid in job.flow.followers {
+            guard let follower = self.job(uid), follower.flow.isFollower else { continue }
+            var step = step(uid, instant)
+            guard step.phase != .begun, step != FlowStep() else { continue }
+            let wasOver = step.isOver
+            (step.phase, step.heard[job.name.name], step.parts, step.reason) = (
+                .waiting, nil, StepParts(), ""
+            )
+            save(step, uid, instant, at: now)
+            if wasOver { reopenFollowers(of: follower, instant, at: now) }
+        }
+    }
+
+    /// Takes the end and the results of `need` into `step`, if that instant of it is over.
+    private mutating func hear(
+        _ need: JobFlow.Need,
+        _ instant: Instant,
+        _ step: inout FlowStep,
+        for job: JobCursor
+    ) {
+        let theirs = self.step(need.job, instant)
+        guard theirs.isOver else { return }
+        step.heard[need.name] = theirs.state
+        let prefix = InputName.result("", of: need.name)
+        for name in job.flow.inputNames where name.hasPrefix(prefix) {
+            // A name with a dot in it may be another job's.
+            let isOthers = job.flow.needs.contains {
+                $0.name.count > need.name.count && name.hasPrefix(InputName.result("", of: $0.name))
+            }
+            if !isOthers {
+                step.inputs[name] = theirs.results[String(name.dropFirst(prefix.count))]
+            }
+        }
+    }
+
+    private mutating func isBacklogged(_ job: JobCursor) -> Bool {
+        index(of: job.uid)?.open.count ?? 0 >= StepIndex.backlog
+            && triggers(of: job.uid).count >= StepIndex.backlog
+    }
+
+    // MARK: Jobs with a schedule of their own
+
+    /// The step of `instant`, with what it is to wait for and what of that has ended.
+    mutating func awaiting(_ job: JobCursor, _ instant: Instant, _ sight: ClaimSight?) -> FlowStep {
+        var step = step(job.uid, instant)
+        for need in job.flow.needs {
+            guard let first = need.first else { continue }
+            // Starts by hand are in no schedule, and what is due just now may have no step yet.
+            let begun = index(of: first).map { $0.open + $0.over } ?? []
+            let known =
+                begun.filter { $0 <= instant }
+                + [sight?.lastDue[instant]?[first]].compactMap(\.self)
+            step.awaited[need.name] = known.max()
+            if let newest = known.max() { hear(need, newest, &step, for: job) }
+        }
+        return step
+    }
+
+    /// Has an instant wait for its needs; a node that claims its trigger finds that time is up.
+    mutating func wait(_ step: FlowStep, of job: JobCursor, _ key: RunKey, at now: Instant) {
+        guard !isBacklogged(job) else {
+            return pass(step, of: job, key.instant, because: .after, at: now)
+        }
+        save(step, job.uid, key.instant, at: now)
+        _ = add(
+            key,
+            of: job.name,
+            .after,
+            Lineage(),
+            notBefore: now.advanced(by: job.flow.within ?? .zero)
+        )
+    }
+
+    /// Starts the instants of `job` that have waited for nothing but this end of `other`.
+    private mutating func release(
+        _ job: JobCursor,
+        after other: JobCursor,
+        _ instant: Instant,
+        at now: Instant
+    ) {
+        guard let need = job.flow.needs.first(where: { $0.job == other.uid }) else { return }
+        for trigger in triggers(of: job.uid)
+        where trigger.cause == .after && trigger.notBefore > now {
+            var step = step(job.uid, trigger.key.instant)
+            guard step.phase == .waiting, step.awaited[need.name] ?? instant == instant else {
+                continue
+            }
+            hear(need, instant, &step, for: job)
+            save(step, job.uid, trigger.key.instant, at: now)
+            guard step.meets(job.flow) else { continue }
+            pending[trigger.id] = nil
+            start(step, of: job, trigger.key.instant, .after, at: now)
+        }
+    }
+}
+
+extension FlowStep {
+    /// Whether all jobs before it have ended as it wants.
+    func meets(_ flow: JobFlow) -> Bool {
+        flow.needs.allSatisfy { heard[$0.name].map($0.end.isMet) ?? false }
+    }
+}

@@ -1,0 +1,82 @@
+// What a claim comes to where a job's flow has a say.
+
+internal import Vocabulary
+
+extension StoreModel {
+    /// The job as its overlap policy sees it: an instant is one, whatever its parts and its wait.
+    mutating func overlapping(_ job: JobCursor) -> JobCursor {
+        guard job.gate.flow?.defers == true else { return job }
+        var job = job
+        job.open = instantsUnderWay(of: job.uid) { $0.isPart || $0 == .schedule }.count
+        return job
+    }
+
+    /// Leaves the triggers for an instant that would start now, if its job did not defer it.
+    mutating func postpone(
+        _ key: RunKey,
+        _ cause: Cause,
+        of job: JobCursor,
+        _ sight: ClaimSight?,
+        at now: Instant
+    ) {
+        guard !divert(key, cause, of: job, sight, at: now) else { return }
+        _ = add(key, of: job.name, cause, Lineage(), notBefore: now)
+    }
+
+    /// What the claim of `trigger` comes to instead of a run; `nil`: it may start.
+    mutating func detour(
+        of trigger: Trigger,
+        _ job: JobCursor,
+        by node: NodeName,
+        _ sight: ClaimSight?,
+        at now: Instant
+    ) -> ClaimOutcome? {
+        if case .part(let owner) = trigger.cause {
+            guard let owner, owner != node else { return poolRefusal(of: trigger, job, at: now) }
+            // Once its time is up, another node takes it only to report it as lost.
+            return trigger.notBefore.duration(to: now) < job.flow.startDeadline
+                ? .early(clock: now) : poolRefusal(of: trigger, job, at: now)
+        }
+        guard job.hasRoom else { return .taken(cursor: job.at) }
+        guard let flow = job.gate.flow else { return nil }
+        if flow.shards != nil,
+            instantsUnderWay(of: job.uid, counting: \.isPart).count >= job.capacity
+        {
+            return .taken(cursor: job.at)
+        }
+        guard divert(trigger.key, trigger.cause, of: job, sight, at: now) else {
+            return poolRefusal(of: trigger, job, at: now)
+        }
+        pending[trigger.id] = nil
+        return .won([])
+    }
+
+    /// Has an instant wait for other jobs, give up on them, or be divided; answers whether it did.
+    private mutating func divert(
+        _ key: RunKey,
+        _ cause: Cause,
+        of job: JobCursor,
+        _ sight: ClaimSight?,
+        at now: Instant
+    ) -> Bool {
+        if job.flow.within != nil, case let known = step(job.uid, key.instant),
+            known.phase == .waiting || known.phase == .passed
+        {
+            guard cause != .after else {
+                pass(known, of: job, key.instant, because: .after, at: now)
+                return true
+            }
+            var step = awaiting(job, key.instant, sight)
+            // What a person starts does not wait.
+            guard step.meets(job.flow) || !cause.isOfSchedule else {
+                wait(step, of: job, key, at: now)
+                return true
+            }
+            step.phase = .begun
+            save(step, job.uid, key.instant, at: now)
+        }
+        guard job.flow.shards != nil else { return false }
+        divide(key, cause, of: job, among: sight?.nodes ?? [], at: now)
+        return true
+    }
+}

@@ -1,0 +1,98 @@
+// An instant that is divided into parts, each of which is claimed by itself.
+
+internal import Vocabulary
+
+extension StoreModel {
+    /// Fixes the parts of `key`, and gives the first of them their triggers.
+    mutating func divide(
+        _ key: RunKey,
+        _ cause: Cause,
+        of job: JobCursor,
+        among nodes: [NodeName],
+        at now: Instant
+    ) {
+        let lastAttempt = step(job.uid, key.instant).attempt
+        begin(key, cause, of: job, at: now)
+        var step = step(job.uid, key.instant)
+        (step.state, step.parts.firstAttempt) = (.skipped, max(key.attempt, lastAttempt + 1))
+        switch job.flow.shards {
+        case .count(let count): step.parts.count = count
+        case .nodes: (step.parts.count, step.parts.nodes) = (nodes.count, nodes)
+        case .input(let name):
+            let text = step.inputs[name]
+            if let count = text.flatMap({ Int($0.trimmed) }), (0...Sharding.limit).contains(count) {
+                step.parts.count = count
+            } else {
+                step.state = .failed
+                step.reason =
+                    "{{\(name)}} is \(text?.quoted ?? "not set"); write 0 to \(Sharding.limit)"
+            }
+        case nil: break
+        }
+        if step.parts.count == 0 {
+            if step.reason.isEmpty { step.reason = "it has no parts" }
+            put(.single(key.instant, because: .after), of: job.uid, at: now)
+        }
+        issueParts(step, of: job, key.instant, at: now)
+    }
+
+    /// Gives further parts their triggers, or ends the step with its last part.
+    mutating func issueParts(
+        _ step: FlowStep,
+        of job: JobCursor,
+        _ instant: Instant,
+        at now: Instant
+    ) {
+        var step = step
+        while let number = step.parts.issue() {
+            let key = RunKey(
+                job: job.uid,
+                instant: instant,
+                shard: Shard(index: number, of: step.parts.count),
+                attempt: step.parts.firstAttempt
+            )
+            let node = step.parts.nodes.dropFirst(number - 1).first
+            _ = add(key, of: job.name, .part(on: node), Lineage(), notBefore: now)
+        }
+        guard step.parts.live.isEmpty else { return save(step, job.uid, instant, at: now) }
+        step.phase = .ended
+        end(step, of: job, instant, at: now)
+    }
+
+    /// Runs the parts that have failed or never ended; the others stay as they are.
+    mutating func resumeParts(
+        _ step: FlowStep,
+        of job: JobCursor,
+        _ instant: Instant,
+        at now: Instant
+    ) {
+        var step = step
+        step.parts.again = (step.parts.again + step.parts.failed + step.parts.live).sorted(by: >)
+        (step.parts.failed, step.parts.live, step.parts.isStopped) = ([], [], false)
+        step.parts.firstAttempt = step.attempt + 1
+        step.state = step.parts.ended > 0 ? .succeeded : .skipped
+        issueParts(step, of: job, instant, at: now)
+    }
+
+    /// Gives no further part of an instant a trigger.
+    mutating func haltParts(of job: UID, _ instant: Instant, at now: Instant) {
+        var step = step(job, instant)
+        guard step.phase == .begun, step.parts.count > 0 else { return }
+        (step.parts.isStopped, step.state) = (true, step.state.worse(.killed))
+        save(step, job, instant, at: now)
+    }
+
+    /// Takes back all that waits of one instant.
+    mutating func stop(_ job: JobCursor, _ instant: Instant, at now: Instant) {
+        haltParts(of: job.uid, instant, at: now)
+        for trigger in triggers(of: job.uid) where trigger.key.instant == instant {
+            withdraw(trigger, at: now)
+        }
+    }
+
+    /// The instants that have a run, or a trigger of a cause that `counts`.
+    mutating func instantsUnderWay(of job: UID, counting counts: (Cause) -> Bool) -> [Instant] {
+        let waiting = triggers(of: job).filter { counts($0.cause) }.map(\.key.instant)
+        return Set(waiting + open { $0.key.job == job }.map(\.record.key.instant)).sorted()
+    }
+}

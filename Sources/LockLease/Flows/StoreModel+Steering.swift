@@ -1,0 +1,124 @@
+// What people do to one instant of a whole chain, and to an approval.
+
+package import Vocabulary
+
+/// An order of a person; given twice, it finds nothing left to do.
+package enum FlowOrder: Equatable, Sendable {
+    /// Runs again what has not gone well of an instant, from `job` on, and what follows that.
+    case retry(UID, Instant, by: String)
+    /// Ends what runs of an instant, from `job` on, and lets nothing more of it start.
+    case kill(UID, Instant, by: String)
+    /// Closes an open run of a job without waiting for its node.
+    case decide(UID, RunID, RunState, reason: String)
+}
+
+extension StoreModel {
+    /// Answers the names of the jobs that the order has changed something of.
+    mutating func steer(_ order: FlowOrder, at now: Instant) -> [String] {
+        var changed: [JobCursor] = []
+        switch order {
+        case .retry(let job, let instant, let author):
+            changed = retry(chain(from: job), instant, by: author, at: now)
+        case .kill(let job, let instant, let author):
+            changed = kill(chain(from: job), instant, by: author, at: now)
+        case .decide(let uid, let id, let state, let reason):
+            guard has(.work(uid)), let job = jobs[uid]?.cursor, let run = runs[id],
+                run.record.state.isOpen
+            else { break }
+            _ = close(
+                run,
+                RunEnding(state: state, exit: nil, reason: reason, retryDelay: .zero),
+                at: now
+            )
+            changed = [job]
+        }
+        if changed.isEmpty { isInFlow = false } else { count(kills: true) }
+        return changed.map(\.name.name)
+    }
+
+    /// `first`, and all jobs that have its instants.
+    private mutating func chain(from first: UID) -> [JobCursor] {
+        var (found, rest, seen) = ([JobCursor](), [first][...], Set([first]))
+        while let uid = rest.popFirst() {
+            guard has(.work(uid)), let job = job(uid), uid == first || job.flow.isFollower else {
+                continue
+            }
+            found.append(job)
+            rest += job.flow.followers.filter { seen.insert($0).inserted }
+        }
+        return found
+    }
+
+    private mutating func retry(
+        _ chain: [JobCursor],
+        _ instant: Instant,
+        by author: String,
+        at now: Instant
+    ) -> [JobCursor] {
+        let wanting = chain.filter { wantsRetry($0, instant) }
+        for job in wanting {
+            var step = step(job.uid, instant)
+            step.phase = .waiting
+            save(step, job.uid, instant, at: now)
+            reopenFollowers(of: job, instant, at: now)
+        }
+        for job in wanting {
+            let step = step(job.uid, instant)
+            if job.flow.isFollower, !step.isAlone {
+                follow(job, instant, at: now)
+            } else {
+                start(step, of: job, instant, .backfill(by: author), at: now)
+            }
+        }
+        return wanting
+    }
+
+    private mutating func wantsRetry(_ job: JobCursor, _ instant: Instant) -> Bool {
+        let step = step(job.uid, instant)
+        guard !instantsUnderWay(of: job.uid, counting: { _ in true }).contains(instant) else {
+            return false
+        }
+        return switch step.phase {
+        // Nothing of it is left, as after a restore of the store.
+        case .begun: true
+        case .ended: !step.state.wentWell
+        // A pause or a kill was in its way, or an edit took away what it waited for.
+        case .passed, .waiting:
+            step.state == .killed && step.isOver || job.flow.isFollower && step.meets(job.flow)
+        }
+    }
+
+    private mutating func kill(
+        _ chain: [JobCursor],
+        _ instant: Instant,
+        by author: String,
+        at now: Instant
+    ) -> [JobCursor] {
+        let busy = chain.filter { instantsUnderWay(of: $0.uid) { _ in true }.contains(instant) }
+        guard let first = busy.first else { return [] }
+        let isAlone = step(first.uid, instant).isAlone
+        for job in chain where !isAlone && !busy.contains(job) {
+            var step = step(job.uid, instant)
+            guard step.phase == .waiting else { continue }
+            (step.phase, step.state, step.reason) = (
+                .passed, .killed, "\(author) has killed its chain"
+            )
+            save(step, job.uid, instant, at: now)
+            put(.single(instant, because: .after), of: job.uid, at: now)
+        }
+        for job in busy {
+            stop(job, instant, at: now)
+            for run in open(where: {
+                $0.key.job == job.uid && $0.key.instant == instant && $0.kill == nil
+            }) {
+                runs[run.record.id]?.record.kill = KillOrder(
+                    run: run.record.id,
+                    author: author,
+                    grace: nil,
+                    requestedAt: now
+                )
+            }
+        }
+        return busy
+    }
+}

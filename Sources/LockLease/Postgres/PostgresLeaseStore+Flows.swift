@@ -1,0 +1,60 @@
+// What the rules of flows ask for, in PostgreSQL.
+
+internal import Postgres
+internal import Vocabulary
+
+extension PostgresLeaseStore {
+    /// Calls that have to do with flows go one by one: none knows its jobs before it decides.
+    var flowLock: Step { Step("SELECT pg_advisory_xact_lock($1::int4, -3)", [lockSpace]) }
+
+    private static let pastRuns = """
+        SELECT \(StoredRun.postgresColumns.names()) FROM closed_run WHERE uid=$1 AND instant=$2
+        """
+
+    package func steer(
+        _ order: FlowOrder,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> [String] {
+        let deadline = link.deadline()
+        let call = WriteCall(counter: .store, writes: writes) { model, now in
+            model.steer(order, at: now)
+        }
+        return try write(call, until: deadline) { _ throws(LinkFailure) in
+            var slice = Slice(settings: settings)
+            slice.setClock(
+                try link.round(
+                    [ServerLink.begin, Step("SELECT \(SliceQuery.clock(1))", [clock])],
+                    until: deadline
+                )[1]
+            )
+            return slice
+        }
+    }
+
+    /// One round trip, under ``flowLock``; an edit that comes between is found by the jobs' turns.
+    func load(
+        _ facts: Set<StoreFact>,
+        into slice: inout Slice,
+        _ deadline: Connection.Deadline
+    ) throws(LinkFailure) {
+        let answers = try link.round(
+            [
+                Step(Self.values, [.texts(facts.ledgerKeys)]),
+                Step(
+                    SliceQuery.cursors(where: "uid=ANY($1)", .looking),
+                    [.texts(facts.jobs(besides: slice.model))]
+                ),
+                Step(SliceQuery.triggers(where: "uid=ANY($1)"), [.texts(facts.works)]),
+                Step(SliceQuery.openRuns(where: "uid=ANY($1)"), [.texts(facts.works)]),
+            ] + facts.pasts.map { Step(Self.pastRuns, [.text($0.job), .instant($0.instant)]) },
+            until: deadline
+        )
+        try link.decoding { () throws(StoreError) in
+            slice.model.ledger.merge(try answers[0].ledger()) { $1 }
+            try slice.addJobs(answers[1])
+            try slice.addTriggers(answers[2])
+            for rows in answers[3...] { try slice.addRuns(rows) }
+        }
+        slice.model.facts?.add(facts)
+    }
+}

@@ -1,0 +1,96 @@
+// Jobs that name one another in `after`: whether they can, and in which order; pure.
+
+package import Vocabulary
+
+/// Jobs that are connected by `after`, checked.
+package struct JobGraph: Sendable {
+    package typealias Member = (uid: UID, job: Job)
+
+    /// The most jobs in one chain: the end of one may settle them all in one commit.
+    package static let limit = 200
+
+    /// By name, each with its links made right.
+    package private(set) var members: [String: Member]
+    /// Each job behind all that it names.
+    package private(set) var order: [String] = []
+    /// Whose instants each job has.
+    package private(set) var firsts: [String: String] = [:]
+
+    /// - Throws: With the path: a job is unknown, jobs form a circle, or one has two first jobs.
+    package init(_ members: [String: Member]) throws(Problem) {
+        self.members = members
+        for name in members.keys { self.members[name]?.job.links = JobLinks() }
+        for name in members.keys.sorted() { try visit(name, from: []) }
+        for (first, chain) in Dictionary(grouping: firsts.values, by: \.self)
+        where chain.count > Self.limit { throw Self.tooLong(first) }
+    }
+
+    private mutating func visit(_ name: String, from path: [String]) throws(Problem) {
+        guard firsts[name] == nil, let (uid, job) = members[name] else { return }
+        if let start = path.firstIndex(of: name) {
+            throw Self.fault(
+                "These jobs form a circle: \(Self.words(path[start...] + [name]))",
+                "Take one of them out of after"
+            )
+        }
+        guard path.count <= Self.limit else { throw Self.tooLong(name) }
+        let before = job.spec.flow.after.keys.sorted()
+        for other in before {
+            guard let theirs = members[other]?.uid else {
+                throw Self.fault(
+                    "\(name) comes after \(other), and there would be no such job",
+                    "Add or keep \(other), or take it out of the after of \(name)"
+                )
+            }
+            try visit(other, from: path + [name])
+            let first = job.spec.isFollower ? nil : firsts[other].flatMap { members[$0]?.uid }
+            members[name]?.job.links.after[other] = theirs
+            members[name]?.job.links.firsts[other] = first
+            members[other]?.job.links.followers[name] = uid
+        }
+        if job.spec.isFollower, let odd = before.first(where: { firsts[$0] != firsts[before[0]] }) {
+            let ways = [before[0], odd].map { Self.words([name] + way(from: $0)) }
+            throw Self.fault(
+                "\(name) does not go back to one first job: \(ways[0]), but \(ways[1])",
+                "Give \(name) a schedule: then it waits for the newest instant of each"
+            )
+        }
+        firsts[name] = job.spec.isFollower ? firsts[before[0]] : name
+        order.append(name)
+    }
+
+    private func way(from name: String) -> [String] {
+        guard firsts[name] != name, let next = members[name]?.job.spec.flow.after.keys.min() else {
+            return [name]
+        }
+        return [name] + way(from: next)
+    }
+
+    private static func tooLong(_ name: String) -> Problem {
+        fault(
+            "The chain of \(name) would have more than \(limit) jobs",
+            "For many of a kind, write shards"
+        )
+    }
+
+    private static func words(_ path: [String]) -> String { path.joined(separator: " after ") }
+
+    private static func fault(_ detail: String, _ hint: String) -> Problem {
+        Problem(
+            .fieldInvalid,
+            detail + ".",
+            hint: hint,
+            faults: [.init(pointer: "#/spec/after", detail: detail)]
+        )
+    }
+
+    /// The jobs that come after `name`, however far, in order.
+    package func followers(of name: String) -> [String] {
+        var found = [name]
+        for other in order
+        where members[other]?.job.links.after.keys.contains(where: found.contains) == true {
+            found.append(other)
+        }
+        return Array(found.dropFirst())
+    }
+}

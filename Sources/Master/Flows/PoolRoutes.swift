@@ -1,0 +1,75 @@
+// Pools and their use; manifests make and change them.
+
+internal import HTTPService
+internal import JobList
+internal import LockLease
+internal import Manifests
+internal import MemberAPI
+internal import Operations
+internal import Vocabulary
+
+/// The routes under `/v1/pools`.
+struct PoolRoutes: Sendable {
+    let master: MasterParts
+
+    var routes: [Route] {
+        [
+            Route(
+                "GET",
+                "/v1/pools",
+                .role(.reader),
+                .does("Lists pools", .page(.pool)),
+                takes: ["limit", "cursor"],
+                list
+            ),
+            Route(
+                "DELETE",
+                "/v1/pools/{name}",
+                .to(.applyManifests),
+                .does("Deletes a pool that no job uses", .deleted),
+                takes: [.trial],
+                remove
+            ),
+        ]
+    }
+
+    private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
+        try await ReadYourWrites.wait(for: call, feed: master.feed)
+        var all: [ObjectRecord] = []
+        try await master.replica.forEach(.pool, in: call.tenant) { all.append($0) }
+        let (pools, next) = try call.page(of: all, by: \.key.name)
+        return .page(try await views(of: pools), next: next)
+    }
+
+    /// Pools of one tenant, each with how many runs it has and how many starts wait.
+    func views(of pools: [ObjectRecord]) async throws(Problem) -> [Value] {
+        guard let tenant = pools.first?.key.tenant else { return [] }
+        let jobs =
+            try await master.upcoming.summaries(of: tenant, withNext: false, at: master.clock.now)
+            .first ?? [:]
+        var open = RunFilter()
+        open.tenant = tenant
+        let running = try await master.openRuns(open).map(\.name.name)
+        let waiting = try await master.ask { store async throws(StoreError) in
+            try await store.waitingTriggers(in: tenant, limit: .max)
+        }.map(\.name.name)
+        return pools.map { pool in
+            let counts = ["running": running, "waiting": waiting].mapValues {
+                Value.of($0.count { jobs[$0]?.pool == pool.key.name })
+            }
+            return ObjectDocument.value(of: pool).with(["status": .object(counts)])
+        }
+    }
+
+    private func remove(_ call: Call) async throws(Problem) -> HTTPResponse {
+        .deleted(
+            try await master.operations.removePool(
+                call.capture("name"),
+                expecting: Conditions(call.request).expectation,
+                as: master.caller(call),
+                call.intent()
+            ),
+            call
+        )
+    }
+}

@@ -1,0 +1,131 @@
+// A graph of jobs for a terminal, for Graphviz and for a browser; pure.
+
+internal import Vocabulary
+
+/// Draws what `/v1/jobs/NAME/graph` answers.
+struct GraphPicture {
+    struct Job {
+        let name: String
+        let after: [(name: String, end: String)]
+        let state: String
+        let notes: [String]
+        let column: Int
+        let row: Int
+    }
+
+    static let formats = ["text", "dot", "svg"]
+
+    let jobs: [Job]
+    private let instant: String
+
+    init(_ graph: Value) {
+        // Names have no signs of markup; this holds whatever answers.
+        func safe(_ text: String) -> String { text.plain.filter { !"<>&\"\\".contains($0) } }
+        instant = graph.text("instant").plain
+        jobs = (graph["items"]?.array ?? []).map { item in
+            let run = item["run"] ?? .null
+            return Job(
+                name: safe(item.text("name")),
+                after: (item["after"]?.object ?? [:]).map { (safe($0), safe($1.string ?? "")) }
+                    .sorted { $0 < $1 },
+                state: safe(item.text("state")),
+                notes: [
+                    run.text("id"), item.text("note"), run.text("reason"), item.text("schedule"),
+                ].map(\.plain).filter { !$0.isEmpty },
+                column: Int(item["column"]?.integer ?? 0),
+                row: Int(item["row"]?.integer ?? 0)
+            )
+        }
+    }
+
+    /// A tree, in which each job stands under the last of those that it names.
+    var text: String {
+        let rows = branches(under: nil, indent: "")
+        let width = rows.map(\.title.count).max() ?? 0
+        let lines = rows.map { title, job in
+            let cells = [
+                title + String(repeating: " ", count: width - title.count),
+                job.state + String(repeating: " ", count: max(0, 9 - job.state.count)),
+            ]
+            return String(
+                (cells + job.notes).joined(separator: "  ").reversed().drop { $0 == " " }.reversed()
+            )
+        }
+        return ([instant].filter { !$0.isEmpty } + lines).joined(separator: "\n") + "\n"
+    }
+
+    private func branches(under name: String?, indent: String) -> [(title: String, job: Job)] {
+        let children = jobs.filter { parent(of: $0) == name }
+        return children.flatMap { job in
+            let (twig, stem) =
+                name == nil
+                ? ("", "") : job.name == children.last?.name ? ("└ ", "  ") : ("├ ", "│ ")
+            let terms = job.after.map { $1 == "succeeded" ? $0 : "\($0) \($1)" }
+            let note =
+                terms.isEmpty || terms == [name] ? "" : " (after \(terms.joined(separator: ", ")))"
+            return [(indent + twig + job.name + note, job)]
+                + branches(under: job.name, indent: indent + stem)
+        }
+    }
+
+    private func parent(of job: Job) -> String? {
+        let names = Set(job.after.map(\.name))
+        return jobs.last { names.contains($0.name) }?.name
+    }
+
+    /// - SeeAlso: <https://graphviz.org/doc/info/lang.html>
+    var dot: String {
+        let lines = jobs.flatMap { job in
+            ["\"\(job.name)\" [fillcolor=\"\(job.colour)\"]"]
+                + job.after.map { name, end in
+                    "\"\(name)\" -> \"\(job.name)\""
+                        + (end == "succeeded" ? "" : " [label=\"\(end)\" style=dashed]")
+                }
+        }
+        let all = ["rankdir=LR", "node [shape=box style=\"rounded,filled\"]"] + lines
+        return "digraph {\n\(all.map { "  \($0);\n" }.joined())}\n"
+    }
+
+    var svg: String {
+        let width = 24 + 8 * max(9, jobs.map(\.name.count).max() ?? 0)
+        let corner = { (job: Job) in (x: 10 + job.column * (width + 70), y: 10 + job.row * 64) }
+        var (edges, boxes) = ("", "")
+        for job in jobs {
+            let (x, y) = corner(job)
+            for (name, end) in job.after {
+                guard let from = jobs.first(where: { $0.name == name }).map(corner) else {
+                    continue
+                }
+                let (start, dashes) = (from.x + width, end == "succeeded" ? "none" : "4")
+                edges += """
+                    <path d="M\(start) \(from.y + 22) C\(x - 35) \(from.y + 22) \
+                    \(x - 35) \(y + 22) \(x) \(y + 22)" \
+                    stroke-dasharray="\(dashes)"><title>\(end)</title></path>\n
+                    """
+            }
+            boxes += """
+                <g transform="translate(\(x) \(y))">\
+                <rect width="\(width)" height="44" rx="8" fill="\(job.colour)" stroke="#89929a"/>\
+                <text x="12" y="19">\(job.name)</text>\
+                <text x="12" y="35" font-size="11">\(job.state)</text></g>\n
+                """
+        }
+        let size = jobs.map(corner).reduce((0, 0)) {
+            (max($0.0, $1.x + width), max($0.1, $1.y + 44))
+        }
+        return """
+            <svg xmlns="http://www.w3.org/2000/svg" width="\(size.0 + 10)" height="\(size.1 + 10)" \
+            font-family="monospace" font-size="13">
+            <g fill="none" stroke="#89929a">\n\(edges)</g>\n\(boxes)</svg>\n
+            """
+    }
+}
+
+extension GraphPicture.Job {
+    fileprivate var colour: String {
+        guard let ended = RunState(rawValue: state) else {
+            return state == RunState.runningWord ? "#cfe1f8" : "#f5f6f7"
+        }
+        return ended.wentWell ? "#d5efe3" : "#fbd9d6"
+    }
+}

@@ -1,0 +1,56 @@
+// The commands of chains, approvals and pools.
+
+internal import CommandTable
+
+extension RotaTable {
+    private static let someRun = Argument("RUN", "The run's id", from: .names(of: "run"))
+    private static let poolName = Argument("POOL", "The pool's name")
+
+    static let flows: [Command] = [
+        Command(
+            "job graph",
+            "Draw the jobs before and after one",
+            details: "Shows what became of the chain's newest instant. Besides the usual formats, "
+                + "-o takes text, dot and svg.",
+            arguments: [Argument("JOB", "Any job of the graph", from: .names(of: "job"))],
+            options: [.text("at", "TIME", "Another instant, as in 2026-11-21T03:00:00Z")],
+            examples: [Example("rota job graph extract -o svg", "A picture.")]
+        ),
+        Command(
+            "run tree",
+            "Show what became of a run's instant in its whole chain",
+            arguments: [someRun],
+            examples: [Example("rota run tree 01JD8ZQ4V0000000000000000A", "")]
+        ),
+        answer("approve", "Let a run that waits for a person succeed"),
+        answer("refuse", "Let a run that waits for a person fail"),
+        Command(
+            "pool list",
+            "List pools with their use",
+            examples: [Example("rota pool list", "")]
+        ),
+        Command(
+            "pool set",
+            "Add a pool, or change its limit",
+            arguments: [poolName, Argument("LIMIT", "How many may run at once")],
+            examples: [Example("rota pool set db 3", "For jobs with pool: db.")]
+        ),
+        Command(
+            "pool rm",
+            "Delete a pool that no job uses",
+            arguments: [poolName],
+            options: [confirmed],
+            examples: [Example("rota pool rm db", "")]
+        ),
+    ]
+
+    private static func answer(_ verb: String, _ summary: String) -> Command {
+        Command(
+            "run \(verb)",
+            summary,
+            arguments: [someRun],
+            options: [.text("reason", "TEXT", "Why; it stays with the run")],
+            examples: [Example("rota run \(verb) 01JD8ZQ4V0000000000000000A", "")]
+        )
+    }
+}

@@ -1,0 +1,36 @@
+// A task that waits for a person.
+
+internal import Platform
+internal import Vocabulary
+
+/// Keeps its run open until the deadline; an answer closes the run in the store, and ends this.
+struct ApprovalWait: RunningTask {
+    let loop: EventLoop
+    let receive: TaskReceiver
+
+    var processID: Int32? { nil }
+
+    func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
+        loop.call {
+            receive(.outputClosed)
+            receive(.ended(.failed("nobody has answered")))
+        }
+    }
+
+    func isGone(in snapshot: ProcessSnapshot) -> Bool { true }
+    func pauseOutput() {}
+    func resumeOutput() {}
+    func closeOutput() {}
+    func release() {}
+}
+
+extension ApprovalTask.Fallback {
+    /// What its run ends as when the deadline has passed.
+    var verdict: (RunState, String) {
+        switch self {
+        case .refuse: (.timedOut, "nobody has answered in time, which counts as refused")
+        case .approve: (.succeeded, "nobody has answered in time, which counts as approved")
+        case .skip: (.skipped, "nobody has answered in time")
+        }
+    }
+}

@@ -1,0 +1,70 @@
+// What the scheduler knows that the store needs for chains and parts.
+
+internal import CronEval
+package import LockLease
+package import Vocabulary
+
+extension SchedulerMachine {
+    /// What to tell the store with the claim of `item`.
+    package mutating func sight(
+        for item: ClaimItem,
+        _ spec: JobSpec,
+        _ links: JobLinks
+    ) -> ClaimSight {
+        var sight = ClaimSight()
+        sight.needsInputs = !spec.flow.parameters.isEmpty || !spec.inputNames.isEmpty
+        if spec.flow.shards == .nodes, let slot = jobs.slot(of: item.job),
+            let plan = jobs.plan(of: slot)
+        {
+            sight.nodes = ranking.order(
+                plans.audience(of: plan),
+                jobs[record: slot].shard,
+                RouteQuestion(route: .spread)
+            ).sorted()
+        }
+        let instants =
+            switch item.subject {
+            case .instants(_, _, let runs, _): runs.map(\.instant)
+            case .trigger(let id, _): triggers.entries[id].map { [$0.trigger.key.instant] } ?? []
+            }
+        for first in Set(links.firsts.values) {
+            // What falls into a pause counts: an older success must not stand in for it.
+            let stretches = stretches(of: first).map {
+                Timeline.Stretch(schedule: $0.schedule, isPaused: false, through: $0.through)
+            }
+            let timeline = Timeline(stretches: stretches, lastEraEnd: nil)
+            for instant in instants {
+                sight.lastDue[instant, default: [:]][first] = timeline.newest(
+                    after: .startOfTime,
+                    through: instant
+                ) { _ in nil }
+            }
+        }
+        return sight
+    }
+
+    /// Which of its job's present schedules is the first to name the instant of `key`.
+    package func schedule(naming key: RunKey) -> Int? {
+        stretches(of: key.job).last?.schedule?.alternative(naming: key.instant)
+    }
+
+    private func stretches(of job: UID) -> [Timeline.Stretch] {
+        guard let slot = jobs.slot(of: job), let plan = jobs.plan(of: slot) else { return [] }
+        return plans.timeline(of: plan, for: jobs.seed(of: slot), library).stretches
+    }
+
+    /// Takes this node's part of a broadcast at once, and another's only when its time is up.
+    mutating func consider(
+        _ entry: TriggerTable.Entry,
+        of owner: NodeName,
+        _ plan: JobPlan.Index,
+        at now: Moment
+    ) {
+        let end = entry.trigger.notBefore.advanced(by: plans[plan].misfires.startDeadline)
+        if owner == ranking.me || end <= now.wall {
+            makeReady(entry.trigger)
+        } else {
+            triggers.wait(entry.trigger.id, .waiting, until: end)
+        }
+    }
+}

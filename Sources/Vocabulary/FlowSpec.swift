@@ -1,0 +1,112 @@
+// What a job says of other jobs, of its parts, its pool and its parameters.
+
+/// The fields of a spec by which an instant is more than one run by itself; see `docs/chains.md`.
+package struct FlowSpec: Hashable, Sendable {
+    package static let standardWait = Duration.seconds(3_600)
+
+    /// The jobs that must have ended first, by name.
+    package var after: [String: WantedEnd] = [:]
+    /// How long an instant of the job's own schedule waits for them.
+    package var within = standardWait
+    package var shards: Sharding?
+    package var pool: String?
+    /// Inside its pool; the higher goes first.
+    package var priority = 0
+    package var parameters: [String: JobParameter] = [:]
+    /// If the job has a list of schedules: the parameters that each of them sets.
+    package var scheduleParameters: [[String: String]] = []
+
+    package init() {}
+}
+
+/// How a job must have ended for another to follow it.
+package enum WantedEnd: String, CaseIterable, Sendable {
+    case succeeded
+    /// Failed, timed out or was lost, with no attempt left.
+    case failed
+    case ended
+
+    package func isMet(by state: RunState) -> Bool {
+        switch self {
+        case .succeeded: state == .succeeded
+        case .failed: RunState.troubles.contains(state)
+        case .ended: !state.isOpen
+        }
+    }
+}
+
+/// Into how many parts an instant is divided.
+package enum Sharding: Hashable, Sendable {
+    package static let limit = 10_000
+
+    case count(Int)
+    /// As many as an input says, such as `after.list.count`.
+    case input(String)
+    /// One on each node that may run the job.
+    case nodes
+
+    /// Reads ``text``.
+    package init?(text: String) {
+        if let count = Int(text), (1...Self.limit).contains(count) {
+            self = .count(count)
+        } else if text.hasPrefix("{{" + InputName.resultPrefix), text.hasSuffix("}}") {
+            self = .input(String(text.dropFirst(2).dropLast(2)))
+        } else {
+            guard text == "nodes" else { return nil }
+            self = .nodes
+        }
+    }
+
+    /// As one writes it.
+    package var text: String {
+        switch self {
+        case .count(let count): "\(count)"
+        case .input(let name): "{{\(name)}}"
+        case .nodes: "nodes"
+        }
+    }
+}
+
+/// A job's neighbours in its graph, by name; the master keeps them right with every edit.
+package struct JobLinks: Hashable, Sendable {
+    package var after: [String: UID] = [:]
+    package var followers: [String: UID] = [:]
+    /// Of a job with a schedule: for each job in `after`, the first job of that one's chain.
+    package var firsts: [String: UID] = [:]
+
+    package init() {}
+
+    package var isEmpty: Bool { after.isEmpty && followers.isEmpty }
+}
+
+/// A task that does nothing but wait for a person.
+package struct ApprovalTask: Hashable, Sendable {
+    /// What counts when nobody has answered in time.
+    package enum Fallback: String, CaseIterable, Sendable {
+        case refuse, approve, skip
+    }
+
+    /// The users who may answer; empty: every operator.
+    package var approvers: [String] = []
+    package var deadline = Duration.seconds(86_400)
+    package var otherwise = Fallback.refuse
+
+    package init() {}
+}
+
+extension JobSpec {
+    /// Whether it is due when the jobs before it have ended, and at no time of its own.
+    package var isFollower: Bool { schedule == nil && !flow.after.isEmpty }
+
+    /// Whether it says anything that release 0.1.0 does not know.
+    package var needsFlows: Bool {
+        let isNewTask =
+            switch task {
+            case .shell(let task): !task.skipCodes.isEmpty
+            case .http(let task): !task.skipStatuses.isEmpty
+            case .sql(let task): task.skipsWithoutRows
+            case .approval: true
+            }
+        return isNewTask || flow != FlowSpec()
+    }
+}

@@ -1,0 +1,109 @@
+// What a run is given: its parameters, and the results of the jobs before it.
+
+/// The names of inputs, as they stand in templates.
+package enum InputName {
+    package static let resultPrefix = "after."
+    package static let parameterPrefix = "parameters."
+
+    package static func result(_ name: String, of job: String) -> String {
+        "\(resultPrefix)\(job).\(name)"
+    }
+    package static func parameter(_ name: String) -> String { parameterPrefix + name }
+
+    package static func isOne(_ name: String) -> Bool {
+        name.hasPrefix(resultPrefix) || name.hasPrefix(parameterPrefix)
+    }
+}
+
+extension [String: String] {
+    /// As many results as travel to the next job: 4 KiB in all, the shortest first.
+    package var travelling: Self {
+        var room = 4_096
+        let fitting = sorted { ($0.value.utf8.count, $0.key) < ($1.value.utf8.count, $1.key) }
+            .prefix {
+                room -= $0.key.utf8.count + $0.value.utf8.count
+                return room >= 0
+            }
+        return Self(uniqueKeysWithValues: fitting.map { ($0.key, $0.value) })
+    }
+}
+
+/// What a parameter of a job may be; every value is kept as text.
+package struct JobParameter: Hashable, Sendable {
+    package enum Kind: String, CaseIterable, Sendable {
+        case text, integer, number, boolean, date
+    }
+
+    package static let valueBytes = 1_024
+
+    package var kind = Kind.text
+    package var description = ""
+    /// `nil`: every start has to give a value.
+    package var standard: String?
+    package var choices: [String] = []
+    /// A ``BytePattern`` that the whole value must match.
+    package var pattern: String?
+    package var least: Int?
+    package var most: Int?
+
+    package init() {}
+
+    /// What to write instead of `value`; `nil` if it is right.
+    package func advice(on value: String) -> String? {
+        guard value.utf8.count <= Self.valueBytes, value == value.plain else {
+            return "one line of at most \(Self.valueBytes) bytes"
+        }
+        let number = Double(value).flatMap { $0.isFinite ? $0 : nil }
+        switch kind {
+        case .integer where Int64(value) == nil: return "a whole number"
+        case .number where number == nil: return "a number"
+        case .boolean where Bool(value) == nil: return "true or false"
+        case .date where Instant(rfc3339: value + "T00:00:00Z") == nil:
+            return "a date such as 2026-12-01"
+        case _: break
+        }
+        if let least, number ?? -.infinity < Double(least) { return "\(least) or more" }
+        if let most, number ?? .infinity > Double(most) { return "\(most) or less" }
+        if !choices.isEmpty, !choices.contains(value) {
+            return "one of \(choices.joined(separator: ", "))"
+        }
+        guard let pattern,
+            (try? BytePattern("^(\(pattern))$"))?.isFound(in: Array(value.utf8)) != true
+        else { return nil }
+        return "something that matches \(pattern)"
+    }
+}
+
+extension JobSpec {
+    /// The values of a shell task's environment that are templates.
+    ///
+    /// Only those are that name an input of a job that has some: elsewhere braces are just text.
+    package var environmentTemplates: [String: String] {
+        guard case .shell(let task) = task, !flow.after.isEmpty || !flow.parameters.isEmpty else {
+            return [:]
+        }
+        return task.environment.filter { $1.namesInput }
+    }
+
+    /// The inputs that its templates and its `shards` ask for.
+    package var inputNames: Set<String> {
+        let texts: [String?] =
+            switch task {
+            case .shell: Array(environmentTemplates.values)
+            case .http(let task): [task.url, task.body] + Array(task.headers.values)
+            case .sql(let task): task.parameters
+            case .approval: []
+            }
+        return Set(
+            (texts + [flow.shards?.text]).flatMap { (try? TaskTemplate($0 ?? ""))?.inputs ?? [] }
+        )
+    }
+}
+
+extension String {
+    /// Whether it has `{{after.` or `{{parameters.` in it.
+    package var namesInput: Bool {
+        filter { $0 != " " }.split(separator: "{{", omittingEmptySubsequences: false).dropFirst()
+            .contains { InputName.isOne(String($0)) }
+    }
+}

@@ -1,0 +1,82 @@
+// The rules of chains and parts, from the runs alone, without the store's steps.
+
+internal import LockLease
+internal import Manifests
+internal import Vocabulary
+
+extension Checker {
+    /// One instant of one job, once nothing of it runs or waits.
+    private struct End {
+        /// The last attempt at each part; none if it was passed over.
+        var states: [RunState] = []
+        var at: Int64 = 0
+
+        func meets(_ wanted: WantedEnd) -> Bool {
+            switch wanted {
+            case .succeeded: !states.isEmpty && states.allSatisfy { $0 == .succeeded }
+            case .failed: states.contains { $0 != .succeeded && $0 != .killed }
+            case .ended: true
+            }
+        }
+    }
+
+    func checkFlows(_ rows: [UID: [RunRecord]]) {
+        // A store that went back has forgotten steps, and says so by other means.
+        guard let graph = world.graph, evidence.rollbacks == 0, let first = graph.members["flow-0"]
+        else { return }
+        let waiting = model.waiting
+        for trigger in waiting
+        where graph.members[trigger.name.name] != nil
+            && trigger.notBefore.duration(to: end) > .seconds(180) && world.poolUse == 0
+            && !world.setup.has(.narrow)
+        {
+            report("F2", trigger.name.name, end, "\(trigger.key) still waits")
+        }
+        for instant in Set((rows[first.uid] ?? []).map(\.key.instant)).sorted() {
+            var ends: [String: End] = [:]
+            for name in graph.order {
+                guard let (uid, job) = graph.members[name] else { continue }
+                let runs = (rows[uid] ?? []).filter { $0.key.instant == instant }
+                let needs = job.spec.flow.after
+                let isMet = needs.allSatisfy { ends[$0]?.meets($1) == true }
+                let since = needs.keys.compactMap { ends[$0]?.at }.max() ?? 0
+                if let run = runs.first(where: {
+                    !isMet || inspector.claimed[$0.id]?.at ?? .max < since
+                }) {
+                    report("F1", name, instant, "\(run.key) began before its needs were met")
+                }
+                guard graph.firsts[name] == "flow-0", needs.keys.allSatisfy({ ends[$0] != nil }),
+                    !runs.contains(where: \.state.isOpen),
+                    !waiting.contains(where: { $0.key.job == uid && $0.key.instant == instant })
+                else { continue }
+                // A kill that takes a retry back makes a failure a kill, which no run shows.
+                let isOwed = isMet && !(world.setup.has(.kills) && needs.values.contains(.failed))
+                if runs.isEmpty,
+                    isOwed || !model.skips(of: uid).contains(where: { $0.through == instant })
+                {
+                    report("F2", name, instant, "\(instant) has neither a run nor a reason")
+                }
+                ends[name] = ending(of: runs, since: since)
+            }
+        }
+    }
+
+    private func ending(of runs: [RunRecord], since: Int64) -> End {
+        let parts = Dictionary(
+            grouping: runs.sorted { $0.key.attempt < $1.key.attempt },
+            by: \.key.shard.index
+        )
+        if let run = runs.first,
+            parts.count != run.key.shard.count
+                || parts.values.contains(where: {
+                    $0.dropLast().contains { $0.state == .succeeded }
+                })
+        {
+            report("F3", run.name.name, run.key.instant, "a part is missing, or has run twice")
+        }
+        return End(
+            states: parts.values.compactMap(\.last?.state),
+            at: runs.compactMap { inspector.claimed[$0.id]?.closedAt }.max() ?? since
+        )
+    }
+}

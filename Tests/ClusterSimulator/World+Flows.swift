@@ -1,0 +1,65 @@
+// A chain with fan-out, fan-in, parts, a broadcast and a pool, and mistakes about it.
+
+internal import LockLease
+internal import Manifests
+internal import Vocabulary
+
+extension World {
+    static let poolLimit = 2
+
+    var poolUse: Int {
+        store.model.openRuns.count { graph?.members[$0.name.name]?.job.spec.flow.pool != nil }
+    }
+
+    func makeFlows() {
+        var members: [String: JobGraph.Member] = [:]
+        let names = (0..<8).map { "flow-\($0)" }
+        for (place, name) in names.enumerated() {
+            var habits = TaskHabits()
+            habits.failsInPercent = pick([0, 0, 10, 30])
+            var spec = JobSpec(task: .shell(ShellTask(command: habits.command)))
+            (spec.retries.limit, spec.nodeLoss) = (pick([0, 2]), pick([.lost, .retry(limit: 2)]))
+            if place == 0 || place == 7 { spec.schedule = "@every \(pick([3, 5, 10]))m" }
+            if place > 0 {
+                for _ in 1...2 {
+                    spec.flow.after[names[draw(0...place - 1)]] = pick([
+                        .succeeded, .succeeded, .ended, .ended, .failed,
+                    ])
+                }
+                spec.flow.shards = pick([nil, nil, .count(draw(1...6)), .nodes])
+                (spec.flow.pool, spec.flow.priority) = happens(50) ? ("db", draw(0...1)) : (nil, 0)
+            }
+            if place == 7 { spec.flow.within = .seconds(120) }
+            members[name] = (
+                UID(Digest(high: StableHash.of(name), low: chance.next()).description),
+                Job(spec: spec)
+            )
+        }
+        graph = try? JobGraph(members)
+        setPool(to: Self.poolLimit)
+        master?.create(graph)
+    }
+
+    func setPool(to limit: Int) {
+        try? store.model.post(
+            [PoolLimit.write(limit, for: ObjectKey(tenant: "t", kind: .pool, name: "db"))],
+            at: storeClock
+        )
+    }
+
+    func spoilFlows(after completions: [Completion]) {
+        if mutant == .followUpApart, happens(5),
+            let trigger = store.model.waiting.last(where: { $0.cause == .after })
+        {
+            store.model.forgeWaiting(trigger.id)
+        }
+        if mutant == .partCountedTwice,
+            let ended = completions.first.flatMap({ store.model.run($0.run) }),
+            let other = store.model.openRuns.first(where: {
+                $0.cause.isPart && $0.key.job == ended.key.job
+            })
+        {
+            store.model.forgeEnd(ofPart: other.key, at: storeClock)
+        }
+    }
+}

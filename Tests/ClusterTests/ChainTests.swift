@@ -1,0 +1,73 @@
+import Foundation
+import TestSupport
+import Testing
+
+@Suite struct `The examples of chains` {
+    private struct Run: Decodable {
+        let id: String
+        let state: String
+    }
+
+    private func examples(in page: String) throws -> [Substring] {
+        let url = URL(filePath: #filePath).appending(path: "../../../docs/\(page).md").standardized
+        return try String(contentsOf: url, encoding: .utf8).components(separatedBy: "```").filter {
+            $0.hasPrefix("yaml")
+        }.map { $0.dropFirst(4) }
+    }
+
+    /// These name other hosts, so they are only applied.
+    private func tasks() throws -> String {
+        try examples(in: "tasks").enumerated().map {
+            "\n- name: task\($0)\n  spec:" + $1.replacing("\n", with: "\n    ")
+        }.joined()
+    }
+
+    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    func `run as they stand in the manual`() async throws {
+        let cluster = try await TestCluster(nodes: 2)
+        defer { cluster.end() }
+        @discardableResult func rota(_ line: String, ends code: Int32 = 0) throws -> String {
+            let output = try cluster.run("rota", line.split(separator: " ").map(String.init))
+            #expect(output.code == code, "\(line): \(output.out)\(output.err)")
+            return output.out + output.err
+        }
+        func runs(
+            _ job: String,
+            _ state: String = "succeeded",
+            _ count: Int = 1
+        ) async throws -> [String] {
+            var found: [Run] = []
+            try await eventually("\(job) is \(state)", within: .seconds(60)) {
+                let lines = try cluster.rota("run", "list", "--job", job, "-o", "jsonl").out.split(
+                    separator: "\n"
+                )
+                found = try lines.map { try JSONDecoder().decode(Run.self, from: Data($0.utf8)) }
+                    .filter { $0.state == state }
+                return found.count >= count
+            }
+            try #require(found.count >= count)
+            return found.map(\.id)
+        }
+        try cluster.write(examples(in: "chains").joined() + tasks(), to: "all.yaml")
+        try rota("apply --yes -f \(cluster.path("all.yaml"))")
+        for start in [
+            "extract", "sync", "pay", "list", "vacuum", "invoice", "sign-off", "weather -p days=3",
+        ] { try rota("job run \(start)") }
+        try rota("run approve \(await runs("sign-off", "running")[0])")
+        for (job, count) in [
+            "tidy": 1, "pay": 1, "resize": 3, "warm": 1, "vacuum": 8, "invoice": 1, "release": 1,
+        ] { _ = try await runs(job, "succeeded", count) }
+        _ = try await runs("sync", "skipped")
+        let load = try await runs("load")[0]
+        #expect(try rota("run logs \(load)").contains("loading 1200"))
+        #expect(
+            try rota("run tree \(load)").contains("load ended as succeeded, and this wants failed")
+        )
+        #expect(try rota("job graph load -o dot").contains(#""rates" -> "report""#))
+        #expect(try await rota("run logs \(runs("weather")[0])").contains("Kyoto for 3"))
+        try rota("job backfill weather --from 2024-01-01T00:00:00Z --to 2024-01-01T23:00:00Z --yes")
+        #expect(
+            try await rota("run logs \(runs("weather", "succeeded", 2)[0])").contains("Kyoto for 7")
+        )
+    }
+}

@@ -1,0 +1,22 @@
+import CronEval
+import Testing
+import Vocabulary
+
+@Suite struct `A list of schedules` {
+    @Test(arguments: [Duration.zero, .seconds(50)])
+    func `names each instant once, by the first that has it`(jitter: Duration) throws {
+        let list = try Schedule(
+            parsing: "*/20 * * * * | @every 15m",
+            in: ZoneCatalog(release: "") { _ in nil },
+            seed: "a",
+            jitter: jitter
+        )
+        let fires = [60, 75, 80, 90, 100, 105, 120].map {
+            Instant(unixSeconds: $0 * 60).advanced(by: list.delay)
+        }
+        #expect(fires.dropLast().map(list.next) == Array(fires.dropFirst()))
+        #expect(fires.dropFirst().map(list.previous) == Array(fires.dropLast()))
+        #expect(list.count(in: fires[0]..<fires[6]) == 6)
+        #expect(fires.map(list.alternative) == [0, 1, 0, 1, 0, 1, 0])
+    }
+}

@@ -1,0 +1,163 @@
+import LockLease
+import Testing
+import Vocabulary
+
+@Suite struct `A chain` {
+    private let diamond: [String: Value] = [
+        "a": [:], "b": ["after": "a", "retries": 1], "c": ["after": "a"],
+        "d": [
+            "after": ["b", "c"],
+            "shell": ["command": "true", "environment": ["N": "{{after.b.rows}}"]],
+        ],
+        "alarm": ["after": ["c": "failed"]], "tidy": ["after": ["d": "ended"]],
+    ]
+    private let pay: [String: Value] = [
+        "a": [:], "pay": ["after": "a", "schedule": "@hourly", "within": "30s"],
+    ]
+
+    @Test(arguments: BackEnd.allCases)
+    func `joins once, after the last attempt, with the results it names`(
+        _ backEnd: BackEnd
+    ) async throws {
+        var flow = try await FlowBench(backEnd, diamond)
+        flow.sight.needsInputs = true
+        try await flow.end(flow.tick("a"))
+        try await flow.end(flow.take("b"), as: .failed, ["rows": "1"])
+        try await flow.end(flow.take("c"))
+        #expect(try await flow.due() == ["b"])
+        try await flow.end(flow.take(), ["rows": "2", "other": "x"])
+        let joined = try await flow.take()
+        #expect(joined.map(\.inputs) == [["after.b.rows": "2"]])
+        #expect(joined.first?.key.instant == Bench.at(60))
+        #expect(try await flow.skips("alarm") == [.after])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `joins once when two ends race`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(
+            backEnd,
+            ["a": [:], "b": ["after": "a"], "c": ["after": "a"], "d": ["after": ["b", "c"]]]
+        )
+        for minute: Int64 in 1...5 {
+            try await flow.end(flow.tick("a", minute: minute))
+            let ends = try await flow.take().map {
+                Completion(
+                    run: $0.run,
+                    fence: $0.fence,
+                    state: .succeeded,
+                    exit: nil,
+                    reason: "",
+                    retryDelay: .zero
+                )
+            }
+            async let one = flow.bench.store.finish(flow.session, completions: [ends[0]])
+            async let other = flow.bench.other.finish(flow.session, completions: [ends[1]])
+            _ = try await (one, other)
+            #expect(try await flow.due() == ["d"])
+            try await flow.end(flow.take())
+        }
+        #expect(try await flow.due() == [])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `stops at a skip only what wants a success`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(backEnd, diamond)
+        try await flow.end(flow.tick("a"), as: .skipped)
+        #expect(try await flow.due() == ["tidy"])
+        #expect(try await flow.steer(FlowOrder.retry) == [])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `takes a lost run for a failure`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(backEnd, diamond)
+        try await flow.end(flow.tick("a"))
+        try await flow.take()
+        try await flow.bench.expire(flow.session)
+        _ = try await flow.bench.other.takeOver(
+            flow.session,
+            by: flow.bench.session("heir"),
+            limit: 10
+        )
+        #expect(try await flow.due() == ["alarm", "tidy"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `retries only what failed and what follows`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(backEnd, diamond)
+        try await flow.end(flow.tick("a"))
+        try await flow.end(flow.take("c"), as: .failed)
+        for _ in 1...2 { try await flow.end(flow.take()) }
+        #expect(try await flow.steer(FlowOrder.retry) == ["c"])
+        #expect(try await flow.steer(FlowOrder.retry) == [])
+        for name in ["c", "d", "tidy"] {
+            #expect(try await flow.due() == [name])
+            try await flow.end(flow.take())
+        }
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `that is killed starts nothing more, until it is retried`(_ backEnd: BackEnd) async throws
+    {
+        let flow = try await FlowBench(backEnd, diamond)
+        try await flow.end(flow.tick("a"))
+        let open = try await flow.take("b")
+        #expect(try await flow.steer(FlowOrder.kill) == ["b", "c"])
+        #expect(try await flow.bench.store.renew(flow.session).kills.map(\.run) == open.map(\.run))
+        try await flow.end(open, as: .killed)
+        #expect(try await flow.due() == [])
+        _ = try await flow.steer(FlowOrder.retry)
+        try await flow.end(flow.take())
+        #expect(try await flow.due() == ["d"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `passes over a paused job, and is backfilled as a whole`(_ backEnd: BackEnd) async throws {
+        var flow = try await FlowBench(backEnd, [:])
+        try await flow.put(diamond, paused: "c")
+        try await flow.end(flow.tick("a"))
+        #expect(try await flow.skips("c") == [.paused])
+        for _ in 1...2 { try await flow.end(flow.take()) }
+        try await flow.put(diamond)
+        let order = BackfillOrder(job: Bench.key("a"), instants: [Bench.at(60)], isAgain: true)
+        _ = try await flow.bench.store.backfill(order, id: flow.bench.request(), author: "ann")
+        try await flow.end(flow.take())
+        #expect(try await flow.take().map(\.key.attempt) == [2, 1])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `holds a scheduled job for the newest instant, up to within`(
+        _ backEnd: BackEnd
+    ) async throws {
+        var flow = try await FlowBench(backEnd, pay)
+        for due in [Bench.at(60), Bench.at(120)] { flow.sight.lastDue[due] = [UID("uid-a"): due] }
+        try await flow.tick("pay")
+        #expect(try await flow.due() == [])
+        try await flow.end(flow.tick("a"))
+        try await flow.end(flow.take("pay"))
+        try await flow.tick("pay", minute: 2)
+        flow.bench.advance(to: 150)
+        #expect(try await flow.take() == [])
+        #expect(try await flow.skips("pay") == [.after])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `counts a run from before the jobs were tied`(_ backEnd: BackEnd) async throws {
+        var flow = try await FlowBench(backEnd, ["a": [:], "pay": [:]])
+        try await flow.end(flow.tick("a"))
+        try await flow.put(pay)
+        flow.sight.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
+        try await flow.tick("pay")
+        #expect(try await flow.take().count == 1)
+    }
+
+    @Test func `keeps a bounded number of steps, and numbers attempts beyond them`() async throws {
+        let flow = try await FlowBench(.sqlite, ["a": [:], "b": ["after": "a"]])
+        for minute: Int64 in 1...103 {
+            try await flow.end(flow.tick("a", minute: minute))
+            try await flow.end(flow.take(), as: .failed)
+        }
+        #expect(try await flow.bench.store.ledger(under: "local/flow/").count == 202)
+        #expect(try await flow.steer(FlowOrder.retry) == ["b"])
+        #expect(try await flow.take().map(\.key.attempt) == [2])
+    }
+}

@@ -1,0 +1,104 @@
+import CronEval
+import LockLease
+import Manifests
+import Testing
+import Vocabulary
+
+/// A bench whose jobs are given as specs, and are called by their names.
+struct FlowBench {
+    let bench: Bench
+    let session: SessionID
+    private(set) var jobs: [String: ObjectRecord] = [:]
+    var sight = ClaimSight()
+
+    init(_ backEnd: BackEnd, _ specs: [String: Value]) async throws {
+        bench = try Bench(backEnd)
+        session = try await bench.session("n1")
+        try await put(specs)
+    }
+
+    mutating func put(_ specs: [String: Value], paused: String? = nil) async throws {
+        var members: [String: JobGraph.Member] = [:]
+        for (name, value) in specs {
+            let spec = try JobDocument.decodeSpec(
+                value.with(["shell": value["shell"] ?? "true"]),
+                zones: ZoneCatalog(release: "") { _ in nil }
+            )
+            members[name] = (
+                UID("uid-\(name)"),
+                Job(spec: spec, pause: name == paused ? Pause(reason: "", since: .epoch) : nil)
+            )
+        }
+        let edits = try JobGraph(members).members.map {
+            ObjectEdit(
+                key: Bench.key($0),
+                expecting: .any,
+                uid: $1.uid,
+                change: .put(body: [], gate: JobGate($1.job))
+            )
+        }
+        for record in try await bench.other.commit(edits, id: bench.request(), author: "ann")
+            .records
+        { jobs[record.key.name] = record }
+    }
+
+    func claim(_ items: [ClaimItem]) async throws -> [Grant] {
+        var items = items
+        for index in items.indices { items[index].sight = sight }
+        return try await bench.store.claimWithInputs(session, id: bench.request(), items: items)
+            .flatMap(\.grants)
+    }
+
+    /// Claims the instant of a job that is due at this minute.
+    @discardableResult
+    func tick(_ name: String, minute: Int64 = 1) async throws -> [Grant] {
+        bench.advance(to: minute * 60)
+        return try await claim([
+            bench.item(#require(jobs[name]), from: minute * 60 - 60, runs: [minute * 60])
+        ])
+    }
+
+    /// Claims all triggers that are due, or those of one job.
+    @discardableResult
+    func take(_ name: String? = nil) async throws -> [Grant] {
+        let due = try await bench.store.dueTriggers(limit: 1_000).filter {
+            $0.name.name == name ?? $0.name.name
+        }
+        return try await claim(due.map { bench.item(try #require(jobs[$0.name.name]), $0) })
+    }
+
+    func end(
+        _ grants: some Collection<Grant>,
+        as state: RunState = .succeeded,
+        _ results: [String: String] = [:]
+    ) async throws {
+        #expect(!grants.isEmpty)
+        let completions = grants.map { grant in
+            var completion = Completion(
+                run: grant.run,
+                fence: grant.fence,
+                state: state,
+                exit: nil,
+                reason: "",
+                retryDelay: .zero
+            )
+            completion.results = results
+            return completion
+        }
+        // Twice, as after an answer that was lost.
+        for store in [bench.store, bench.other] {
+            _ = try await store.finish(session, completions: completions)
+        }
+    }
+
+    /// The jobs of the triggers that are due.
+    func due() async throws -> [String] { try await bench.due().map(\.name.name).sorted() }
+
+    func skips(_ name: String) async throws -> [SkipReason] {
+        try await bench.skips(#require(jobs[name])).map(\.reason)
+    }
+
+    func steer(_ order: (UID, Instant, String) -> FlowOrder) async throws -> [String] {
+        try await bench.other.steer(order(UID("uid-a"), Bench.at(60), "ann"), posting: [])
+    }
+}

@@ -1,0 +1,82 @@
+import LockLease
+import Testing
+import Vocabulary
+
+@Suite struct `Parts and pools` {
+    @Test func `parts that are taken back make no room for further ones`() async throws {
+        let flow = try await FlowBench(.sqlite, ["a": ["shards": 300]])
+        try await flow.tick("a")
+        let part = try await flow.bench.due()[0]
+        _ = try await flow.bench.store.cancel(part.id, of: part.key.job)
+        #expect(try await flow.take().count == 255)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `all parts end before the job has, and a failed one goes again alone`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(
+            backEnd,
+            ["a": [:], "b": ["after": "a", "shards": "{{after.a.n}}"], "c": ["after": "b"]]
+        )
+        try await flow.end(flow.tick("a"), ["n": "260"])
+        try await flow.take()
+        let window = try await flow.take()
+        #expect(window.count == 256)
+        try await flow.end(window.dropFirst())
+        try await flow.end(flow.take())
+        try await flow.end(window.prefix(1), as: .failed)
+        #expect(try await flow.due() == [])
+        #expect(try await flow.steer(FlowOrder.retry) == ["b"])
+        let again = try await flow.take()
+        #expect(again.map(\.key.shard.description) == ["1/260"])
+        try await flow.end(again)
+        #expect(try await flow.due() == ["c"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `one claim writes a part for each of 50 nodes, and each waits for its own`(
+        _ backEnd: BackEnd
+    ) async throws {
+        var flow = try await FlowBench(
+            backEnd,
+            ["a": ["shards": "nodes", "retries": 1, "start_deadline": "2m"]]
+        )
+        flow.sight.nodes = (1...50).map { NodeName("n\($0)") }
+        try await flow.tick("a")
+        #expect(try await flow.due().count == 50)
+        try await flow.end(flow.take(), as: .failed)
+        let own = try await flow.take()
+        #expect(own.map(\.cause) == [.part(on: NodeName("n1"))])
+        try await flow.end(own)
+        try await flow.tick("a", minute: 2)
+        #expect(try await flow.skips("a") == [.overlap])
+        flow.bench.advance(to: 180)
+        #expect(try await flow.take().count == 49)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `a pool gives its place to the highest priority, unless nobody takes that`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(
+            backEnd,
+            [
+                "a": ["pool": "db"], "b": ["pool": "db", "priority": 5],
+                "c": ["pool": "db", "priority": 1],
+            ]
+        )
+        try await flow.bench.other.post([
+            PoolLimit.write(1, for: ObjectKey(tenant: "default", kind: .pool, name: "db"))
+        ])
+        for name in ["a", "b", "c"] { try await flow.tick(name) }
+        let first = try await flow.take()
+        #expect(first.map(\.key.job.text) == ["uid-b"])
+        flow.bench.advance(to: 70)
+        #expect(try await flow.take() == [])
+        try await flow.end(first)
+        #expect(try await flow.take("a") == [])
+        flow.bench.advance(to: 72)
+        #expect(try await flow.take("a").count == 1)
+    }
+}

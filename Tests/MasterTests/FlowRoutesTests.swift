@@ -1,0 +1,56 @@
+import Testing
+import Vocabulary
+@testable import Master
+
+@Suite struct `Edits of chains` {
+    @Test func `are refused with the path, and leave the links right`() async throws {
+        let yard = try await ClusterYard()
+        func refusal(_ name: String, _ spec: Value) async throws -> String {
+            let job: Value = [
+                "name": .string(name), "spec": spec.with(["shell": spec["shell"] ?? "true"]),
+            ]
+            let answer = try await yard.ask("POST", "/v1/apply", ["items": [job]]).document
+            return answer["errors"]?.array?.first?.text("detail") ?? ""
+        }
+        for (name, after) in [("a", Value.null), ("x", .null), ("b", "a"), ("c", "b")] {
+            #expect(try await refusal(name, ["after": after]) == "")
+        }
+        let wrong: [(Value, String)] = [
+            (["after": "c"], "b after c after b"),
+            (["after": ["a", "x"]], "b after a, but b after x"), (["after": "z"], "no such job"),
+            (["pool": "db"], "no such pool"), (["shards": 0], "1 to 10000"),
+            (["within": "1m"], "both schedule and after"),
+            (["after": "a", "shell": "rm {{after.a.file}}"], "never becomes part of a command"),
+            (["shards": "{{after.x.n}}"], "add it to after"),
+            (["parameters": ["n": ["type": "integer", "default": "x"]]], "a whole number"),
+            (["schedule": "@daily", "parameters": ["n": [:]]], "write a default"),
+        ]
+        for (spec, words) in wrong {
+            #expect(try await refusal("b", spec).contains(words), "\(spec)")
+        }
+        let paused = try await yard.ask("POST", "/v1/jobs/a:pause").document
+        #expect(paused["status"]?["holds_up"] == ["b", "c"])
+        for (name, status) in [("b", 422), ("c", 200), ("b", 200)] {
+            #expect(
+                try await yard.ask("DELETE", "/v1/jobs/\(name)", headers: ["If-Match": "*"]).status
+                    == status
+            )
+        }
+        #expect(try await yard.ask("GET", "/v1/jobs/a/graph").document.each("name") == ["a"])
+        try await yard.end()
+    }
+
+    @Test func `at the same moment all get their link`() async throws {
+        let yard = try await ClusterYard()
+        try await yard.make("a")
+        try await withThrowingDiscardingTaskGroup { group in
+            for number in 1...5 {
+                group.addTask {
+                    try await yard.make("b\(number)", ["after": "a", "shell": "true"])
+                }
+            }
+        }
+        #expect(try await yard.ask("GET", "/v1/jobs/a/graph").document.each("name").count == 6)
+        try await yard.end()
+    }
+}
