@@ -3,34 +3,111 @@
 type Mapping = Record<string, any>;
 type Role = 'reader' | 'operator' | 'editor' | 'admin';
 
-interface Tree { selector: string; props: Props; children: Child[] }
+interface Tree {
+  selector: string;
+  props: Props;
+  children: Child[];
+}
 type Child = Tree | string | number | false | null | undefined | Child[];
-interface Props { [name: string]: unknown; [event: `on${string}`]: (event: any) => unknown }
+interface Props {
+  [name: string]: unknown;
+  [event: `on${string}`]: (event: any) => unknown;
+}
 /** Sets a view up, and returns what draws it. */
 type View = (name: string) => () => Child;
 
-interface Page<Item> { items: Item[]; next: string | null; total?: number }
+interface Page<Item> {
+  items: Item[];
+  next: string | null;
+  total?: number;
+}
 interface Caller {
-  name: string; kind: string; tenant: string; roles: Record<string, Role>; cluster_role: Role | null;
-  session: string; language?: string; zone?: string; mail?: string;
+  name: string;
+  kind: string;
+  tenant: string;
+  roles: Record<string, Role>;
+  cluster_role: Role | null;
+  session: string;
+  language?: string;
+  zone?: string;
+  mail?: string;
 }
-interface BriefRun { id: string; state: string; claimed: string; duration_ms: number | null }
+interface BriefRun {
+  id: string;
+  state: string;
+  claimed: string;
+  duration_ms: number | null;
+}
 interface Run extends BriefRun {
-  job: string; instant: string; finished: string | null; attempt: number; node: string; reason: string; cause: string;
-  cause_detail: string; exit: { kind: string; value: number } | null; kill: { by: string; at: string } | null;
-  progress?: { percent: number; text: string }; results?: Record<string, string>;
+  job: string;
+  instant: string;
+  finished: string | null;
+  attempt: number;
+  shard: string;
+  node: string;
+  reason: string;
+  cause: string;
+  cause_detail: string;
+  exit: { kind: string; value: number } | null;
+  kill: { by: string; at: string } | null;
+  progress?: { percent: number; text: string };
+  results?: Record<string, string>;
 }
-interface Pause { reason: string; until: string | null }
+interface Pause {
+  reason: string;
+  until: string | null;
+}
 interface Job {
-  name: string; uid: string; version: number; spec: Mapping; unreadable?: string;
-  status: { words: string; next: string | null; paused: (Pause & { parts?: Pause[] }) | null; open_runs: number; last: Run | null; runs: BriefRun[] };
+  name: string;
+  uid: string;
+  version: number;
+  spec: Mapping;
+  unreadable?: string;
+  status: {
+    words: string;
+    next: string | null;
+    paused: (Pause & { parts?: Pause[] }) | null;
+    open_runs: number;
+    last: Run | null;
+    runs: BriefRun[];
+  };
 }
 interface Member {
-  name: string; role: string; state: string; draining: boolean; deadline: string | null; address: string; version: string;
-  tags: Record<string, string>; open_runs: number; clock_offset_ms: number | null; load: { slots: number } | null; troubles: string[];
+  name: string;
+  role: string;
+  state: string;
+  draining: boolean;
+  deadline: string | null;
+  address: string;
+  version: string;
+  tags: Record<string, string>;
+  open_runs: number;
+  clock_offset_ms: number | null;
+  load: { slots: number } | null;
+  troubles: string[];
 }
-interface Trouble { kind: string; job: string; what: string; name?: string; run?: string; last?: Run; count?: number; said?: string; obstacle?: string }
-interface LogLine { o: number; t: string; s: string; l: string }
-interface FeedEvent { kind: string; object: Mapping }
+interface Trouble {
+  kind: string;
+  job: string;
+  what: string;
+  name?: string;
+  run?: string;
+  last?: Run;
+  count?: number;
+  said?: string;
+  obstacle?: string;
+}
+interface LogLine {
+  o: number;
+  t: string;
+  s: string;
+  l: string;
+}
+interface FeedEvent {
+  kind: string;
+  object: Mapping;
+}
 
-declare namespace Intl { function supportedValuesOf(key: string): string[] }
+declare namespace Intl {
+  function supportedValuesOf(key: string): string[];
+}

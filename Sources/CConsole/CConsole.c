@@ -61,6 +61,9 @@ static const struct {
     {"parts/actions.js", (text){
 #embed "../../console/parts/actions.js" suffix(, 0)
     }},
+    {"parts/chain.js", (text){
+#embed "../../console/parts/chain.js" suffix(, 0)
+    }},
     {"parts/elements.js", (text){
 #embed "../../console/parts/elements.js" suffix(, 0)
     }},

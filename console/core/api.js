@@ -53,7 +53,10 @@ export const toSignIn = () => location.assign(`${prefix}/sign-in${location.hash}
  */
 export async function send(method, route, body, { query, version, accept } = {}) {
   const isText = typeof body === 'string';
-  const headers = new Headers({ Accept: accept ?? 'application/json', 'Content-Type': isText ? 'application/yaml' : 'application/json' });
+  const headers = new Headers({
+    Accept: accept ?? 'application/json',
+    'Content-Type': isText ? 'application/yaml' : 'application/json',
+  });
   if (version) headers.set('If-Match', `"${version}"`);
   if (version === 0) headers.set('If-None-Match', '*');
   if (edited) headers.set('Rota-Min-Revision', edited);
@@ -61,7 +64,12 @@ export async function send(method, route, body, { query, version, accept } = {})
   const timer = setTimeout(() => patience.abort(), 70_000);
   let answer, text;
   try {
-    answer = await fetch(url(route, query), { method, headers, body: isText ? body : JSON.stringify(body), signal: patience.signal });
+    answer = await fetch(url(route, query), {
+      method,
+      headers,
+      body: isText ? body : JSON.stringify(body),
+      signal: patience.signal,
+    });
     text = await answer.text();
   } catch {
     throw new Problem();

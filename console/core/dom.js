@@ -53,7 +53,11 @@ function flatten(children, path = '') {
   return children.flatMap((child, index) => {
     if (Array.isArray(child)) return flatten(child, `${path}${index}.`);
     if (child === null || child === undefined || child === false || child === '') return [];
-    return [typeof child === 'object' ? [`${path}${child.props.key ?? index} ${child.selector}`, child] : [path + index, String(child)]];
+    return [
+      typeof child === 'object'
+        ? [`${path}${child.props.key ?? index} ${child.selector}`, child]
+        : [path + index, String(child)],
+    ];
   });
 }
 
@@ -80,7 +84,9 @@ function fill(parent, children) {
 function create(child) {
   if (typeof child === 'string') return new Text();
   const [tag, ...classes] = child.selector.split('.');
-  const node = ['svg', 'path'].includes(tag) ? document.createElementNS('http://www.w3.org/2000/svg', tag) : document.createElement(tag || 'div');
+  const node = ['svg', 'path'].includes(tag)
+    ? document.createElementNS('http://www.w3.org/2000/svg', tag)
+    : document.createElement(tag || 'div');
   node.classList.add(...classes);
   const { mounted } = child.props;
   if (mounted instanceof Function) queueMicrotask(() => mounted(node));
@@ -97,8 +103,10 @@ function update(item, { props, children }) {
   fill(node, children);
   for (const name in { ...old, ...props }) {
     const value = props[name];
-    if (name.startsWith('on')) node[name] = value && ((/** @type {Event} */ event) => handle(node, /** @type {Function} */ (value), event));
-    else if (name === 'style') for (const [property, text] of Object.entries(value ?? {})) node.style.setProperty(property, text);
+    if (name.startsWith('on'))
+      node[name] = value && ((/** @type {Event} */ event) => handle(node, /** @type {Function} */ (value), event));
+    else if (name === 'style')
+      for (const [property, text] of Object.entries(value ?? {})) node.style.setProperty(property, text);
     else if (name === 'checked') node.checked = value;
     else if (name === 'draft' && node !== document.activeElement) node.value = value;
     else if (value === old[name] || ['key', 'mounted', 'draft'].includes(name)) continue;

@@ -30,7 +30,8 @@ export const refresh = () => listeners.dispatchEvent(new Event('gap'));
 function receive(events) {
   feed.lostAt = events ? 0 : feed.lostAt || now();
   for (const { kind, object } of events ?? []) {
-    if (kind && (object.tenant ?? tenant()) === tenant()) listeners.dispatchEvent(new CustomEvent(kind, { detail: object }));
+    if (kind && (object.tenant ?? tenant()) === tenant())
+      listeners.dispatchEvent(new CustomEvent(kind, { detail: object }));
   }
   redraw();
 }
@@ -49,7 +50,8 @@ async function read(connection) {
   const watch = () => setTimeout(() => connection.abort(), SILENCE_MS);
   let watchdog = watch();
   const { rev } = await get('jobs', { limit: 1, fields: 'name', tenant: '' });
-  const open = (/** @type {string} */ topics) => fetch(url('events', { topics, since: rev, tenant: '' }), { signal: connection.signal });
+  const open = (/** @type {string} */ topics) =>
+    fetch(url('events', { topics, since: rev, tenant: '' }), { signal: connection.signal });
   let answer = await open('jobs,calendars,nodes,runs,skips');
   // Nodes of an old release tell nothing of their runs; views still ask by the clock.
   if (answer.status === 409) answer = await open('jobs,calendars,nodes');

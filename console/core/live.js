@@ -52,7 +52,10 @@ export class Live {
     if (this.signal.aborted || (document.hidden && this.value)) return;
     const start = performance.now();
     this.#isAsking = true;
-    const outcome = await this.load().then(value => ({ value, problem: undefined }), error => ({ problem: problemOf(error) }));
+    const outcome = await this.load().then(
+      value => ({ value, problem: undefined }),
+      error => ({ problem: problemOf(error) }),
+    );
     if (turn !== this.#turn) return;
     Object.assign(this, outcome);
     // However many events come, one page takes a fifth of a master's time at most.

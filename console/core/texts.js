@@ -41,7 +41,11 @@ export function t(parts, ...values) {
 export function said(english) {
   for (const [pattern, translation] of english.length < 500 ? sentences : []) {
     const found = pattern.exec(english);
-    if (found) return fill(translation, found.slice(1).map(part => (part.includes(' ') ? said(part) : part)));
+    if (found)
+      return fill(
+        translation,
+        found.slice(1).map(part => (part.includes(' ') ? said(part) : part)),
+      );
   }
   return english;
 }

@@ -35,7 +35,8 @@ export function isZone(zone) {
  * Milliseconds ahead of UTC.
  * @param {number} time
  */
-export const offset = (time, zone = clock.zone) => Date.parse(`${wall(time, zone).replace(' ', 'T')}Z`) - (time - (time % 1000));
+export const offset = (time, zone = clock.zone) =>
+  Date.parse(`${wall(time, zone).replace(' ', 'T')}Z`) - (time - (time % 1000));
 /** @param {number} shift */
 export const offsetText = shift => (shift < 0 ? '−' : '+') + iso(Math.abs(shift)).slice(11, 16);
 
@@ -57,12 +58,24 @@ export function timeText(instant, zone = clock.zone) {
   const time = new Date(instant).getTime();
   const [[day, hours], today] = [wall(time, zone).split(' '), wall(now(), zone)];
   const hasYear = Math.abs(time - now()) > 180 * DAY;
-  const format = (formats[`${language} ${hasYear}`] ??= new Intl.DateTimeFormat(language === 'en' ? 'en-GB' : language, {
-    timeZone: 'UTC', weekday: 'short', day: 'numeric', month: 'short', year: hasYear ? 'numeric' : undefined,
-  }));
+  const format = (formats[`${language} ${hasYear}`] ??= new Intl.DateTimeFormat(
+    language === 'en' ? 'en-GB' : language,
+    {
+      timeZone: 'UTC',
+      weekday: 'short',
+      day: 'numeric',
+      month: 'short',
+      year: hasYear ? 'numeric' : undefined,
+    },
+  ));
   const shift = offset(time, zone);
-  return [!today.startsWith(day) && format.format(new Date(day)), hours.replace(/:00$/, ''), shift !== offset(now(), zone) && offsetText(shift)]
-    .filter(Boolean).join(' ');
+  return [
+    !today.startsWith(day) && format.format(new Date(day)),
+    hours.replace(/:00$/, ''),
+    shift !== offset(now(), zone) && offsetText(shift),
+  ]
+    .filter(Boolean)
+    .join(' ');
 }
 
 /**
@@ -71,10 +84,16 @@ export function timeText(instant, zone = clock.zone) {
  */
 export function lengthText(milliseconds, units = 2) {
   if (milliseconds < 1000) return t`${Math.max(0, Math.round(milliseconds))} ms`;
-  const counts = [milliseconds / DAY, (milliseconds / HOUR) % 24, (milliseconds / MINUTE) % 60, (milliseconds / 1000) % 60].map(Math.floor);
+  const counts = [
+    milliseconds / DAY,
+    (milliseconds / HOUR) % 24,
+    (milliseconds / MINUTE) % 60,
+    (milliseconds / 1000) % 60,
+  ].map(Math.floor);
   const first = counts.findIndex(Boolean);
   return [t`${counts[0]} d`, t`${counts[1]} h`, t`${counts[2]} min`, t`${counts[3]} s`]
-    .filter((_, index) => counts[index] && index < first + units).join(' ');
+    .filter((_, index) => counts[index] && index < first + units)
+    .join(' ');
 }
 
 /**

@@ -36,14 +36,16 @@ export class Draft {
     const { yaml } = this;
     if (yaml === undefined) return;
     const { name = '', spec } = await send('POST', 'manifests:convert', yaml);
-    if (yaml === this.yaml) [this.name, this.spec] = [this.base?.name ?? String(name), isMapping(spec) ? expanded(spec) : {}];
+    if (yaml === this.yaml)
+      [this.name, this.spec] = [this.base?.name ?? String(name), isMapping(spec) ? expanded(spec) : {}];
   }
 
   /** @param {string} view `form` or `yaml`. */
   async show(view) {
     await this.read();
     const manifest = { ...(!this.base && { name: this.name }), spec: this.spec };
-    this.yaml = view === 'yaml' ? await send('POST', 'manifests:convert', manifest, { accept: 'application/yaml' }) : undefined;
+    this.yaml =
+      view === 'yaml' ? await send('POST', 'manifests:convert', manifest, { accept: 'application/yaml' }) : undefined;
   }
 
   /**
@@ -53,6 +55,8 @@ export class Draft {
    */
   save(query) {
     const { base, name, spec } = this;
-    return base ? send('PUT', path`jobs/${name}`, { spec }, { query, version: base.version }) : send('POST', 'jobs', { name, spec }, { query });
+    return base
+      ? send('PUT', path`jobs/${name}`, { spec }, { query, version: base.version })
+      : send('POST', 'jobs', { name, spec }, { query });
   }
 }

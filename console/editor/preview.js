@@ -15,18 +15,31 @@ import { sentence, time } from '../parts/elements.js';
  */
 export async function loadPreview({ schedule, time_zone, jitter, dst, calendar }, job) {
   if (!schedule) return null;
-  const preview = await send('POST', 'schedules:preview', { schedule, time_zone, jitter, dst, calendar, n: 6, seed: job?.uid }, { query: { language } });
+  const preview = await send(
+    'POST',
+    'schedules:preview',
+    { schedule, time_zone, jitter, dst, calendar, n: 6, seed: job?.uid },
+    { query: { language } },
+  );
   const first = Date.parse(preview.items[0]) || now();
   const { items } = await get('load', { from: iso(first - (first % MINUTE)), minutes: 1, n: 1 });
-  return { ...preview, others: preview.never ? [] : items[0].jobs.filter((/** @type {string} */ name) => name !== job?.name) };
+  return {
+    ...preview,
+    others: preview.never ? [] : items[0].jobs.filter((/** @type {string} */ name) => name !== job?.name),
+  };
 }
 
 /** @param {Preview | null} preview */
-export const showPreview = preview => (preview
-  ? [
-    h('p.lead', { role: 'status' }, sentence(preview.sentence)),
-    h('ol.starts', preview.items.map(instant => h('li', time(instant, preview.time_zone)))),
-    preview.notes.map(note => h('p.held', sentence(note))),
-    preview.others.length > 0 && h('p.quiet', t`In the same minute as ${preview.others.join(', ')}. Jitter spreads them.`),
-  ]
-  : h('p.quiet', t`It has no schedule.`));
+export const showPreview = preview =>
+  preview
+    ? [
+        h('p.lead', { role: 'status' }, sentence(preview.sentence)),
+        h(
+          'ol.starts',
+          preview.items.map(instant => h('li', time(instant, preview.time_zone))),
+        ),
+        preview.notes.map(note => h('p.held', sentence(note))),
+        preview.others.length > 0 &&
+          h('p.quiet', t`In the same minute as ${preview.others.join(', ')}. Jitter spreads them.`),
+      ]
+    : h('p.quiet', t`It has no schedule.`);

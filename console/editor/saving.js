@@ -22,7 +22,13 @@ export async function review(draft) {
   const current = await get(path`jobs/${base.name}`);
   if (current.version !== base.version) return reconcile(draft, base, current);
   const found = changes(expanded(base.spec), expanded((await draft.save({ dry_run: 1 })).spec));
-  if (found.length) ask(t`Save these changes?`, () => difference(found), t`Save`, () => save(draft));
+  if (found.length)
+    ask(
+      t`Save these changes?`,
+      () => difference(found),
+      t`Save`,
+      () => save(draft),
+    );
   else notify(t`Nothing has changed.`);
 }
 
@@ -48,13 +54,27 @@ function reconcile(draft, base, current) {
   const { merged, clashes } = merge(old, draft.spec, theirs);
   const option = (/** @type {number} */ name, /** @type {string} */ value, /** @type {string} */ label) =>
     checkbox(label, { type: 'radio', name, value, required: true });
-  ask(t`${current.updated_by} has changed this job meanwhile`, () => [
-    difference(changes(old, theirs)),
-    clashes.map(({ path, before, after }, index) => h('fieldset', h('legend', t`You both changed ${path.join('.')}`),
-      option(index, 'mine', t`Mine: ${valueText(after)}`), option(index, 'theirs', t`Theirs: ${valueText(before)}`))),
-  ], t`Merge`, picks => {
-    const spec = clashes.reduce((spec, { path, before }, index) => (picks[index] === 'theirs' ? withValue(spec, path, before) : spec), merged);
-    Object.assign(draft, { base: current, spec, yaml: undefined }).keep();
-    return review(draft);
-  });
+  ask(
+    t`${current.updated_by} has changed this job meanwhile`,
+    () => [
+      difference(changes(old, theirs)),
+      clashes.map(({ path, before, after }, index) =>
+        h(
+          'fieldset',
+          h('legend', t`You both changed ${path.join('.')}`),
+          option(index, 'mine', t`Mine: ${valueText(after)}`),
+          option(index, 'theirs', t`Theirs: ${valueText(before)}`),
+        ),
+      ),
+    ],
+    t`Merge`,
+    picks => {
+      const spec = clashes.reduce(
+        (spec, { path, before }, index) => (picks[index] === 'theirs' ? withValue(spec, path, before) : spec),
+        merged,
+      );
+      Object.assign(draft, { base: current, spec, yaml: undefined }).keep();
+      return review(draft);
+    },
+  );
 }

@@ -13,7 +13,9 @@ export const isMapping = value => typeof value === 'object' && value !== null &&
  * @param {Mapping} spec
  */
 export function expanded(spec) {
-  const shortForms = Object.entries({ shell: 'command', http: 'url', retries: 'limit' }).filter(([name]) => name in spec && !isMapping(spec[name]));
+  const shortForms = Object.entries({ shell: 'command', http: 'url', retries: 'limit' }).filter(
+    ([name]) => name in spec && !isMapping(spec[name]),
+  );
   return { ...spec, ...Object.fromEntries(shortForms.map(([name, inner]) => [name, { [inner]: spec[name] }])) };
 }
 
@@ -32,7 +34,8 @@ export const valueAt = (spec, path) => path.reduce((value, name) => value?.[name
  */
 export function withValue(spec, [name, ...rest], value) {
   const copy = { ...(isMapping(spec) && spec), [name]: rest.length ? withValue(spec?.[name], rest, value) : value };
-  if (copy[name] === undefined || (rest.length && !Object.keys(copy[name]).length)) delete copy[name];
+  if (copy[name] === undefined || (rest.length && name !== 'approval' && !Object.keys(copy[name]).length))
+    delete copy[name];
   return copy;
 }
 
@@ -46,7 +49,9 @@ export function withValue(spec, [name, ...rest], value) {
 export function changes(before, after, path = []) {
   if (JSON.stringify(before) === JSON.stringify(after)) return [];
   const names = isMapping(before ?? {}) && isMapping(after ?? {}) ? Object.keys({ ...before, ...after }) : [];
-  return names.length ? names.flatMap(name => changes(before?.[name], after?.[name], [...path, name])) : [{ path, before, after }];
+  return names.length
+    ? names.flatMap(name => changes(before?.[name], after?.[name], [...path, name]))
+    : [{ path, before, after }];
 }
 
 /**
@@ -58,7 +63,9 @@ export function changes(before, after, path = []) {
  */
 export function merge(base, mine, theirs) {
   const own = changes(base, mine);
-  const clashes = own.filter(({ path, before, after }) => [before, after].every(value => changes(value, valueAt(theirs, path)).length));
+  const clashes = own.filter(({ path, before, after }) =>
+    [before, after].every(value => changes(value, valueAt(theirs, path)).length),
+  );
   return {
     merged: own.reduce((spec, { path, after }) => withValue(spec, path, after), theirs),
     clashes: clashes.map(change => ({ ...change, before: valueAt(theirs, change.path) })),

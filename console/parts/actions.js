@@ -27,16 +27,25 @@ const subject = jobs => (jobs.length === 1 ? jobs[0].name : jobsText(jobs.length
  */
 async function perform(steps, done) {
   const [outcomes, problems, rest] = [/** @type {any[]} */ ([]), /** @type {Error[]} */ ([]), steps.values()];
-  await Promise.all([1, 2, 3].map(async () => {
-    for (const step of rest) {
-      await step().then(outcome => outcomes.push(outcome), error => problems.push(problemOf(error)));
-      if (outcomes.length % 50 === 49) notify(t`${outcomes.length} of ${steps.length}`);
-    }
-  }));
+  await Promise.all(
+    [1, 2, 3].map(async () => {
+      for (const step of rest) {
+        await step().then(
+          outcome => outcomes.push(outcome),
+          error => problems.push(problemOf(error)),
+        );
+        if (outcomes.length % 50 === 49) notify(t`${outcomes.length} of ${steps.length}`);
+      }
+    }),
+  );
   if (!outcomes.length) throw problems[0];
   const back = outcomes.filter(outcome => outcome instanceof Function);
-  const refused = problems.length > 0 && h('small.bad', t`${problems.length} refused: ${sentence(problems[0].message)}`);
-  notify([done(jobsText(outcomes.length)), refused], back.length ? () => perform(back, jobs => t`Undone for ${jobs}`) : undefined);
+  const refused =
+    problems.length > 0 && h('small.bad', t`${problems.length} refused: ${sentence(problems[0].message)}`);
+  notify(
+    [done(jobsText(outcomes.length)), refused],
+    back.length ? () => perform(back, jobs => t`Undone for ${jobs}`) : undefined,
+  );
   refresh();
 }
 
@@ -48,7 +57,13 @@ async function perform(steps, done) {
 function forEach(jobs, done, act) {
   // An undo is about this tenant, wherever the page is by then.
   const query = { tenant: tenant() };
-  const steps = jobs.map(job => () => act((method, suffix, body, version) => send(method, path`jobs/${job.name}` + suffix, body, { version, query }), job));
+  const steps = jobs.map(
+    job => () =>
+      act(
+        (method, suffix, body, version) => send(method, path`jobs/${job.name}` + suffix, body, { version, query }),
+        job,
+      ),
+  );
   return perform(steps, done);
 }
 
@@ -57,45 +72,101 @@ function forEach(jobs, done, act) {
  * @param {Job[]} jobs
  * @param {(spec: Mapping) => Mapping} fields
  */
-const edit = (jobs, fields) => forEach(jobs, count => t`Changed ${count}`, async (call, { spec, version }) => {
-  const saved = await call('PUT', '', { spec: { ...spec, ...fields(spec) } }, version);
-  return () => call('PUT', '', { spec }, saved.version);
-});
+const edit = (jobs, fields) =>
+  forEach(
+    jobs,
+    count => t`Changed ${count}`,
+    async (call, { spec, version }) => {
+      const saved = await call('PUT', '', { spec: { ...spec, ...fields(spec) } }, version);
+      return () => call('PUT', '', { spec }, saved.version);
+    },
+  );
 
 /**
- * Starts a job, and shows its run.
- * @param {string} name
+ * Starts a job, after asking for its parameters.
+ * @param {Job} job
  */
-export async function start(name) {
-  const { run, instant } = await send('POST', path`jobs/${name}/runs`, {}, { query: { wait: '3s' } });
+export function start({ name, spec }) {
+  const route = path`jobs/${name}/runs`;
+  if (!spec.parameters) return begin(route);
+  const inputs = () =>
+    Object.entries(spec.parameters).map(([name, { default: value, description }]) =>
+      input(description || name, name, { value, required: value === undefined }),
+    );
+  return ask(t`Start ${name}`, inputs, t`Start`, parameters => begin(route, { parameters }));
+}
+
+/**
+ * With the same inputs; in a chain, what follows goes on too.
+ * @param {Run} run
+ */
+export const startAgain = run => begin(path`runs/${run.id}:retry`);
+
+/**
+ * Orders a start, and shows its run.
+ * @param {string} route
+ */
+async function begin(route, body = {}) {
+  const { run, instant, job: name } = await send('POST', route, body, { query: { wait: '3s' } });
   if (run) go('run', run);
   else notify([t`The start waits.`, ' ', link(t`Why?`, 'why', name, { at: instant })]);
 }
 
 /** @param {Job[]} jobs */
-const startAll = jobs => ask(t`Start ${subject(jobs)}`, () => h('p', t`A start cannot be undone.`), t`Start`,
-  () => forEach(jobs, count => t`Started ${count}`, call => call('POST', '/runs')));
+const startAll = jobs =>
+  ask(
+    t`Start ${subject(jobs)}`,
+    () => h('p', t`A start cannot be undone.`),
+    t`Start`,
+    () =>
+      forEach(
+        jobs,
+        count => t`Started ${count}`,
+        call => call('POST', '/runs'),
+      ),
+  );
 
 /** @param {Job[]} jobs */
-const pause = jobs => ask(t`Pause ${subject(jobs)}`,
-  () => [input(t`Reason`, 'reason'), input(t`Until (optional)`, 'until', { type: 'datetime-local' })], t`Pause`,
-  ({ reason, until }) => forEach(jobs, count => t`Paused ${count}`, async call => {
-    await call('POST', ':pause', { reason, until: until ? fromWall(until) : undefined });
-    return () => call('POST', ':resume', reason ? { reason } : {});
-  }));
+const pause = jobs =>
+  ask(
+    t`Pause ${subject(jobs)}`,
+    () => [input(t`Reason`, 'reason'), input(t`Until (optional)`, 'until', { type: 'datetime-local' })],
+    t`Pause`,
+    ({ reason, until }) =>
+      forEach(
+        jobs,
+        count => t`Paused ${count}`,
+        async call => {
+          await call('POST', ':pause', { reason, until: until ? fromWall(until) : undefined });
+          return () => call('POST', ':resume', reason ? { reason } : {});
+        },
+      ),
+  );
 
 /** @param {Job[]} jobs */
-const resume = jobs => forEach(jobs, count => t`Resumed ${count}`, async (call, job) => {
-  await call('POST', ':resume');
-  return async () => {
-    for (const part of job.status.paused?.parts ?? []) await call('POST', ':pause', part);
-  };
-});
+const resume = jobs =>
+  forEach(
+    jobs,
+    count => t`Resumed ${count}`,
+    async (call, job) => {
+      await call('POST', ':resume');
+      return async () => {
+        for (const part of job.status.paused?.parts ?? []) await call('POST', ':pause', part);
+      };
+    },
+  );
 
 /** @param {Job[]} jobs */
-const label = jobs => ask(t`Label ${subject(jobs)}`,
-  () => [input(t`Add labels`, 'add', { placeholder: 'billing, nightly' }), input(t`Remove labels`, 'remove')], t`Save`,
-  ({ add, remove }) => edit(jobs, ({ labels = [] }) => ({ labels: [...new Set([...labels, ...listOf(add)])].filter(word => !listOf(remove).includes(word)) })));
+const label = jobs =>
+  ask(
+    t`Label ${subject(jobs)}`,
+    () => [input(t`Add labels`, 'add', { placeholder: 'billing, nightly' }), input(t`Remove labels`, 'remove')],
+    t`Save`,
+    ({ add, remove }) =>
+      edit(jobs, ({ labels = [] }) => ({
+        labels: [...new Set([...labels, ...listOf(add)])].filter(word => !listOf(remove).includes(word)),
+      })),
+  );
 
 /**
  * The `where` of a spec, from `web1, zone=eu`.
@@ -103,25 +174,45 @@ const label = jobs => ask(t`Label ${subject(jobs)}`,
  */
 export function whereOf(text) {
   const words = listOf(text).map(word => word.split(/=(.*)/));
-  return { nodes: words.filter(parts => parts.length === 1).flat(), tags: Object.fromEntries(words.filter(parts => parts.length > 1)) };
+  return {
+    nodes: words.filter(parts => parts.length === 1).flat(),
+    tags: Object.fromEntries(words.filter(parts => parts.length > 1)),
+  };
 }
 
 /** @param {Job[]} jobs */
-const move = jobs => ask(t`Move ${subject(jobs)}`, () => input(t`Nodes or tags; empty for any node`, 'where', { placeholder: 'web1, zone=eu' }), t`Move`,
-  ({ where }) => edit(jobs, () => ({ where: whereOf(where) })));
+const move = jobs =>
+  ask(
+    t`Move ${subject(jobs)}`,
+    () => input(t`Nodes or tags; empty for any node`, 'where', { placeholder: 'web1, zone=eu' }),
+    t`Move`,
+    ({ where }) => edit(jobs, () => ({ where: whereOf(where) })),
+  );
 
 /** @param {Job[]} jobs */
-export const remove = (jobs, then = () => {}) => ask(t`Delete ${subject(jobs)}`,
-  () => h('p', t`Runs under way go on. Undo brings a job back, with an empty list of runs.`), t`Delete`,
-  () => forEach(jobs, count => t`Deleted ${count}`, async (call, { version }) => {
-    await call('DELETE', '', undefined, version);
-    return () => call('POST', `/versions/${version}:restore`, {}, 0);
-  }).then(then));
+export const remove = (jobs, then = () => {}) =>
+  ask(
+    t`Delete ${subject(jobs)}`,
+    () => h('p', t`Runs under way go on. Undo brings a job back, with an empty list of runs.`),
+    t`Delete`,
+    () =>
+      forEach(
+        jobs,
+        count => t`Deleted ${count}`,
+        async (call, { version }) => {
+          await call('DELETE', '', undefined, version);
+          return () => call('POST', `/versions/${version}:restore`, {}, 0);
+        },
+      ).then(then),
+  );
 
 /** @param {Job[]} jobs */
 export function pauseButtons(jobs) {
   const [paused, others] = [jobs.filter(job => job.status.paused), jobs.filter(job => !job.status.paused)];
-  return [others.length > 0 && button(t`Pause`, () => pause(others)), paused.length > 0 && button(t`Resume`, () => resume(paused))];
+  return [
+    others.length > 0 && button(t`Pause`, () => pause(others)),
+    paused.length > 0 && button(t`Resume`, () => resume(paused)),
+  ];
 }
 
 /**
@@ -129,6 +220,11 @@ export function pauseButtons(jobs) {
  * @param {() => void} removed
  */
 export const bulkButtons = (jobs, removed) => [
-  button(t`Start`, () => startAll(jobs)), pauseButtons(jobs),
-  may('editor') && [button(t`Label`, () => label(jobs)), button(t`Move`, () => move(jobs)), button(t`Delete`, () => remove(jobs, removed), '.bad')],
+  button(t`Start`, () => startAll(jobs)),
+  pauseButtons(jobs),
+  may('editor') && [
+    button(t`Label`, () => label(jobs)),
+    button(t`Move`, () => move(jobs)),
+    button(t`Delete`, () => remove(jobs, removed), '.bad'),
+  ],
 ];

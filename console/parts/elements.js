@@ -15,7 +15,8 @@ import { clock, distanceText, isZone, timeText, wall } from '../core/time.js';
  * @param {() => unknown} onclick
  * @param {Props} props
  */
-export const button = (label, onclick, look = '', props = {}) => h(`button${look}`, { type: 'button', onclick, ...props }, label);
+export const button = (label, onclick, look = '', props = {}) =>
+  h(`button${look}`, { type: 'button', onclick, ...props }, label);
 /**
  * @param {Child} label
  * @param {Parameters<typeof address>} where
@@ -38,7 +39,8 @@ export const heading = (title, ...actions) => h('.heading', h('h1', title), h('.
  * @param {Child} content
  * @param {Child[]} tools
  */
-export const card = (title, content, ...tools) => h('section.card', h('.heading', h('h2', title), h('.row', tools)), content);
+export const card = (title, content, ...tools) =>
+  h('section.card', h('.heading', h('h2', title), h('.row', tools)), content);
 /** @param {Child[]} content */
 export const empty = (...content) => h('.empty', content);
 /**
@@ -62,14 +64,24 @@ export const checkbox = (label, props) => h('label.check', h('input', { type: 'c
  * @param {Props} props
  * @param {string[][]} options Values, perhaps with their labels.
  */
-export const select = (props, options) => h('select', props, options.map(([value, label]) => h('option', { value }, label ?? value)));
+export const select = (props, options) =>
+  h(
+    'select',
+    props,
+    options.map(([value, label]) => h('option', { value }, label ?? value)),
+  );
 /**
  * Terms with what is known of them; those without are left out.
  * @param {Child[][]} pairs
  */
-export const facts = pairs => h('dl', pairs.map(([term, value]) => value && [h('dt', term), h('dd', value)]));
+export const facts = pairs =>
+  h(
+    'dl',
+    pairs.map(([term, value]) => value && [h('dt', term), h('dd', value)]),
+  );
 /** @param {string} instant */
-export const distance = instant => h('time', { datetime: instant, title: `${wall(instant)} ${clock.zone}` }, distanceText(instant));
+export const distance = instant =>
+  h('time', { datetime: instant, title: `${wall(instant)} ${clock.zone}` }, distanceText(instant));
 
 /**
  * A time in the chosen zone, and beside it in a job's own if that differs.
@@ -78,14 +90,20 @@ export const distance = instant => h('time', { datetime: instant, title: `${wall
  */
 export function time(instant, zone) {
   const differs = isZone(zone) && wall(instant, zone) !== wall(instant);
-  return h('time', { datetime: instant }, timeText(instant), differs && h('span.quiet', ` · ${timeText(instant, zone)} ${zone}`));
+  return h(
+    'time',
+    { datetime: instant },
+    timeText(instant),
+    differs && h('span.quiet', ` · ${timeText(instant, zone)} ${zone}`),
+  );
 }
 
 /**
  * A sentence of the master, with its instants in the chosen zone.
  * @param {string} text
  */
-export const sentence = text => said(text).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, instant => (Date.parse(instant) ? timeText(instant) : instant));
+export const sentence = text =>
+  said(text).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, instant => (Date.parse(instant) ? timeText(instant) : instant));
 
 /**
  * Buttons of which one is pressed.
@@ -94,7 +112,10 @@ export const sentence = text => said(text).replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, 
  * @param {(value: string) => unknown} pick
  */
 export const switcher = (options, chosen, pick) =>
-  h('.switcher', options.map(([value, label]) => button(label, () => pick(value), '', { 'aria-pressed': String(value === chosen) })));
+  h(
+    '.switcher',
+    options.map(([value, label]) => button(label, () => pick(value), '', { 'aria-pressed': String(value === chosen) })),
+  );
 
 /**
  * @template {Mapping} Row
@@ -104,13 +125,31 @@ export const switcher = (options, chosen, pick) =>
  */
 export function table(rows, wanted) {
   const columns = wanted.flatMap(column => (column ? [column] : []));
-  return h('table',
-    h('thead', h('tr', columns.map(([title, , look = '']) => h(`th${look}`, title || h('span.unseen', t`Actions`))))),
-    h('tbody', rows.map(row => h('tr', { key: row.id ?? row.name }, columns.map(([, cell, look = '']) => h(`td${look}`, cell(row)))))));
+  return h(
+    'table',
+    h(
+      'thead',
+      h(
+        'tr',
+        columns.map(([title, , look = '']) => h(`th${look}`, title || h('span.unseen', t`Actions`))),
+      ),
+    ),
+    h(
+      'tbody',
+      rows.map(row =>
+        h(
+          'tr',
+          { key: row.id ?? row.name },
+          columns.map(([, cell, look = '']) => h(`td${look}`, cell(row))),
+        ),
+      ),
+    ),
+  );
 }
 
 /** @param {import('../core/api.js').Problem} problem */
-export const refusal = problem => h('.refusal', { role: 'alert' }, sentence(problem.message), problem.hint && h('small', said(problem.hint)));
+export const refusal = problem =>
+  h('.refusal', { role: 'alert' }, sentence(problem.message), problem.hint && h('small', said(problem.hint)));
 
 /**
  * An answer, that it is on its way, or why there is none.
@@ -120,7 +159,9 @@ export const refusal = problem => h('.refusal', { role: 'alert' }, sentence(prob
  */
 export function loaded({ value, problem }, show) {
   if (problem && (value === undefined || (problem.status > 0 && problem.status < 500))) return refusal(problem);
-  return value === undefined ? h('.empty.loading', t`Loading…`) : [Boolean(problem?.status) && problem && refusal(problem), show(value)];
+  return value === undefined
+    ? h('.empty.loading', t`Loading…`)
+    : [Boolean(problem?.status) && problem && refusal(problem), show(value)];
 }
 
 /**
@@ -140,7 +181,13 @@ export function narrow(list, choices, delayMs = 0) {
  * @param {string} label
  */
 export const filterBox = (list, name, label, placeholder = label) =>
-  h('input', { type: 'search', 'aria-label': label, placeholder, value: choice(name), oninput: e => narrow(list, { [name]: e.target.value }, 80) });
+  h('input', {
+    type: 'search',
+    'aria-label': label,
+    placeholder,
+    value: choice(name),
+    oninput: e => narrow(list, { [name]: e.target.value }, 80),
+  });
 
 /**
  * Returns what draws the buttons that page through `list`.
@@ -154,9 +201,14 @@ export function pager(list) {
       if (next !== cursor) previous.set(next, cursor);
       narrow(list, { cursor: next });
     };
-    return (cursor || next) && h('.row.end',
-      button(t`Previous page`, () => narrow(list, { cursor: previous.get(cursor) ?? '' }), '', { disabled: !cursor }),
-      button(t`Next page`, forward, '', { disabled: !next }));
+    return (
+      (cursor || next) &&
+      h(
+        '.row.end',
+        button(t`Previous page`, () => narrow(list, { cursor: previous.get(cursor) ?? '' }), '', { disabled: !cursor }),
+        button(t`Next page`, forward, '', { disabled: !next }),
+      )
+    );
   };
 }
 
@@ -164,4 +216,8 @@ export function pager(list) {
  * Words between commas.
  * @param {string} text
  */
-export const listOf = text => text.split(/[,，]/).map(word => word.trim()).filter(Boolean);
+export const listOf = text =>
+  text
+    .split(/[,，]/)
+    .map(word => word.trim())
+    .filter(Boolean);

@@ -62,7 +62,10 @@ export class LogWindow {
    * @returns {Promise<{ lines: LogLine[], next: number }>}
    */
   async #read(offset, limit) {
-    const text = await send('GET', path`runs/${this.run}/log`, undefined, { query: { offset, limit }, accept: 'application/x-ndjson' });
+    const text = await send('GET', path`runs/${this.run}/log`, undefined, {
+      query: { offset, limit },
+      accept: 'application/x-ndjson',
+    });
     const lines = JSON.parse(`[${text.trimEnd().replaceAll('\n', ',')}]`);
     const { next, end, complete, missing = [] } = lines.pop();
     [this.end, this.isComplete, this.missing] = [end, complete, missing];

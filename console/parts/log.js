@@ -55,18 +55,21 @@ export class Log {
    */
   #change(change, target) {
     this.#waiting++;
-    return (this.#work = this.#work.then(change).then(() => undefined, problemOf).then(problem => {
-      this.#waiting--;
-      const { scrollTop } = this.#box;
-      const anchor = target ?? this.#rows[Math.floor(scrollTop / LINE_PX)]?.o ?? 0;
-      [this.#problem, this.#rows] = [problem, unfolded(this.held.lines, this.#folded)];
-      const index = this.follows ? this.#rows.length : this.#rows.findIndex(line => line.o >= anchor);
-      draw();
-      const wanted = index * LINE_PX + (target === undefined ? scrollTop % LINE_PX : -3 * LINE_PX);
-      if (wanted !== scrollTop) this.#box.scrollTop = wanted;
-      this.#top = Math.floor(this.#box.scrollTop / LINE_PX);
-      draw();
-    }));
+    return (this.#work = this.#work
+      .then(change)
+      .then(() => undefined, problemOf)
+      .then(problem => {
+        this.#waiting--;
+        const { scrollTop } = this.#box;
+        const anchor = target ?? this.#rows[Math.floor(scrollTop / LINE_PX)]?.o ?? 0;
+        [this.#problem, this.#rows] = [problem, unfolded(this.held.lines, this.#folded)];
+        const index = this.follows ? this.#rows.length : this.#rows.findIndex(line => line.o >= anchor);
+        draw();
+        const wanted = index * LINE_PX + (target === undefined ? scrollTop % LINE_PX : -3 * LINE_PX);
+        if (wanted !== scrollTop) this.#box.scrollTop = wanted;
+        this.#top = Math.floor(this.#box.scrollTop / LINE_PX);
+        draw();
+      }));
   }
 
   /** @param {number} offset */
@@ -87,14 +90,16 @@ export class Log {
     const { held } = this;
     if (this.#waiting) return;
     const hasMore = held.next < held.end || (looksForNew && !held.isComplete);
-    if (hasMore && this.#top > this.#rows.length - MARGIN_LINES) this.#change(() => (this.follows ? held.follow() : held.readOn()));
+    if (hasMore && this.#top > this.#rows.length - MARGIN_LINES)
+      this.#change(() => (this.follows ? held.follow() : held.readOn()));
     if (!this.follows && held.start > 0 && this.#top < MARGIN_LINES) this.#change(() => held.readBack());
   }
 
   #scrolled() {
     const { scrollTop, scrollHeight, clientHeight } = this.#box;
     this.#top = Math.floor(scrollTop / LINE_PX);
-    this.follows = scrollHeight - scrollTop - clientHeight < LINE_PX && (this.follows || this.held.next >= this.held.end);
+    this.follows =
+      scrollHeight - scrollTop - clientHeight < LINE_PX && (this.follows || this.held.next >= this.held.end);
     this.#extend();
   }
 
@@ -104,7 +109,8 @@ export class Log {
    */
   async #find(text, step) {
     if (text !== this.#search.text || !this.#search.count) {
-      const found = text && await get(path`runs/${this.held.run}/log:search`, { q: text, letters: 'any', limit: 1000 });
+      const found =
+        text && (await get(path`runs/${this.held.run}/log:search`, { q: text, letters: 'any', limit: 1000 }));
       this.#search = { hits: [], count: 0, ...found, text, index: -1 };
     }
     const search = this.#search;
@@ -118,11 +124,14 @@ export class Log {
     const [title, href] = [groupTitle(line), address('run', this.held.run, { line: line.o })];
     const fold = () => this.#change(() => this.#folded.delete(line.o) || this.#folded.add(line.o));
     const [gap, gapEnd] = this.held.missing;
-    return h(`.${line.s}`, { key: line.o, 'aria-current': line.o === this.marked, 'data-gap': gap < gapEnd && line.o === gapEnd },
+    return h(
+      `.${line.s}`,
+      { key: line.o, 'aria-current': line.o === this.marked, 'data-gap': gap < gapEnd && line.o === gapEnd },
       h('a', { href, title: t`Link to this line`, tabindex: line.o === this.marked ? 0 : -1 }, wall(line.t).slice(11)),
       title
         ? button(title, fold, '.plain', { 'aria-expanded': String(!this.#folded.has(line.o)) })
-        : pieces(line.l).map(({ text, look }) => h(`span${look}`, text)));
+        : pieces(line.l).map(({ text, look }) => h(`span${look}`, text)),
+    );
   }
 
   draw() {
@@ -133,21 +142,45 @@ export class Log {
       event.preventDefault();
       return this.#find(event.target.value, event.shiftKey ? -1 : 1);
     };
-    return card(t`Log`, [
-      this.#problem && refusal(this.#problem),
-      gap < gapEnd && h('p.held', t`${gapEnd - gap} bytes in the middle were dropped: the log is longer than keep.log allows.`),
-      h('.log', { tabindex: 0, role: 'group', 'aria-label': t`Log`, mounted: this.#open.bind(this), onscroll: () => this.#scrolled() },
-        h('.lines', { style: { height: `${this.#rows.length * LINE_PX}px`, 'padding-top': `${first * LINE_PX}px` } },
-          this.#rows.slice(first, first + DRAWN_LINES).map(line => this.#line(line))),
-        !held.end && !this.#problem && empty(held.isComplete ? t`It has printed nothing.` : t`Nothing printed so far.`)),
-      (held.start > 0 || held.next < held.end) && h('input', {
-        type: 'range', 'aria-label': t`Place in the log`, step: 'any', draft: (100 * (this.#rows[this.#top]?.o ?? 0)) / held.end,
-        onchange: ({ target }) => (target.value < 100 ? this.#show(Math.floor((target.value * held.end) / 100)) : this.#toEnd()),
-      }),
-    ],
-    h('span.quiet', { role: 'status' }, search.text && t`${search.index + 1} of ${search.count}`),
-    h('input', { type: 'search', 'aria-label': t`Find in the log`, placeholder: t`Find in the log`, onkeydown }),
-    button(t`Beginning`, () => this.#show(0)), button(held.isComplete ? t`End` : t`Follow`, () => this.#toEnd()),
-    h('a.button', { href: url(path`runs/${held.run}/log`), download: `${held.run}.log` }, t`Download`));
+    return card(
+      t`Log`,
+      [
+        this.#problem && refusal(this.#problem),
+        gap < gapEnd &&
+          h('p.held', t`${gapEnd - gap} bytes in the middle were dropped: the log is longer than keep.log allows.`),
+        h(
+          '.log',
+          {
+            tabindex: 0,
+            role: 'group',
+            'aria-label': t`Log`,
+            mounted: this.#open.bind(this),
+            onscroll: () => this.#scrolled(),
+          },
+          h(
+            '.lines',
+            { style: { height: `${this.#rows.length * LINE_PX}px`, 'padding-top': `${first * LINE_PX}px` } },
+            this.#rows.slice(first, first + DRAWN_LINES).map(line => this.#line(line)),
+          ),
+          !held.end &&
+            !this.#problem &&
+            empty(held.isComplete ? t`It has printed nothing.` : t`Nothing printed so far.`),
+        ),
+        (held.start > 0 || held.next < held.end) &&
+          h('input', {
+            type: 'range',
+            'aria-label': t`Place in the log`,
+            step: 'any',
+            draft: (100 * (this.#rows[this.#top]?.o ?? 0)) / held.end,
+            onchange: ({ target }) =>
+              target.value < 100 ? this.#show(Math.floor((target.value * held.end) / 100)) : this.#toEnd(),
+          }),
+      ],
+      h('span.quiet', { role: 'status' }, search.text && t`${search.index + 1} of ${search.count}`),
+      h('input', { type: 'search', 'aria-label': t`Find in the log`, placeholder: t`Find in the log`, onkeydown }),
+      button(t`Beginning`, () => this.#show(0)),
+      button(held.isComplete ? t`End` : t`Follow`, () => this.#toEnd()),
+      h('a.button', { href: url(path`runs/${held.run}/log`), download: `${held.run}.log` }, t`Download`),
+    );
   }
 }

@@ -61,7 +61,12 @@ export function undoLast() {
  * @param {string} secret
  */
 export function reveal(title, secret) {
-  ask(title, () => [h('p', t`It is shown only this once.`), h('pre', secret)], t`Copy`, () => navigator.clipboard.writeText(secret));
+  ask(
+    title,
+    () => [h('p', t`It is shown only this once.`), h('pre', secret)],
+    t`Copy`,
+    () => navigator.clipboard.writeText(secret),
+  );
 }
 
 /** @param {NonNullable<typeof question>} asked */
@@ -76,15 +81,40 @@ function dialog(asked) {
       asked.problem = problemOf(error);
     }
   };
-  return h('dialog', { key: asked.key, 'aria-label': asked.title, mounted: (/** @type {any} */ node) => node.showModal(), onclose: close },
-    h('form.stack', { onsubmit }, h('h2', asked.title), asked.content(), asked.problem && refusal(asked.problem),
-      h('.row', asked.verb && h('button.primary', asked.verb), button(asked.verb ? t`Cancel` : t`Close`, close))));
+  return h(
+    'dialog',
+    {
+      key: asked.key,
+      'aria-label': asked.title,
+      mounted: (/** @type {any} */ node) => node.showModal(),
+      onclose: close,
+    },
+    h(
+      'form.stack',
+      { onsubmit },
+      h('h2', asked.title),
+      asked.content(),
+      asked.problem && refusal(asked.problem),
+      h('.row', asked.verb && h('button.primary', asked.verb), button(asked.verb ? t`Cancel` : t`Close`, close)),
+    ),
+  );
 }
 
 export const overlays = () => [
   question && dialog(question),
-  h('.notices', { role: 'status' }, [...notices].map(({ key, content, undo }) =>
-    h('.row', { key }, h('span', content), undo && button(t`Undo`, undoLast), button('×', () => notices.clear(), '.plain', { 'aria-label': t`Close` })))),
+  h(
+    '.notices',
+    { role: 'status' },
+    [...notices].map(({ key, content, undo }) =>
+      h(
+        '.row',
+        { key },
+        h('span', content),
+        undo && button(t`Undo`, undoLast),
+        button('×', () => notices.clear(), '.plain', { 'aria-label': t`Close` }),
+      ),
+    ),
+  ),
 ];
 
 // A refusal that no view has a place for.

@@ -18,6 +18,9 @@ const STATES = {
   lost: ['bad', 'M8 4v4.5M8 11.5v.1', () => t`Lost`],
   killed: ['held', 'M5.5 5.5h5v5h-5z', () => t`Killed`],
   paused: ['held', 'M6 5v6M10 5v6', () => t`Paused`],
+  skipped: ['quiet', 'M5 8h6', () => t`Nothing to do`],
+  'not-run': ['quiet', 'M5 11l6-6', () => t`Not run`],
+  waiting: ['quiet', 'M4.5 8v.1M8 8v.1M11.5 8v.1', () => t`Waiting`],
   new: ['quiet', 'M8 8v.1', () => t`Not run yet`],
 };
 
@@ -30,10 +33,14 @@ export const stateText = state => STATES[state]?.[2]() ?? state;
  * @param {string} label Empty where the words stand beside it.
  */
 export const icon = (state, label = '') =>
-  h(`svg.icon.${tone(state)}`, { viewBox: '0 0 16 16', role: 'img', 'aria-label': label, 'aria-hidden': !label },
-    h('path', { d: (STATES[state] ?? STATES.new)[1] }));
+  h(
+    `svg.icon.${tone(state)}`,
+    { viewBox: '0 0 16 16', role: 'img', 'aria-label': label, 'aria-hidden': !label },
+    h('path', { d: (STATES[state] ?? STATES.new)[1] }),
+  );
 /** @param {Job} job */
-export const jobState = ({ status }) => (status.open_runs ? 'running' : status.paused ? 'paused' : status.last?.state ?? 'new');
+export const jobState = ({ status }) =>
+  status.open_runs ? 'running' : status.paused ? 'paused' : (status.last?.state ?? 'new');
 /**
  * In milliseconds, so far.
  * @param {BriefRun} run
@@ -51,6 +58,7 @@ export function outcomeText(run) {
   if (run.state === 'running') return run.kill ? t`Being killed by ${run.kill.by}` : t`Running for ${length}`;
   if (run.state === 'succeeded') return t`Succeeded in ${length}`;
   if (run.state === 'timed-out') return t`Ran out of time after ${length}`;
+  if (run.state === 'skipped') return t`Nothing to do`;
   if (run.state === 'lost') return t`Lost with its node ${run.node}`;
   if (run.state === 'killed') return t`Killed by ${run.kill?.by ?? run.node} after ${length}`;
   if (run.exit?.kind === 'http') return t`Failed with HTTP ${value} after ${length}`;
@@ -62,8 +70,16 @@ export function outcomeText(run) {
 export function causeText(run) {
   /** @type {Record<string, string>} */
   const texts = {
-    schedule: t`Its schedule`, manual: t`${run.cause_detail}, by hand`, retry: t`A retry`, 'catch-up': t`Catching up`,
-    'node-loss': t`The loss of a node`, queued: t`Its turn in the queue`, replacement: t`Replacing a run`, backfill: t`A backfill`,
+    schedule: t`Its schedule`,
+    manual: t`${run.cause_detail}, by hand`,
+    retry: t`A retry`,
+    after: t`The jobs before it`,
+    part: t`Part ${run.shard}`,
+    'catch-up': t`Catching up`,
+    'node-loss': t`The loss of a node`,
+    queued: t`Its turn in the queue`,
+    replacement: t`Replacing a run`,
+    backfill: t`A backfill`,
   };
   return texts[run.cause] ?? run.cause;
 }
@@ -74,7 +90,14 @@ export function causeText(run) {
  * @param {Mapping} style
  */
 export const runMark = (run, style) =>
-  h(`a.mark.${tone(run.state)}`, { key: run.id, href: address('run', run.id), title: briefText(run), tabindex: -1, 'aria-hidden': true, style });
+  h(`a.mark.${tone(run.state)}`, {
+    key: run.id,
+    href: address('run', run.id),
+    title: briefText(run),
+    tabindex: -1,
+    'aria-hidden': true,
+    style,
+  });
 
 /**
  * Runs as bars, the newest on the right: as high as they were long, and failures hatched.
@@ -82,16 +105,19 @@ export const runMark = (run, style) =>
  */
 export function bars(runs) {
   const longest = Math.max(1, ...runs.map(lengthOf));
-  return h('.bars',
+  return h(
+    '.bars',
     h('span.unseen', t`${runs.filter(run => tone(run.state) === 'bad').length} of ${runs.length} runs failed`),
-    runs.map(run => runMark(run, { height: `${30 + (70 * lengthOf(run)) / longest}%` })));
+    runs.map(run => runMark(run, { height: `${30 + (70 * lengthOf(run)) / longest}%` })),
+  );
 }
 
 /** @param {Run[]} runs */
-export const runTable = (runs, namesJob = false) => table(runs, [
-  [t`Outcome`, run => h('.line', icon(run.state), link(outcomeText(run), 'run', run.id))],
-  namesJob && [t`Job`, run => jobLink(run.job)],
-  [t`Started`, run => time(run.claimed)],
-  [t`Node`, run => run.node, '.wide'],
-  [t`Started by`, causeText, '.wide'],
-]);
+export const runTable = (runs, namesJob = false) =>
+  table(runs, [
+    [t`Outcome`, run => h('.line', icon(run.state), link(outcomeText(run), 'run', run.id))],
+    namesJob && [t`Job`, run => jobLink(run.job)],
+    [t`Started`, run => time(run.claimed)],
+    [t`Node`, run => run.node, '.wide'],
+    [t`Started by`, causeText, '.wide'],
+  ]);

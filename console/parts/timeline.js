@@ -20,16 +20,28 @@ const span = () => (SPANS.find(minutes => minutes === Number(choice('minutes')))
 
 /** @returns {Promise<Row[]>} */
 async function load() {
-  const lists = await Promise.all([{ filter: 'state:running', limit: 4 }, { sort: 'next', limit: 4 }, { sort: '-last', limit: ROWS }]
-    .map(query => get('jobs', { ...query, fields: 'name' })));
+  const lists = await Promise.all(
+    [
+      { filter: 'state:running', limit: 4 },
+      { sort: 'next', limit: 4 },
+      { sort: '-last', limit: ROWS },
+    ].map(query => get('jobs', { ...query, fields: 'name' })),
+  );
   const names = [...new Set(lists.flatMap(list => list.items).map(job => job.name))].slice(0, ROWS).sort();
-  const rows = await Promise.allSettled(names.map(async name => {
-    const [past, coming] = await Promise.all([
-      get('runs', { job: name, limit: RUNS }), get(path`jobs/${name}/next`, { n: STARTS, to: iso(now() + span()) }),
-    ]);
-    const resumes = coming.paused ? Date.parse(coming.paused.until) : 0;
-    return { name, runs: past.items, starts: coming.items.map(Date.parse).filter((/** @type {number} */ start) => start > resumes) };
-  }));
+  const rows = await Promise.allSettled(
+    names.map(async name => {
+      const [past, coming] = await Promise.all([
+        get('runs', { job: name, limit: RUNS }),
+        get(path`jobs/${name}/next`, { n: STARTS, to: iso(now() + span()) }),
+      ]);
+      const resumes = coming.paused ? Date.parse(coming.paused.until) : 0;
+      return {
+        name,
+        runs: past.items,
+        starts: coming.items.map(Date.parse).filter((/** @type {number} */ start) => start > resumes),
+      };
+    }),
+  );
   return rows.flatMap(row => (row.status === 'fulfilled' ? [row.value] : []));
 }
 
@@ -39,19 +51,33 @@ function chart(rows) {
   const [from, step] = [present - width * PAST, width / 6];
   const at = (/** @type {number} */ time) => `${(100 * Math.max(0, time - from)) / width}%`;
   const ticks = [1, 2, 3, 4, 5, 6].map(number => from - ((from + offset(from)) % step) + number * step);
-  const track = (/** @type {Row} */ { runs, starts }) => h('.track',
-    runs.map(run => {
-      const [start, end] = [Date.parse(run.claimed), Date.parse(run.claimed) + lengthOf(run)];
-      return end > from && runMark(run, { left: at(start), width: at(from + end - Math.max(start, from)) });
-    }),
-    starts.map(start => start > present && start < from + width && h('i.coming', { style: { left: at(start) } })),
-    starts.length === STARTS && h('i.more', { style: { left: at(starts[STARTS - 1]) } }),
-    h('span.unseen', runs[0] && briefText(runs[0]), ' ', starts[0] && t`Next: ${timeText(starts[0])}`));
-  return h('.timeline',
-    h('.axis', { 'aria-hidden': true },
-      ticks.map(tick => h('span', { style: { left: at(tick) } }, Math.abs(tick - present) > step / 2 && tick < from + 0.93 * width && wall(tick).slice(11, 16))),
-      h('span.busy', { style: { left: at(present) } }, t`now`)),
-    rows.map(row => h('.lane', { key: row.name }, h('.line', icon(row.runs[0]?.state), jobLink(row.name)), track(row))));
+  const track = (/** @type {Row} */ { runs, starts }) =>
+    h(
+      '.track',
+      runs.map(run => {
+        const [start, end] = [Date.parse(run.claimed), Date.parse(run.claimed) + lengthOf(run)];
+        return end > from && runMark(run, { left: at(start), width: at(from + end - Math.max(start, from)) });
+      }),
+      starts.map(start => start > present && start < from + width && h('i.coming', { style: { left: at(start) } })),
+      starts.length === STARTS && h('i.more', { style: { left: at(starts[STARTS - 1]) } }),
+      h('span.unseen', runs[0] && briefText(runs[0]), ' ', starts[0] && t`Next: ${timeText(starts[0])}`),
+    );
+  return h(
+    '.timeline',
+    h(
+      '.axis',
+      { 'aria-hidden': true },
+      ticks.map(tick =>
+        h(
+          'span',
+          { style: { left: at(tick) } },
+          Math.abs(tick - present) > step / 2 && tick < from + 0.93 * width && wall(tick).slice(11, 16),
+        ),
+      ),
+      h('span.busy', { style: { left: at(present) } }, t`now`),
+    ),
+    rows.map(row => h('.lane', { key: row.name }, h('.line', icon(row.runs[0]?.state), jobLink(row.name)), track(row))),
+  );
 }
 
 /** Returns what draws the timeline. Events of runs go straight into it. */
@@ -75,10 +101,26 @@ export function timeline() {
     if (recent.size < 1000) recent.set(run.id, run);
     put(rows.value ?? [], run);
   });
-  const legend = () => h('.row.legend',
-    [['good', 'succeeded'], ['bad', 'failed'], ['held', 'killed'], ['busy', 'running']].map(([look, state]) => h('span', h(`i.mark.${look}`), stateText(state))),
-    h('span', h('i.coming'), t`To come`), link(t`All runs`, 'runs'));
-  return () => card(t`Around now`,
-    loaded(rows, value => (value.length ? [chart(value), legend()] : empty(t`There are no jobs yet.`))),
-    switcher(SPANS.map(minutes => [String(minutes), lengthText(minutes * MINUTE)]), String(span() / MINUTE), minutes => narrow(rows, { minutes })));
+  const legend = () =>
+    h(
+      '.row.legend',
+      [
+        ['good', 'succeeded'],
+        ['bad', 'failed'],
+        ['held', 'killed'],
+        ['busy', 'running'],
+      ].map(([look, state]) => h('span', h(`i.mark.${look}`), stateText(state))),
+      h('span', h('i.coming'), t`To come`),
+      link(t`All runs`, 'runs'),
+    );
+  return () =>
+    card(
+      t`Around now`,
+      loaded(rows, value => (value.length ? [chart(value), legend()] : empty(t`There are no jobs yet.`))),
+      switcher(
+        SPANS.map(minutes => [String(minutes), lengthText(minutes * MINUTE)]),
+        String(span() / MINUTE),
+        minutes => narrow(rows, { minutes }),
+      ),
+    );
 }

@@ -12,37 +12,76 @@ import { pieces } from '../parts/log-text.js';
 import { texts } from './texts.js';
 
 test('every text has its translation, with the same places', () => {
-  deepEqual([...texts].filter(text => !chinese[text]), []);
-  deepEqual(Object.keys(chinese).filter(text => !texts.has(text)), []);
+  deepEqual(
+    [...texts].filter(text => !chinese[text]),
+    [],
+  );
+  deepEqual(
+    Object.keys(chinese).filter(text => !texts.has(text)),
+    [],
+  );
   for (const text of texts) deepEqual(chinese[text].match(/\{\d\}/g)?.sort(), text.match(/\{\d\}/g)?.sort(), text);
 });
 
 test('the form has every field that a master reads', () => {
   const paths = allFields().map(([path]) => `${path}.`);
-  for (const [file, prefix] of [['SpecReader', ''], ['ShellTaskReader', 'shell.'], ['HTTPTaskForm', 'http.'], ['SQLTaskForm', 'sql.']]) {
+  for (const [file, prefix] of [
+    ['SpecReader', ''],
+    ['Flows/FlowForm', ''],
+    ['ShellTaskReader', 'shell.'],
+    ['HTTPTaskForm', 'http.'],
+    ['SQLTaskForm', 'sql.'],
+  ]) {
     const source = readFileSync(new URL(`../../Sources/Manifests/${file}.swift`, import.meta.url), 'utf8');
     const names = /fieldNames =\s+\[(.*?)\]/s.exec(source)[1].match(/\w+/g);
-    deepEqual(names.filter(name => !paths.some(path => path.startsWith(`${prefix}${name}.`))), []);
+    deepEqual(
+      names.filter(name => !paths.some(path => path.startsWith(`${prefix}${name}.`))),
+      [],
+    );
   }
 });
 
 test('a sentence becomes cron text', () => {
   const sentences = {
-    'weekdays at 9:30': '30 9 * * MON-FRI', 'every 15 minutes': '*/15 * * * *', 'every 7 min': '@every 7m', hourly: '0 * * * *',
-    'Mon and Fri at 6pm': '0 18 * * MON,FRI', 'every day at 12am': '0 0 * * *', 'at 6 and 18': '0 6,18 * * *', 'every month': '0 0 1 * *',
-    'last day of the month at 23:00': '0 23 L * *', 'every 2 hours on weekends': '0 */2 * * SAT,SUN', 'every sunday at noon': '0 12 * * SUN',
-    每周一上午9点半: '30 9 * * MON', 每月15号下午3点: '0 15 15 * *', 每5分钟: '*/5 * * * *', 工作日上午9点半: '30 9 * * MON-FRI',
+    'weekdays at 9:30': '30 9 * * MON-FRI',
+    'every 15 minutes': '*/15 * * * *',
+    'every 7 min': '@every 7m',
+    hourly: '0 * * * *',
+    'Mon and Fri at 6pm': '0 18 * * MON,FRI',
+    'every day at 12am': '0 0 * * *',
+    'at 6 and 18': '0 6,18 * * *',
+    'every month': '0 0 1 * *',
+    'last day of the month at 23:00': '0 23 L * *',
+    'every 2 hours on weekends': '0 */2 * * SAT,SUN',
+    'every sunday at noon': '0 12 * * SUN',
+    每周一上午9点半: '30 9 * * MON',
+    每月15号下午3点: '0 15 15 * *',
+    每5分钟: '*/5 * * * *',
+    工作日上午9点半: '30 9 * * MON-FRI',
   };
   for (const [sentence, cron] of Object.entries(sentences)) equal(cronOf(sentence), cron, sentence);
 });
 
 test('what cron could not say, or says already, is left as it is', () => {
-  const others = ['0 9 * * MON', '@daily', '@every 5m', 'friday the 13th', 'at 9:30 and 17:00', 'every other day', 'every 2 weeks', 'every second monday'];
+  const others = [
+    '0 9 * * MON',
+    '@daily',
+    '@every 5m',
+    'friday the 13th',
+    'at 9:30 and 17:00',
+    'every other day',
+    'every 2 weeks',
+    'every second monday',
+  ];
   for (const text of others) equal(cronOf(text), text);
 });
 
 test('a merge keeps both sides, and names only what both changed differently', () => {
-  const { merged, clashes } = merge({ a: 1, b: 1, c: 1, keep: { runs: 1 } }, { a: 2, b: 2, c: 1 }, { a: 3, b: 2, keep: { runs: 1, age: '1d' } });
+  const { merged, clashes } = merge(
+    { a: 1, b: 1, c: 1, keep: { runs: 1 } },
+    { a: 2, b: 2, c: 1 },
+    { a: 3, b: 2, keep: { runs: 1, age: '1d' } },
+  );
   deepEqual(merged, { a: 2, b: 2, keep: { age: '1d' } });
   deepEqual(clashes, [{ path: ['a'], before: 3, after: 2 }]);
 });
@@ -55,5 +94,8 @@ test('a typed time is read in the chosen zone, also where clocks change', () => 
 });
 
 test('colours become classes, and other escapes vanish', () => {
-  deepEqual(pieces('10%\r\x1b[1;31ma\x1b[m\x1b]0;title\x07\x1b[38;5;31mb\x1b[K\r'), [{ text: 'a', look: '.ansi1.bold' }, { text: 'b', look: '' }]);
+  deepEqual(pieces('10%\r\x1b[1;31ma\x1b[m\x1b]0;title\x07\x1b[38;5;31mb\x1b[K\r'), [
+    { text: 'a', look: '.ansi1.bold' },
+    { text: 'b', look: '' },
+  ]);
 });

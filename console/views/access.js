@@ -5,66 +5,148 @@ import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
 import { ROLES, mayOnCluster, tenant } from '../core/place.js';
 import { t } from '../core/texts.js';
-import { button, card, checkbox, distance, empty, field, heading, input, loaded, select, table } from '../parts/elements.js';
+import {
+  button,
+  card,
+  checkbox,
+  distance,
+  empty,
+  field,
+  heading,
+  input,
+  loaded,
+  select,
+  table,
+} from '../parts/elements.js';
 import { ask, dismiss, reveal } from '../parts/overlays.js';
 
 /** @param {string} role */
-const roleText = role => ({ reader: t`Reader`, operator: t`Operator`, editor: t`Editor`, admin: t`Admin` })[role] ?? '–';
+const roleText = role =>
+  ({ reader: t`Reader`, operator: t`Operator`, editor: t`Editor`, admin: t`Admin` })[role] ?? '–';
 /**
  * @param {string} label
  * @param {string} name
  * @param {string | null} value
  * @param {string[]} roles
  */
-const roleField = (label, name, value, roles = ['', ...ROLES]) => field(label, select({ name, value }, roles.map(role => [role, roleText(role)])));
+const roleField = (label, name, value, roles = ['', ...ROLES]) =>
+  field(
+    label,
+    select(
+      { name, value },
+      roles.map(role => [role, roleText(role)]),
+    ),
+  );
 /** @param {Record<string, string>} values */
 const withNulls = values => Object.fromEntries(Object.entries(values).map(([name, value]) => [name, value || null]));
 /**
  * @param {string} name
  * @param {string} route
  */
-const remove = (name, route) => ask(t`Delete ${name}`, () => h('p', t`This cannot be undone.`), t`Delete`, () => send('DELETE', route));
+const remove = (name, route) =>
+  ask(
+    t`Delete ${name}`,
+    () => h('p', t`This cannot be undone.`),
+    t`Delete`,
+    () => send('DELETE', route),
+  );
 
 /** @param {Mapping} [user] */
 const roleFields = user => [
   roleField(t`Role in ${tenant()}`, 'role', user ? user.roles[tenant()] : 'reader'),
   mayOnCluster('admin') && roleField(t`Role in the whole cluster`, 'cluster_role', user?.cluster_role),
-  h('small', t`Readers look. Operators also start, pause and kill. Editors also change jobs. Admins also manage people.`),
+  h(
+    'small',
+    t`Readers look. Operators also start, pause and kill. Editors also change jobs. Admins also manage people.`,
+  ),
 ];
 
-const invite = () => ask(t`Invite a user`, () => [input(t`Name`, 'name', { required: true }), input(t`Mail`, 'mail', { type: 'email' }), roleFields()],
-  t`Invite`, async values => reveal(t`Send this link to ${values.name}`, (await send('POST', 'users', withNulls(values))).link));
+const invite = () =>
+  ask(
+    t`Invite a user`,
+    () => [input(t`Name`, 'name', { required: true }), input(t`Mail`, 'mail', { type: 'email' }), roleFields()],
+    t`Invite`,
+    async values => reveal(t`Send this link to ${values.name}`, (await send('POST', 'users', withNulls(values))).link),
+  );
 
 /** @param {Mapping} user */
 function editUser(user) {
   const route = path`users/${user.name}`;
-  ask(t`Edit ${user.name}`, () => [roleFields(user), h('.row',
-    button(t`New sign-in link`, async () => reveal(t`Send this link to ${user.name}`, (await send('POST', `${route}:link`)).link)),
-    button(t`Sign out everywhere`, () => send('DELETE', `${route}/sessions`).then(dismiss)),
-    button(t`Delete`, () => remove(user.name, route), '.bad')),
-  ], t`Save`, values => send('PATCH', route, withNulls(values)));
+  ask(
+    t`Edit ${user.name}`,
+    () => [
+      roleFields(user),
+      h(
+        '.row',
+        button(t`New sign-in link`, async () =>
+          reveal(t`Send this link to ${user.name}`, (await send('POST', `${route}:link`)).link),
+        ),
+        button(t`Sign out everywhere`, () => send('DELETE', `${route}/sessions`).then(dismiss)),
+        button(t`Delete`, () => remove(user.name, route), '.bad'),
+      ),
+    ],
+    t`Save`,
+    values => send('PATCH', route, withNulls(values)),
+  );
 }
 
-const addToken = () => ask(t`New token`, () => [
-  input(t`Name`, 'name', { required: true }), roleField(t`Role`, 'role', 'reader', ROLES), input(t`Ends after (optional)`, 'ttl', { placeholder: '90d' }),
-  input(t`Only for this app (optional)`, 'app'), mayOnCluster('admin') && checkbox(t`All tenants`, { name: 'tenant', value: '*' }),
-], t`Save`, async values => reveal(t`Token`, (await send('POST', 'tokens', withNulls(values))).token));
+const addToken = () =>
+  ask(
+    t`New token`,
+    () => [
+      input(t`Name`, 'name', { required: true }),
+      roleField(t`Role`, 'role', 'reader', ROLES),
+      input(t`Ends after (optional)`, 'ttl', { placeholder: '90d' }),
+      input(t`Only for this app (optional)`, 'app'),
+      mayOnCluster('admin') && checkbox(t`All tenants`, { name: 'tenant', value: '*' }),
+    ],
+    t`Save`,
+    async values => reveal(t`Token`, (await send('POST', 'tokens', withNulls(values))).token),
+  );
 
 /** @type {View} */
 export function access() {
   const [users, tokens] = ['users', 'tokens'].map(route => new Live(() => getAll(route)));
   return () => [
     heading(t`Access`),
-    card(t`Users`, loaded(users, items => (!items.length ? empty(t`There are none.`) : table(items, [
-      [t`Name`, user => [h('b', user.name), h('small', user.mail)]], [t`Role in ${tenant()}`, user => roleText(user.roles[tenant()])],
-      [t`Role in the whole cluster`, user => roleText(user.cluster_role), '.wide'], ['', user => button(t`Edit`, () => editUser(user)), '.tight'],
-    ]))), button(t`Invite a user`, invite)),
-    card(t`Tokens`, loaded(tokens, items => (!items.length ? empty(t`There are none.`) : table(items, [
-      [t`Name`, token => [h('b', token.name), h('small', token.id)]],
-      [t`Role`, token => [roleText(token.role), h('small', token.tenant === '*' ? t`All tenants` : token.tenant, ' ', token.app)]],
-      [t`Last used`, ({ last_used: use }) => (use ? [distance(use.at), h('small', use.address)] : '–'), '.wide'],
-      [t`Ends`, token => (token.expires ? distance(token.expires) : '–'), '.wide'],
-      ['', token => button(t`Delete`, () => remove(token.name, path`tokens/${token.id}`)), '.tight'],
-    ]))), button(t`New token`, addToken)),
+    card(
+      t`Users`,
+      loaded(users, items =>
+        !items.length
+          ? empty(t`There are none.`)
+          : table(items, [
+              [t`Name`, user => [h('b', user.name), h('small', user.mail)]],
+              [t`Role in ${tenant()}`, user => roleText(user.roles[tenant()])],
+              [t`Role in the whole cluster`, user => roleText(user.cluster_role), '.wide'],
+              ['', user => button(t`Edit`, () => editUser(user)), '.tight'],
+            ]),
+      ),
+      button(t`Invite a user`, invite),
+    ),
+    card(
+      t`Tokens`,
+      loaded(tokens, items =>
+        !items.length
+          ? empty(t`There are none.`)
+          : table(items, [
+              [t`Name`, token => [h('b', token.name), h('small', token.id)]],
+              [
+                t`Role`,
+                token => [
+                  roleText(token.role),
+                  h('small', token.tenant === '*' ? t`All tenants` : token.tenant, ' ', token.app),
+                ],
+              ],
+              [
+                t`Last used`,
+                ({ last_used: use }) => (use ? [distance(use.at), h('small', use.address)] : '–'),
+                '.wide',
+              ],
+              [t`Ends`, token => (token.expires ? distance(token.expires) : '–'), '.wide'],
+              ['', token => button(t`Delete`, () => remove(token.name, path`tokens/${token.id}`)), '.tight'],
+            ]),
+      ),
+      button(t`New token`, addToken),
+    ),
   ];
 }

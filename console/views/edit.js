@@ -27,8 +27,17 @@ async function tryOut(draft) {
   const { run: id } = await send('POST', 'runs', { spec: draft.spec });
   if (!id) throw new Problem({ detail: t`No node has taken the run. Check where the job may run.` });
   const [run, log] = [new Live(() => get(path`runs/${id}`), ['run']), new Log(id, true)];
-  return () => h('.stack', { key: id, mounted: (/** @type {Element} */ node) => node.scrollIntoView() },
-    h('.line.lead', { role: 'status' }, run.value && [icon(run.value.state), link(outcomeText(run.value), 'run', id)]), log.draw());
+  return () =>
+    h(
+      '.stack',
+      { key: id, mounted: (/** @type {Element} */ node) => node.scrollIntoView() },
+      h(
+        '.line.lead',
+        { role: 'status' },
+        run.value && [icon(run.value.state), link(outcomeText(run.value), 'run', id)],
+      ),
+      log.draw(),
+    );
 }
 
 /**
@@ -42,7 +51,7 @@ function form(draft, change, check) {
    * What was typed for the other kinds of task.
    * @type {Mapping}
    */
-  const aside = {};
+  const aside = { approval: {} };
   let kind = 'shell';
   const pick = (/** @type {string} */ other) => {
     aside[kind] = draft.spec[kind];
@@ -60,9 +69,21 @@ function form(draft, change, check) {
     kind = Object.keys(tasks()).find(name => name in draft.spec) ?? kind;
     const { fields, main } = tasks()[kind];
     return [
-      !draft.base && input(t`Name`, 'name', { draft: draft.name, required: true, placeholder: 'billing/report', oninput: e => change({ name: e.target.value }) }),
-      switcher(Object.entries(tasks()).map(([name, task]) => [name, task.label]), kind, pick),
-      show(fields.slice(0, main)), show(timing()), h('div', fold([t`More about the task`, fields.slice(main)]), sections().map(fold)),
+      !draft.base &&
+        input(t`Name`, 'name', {
+          draft: draft.name,
+          required: true,
+          placeholder: 'billing/report',
+          oninput: e => change({ name: e.target.value }),
+        }),
+      switcher(
+        Object.entries(tasks()).map(([name, task]) => [name, task.label]),
+        kind,
+        pick,
+      ),
+      show(fields.slice(0, main)),
+      show(timing()),
+      h('div', fold([t`More about the task`, fields.slice(main)]), sections().map(fold)),
     ];
   };
 }
@@ -73,7 +94,10 @@ function editor(draft) {
   const check = new Live(async () => {
     await draft.read();
     const isBegun = draft.yaml !== undefined || Object.keys(tasks()).some(kind => kind in draft.spec);
-    return isBegun && send('POST', 'apply', { items: [{ name: draft.name || 'unnamed', spec: draft.spec }] }, { query: { dry_run: 1 } });
+    return (
+      isBegun &&
+      send('POST', 'apply', { items: [{ name: draft.name || 'unnamed', spec: draft.spec }] }, { query: { dry_run: 1 } })
+    );
   });
   const change = (/** @type {Partial<Draft>} */ fields) => {
     Object.assign(draft, fields).keep();
@@ -87,15 +111,44 @@ function editor(draft) {
   /** @type {() => Child} */
   let trial = () => null;
   return () => [
-    h('.columns',
-      h('form.card', { onsubmit: () => review(draft) },
-        h('.row.end', switcher([['form', t`Form`], ['yaml', 'YAML']], draft.yaml === undefined ? 'form' : 'yaml', view => draft.show(view))),
-        draft.yaml === undefined ? fields()
-          : h('textarea.tall', { 'aria-label': 'YAML', spellcheck: 'false', draft: draft.yaml, oninput: e => change({ yaml: e.target.value }) }),
-        h('.row', h('button.primary', t`Save`), button(t`Try it once`, async () => (trial = await tryOut(draft))), button(t`Cancel`, cancel, '.plain')),
-        check.problem?.errors.filter(({ pointer }) => !pointer.endsWith('/schedule')).map(({ pointer, detail }) =>
-          h('.refusal', `${pointer.replace(/^#\/items\/0\/(spec\/)?/, '').replaceAll('/', '.')}: ${said(detail)}`))),
-      card(t`Next starts`, loaded(preview, showPreview))),
+    h(
+      '.columns',
+      h(
+        'form.card',
+        { onsubmit: () => review(draft) },
+        h(
+          '.row.end',
+          switcher(
+            [
+              ['form', t`Form`],
+              ['yaml', 'YAML'],
+            ],
+            draft.yaml === undefined ? 'form' : 'yaml',
+            view => draft.show(view),
+          ),
+        ),
+        draft.yaml === undefined
+          ? fields()
+          : h('textarea.tall', {
+              'aria-label': 'YAML',
+              spellcheck: 'false',
+              draft: draft.yaml,
+              oninput: e => change({ yaml: e.target.value }),
+            }),
+        h(
+          '.row',
+          h('button.primary', t`Save`),
+          button(t`Try it once`, async () => (trial = await tryOut(draft))),
+          button(t`Cancel`, cancel, '.plain'),
+        ),
+        check.problem?.errors
+          .filter(({ pointer }) => !pointer.endsWith('/schedule'))
+          .map(({ pointer, detail }) =>
+            h('.refusal', `${pointer.replace(/^#\/items\/0\/(spec\/)?/, '').replaceAll('/', '.')}: ${said(detail)}`),
+          ),
+      ),
+      card(t`Next starts`, loaded(preview, showPreview)),
+    ),
     trial(),
   ];
 }
@@ -106,6 +159,8 @@ export function edit(name) {
   let draw;
   const source = new Live(() => get(name ? path`jobs/${name}` : path`tenants/${tenant()}`));
   const begin = (/** @type {Job} */ found) =>
-    editor(name ? new Draft(found, found.spec) : new Draft(undefined, { time_zone: clock.zone, ...found.spec.defaults }));
+    editor(
+      name ? new Draft(found, found.spec) : new Draft(undefined, { time_zone: clock.zone, ...found.spec.defaults }),
+    );
   return () => [heading(name ? t`Edit ${name}` : t`New job`), loaded(source, found => (draw ??= begin(found))())];
 }

@@ -13,9 +13,12 @@ import { notify } from '../parts/overlays.js';
 
 /** @returns {import('../editor/fields.js').Field[]} */
 const fields = () => [
-  ['text', t`Paste what crontab -l prints`, 'code', '30 2 * * * /opt/backup.sh'], ['prefix', t`Before each name`, 'text', 'web1/'],
-  ['time_zone', t`Time zone`, ['UTC', ...Intl.supportedValuesOf('timeZone')]], ['where', t`Nodes or tags; empty for any node`],
-  ['user', t`User`], ['user_field', t`Each line names its user`, 'flag'],
+  ['text', t`Paste what crontab -l prints`, 'code', '30 2 * * * /opt/backup.sh'],
+  ['prefix', t`Before each name`, 'text', 'web1/'],
+  ['time_zone', t`Time zone`, ['UTC', ...Intl.supportedValuesOf('timeZone')]],
+  ['where', t`Nodes or tags; empty for any node`],
+  ['user', t`User`],
+  ['user_field', t`Each line names its user`, 'flag'],
 ];
 
 /** @type {View} */
@@ -24,7 +27,7 @@ export function importCrontab() {
   let wishes = { time_zone: clock.zone };
   const plan = new Live(async () => {
     const body = { ...wishes, where: wishes.where && whereOf(wishes.where) };
-    return wishes.text ? { body, ...await send('POST', 'import:crontab', body, { query: { dry_run: 1 } }) } : null;
+    return wishes.text ? { body, ...(await send('POST', 'import:crontab', body, { query: { dry_run: 1 } })) } : null;
   });
   const change = (/** @type {Mapping} */ next) => {
     [wishes, plan.value] = [next, undefined];
@@ -41,10 +44,21 @@ export function importCrontab() {
     notes.map((/** @type {string} */ note) => h(action === 'refuse' ? 'small.bad' : 'small', said(note))),
   ];
   return () => [
-    heading(t`Import a crontab`), h('.card', controls(fields(), wishes, change)),
-    loaded(plan, value => value && card(t`What will happen`,
-      table(value.lines, [[t`Line`, line => h('code', line.text)], [t`Job`, outcome]]),
-      value.refused > 0 && h('span.bad', t`Lines left out: ${value.refused}`),
-      value.items.length > 0 && button(t`Import ${jobsText(value.items.length)}`, apply, '.primary'))),
+    heading(t`Import a crontab`),
+    h('.card', controls(fields(), wishes, change)),
+    loaded(
+      plan,
+      value =>
+        value &&
+        card(
+          t`What will happen`,
+          table(value.lines, [
+            [t`Line`, line => h('code', line.text)],
+            [t`Job`, outcome],
+          ]),
+          value.refused > 0 && h('span.bad', t`Lines left out: ${value.refused}`),
+          value.items.length > 0 && button(t`Import ${jobsText(value.items.length)}`, apply, '.primary'),
+        ),
+    ),
   ];
 }

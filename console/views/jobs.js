@@ -7,10 +7,30 @@ import { Live } from '../core/live.js';
 import { address, choice, may } from '../core/place.js';
 import { language, t } from '../core/texts.js';
 import { bulkButtons, jobsText } from '../parts/actions.js';
-import { button, distance, empty, filterBox, heading, jobLink, linkButton, loaded, narrow, pager, select, sentence, switcher, table, time } from '../parts/elements.js';
+import {
+  button,
+  distance,
+  empty,
+  filterBox,
+  heading,
+  jobLink,
+  linkButton,
+  loaded,
+  narrow,
+  pager,
+  select,
+  sentence,
+  switcher,
+  table,
+  time,
+} from '../parts/elements.js';
 import { bars, icon, jobState, stateText } from '../parts/states.js';
 
-const adders = () => may('editor') && [linkButton(t`Import a crontab`, 'import'), h('a.button.primary', { href: address('edit') }, t`New job`)];
+const adders = () =>
+  may('editor') && [
+    linkButton(t`Import a crontab`, 'import'),
+    h('a.button.primary', { href: address('edit') }, t`New job`),
+  ];
 
 export const firstSteps = () => h('.card', empty(h('h2', t`There are no jobs yet.`), h('.row', adders())));
 
@@ -20,18 +40,39 @@ export const firstSteps = () => h('.card', empty(h('h2', t`There are no jobs yet
  * @param {(filter: string) => void} filterBy
  */
 function jobTable(jobs, chosen, filterBy) {
-  const box = (/** @type {string} */ label, /** @type {Job[]} */ some) => h('input', {
-    type: 'checkbox', 'aria-label': label, checked: some.every(job => chosen.has(job.name)),
-    onchange: ({ target }) => some.forEach(job => (target.checked ? chosen.set(job.name, job) : chosen.delete(job.name))),
-  });
-  const chip = (/** @type {string} */ label) => button(label, () => filterBy(`label:${label.includes(' ') ? `"${label}"` : label}`), '.chip');
+  const box = (/** @type {string} */ label, /** @type {Job[]} */ some) =>
+    h('input', {
+      type: 'checkbox',
+      'aria-label': label,
+      checked: some.every(job => chosen.has(job.name)),
+      onchange: ({ target }) =>
+        some.forEach(job => (target.checked ? chosen.set(job.name, job) : chosen.delete(job.name))),
+    });
+  const chip = (/** @type {string} */ label) =>
+    button(label, () => filterBy(`label:${label.includes(' ') ? `"${label}"` : label}`), '.chip');
   return table(jobs, [
-    may('operator') && [[box(t`Select this page`, jobs), h('span.unseen', t`Selection`)], job => box(t`Select ${job.name}`, [job]), '.tight'],
-    [t`Job`, job => h('.line', icon(jobState(job), stateText(jobState(job))), h('div', jobLink(job.name), h('small.clipped', sentence(job.status.words))))],
+    may('operator') && [
+      [box(t`Select this page`, jobs), h('span.unseen', t`Selection`)],
+      job => box(t`Select ${job.name}`, [job]),
+      '.tight',
+    ],
+    [
+      t`Job`,
+      job =>
+        h(
+          '.line',
+          icon(jobState(job), stateText(jobState(job))),
+          h('div', jobLink(job.name), h('small.clipped', sentence(job.status.words))),
+        ),
+    ],
     [t`Labels`, job => job.spec?.labels?.map(chip), '.wide'],
     [t`Last runs`, job => bars(job.status.runs), '.wide'],
-    [t`Next start`, ({ status: { next, paused } }) =>
-      (paused ? [t`Paused`, h('small.clipped', paused.reason)] : next ? [distance(next), h('small', time(next))] : '–'), '.fixed'],
+    [
+      t`Next start`,
+      ({ status: { next, paused } }) =>
+        paused ? [t`Paused`, h('small.clipped', paused.reason)] : next ? [distance(next), h('small', time(next))] : '–',
+      '.fixed',
+    ],
   ]);
 }
 
@@ -41,29 +82,80 @@ export function jobs() {
   const chosen = new Map();
   const list = new Live(async () => {
     /** @type {Page<Job>} */
-    const page = await get('jobs', { filter: choice('filter'), sort: choice('sort'), cursor: choice('cursor'), count: 1, runs: 20, language });
+    const page = await get('jobs', {
+      filter: choice('filter'),
+      sort: choice('sort'),
+      cursor: choice('cursor'),
+      count: 1,
+      runs: 20,
+      language,
+    });
     for (const job of page.items) if (chosen.has(job.name)) chosen.set(job.name, job);
     return page;
   }, ['job', 'run', 'skip']);
   // What is selected out of sight and has changed since must not be acted on as it was.
-  listen('job', ({ name, deleted }) => (deleted || !list.value?.items.some(job => job.name === name)) && chosen.delete(name));
+  listen(
+    'job',
+    ({ name, deleted }) => (deleted || !list.value?.items.some(job => job.name === name)) && chosen.delete(name),
+  );
   const pages = pager(list);
   const filterBy = (/** @type {string} */ filter) => narrow(list, { filter });
   const chooseAll = async () => {
     for (const job of await getAll('jobs', { filter: choice('filter') })) chosen.set(job.name, job);
   };
-  const selection = (/** @type {number} */ total) => h('.row.selection', h('b', t`${chosen.size} selected`),
-    bulkButtons([...chosen.values()], () => chosen.clear()),
-    chosen.size < total && button(t`Select all ${total}`, chooseAll, '.plain'), button(t`Select none`, () => chosen.clear(), '.plain'));
+  const selection = (/** @type {number} */ total) =>
+    h(
+      '.row.selection',
+      h('b', t`${chosen.size} selected`),
+      bulkButtons([...chosen.values()], () => chosen.clear()),
+      chosen.size < total && button(t`Select all ${total}`, chooseAll, '.plain'),
+      button(t`Select none`, () => chosen.clear(), '.plain'),
+    );
   return () => [
     heading(t`Jobs`, adders()),
-    h('.row.filters', filterBox(list, 'filter', t`Filter`, 'backup  state:failed  label:etl  node:n2  next<1h'),
-      switcher([['', t`All`], ['state:failed,timed-out,lost', t`Failed`], ['state:running', t`Running`], ['state:paused', t`Paused`]], choice('filter'), filterBy),
-      select({ 'aria-label': t`Order`, value: choice('sort'), onchange: event => narrow(list, { sort: event.target.value }) },
-        [['', t`By name`], ['next', t`By next start`], ['-last', t`By last run`], ['-updated', t`By last edit`]])),
+    h(
+      '.row.filters',
+      filterBox(list, 'filter', t`Filter`, 'backup  state:failed  label:etl  node:n2  next<1h'),
+      switcher(
+        [
+          ['', t`All`],
+          ['state:failed,timed-out,lost', t`Failed`],
+          ['state:running', t`Running`],
+          ['state:paused', t`Paused`],
+        ],
+        choice('filter'),
+        filterBy,
+      ),
+      select(
+        {
+          'aria-label': t`Order`,
+          value: choice('sort'),
+          onchange: event => narrow(list, { sort: event.target.value }),
+        },
+        [
+          ['', t`By name`],
+          ['next', t`By next start`],
+          ['-last', t`By last run`],
+          ['-updated', t`By last edit`],
+        ],
+      ),
+    ),
     loaded(list, ({ items, total = 0 }) => [
-      total ? h('.card', jobTable(items, chosen, filterBy), h('.heading', h('span.quiet', { role: 'status' }, jobsText(total)), pages()))
-        : choice('filter') ? h('.card', empty(t`No job matches this filter.`, button(t`Show all`, () => filterBy('')))) : firstSteps(),
+      total
+        ? h(
+            '.card',
+            jobTable(items, chosen, filterBy),
+            h('.heading', h('span.quiet', { role: 'status' }, jobsText(total)), pages()),
+          )
+        : choice('filter')
+          ? h(
+              '.card',
+              empty(
+                t`No job matches this filter.`,
+                button(t`Show all`, () => filterBy('')),
+              ),
+            )
+          : firstSteps(),
       chosen.size > 0 && selection(total),
     ]),
   ];

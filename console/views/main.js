@@ -74,24 +74,57 @@ function find() {
     filter = event.target.value;
     found.reload(80);
   };
-  ask(t`Find a job`, () => [h('input', { 'aria-label': t`Find a job`, oninput }), loaded(found, ({ items }) => items.map(({ name }) => jobLink(name)))], t`Open`,
-    () => search().then(({ items }) => (items.length === 1 ? go('job', items[0].name) : go('jobs', '', { filter }))));
+  ask(
+    t`Find a job`,
+    () => [
+      h('input', { 'aria-label': t`Find a job`, oninput }),
+      loaded(found, ({ items }) => items.map(({ name }) => jobLink(name))),
+    ],
+    t`Open`,
+    () => search().then(({ items }) => (items.length === 1 ? go('job', items[0].name) : go('jobs', '', { filter }))),
+  );
 }
 
 /** @param {string[]} names Of the tenants. */
 const frame = names => [
-  h('header',
-    button(t`Skip to the content`, focusContent, '.skip'), h('a.brand', { href: address('') }, 'Rota'),
-    h('nav', [...VIEWS].map(([name, { title, role }]) =>
-      title && (!role || may(role)) && h('a', { href: address(name), 'aria-current': name === section() && 'page' }, title()))),
-    h('.row',
-      names.length > 1 && select({ 'aria-label': t`Tenant`, draft: tenant(), onchange: e => go(section(), '', { tenant: e.target.value }) }, names.map(name => [name])),
+  h(
+    'header',
+    button(t`Skip to the content`, focusContent, '.skip'),
+    h('a.brand', { href: address('') }, 'Rota'),
+    h(
+      'nav',
+      [...VIEWS].map(
+        ([name, { title, role }]) =>
+          title &&
+          (!role || may(role)) &&
+          h('a', { href: address(name), 'aria-current': name === section() && 'page' }, title()),
+      ),
+    ),
+    h(
+      '.row',
+      names.length > 1 &&
+        select(
+          { 'aria-label': t`Tenant`, draft: tenant(), onchange: e => go(section(), '', { tenant: e.target.value }) },
+          names.map(name => [name]),
+        ),
       button([t`Find a job`, h('kbd', 'Ctrl K')], find, '.wide'),
-      button([clock.zone, h('span.quiet.wide', offsetText(offset(now())))], preferences, '.plain', { title: t`Preferences` }),
-      link(place.me.name, 'account'))),
-  h('main', { key: visits, tabindex: -1, 'data-stale': feed.lostAt > 0 },
-    feed.lostAt > 0 && h('p.banner', { role: 'alert' }, t`No news from the master since ${timeText(feed.lostAt)}. Nodes do not need it to start jobs. Trying again…`),
-    content()),
+      button([clock.zone, h('span.quiet.wide', offsetText(offset(now())))], preferences, '.plain', {
+        title: t`Preferences`,
+      }),
+      link(place.me.name, 'account'),
+    ),
+  ),
+  h(
+    'main',
+    { key: visits, tabindex: -1, 'data-stale': feed.lostAt > 0 },
+    feed.lostAt > 0 &&
+      h(
+        'p.banner',
+        { role: 'alert' },
+        t`No news from the master since ${timeText(feed.lostAt)}. Nodes do not need it to start jobs. Trying again…`,
+      ),
+    content(),
+  ),
   overlays(),
 ];
 

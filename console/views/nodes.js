@@ -16,39 +16,80 @@ import { icon } from '../parts/states.js';
  * @param {string} [state]
  * @returns {[string, string]}
  */
-const look = state => (state === 'alive' ? ['succeeded', t`Alive`] : state === 'suspect' ? ['timed-out', t`Suspect`]
-  : state === 'failed' ? ['failed', t`Down`] : state === 'left' ? ['killed', t`Left`] : ['new', t`Unknown`]);
+const look = state =>
+  state === 'alive'
+    ? ['succeeded', t`Alive`]
+    : state === 'suspect'
+      ? ['timed-out', t`Suspect`]
+      : state === 'failed'
+        ? ['failed', t`Down`]
+        : state === 'left'
+          ? ['killed', t`Left`]
+          : ['new', t`Unknown`];
 
 /** @param {Member} node */
-const drain = node => ask(t`Drain ${node.name}`, () => [
-  h('p', t`It starts nothing more. Runs under way: ${node.open_runs}.`),
-  input(t`Kill what is left after (optional)`, 'deadline', { placeholder: '30m' }),
-], t`Drain`, ({ deadline }) => send('POST', path`nodes/${node.name}:drain`, deadline ? { deadline } : {}));
+const drain = node =>
+  ask(
+    t`Drain ${node.name}`,
+    () => [
+      h('p', t`It starts nothing more. Runs under way: ${node.open_runs}.`),
+      input(t`Kill what is left after (optional)`, 'deadline', { placeholder: '30m' }),
+    ],
+    t`Drain`,
+    ({ deadline }) => send('POST', path`nodes/${node.name}:drain`, deadline ? { deadline } : {}),
+  );
 
 /** @param {Member} member */
 function standing({ state, draining, deadline, open_runs, troubles }) {
   const [shape, word] = state === 'alive' && draining ? ['paused', open_runs ? t`Draining` : t`Drained`] : look(state);
   return [
-    h('.line', icon(shape), word), deadline && open_runs > 0 && h('small', t`Runs are killed at ${timeText(deadline)}`),
+    h('.line', icon(shape), word),
+    deadline && open_runs > 0 && h('small', t`Runs are killed at ${timeText(deadline)}`),
     troubles.map(trouble => h('small.bad', sentence(trouble))),
   ];
 }
 
 /** @param {Member[]} members */
-const memberTable = members => table(members, [
-  [t`Name`, ({ name, role, address, tags }) => [
-    h('b', name), ' ', role === 'master' && h('span.chip', t`Master`), Object.entries(tags).map(tag => h('span.chip', tag.join('='))), h('small', address),
-  ]],
-  [t`State`, standing],
-  [t`Runs`, ({ name, load, open_runs }) => load && [
-    link(t`${open_runs} of ${load.slots}`, 'runs', '', { node: name, state: 'running' }), h('progress', { max: load.slots, value: open_runs, 'aria-label': t`Runs` }),
-  ], '.wide'],
-  [t`Version`, member => member.version, '.wide'],
-  [t`Clock`, ({ clock_offset_ms: offset }) => (offset === null ? '–' : [offset > 0 && '+', t`${offset} ms`]), '.wide'],
-  mayOnCluster('operator') && ['', node => node.role === 'node' && (node.draining
-    ? button(t`Undrain`, () => send('POST', path`nodes/${node.name}:undrain`).then(refresh), '', { 'aria-label': t`Undrain ${node.name}` })
-    : button(t`Drain`, () => drain(node), '', { 'aria-label': t`Drain ${node.name}` })), '.tight'],
-]);
+const memberTable = members =>
+  table(members, [
+    [
+      t`Name`,
+      ({ name, role, address, tags }) => [
+        h('b', name),
+        ' ',
+        role === 'master' && h('span.chip', t`Master`),
+        Object.entries(tags).map(tag => h('span.chip', tag.join('='))),
+        h('small', address),
+      ],
+    ],
+    [t`State`, standing],
+    [
+      t`Runs`,
+      ({ name, load, open_runs }) =>
+        load && [
+          link(t`${open_runs} of ${load.slots}`, 'runs', '', { node: name, state: 'running' }),
+          h('progress', { max: load.slots, value: open_runs, 'aria-label': t`Runs` }),
+        ],
+      '.wide',
+    ],
+    [t`Version`, member => member.version, '.wide'],
+    [
+      t`Clock`,
+      ({ clock_offset_ms: offset }) => (offset === null ? '–' : [offset > 0 && '+', t`${offset} ms`]),
+      '.wide',
+    ],
+    mayOnCluster('operator') && [
+      '',
+      node =>
+        node.role === 'node' &&
+        (node.draining
+          ? button(t`Undrain`, () => send('POST', path`nodes/${node.name}:undrain`).then(refresh), '', {
+              'aria-label': t`Undrain ${node.name}`,
+            })
+          : button(t`Drain`, () => drain(node), '', { 'aria-label': t`Drain ${node.name}` })),
+      '.tight',
+    ],
+  ]);
 
 /**
  * Of a large cluster, only the members that somebody does not see.
@@ -59,10 +100,30 @@ function matrix(views) {
   const doubted = all.filter(name => views.some(view => view.sees?.[name] !== 'alive'));
   const names = all.length > 12 ? doubted.slice(0, 12) : all;
   return [
-    h('p.quiet', doubted.length ? t`Each row tells what one member believes of the others.` : t`Every member sees every other.`),
-    names.length > 0 && h('.matrix', { tabindex: 0, role: 'group', 'aria-label': t`Who sees whom` }, h('table',
-      h('tr', h('td'), names.map(name => h('th', { scope: 'col' }, name))),
-      views.map(view => h('tr', h('th', { scope: 'row' }, view.name), names.map(name => h('td', icon(...look(view.sees?.[name])))))))),
+    h(
+      'p.quiet',
+      doubted.length ? t`Each row tells what one member believes of the others.` : t`Every member sees every other.`,
+    ),
+    names.length > 0 &&
+      h(
+        '.matrix',
+        { tabindex: 0, role: 'group', 'aria-label': t`Who sees whom` },
+        h(
+          'table',
+          h(
+            'tr',
+            h('td'),
+            names.map(name => h('th', { scope: 'col' }, name)),
+          ),
+          views.map(view =>
+            h(
+              'tr',
+              h('th', { scope: 'row' }, view.name),
+              names.map(name => h('td', icon(...look(view.sees?.[name])))),
+            ),
+          ),
+        ),
+      ),
   ];
 }
 
@@ -71,6 +132,14 @@ export function nodes() {
   const members = new Live(() => get('cluster/members'), ['node', 'run'], 5000);
   const views = new Live(() => get('cluster/views'), [], 5000);
   return () => [
-    heading(t`Nodes`), h('.card', loaded(members, ({ items }) => memberTable(items))), card(t`Who sees whom`, loaded(views, ({ items }) => matrix(items))),
+    heading(t`Nodes`),
+    h(
+      '.card',
+      loaded(members, ({ items }) => memberTable(items)),
+    ),
+    card(
+      t`Who sees whom`,
+      loaded(views, ({ items }) => matrix(items)),
+    ),
   ];
 }

@@ -7,7 +7,7 @@ import { Live } from '../core/live.js';
 import { may } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { HOUR, iso, now, timeText, wall } from '../core/time.js';
-import { jobsText, start } from '../parts/actions.js';
+import { jobsText, startAgain } from '../parts/actions.js';
 import { button, card, distance, jobLink, link, linkButton, loaded, sentence } from '../parts/elements.js';
 import { pieces } from '../parts/log-text.js';
 import { icon, outcomeText } from '../parts/states.js';
@@ -22,7 +22,12 @@ import { firstSteps } from './jobs.js';
  */
 async function load(limit) {
   const count = (filter = '') => get('jobs', { filter, count: 1, limit: 1, fields: 'name' }).then(page => page.total);
-  const [members, troubles, jobs, running] = await Promise.all([get('nodes'), get('attention', { limit }), count(), count('state:running')]);
+  const [members, troubles, jobs, running] = await Promise.all([
+    get('nodes'),
+    get('attention', { limit }),
+    count(),
+    count('state:running'),
+  ]);
   return { members: members.items, troubles, jobs, running };
 }
 
@@ -33,24 +38,60 @@ async function load(limit) {
 function verdict({ members, troubles: { total = 0 }, jobs, running }, isCurrent) {
   const nodes = members.filter(member => member.role === 'node' && member.state !== 'left');
   const able = nodes.filter(node => node.state === 'alive' && !node.draining).length;
-  const [state, words] = !isCurrent ? ['new', t`Nothing is known just now`]
-    : !able ? ['lost', t`No node takes runs`]
-    : members.some(member => member.troubles.length) ? ['lost', t`The cluster needs you`]
-    : total ? ['lost', total === 1 ? t`The cluster is sound. One job needs you.` : t`The cluster is sound. ${total} jobs need you.`]
-    : ['succeeded', t`All is well`];
-  return h('.verdict', icon(state), h('div', h('h1', words), h('.row.quiet',
-    link(t`${able} of ${nodes.length} nodes take runs`, 'nodes'), link(jobsText(jobs), 'jobs'), link(t`${running} running`, 'runs', '', { state: 'running' }))));
+  const [state, words] = !isCurrent
+    ? ['new', t`Nothing is known just now`]
+    : !able
+      ? ['lost', t`No node takes runs`]
+      : members.some(member => member.troubles.length)
+        ? ['lost', t`The cluster needs you`]
+        : total
+          ? [
+              'lost',
+              total === 1
+                ? t`The cluster is sound. One job needs you.`
+                : t`The cluster is sound. ${total} jobs need you.`,
+            ]
+          : ['succeeded', t`All is well`];
+  return h(
+    '.verdict',
+    icon(state),
+    h(
+      'div',
+      h('h1', words),
+      h(
+        '.row.quiet',
+        link(t`${able} of ${nodes.length} nodes take runs`, 'nodes'),
+        link(jobsText(jobs), 'jobs'),
+        link(t`${running} running`, 'runs', '', { state: 'running' }),
+      ),
+    ),
+  );
 }
 
 /** @param {Trouble} trouble */
 function troubleRow({ kind, job, name, what, run, last, count = 0, said }) {
   const row = count > 1 && ` · ${t`${count < 20 ? count : '20+'} times in a row`}`;
-  return h('li', { key: `${kind} ${job || name + what}` }, icon(last?.state ?? 'lost'),
-    h('.grow', job ? jobLink(job) : h('b', name), ' ',
+  return h(
+    'li',
+    { key: `${kind} ${job || name + what}` },
+    icon(last?.state ?? 'lost'),
+    h(
+      '.grow',
+      job ? jobLink(job) : h('b', name),
+      ' ',
       h('span.quiet', last ? [outcomeText(last), row, ' · ', distance(last.finished ?? last.claimed)] : sentence(what)),
-      said && h('code.clipped', pieces(said).map(piece => piece.text))),
-    h('.row', run ? linkButton(t`Log`, 'run', run) : job ? linkButton(t`Why?`, 'why', job) : linkButton(t`Nodes`, 'nodes'),
-      last && may('operator') && button(t`Start again`, () => start(job))));
+      said &&
+        h(
+          'code.clipped',
+          pieces(said).map(piece => piece.text),
+        ),
+    ),
+    h(
+      '.row',
+      run ? linkButton(t`Log`, 'run', run) : job ? linkButton(t`Why?`, 'why', job) : linkButton(t`Nodes`, 'nodes'),
+      last && may('operator') && button(t`Start again`, () => startAgain(last)),
+    ),
+  );
 }
 
 /** @param {{ complete: boolean, items: { from: string, starts: number, jobs: string[] }[] }} load */
@@ -59,11 +100,26 @@ function loadChart({ items, complete }) {
   const total = items.reduce((sum, item) => sum + item.starts, 0);
   if (!total) return h('p.quiet', complete ? t`Nothing is due.` : t`Loading…`);
   return [
-    h('.load', { 'aria-hidden': true }, items.map(({ from, starts, jobs }, index) =>
-      h('i', { title: `${timeText(from)} · ${starts} · ${jobs.join(', ')}`, style: { height: `${(100 * starts) / peak.starts}%` } },
-        index < 86 && /(00|04|08|12|16|20):00:00/.test(wall(from)) && h('span', wall(from).slice(11, 16))))),
-    h('p.quiet', t`Starts: ${total}. The busiest quarter of an hour has ${peak.starts}, from ${timeText(peak.from)}.`, ' ',
-      !complete && t`There are more jobs than could be counted.`),
+    h(
+      '.load',
+      { 'aria-hidden': true },
+      items.map(({ from, starts, jobs }, index) =>
+        h(
+          'i',
+          {
+            title: `${timeText(from)} · ${starts} · ${jobs.join(', ')}`,
+            style: { height: `${(100 * starts) / peak.starts}%` },
+          },
+          index < 86 && /(00|04|08|12|16|20):00:00/.test(wall(from)) && h('span', wall(from).slice(11, 16)),
+        ),
+      ),
+    ),
+    h(
+      'p.quiet',
+      t`Starts: ${total}. The busiest quarter of an hour has ${peak.starts}, from ${timeText(peak.from)}.`,
+      ' ',
+      !complete && t`There are more jobs than could be counted.`,
+    ),
   ];
 }
 
@@ -77,13 +133,21 @@ export function overview() {
     limit = Math.min(1000, limit + 50);
     standing.reload();
   };
-  return () => [!standing.value && h('h1', t`Overview`), loaded(standing, value => {
-    const { items, total = 0 } = value.troubles;
-    const order = [...items].sort((one, other) => one.job.localeCompare(other.job));
-    return [
-      verdict(value, !feed.lostAt && !standing.problem),
-      total > 0 && card(t`Needs you`, h('ul.troubles', order.map(troubleRow)), total > items.length && button(t`${total - items.length} more`, showMore)),
-      value.jobs ? [around(), card(t`The coming day`, loaded(day, loadChart))] : firstSteps(),
-    ];
-  })];
+  return () => [
+    !standing.value && h('h1', t`Overview`),
+    loaded(standing, value => {
+      const { items, total = 0 } = value.troubles;
+      const order = [...items].sort((one, other) => one.job.localeCompare(other.job));
+      return [
+        verdict(value, !feed.lostAt && !standing.problem),
+        total > 0 &&
+          card(
+            t`Needs you`,
+            h('ul.troubles', order.map(troubleRow)),
+            total > items.length && button(t`${total - items.length} more`, showMore),
+          ),
+        value.jobs ? [around(), card(t`The coming day`, loaded(day, loadChart))] : firstSteps(),
+      ];
+    }),
+  ];
 }

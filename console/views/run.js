@@ -8,22 +8,31 @@ import { t } from '../core/texts.js';
 import { lengthText } from '../core/time.js';
 import { allFields } from '../editor/fields.js';
 import { specFacts } from '../editor/form.js';
-import { start } from '../parts/actions.js';
+import { startAgain } from '../parts/actions.js';
+import { chain } from '../parts/chain.js';
 import { button, card, facts, heading, input, jobLink, link, loaded, sentence, time } from '../parts/elements.js';
 import { Log } from '../parts/log.js';
 import { ask } from '../parts/overlays.js';
 import { causeText, icon, outcomeText, runTable } from '../parts/states.js';
 
 /** @param {Run} run */
-const kill = run => ask(t`Kill this run of ${run.job}?`,
-  () => [h('p', t`Its processes get TERM, and after the grace KILL.`), input(t`Grace before KILL`, 'grace', { placeholder: t`As the job says` })],
-  t`Kill`, ({ grace }) => send('POST', path`runs/${run.id}:kill`, grace ? { grace } : {}));
+const kill = run =>
+  ask(
+    t`Kill this run of ${run.job}?`,
+    () => [
+      h('p', t`Its processes get TERM, and after the grace KILL.`),
+      input(t`Grace before KILL`, 'grace', { placeholder: t`As the job says` }),
+    ],
+    t`Kill`,
+    ({ grace }) => send('POST', path`runs/${run.id}:kill`, grace ? { grace } : {}),
+  );
 
 /**
  * What shells mean by some exit codes.
  * @param {Run} run
  */
-const meaning = ({ exit }) => exit?.kind === 'code' && { 126: t`The command cannot be executed.`, 127: t`The command was not found.` }[exit.value];
+const meaning = ({ exit }) =>
+  exit?.kind === 'code' && { 126: t`The command cannot be executed.`, 127: t`The command was not found.` }[exit.value];
 
 /**
  * @param {Run} run
@@ -31,11 +40,18 @@ const meaning = ({ exit }) => exit?.kind === 'code' && { 126: t`The command cann
  */
 function course(run, zone) {
   const delay = lengthText(Date.parse(run.claimed) - Date.parse(run.instant));
-  return h('ol.course',
+  return h(
+    'ol.course',
     h('li', h('small', t`Due`), time(run.instant, zone), h('small', causeText(run))),
-    h('li', h('small', t`Started`), time(run.claimed), h('small', link(t`On ${run.node}, ${delay} later`, 'why', run.job, { at: run.instant }))),
+    h(
+      'li',
+      h('small', t`Started`),
+      time(run.claimed),
+      h('small', link(t`On ${run.node}, ${delay} later`, 'why', run.job, { at: run.instant })),
+    ),
     run.kill && h('li', h('small', t`Kill`), time(run.kill.at), h('small', run.kill.by)),
-    h('li', h('small', t`Ended`), run.finished ? time(run.finished) : '…'));
+    h('li', h('small', t`Ended`), run.finished ? time(run.finished) : '…'),
+  );
 }
 
 /**
@@ -47,17 +63,43 @@ function details({ id, job, instant, claimed, state }) {
   const attempts = new Live(() => get('runs', { job, instant }), ['run']);
   /** @type {Live<Page<Mapping>>} */
   const versions = new Live(() => get(path`jobs/${job}/versions`));
-  const limits = allFields().filter(([name]) => /^(timeout|kill_grace|retries|keep\.log|shell\.(command|limits)|http\.url|sql\.statement)/.test(name));
+  const tree = new Live(
+    async () => ((await get(path`jobs/${job}/versions`)).items[0].deleted ? undefined : get(path`runs/${id}/tree`)),
+    ['run', 'skip'],
+  );
+  const limits = allFields().filter(([name]) =>
+    /^(timeout|kill_grace|retries|keep\.log|shell\.(command|limits)|http\.url|sql\.statement)/.test(name),
+  );
   return (/** @type {Run} */ run) => {
     const spec = versions.value?.items.find(old => Date.parse(old.updated) <= Date.parse(claimed))?.spec;
-    const action = run.state === 'running' ? button(t`Kill`, () => kill(run), '.bad')
-      : !versions.value?.items[0].deleted && button(t`Start again`, () => start(job), '.primary');
+    const action =
+      run.state === 'running'
+        ? button(t`Kill`, () => kill(run), '.bad')
+        : !versions.value?.items[0].deleted && button(t`Start again`, () => startAgain(run), '.primary');
     return [
-      h('.heading',
-        h('.verdict', icon(run.state), h('div', jobLink(job), h('h1', outcomeText(run)), h('p', meaning(run) || sentence(run.reason.replace(/^exit \d+$/, ''))))),
-        may('operator') && action),
-      run.state === 'running' && run.progress && h('label.line', h('progress', { max: 100, value: run.progress.percent }), run.progress.text),
-      course(run, spec && (spec.time_zone ?? 'UTC')), log.draw(),
+      h(
+        '.heading',
+        h(
+          '.verdict',
+          icon(run.state),
+          h(
+            'div',
+            jobLink(job),
+            h('h1', outcomeText(run)),
+            h('p', meaning(run) || sentence(run.reason.replace(/^exit \d+$/, ''))),
+          ),
+        ),
+        may('operator') &&
+          (spec?.approval && run.state === 'running'
+            ? h('.row', answer(run, 'refuse', t`Refuse`), answer(run, 'approve', t`Approve`))
+            : action),
+      ),
+      run.state === 'running' &&
+        run.progress &&
+        h('label.line', h('progress', { max: 100, value: run.progress.percent }), run.progress.text),
+      course(run, spec && (spec.time_zone ?? 'UTC')),
+      chain(tree.value, job),
+      log.draw(),
       attempts.value?.items.length > 1 && card(t`Attempts`, runTable(attempts.value.items)),
       run.results && card(t`Results`, facts(Object.entries(run.results))),
       spec && card(t`Task and limits`, specFacts(limits, spec)),
@@ -71,4 +113,20 @@ export function run(id) {
   /** @type {((run: Run) => Child) | undefined} */
   let draw;
   return () => [!run.value && heading(t`Run`), loaded(run, value => (draw ??= details(value))(value))];
+}
+
+/**
+ * @param {Run} run
+ * @param {string} verb
+ * @param {string} label
+ */
+function answer(run, verb, label) {
+  return button(label, () =>
+    ask(
+      `${label}: ${run.job}`,
+      () => input(t`Reason`, 'reason'),
+      label,
+      values => send('POST', path`runs/${run.id}:${verb}`, values),
+    ),
+  );
 }

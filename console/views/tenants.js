@@ -11,8 +11,18 @@ import { expanded } from '../editor/spec.js';
 import { button, card, heading, input, link, loaded } from '../parts/elements.js';
 import { ask } from '../parts/overlays.js';
 
-const quotas = () => Object.entries({ jobs: t`Jobs`, running: t`Runs at once`, starts: t`Starts an hour`, log_bytes: t`Bytes of logs`, tokens: t`Tokens` });
-const defaults = () => allFields().filter(([name]) => /^(time|owner|keep|kill|retries|overlap|misfire|start|catch|node|store|where|route)/.test(name));
+const quotas = () =>
+  Object.entries({
+    jobs: t`Jobs`,
+    running: t`Runs at once`,
+    starts: t`Starts an hour`,
+    log_bytes: t`Bytes of logs`,
+    tokens: t`Tokens`,
+  });
+const defaults = () =>
+  allFields().filter(([name]) =>
+    /^(time|owner|keep|kill|retries|overlap|misfire|start|catch|node|store|where|route)/.test(name),
+  );
 
 /**
  * @param {string} name
@@ -20,28 +30,77 @@ const defaults = () => allFields().filter(([name]) => /^(time|owner|keep|kill|re
  */
 function edit(name, spec) {
   const change = (/** @type {Mapping} */ next) => (spec = next);
-  ask(t`Edit ${name}`, () => [
-    controls([['description', t`Description`]], spec, change),
-    mayOnCluster('admin') && controls(quotas().map(([quota, label]) => [`quotas.${quota}`, label, 'number', t`No limit`]), spec, change),
-    h('details', h('summary', t`Defaults for new jobs`), controls(defaults(), expanded(spec.defaults), defaults => change({ ...spec, defaults }))),
-  ], t`Save`, () => send('PUT', path`tenants/${name}`, { spec }));
+  ask(
+    t`Edit ${name}`,
+    () => [
+      controls([['description', t`Description`]], spec, change),
+      mayOnCluster('admin') &&
+        controls(
+          quotas().map(([quota, label]) => [`quotas.${quota}`, label, 'number', t`No limit`]),
+          spec,
+          change,
+        ),
+      h(
+        'details',
+        h('summary', t`Defaults for new jobs`),
+        controls(defaults(), expanded(spec.defaults), defaults => change({ ...spec, defaults })),
+      ),
+    ],
+    t`Save`,
+    () => send('PUT', path`tenants/${name}`, { spec }),
+  );
 }
 
 /** @param {Mapping} tenant */
-const tenantCard = ({ name, spec, status: { used } }) => card(link(name, '', '', { tenant: name }), [
-  spec.description && h('p', spec.description),
-  h('.fields', quotas().map(([quota, label]) => quota in used && h('div', h('small', label), quota in spec.quotas
-    ? [t`${used[quota]} of ${spec.quotas[quota]}`, h('progress', { max: spec.quotas[quota], value: used[quota], 'aria-label': label })]
-    : used[quota].toLocaleString()))),
-  specFacts(defaults(), spec.defaults),
-],
-(mayOnCluster('admin') || place.me.roles[name] === 'admin') && button(t`Edit`, () => edit(name, spec)),
-mayOnCluster('admin') && !used.jobs && button(t`Delete`, () =>
-  ask(t`Delete ${name}`, () => h('p', t`This cannot be undone.`), t`Delete`, () => send('DELETE', path`tenants/${name}`))));
+const tenantCard = ({ name, spec, status: { used } }) =>
+  card(
+    link(name, '', '', { tenant: name }),
+    [
+      spec.description && h('p', spec.description),
+      h(
+        '.fields',
+        quotas().map(
+          ([quota, label]) =>
+            quota in used &&
+            h(
+              'div',
+              h('small', label),
+              quota in spec.quotas
+                ? [
+                    t`${used[quota]} of ${spec.quotas[quota]}`,
+                    h('progress', { max: spec.quotas[quota], value: used[quota], 'aria-label': label }),
+                  ]
+                : used[quota].toLocaleString(),
+            ),
+        ),
+      ),
+      specFacts(defaults(), spec.defaults),
+    ],
+    (mayOnCluster('admin') || place.me.roles[name] === 'admin') && button(t`Edit`, () => edit(name, spec)),
+    mayOnCluster('admin') &&
+      !used.jobs &&
+      button(t`Delete`, () =>
+        ask(
+          t`Delete ${name}`,
+          () => h('p', t`This cannot be undone.`),
+          t`Delete`,
+          () => send('DELETE', path`tenants/${name}`),
+        ),
+      ),
+  );
 
 /** @type {View} */
 export function tenants() {
   const list = new Live(() => getAll('tenants'));
-  const add = () => ask(t`New tenant`, () => input(t`Name`, 'name', { required: true }), t`Save`, ({ name }) => send('PATCH', path`tenants/${name}`, { spec: {} }));
-  return () => [heading(t`Tenants`, mayOnCluster('admin') && button(t`New tenant`, add, '.primary')), loaded(list, items => items.map(tenantCard))];
+  const add = () =>
+    ask(
+      t`New tenant`,
+      () => input(t`Name`, 'name', { required: true }),
+      t`Save`,
+      ({ name }) => send('PATCH', path`tenants/${name}`, { spec: {} }),
+    );
+  return () => [
+    heading(t`Tenants`, mayOnCluster('admin') && button(t`New tenant`, add, '.primary')),
+    loaded(list, items => items.map(tenantCard)),
+  ];
 }

@@ -6,7 +6,18 @@ import { Live } from '../core/live.js';
 import { choice, may } from '../core/place.js';
 import { language, said, t } from '../core/texts.js';
 import { fromWall, lengthText, wall } from '../core/time.js';
-import { button, card, facts, heading, jobLink, linkButton, loaded, narrow, sentence, time } from '../parts/elements.js';
+import {
+  button,
+  card,
+  facts,
+  heading,
+  jobLink,
+  linkButton,
+  loaded,
+  narrow,
+  sentence,
+  time,
+} from '../parts/elements.js';
 import { ask } from '../parts/overlays.js';
 import { icon, runTable } from '../parts/states.js';
 
@@ -19,51 +30,91 @@ import { icon, runTable } from '../parts/states.js';
  * Shape and words.
  * @param {Verdict} why
  */
-const headline = why => ({
-  ran: ['succeeded', t`It started on time`], late: ['paused', t`It started ${lengthText(why.late_ms)} late`], lost: ['lost', t`It was lost with its node`],
-  skipped: ['paused', t`It was skipped`], missed: ['lost', t`It was missed`], waiting: ['paused', t`It waits for its turn`],
-  pending: ['lost', t`It is due, and no node has started it`], 'to-come': ['new', t`It is still to come`], paused: ['paused', t`The job is paused`],
-  calendar: ['new', t`A calendar took it out`], 'not-due': ['new', t`Nothing was due then`], 'before-the-job': ['new', t`The job did not exist yet`],
-  deleted: ['new', t`The job was deleted`], pruned: ['new', t`Its record is no longer kept`],
-})[why.verdict] ?? ['new', why.verdict];
+const headline = why =>
+  ({
+    ran: ['succeeded', t`It started on time`],
+    late: ['paused', t`It started ${lengthText(why.late_ms)} late`],
+    lost: ['lost', t`It was lost with its node`],
+    skipped: ['paused', t`It was skipped`],
+    missed: ['lost', t`It was missed`],
+    waiting: ['paused', t`It waits for its turn`],
+    pending: ['lost', t`It is due, and no node has started it`],
+    'to-come': ['new', t`It is still to come`],
+    paused: ['paused', t`The job is paused`],
+    calendar: ['new', t`A calendar took it out`],
+    'not-due': ['new', t`Nothing was due then`],
+    'before-the-job': ['new', t`The job did not exist yet`],
+    deleted: ['new', t`The job was deleted`],
+    pruned: ['new', t`Its record is no longer kept`],
+  })[why.verdict] ?? ['new', why.verdict];
 
 /** @param {Verdict} why */
 function advice({ job, at, mend }) {
-  const backfill = (/** @type {boolean} */ again) => ask(t`Run it after all`, () => h('p', job, ' · ', time(at)), t`Start`,
-    () => send('POST', path`jobs/${job}:backfill`, { from: at, to: at, again }));
-  const action = (/** @type {string} */ command) => ({
-    backfill: may('operator') && button(t`Run it after all`, () => backfill(command.includes('--again'))),
-    resume: may('operator') && button(t`Resume`, () => send('POST', path`jobs/${job}:resume`)),
-    set: may('editor') && linkButton(t`Edit`, 'edit', job),
-  })[command.split(' ')[2]];
-  return mend.length > 0 && card(t`What to do`, mend.map(line => line.split(': ')).map(([command, effect = '']) =>
-    h('.heading', h('div', h('p', said(effect)), h('code.quiet', command)), action(command))));
+  const backfill = (/** @type {boolean} */ again) =>
+    ask(
+      t`Run it after all`,
+      () => h('p', job, ' · ', time(at)),
+      t`Start`,
+      () => send('POST', path`jobs/${job}:backfill`, { from: at, to: at, again }),
+    );
+  const action = (/** @type {string} */ command) =>
+    ({
+      backfill: may('operator') && button(t`Run it after all`, () => backfill(command.includes('--again'))),
+      resume: may('operator') && button(t`Resume`, () => send('POST', path`jobs/${job}:resume`)),
+      set: may('editor') && linkButton(t`Edit`, 'edit', job),
+    })[command.split(' ')[2]];
+  return (
+    mend.length > 0 &&
+    card(
+      t`What to do`,
+      mend
+        .map(line => line.split(': '))
+        .map(([command, effect = '']) =>
+          h('.heading', h('div', h('p', said(effect)), h('code.quiet', command)), action(command)),
+        ),
+    )
+  );
 }
 
 /** @param {Verdict} why */
 function report(why) {
   const [state, words] = headline(why);
   // A line of the report has its label in the first ten columns.
-  const lines = why.text.filter(line => !/^(attempt|mend) /.test(line)).map(line => line.replace(/ {4}mend: .*/, ''));
+  const lines = why.text
+    .filter(line => !/^(attempt|mend|ran:) /.test(line))
+    .map(line => line.replace(/ {4}mend: .*/, ''));
   return [
-    h('.card', h('.verdict', icon(state), h('div', { role: 'status' }, h('h2.lead', words), time(why.at, why.era.time_zone))),
-      facts(lines.map(line => [said(line.slice(0, 10).trim()), sentence(line.slice(10))]))),
-    advice(why), why.runs.length > 0 && card(t`Attempts`, runTable(why.runs)),
+    h(
+      '.card',
+      h('.verdict', icon(state), h('div', { role: 'status' }, h('h2.lead', words), time(why.at, why.era.time_zone))),
+      facts(lines.map(line => [said(line.slice(0, 10).trim()), sentence(line.slice(10))])),
+    ),
+    advice(why),
+    why.runs.length > 0 && card(t`Attempts`, runTable(why.runs)),
   ];
 }
 
 /** @type {View} */
 export function why(name) {
   const verdict = new Live(() => get(path`jobs/${name}/why`, { at: choice('at'), language }), ['run', 'skip', 'job']);
-  const step = (/** @type {string} */ label, /** @type {string} */ at) => button(label, () => narrow(verdict, { at }), '', { disabled: !at });
+  const step = (/** @type {string} */ label, /** @type {string} */ at) =>
+    button(label, () => narrow(verdict, { at }), '', { disabled: !at });
   return () => [
-    heading([t`Why not?`, ' ', jobLink(name)],
+    heading(
+      [t`Why not?`, ' ', jobLink(name)],
       step(t`Earlier`, verdict.value?.before),
       h('input', {
-        type: 'datetime-local', step: 1, min: '1970-01-02T00:00', max: '2199-12-31T00:00', 'aria-label': t`Due`, draft: verdict.value ? wall(verdict.value.at) : '',
-        onchange: ({ target }) => target.value && target.validity.valid && narrow(verdict, { at: fromWall(target.value) }),
+        type: 'datetime-local',
+        step: 1,
+        min: '1970-01-02T00:00',
+        max: '2199-12-31T00:00',
+        'aria-label': t`Due`,
+        draft: verdict.value ? wall(verdict.value.at) : '',
+        onchange: ({ target }) =>
+          target.value && target.validity.valid && narrow(verdict, { at: fromWall(target.value) }),
       }),
-      step(t`Later`, verdict.value?.after)),
+      step(t`Later`, verdict.value?.after),
+    ),
     loaded(verdict, report),
   ];
 }

@@ -184,6 +184,32 @@ def drain_a_node_with_a_deadline(tab, cluster):
 
 
 @journey
+def refuse_retry_and_approve_in_a_chain(tab, cluster):
+    cluster.add({
+        "build": {"shell": "echo building $branch", "parameters": {"branch": {"default": "main"}}},
+        "check": {"after": "build", "shards": 4, "shell": "true"},
+        "sign-off": {"after": "build", "approval": {}},
+        "ship": {"after": ["check", "sign-off"], "shell": "true"},
+    })
+    tab.open("job/build")
+    tab.press("Start now")
+    tab.type("branch", "next", "Enter")
+    tab.sees("building next", ".log")
+    tab.press(re.compile("^sign-off Running"), "link")
+    for label in "Refuse", "Refuse":
+        tab.press(label)
+    tab.sees("Not run", ".chain")
+    tab.examine("run-chain")
+    for label in "Retry what failed", "Retry what failed":
+        tab.press(label)
+    tab.sees("sign-offRunning", ".chain")
+    tab.press(re.compile("^sign-off Running"), "link")
+    for label in "Approve", "Approve":
+        tab.press(label)
+    tab.sees("shipSucceeded", ".chain")
+
+
+@journey
 def add_holidays_from_a_file(tab, cluster):
     tab.open("calendar/workdays?year=2030")
     tab.sees("253 days")
