@@ -8,7 +8,7 @@ internal import Vocabulary
 /// Writes pages for one request, in English or Chinese as its browser prefers.
 struct Page {
     private static let style: HTML = """
-        :root { color-scheme: light dark; font: 16px/1.5 system-ui, sans-serif;
+        :root { color-scheme: light dark; font: 16px/1.5 Inter, system-ui, sans-serif;
           --ink: light-dark(#1b2024, #e7ebee); --line: light-dark(#858e96, #737e88);
           --accent: light-dark(#0b5fc4, #7db7ff); --card: light-dark(#fff, #1a1f24) }
         body { margin: 0; background: light-dark(#f5f6f7, #111518); color: var(--ink) }

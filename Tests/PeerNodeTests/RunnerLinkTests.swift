@@ -68,7 +68,7 @@ final class RunnerLinkTests: Sendable {
     @Test func `a runner that has unlearnt the node's words keeps its runs to itself`()
         async throws
     {
-        let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(2...7))
+        let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(3...7))
         let link = RunnerLink(
             loop: loop,
             dataFolder: folder,

@@ -57,15 +57,6 @@ export const tasks = () => ({
       ['http.async', t`Ends by a callback`, 'flag'],
     ],
   },
-  approval: {
-    label: t`Approval`,
-    main: 3,
-    fields: [
-      ['approval.by', t`Who may answer`, 'list'],
-      ['approval.deadline', t`Time limit`, 'text', '1d'],
-      ['approval.otherwise', t`Without an answer`, ['refuse', 'approve', 'skip']],
-    ],
-  },
   sql: {
     label: 'SQL',
     main: 2,
@@ -78,6 +69,15 @@ export const tasks = () => ({
       ['sql.skip', t`Nothing to do on`, ['no-rows'], ''],
       ['sql.once', t`Exactly once`, 'flag'],
       ['sql.transaction', t`In one transaction`, 'flag'],
+    ],
+  },
+  approval: {
+    label: t`Approval`,
+    main: 3,
+    fields: [
+      ['approval.by', t`Who may answer`, 'list'],
+      ['approval.deadline', t`Time limit`, 'text', '1d'],
+      ['approval.otherwise', t`Without an answer`, ['refuse', 'approve', 'skip']],
     ],
   },
 });

@@ -68,7 +68,7 @@ function details({ id, job, instant, claimed, state }) {
     ['run', 'skip'],
   );
   const limits = allFields().filter(([name]) =>
-    /^(timeout|kill_grace|retries|keep\.log|shell\.(command|limits)|http\.url|sql\.statement)/.test(name),
+    /^(timeout|kill_grace|retries|keep\.log|shell\.(command|argv|limits)|approval|http\.url|sql\.statement)/.test(name),
   );
   return (/** @type {Run} */ run) => {
     const spec = versions.value?.items.find(old => Date.parse(old.updated) <= Date.parse(claimed))?.spec;
@@ -102,7 +102,9 @@ function details({ id, job, instant, claimed, state }) {
       log.draw(),
       attempts.value?.items.length > 1 && card(t`Attempts`, runTable(attempts.value.items)),
       run.results && card(t`Results`, facts(Object.entries(run.results))),
-      spec && card(t`Task and limits`, specFacts(limits, spec)),
+      spec &&
+        !(spec.approval && !Object.keys(spec.approval).length) &&
+        card(t`Task and limits`, specFacts(limits, spec)),
     ];
   };
 }
