@@ -54,6 +54,7 @@ let package = Package(
         library("CGnuTLS", pkgConfig: "gnutls", apt: "libgnutls28-dev"),
         library("CYAML", pkgConfig: "yaml-0.1", apt: "libyaml-dev"),
         library("CODBC", pkgConfig: "odbc", apt: "unixodbc-dev"),
+        library("CXLSXWriter", pkgConfig: "xlsxwriter", apt: "libxlsxwriter-dev"),
 
         // Floor 1: words.
         module("Vocabulary"),
@@ -63,6 +64,7 @@ let package = Package(
         module("SQLite", on: ["CSQLite"]),
         module("Postgres", on: ["CPostgres"]),
         module("ODBC", on: ["CODBC"]),
+        module("Spreadsheet", on: ["CXLSXWriter"]),
         module("HTTPService", on: ["CMicroHTTPD", "CZlib"]),
         module("HTTPClient", on: ["CCurl"]),
         module("Sealing", on: ["CSodium", "Vocabulary"]),
@@ -74,6 +76,7 @@ let package = Package(
         module("ClusterAccess", on: ["Documents", "Sealing", "Vocabulary"]),
         module("CronEval", on: ["Vocabulary"]),
         module("Gossip", on: ["Vocabulary"]),
+        module("Messages", on: ["Documents", "Sealing", "Vocabulary"]),
         module(
             "LockLease",
             on: ["Vocabulary", "Platform", "SQLite", "Postgres", "Sealing", "HTTPClient"]
@@ -82,7 +85,7 @@ let package = Package(
 
         // Floor 4: decisions about time, and what the objects of the list say.
         module("Scheduler", on: ["Vocabulary", "CronEval", "LockLease"]),
-        module("Manifests", on: ["Vocabulary", "Documents", "CronEval", "LockLease"]),
+        module("Manifests", on: ["Vocabulary", "Documents", "CronEval", "LockLease", "Messages"]),
         module("Crontab", on: ["Vocabulary", "CronEval"]),
 
         // Floor 5: the list's copy, and the process that runs tasks.
@@ -94,7 +97,7 @@ let package = Package(
             "Runner",
             on: [
                 "Vocabulary", "Platform", "HTTPClient", "Sealing", "Documents", "LockLease",
-                "LogSink", "ODBC", "Manifests",
+                "LogSink", "ODBC", "Manifests", "Messages", "Spreadsheet",
             ]
         ),
 
@@ -111,11 +114,18 @@ let package = Package(
             "Operations",
             on: [
                 "Vocabulary", "Sealing", "Documents", "CronEval", "LockLease", "Manifests",
-                "JobList", "Platform",
+                "JobList", "Platform", "Messages",
             ]
         ),
 
-        // Floor 7: what every member answers over HTTP.
+        // Floor 7: messages, and what every member answers over HTTP.
+        module(
+            "Courier",
+            on: [
+                "CronEval", "Documents", "Gossip", "JobList", "LockLease", "Manifests", "Messages",
+                "Operations", "Platform", "Sealing", "Vocabulary",
+            ]
+        ),
         module(
             "MemberAPI",
             on: [
@@ -147,7 +157,8 @@ let package = Package(
             on: [
                 "Vocabulary", "Platform", "HTTPService", "HTTPClient", "Sealing", "Documents",
                 "CommandTable", "CronEval", "Gossip", "LockLease", "LogSink", "Scheduler",
-                "Manifests", "JobList", "Runner", "Membership", "MemberAPI", "HostSetup",
+                "Manifests", "JobList", "Runner", "Membership", "MemberAPI", "HostSetup", "Courier",
+                "Messages",
             ]
         ),
         module(
@@ -156,7 +167,7 @@ let package = Package(
                 "Vocabulary", "Platform", "HTTPService", "HTTPClient", "Sealing", "Documents",
                 "CommandTable", "CronEval", "Gossip", "LockLease", "LogSink", "Manifests",
                 "JobList", "Membership", "Operations", "MemberAPI", "Certificates", "ClusterAccess",
-                "HostSetup", "Crontab", "SignIn", "CConsole",
+                "HostSetup", "Crontab", "SignIn", "CConsole", "Messages",
             ]
         ),
         module(
@@ -359,6 +370,7 @@ let package = Package(
         tests(of: "SQLite"),
         tests(of: "Postgres", on: ["Platform"]),
         tests(of: "ODBC"),
+        tests(of: "Messages", on: ["Documents", "Sealing", "Vocabulary"]),
         tests(of: "HTTPService", on: ["HTTPClient"]),
         tests(of: "HTTPClient", on: ["HTTPService"]),
         tests(of: "Sealing", on: ["Vocabulary"]),

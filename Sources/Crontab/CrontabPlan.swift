@@ -187,6 +187,7 @@ private struct CrontabSpecWriter {
         spec["labels"] = [.string(wishes.label)]
         spec["time_zone"] = (settings.zone ?? wishes.zone).map { .string($0) }
         spec["owner"] = settings.mailTo.map { .string($0) }
+        if !settings.mailboxes.isEmpty { spec["mailto"] = .of(settings.mailboxes) }
         spec["jitter"] = settings.jitter.map { .string(DurationText.format($0)) }
         if !entry.description.isEmpty { spec["description"] = .string(entry.description) }
         return .object(spec)

@@ -9,6 +9,8 @@ package struct CrontabSettings: Equatable, Sendable {
     package private(set) var directory: String?
     /// Whom cron would have mailed.
     package private(set) var mailTo: String?
+    /// Those in `MAILTO` that mail can go to.
+    package private(set) var mailboxes: [String] = []
     /// `RANDOM_DELAY`.
     package private(set) var jitter: Duration?
     package private(set) var environment: [String: String] = [:]
@@ -69,7 +71,7 @@ package struct CrontabSettings: Equatable, Sendable {
             }
             shell = value.isEmpty ? nil : value
             return "shell of the jobs below"
-        case "MAILTO": return setOwner(value)
+        case "MAILTO": return setOwner(value) + setMailboxes(value)
         case "MAILFROM", "CONTENT_TYPE", "CONTENT_TRANSFER_ENCODING":
             return "only concerns mail, which is not sent"
         case "CRON_TZ":
@@ -114,6 +116,15 @@ package struct CrontabSettings: Equatable, Sendable {
         guard let jitter else { return "the jobs below start on time" }
         return "the jobs below start up to \(DurationText.format(jitter)) later, each by its own "
             + "part of it"
+    }
+
+    private mutating func setMailboxes(_ value: String) -> String {
+        let named = Set(value.split { $0 == "," || $0 == " " }.map(String.init))
+        mailboxes = Array(named.filter(\.isMailbox).sorted().prefix(50))
+        if named.isEmpty { return "" }
+        return "; their output is mailed"
+            + (mailboxes.count < named.count
+                ? " to \(mailboxes.count) of \(named.count) addresses" : "")
     }
 
     /// An owner has less room than cron has for addresses.

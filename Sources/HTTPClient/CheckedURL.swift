@@ -8,7 +8,7 @@ struct CheckedURL {
     let shown: String
     let host: String
 
-    init(_ text: String) throws(HTTPClientError) {
+    init(_ text: String, isMail: Bool = false) throws(HTTPClientError) {
         guard !text.utf8.contains(where: { $0 <= 0x20 || $0 == 0x7F }) else {
             throw HTTPClientError(.malformedURL, url: Self.withoutSecrets(text))
         }
@@ -24,7 +24,7 @@ struct CheckedURL {
         }
         shown = unsafe Self.part(CURLUPART_URL, of: parser) ?? "\(scheme)://\(host)"
         self.host = host
-        guard ["http", "https"].contains(scheme) else {
+        guard (isMail ? ["smtp", "smtps"] : ["http", "https"]).contains(scheme) else {
             throw HTTPClientError(.unsupportedScheme(scheme), url: shown)
         }
     }

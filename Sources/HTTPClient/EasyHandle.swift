@@ -7,12 +7,15 @@ internal import Glibc
 @safe
 struct EasyHandle: ~Copyable {
     let pointer: UnsafeMutableRawPointer
+    /// Of a mail: its recipient.
     private let headers: UnsafeMutablePointer<curl_slist>?
+    private let mailText: UnsafeMutablePointer<FILE>?
 
     init(_ call: HTTPCall) {
         guard let made = unsafe curl_easy_init() else { preconditionFailure("out of memory") }
         unsafe pointer = made
         unsafe headers = Self.list(call)
+        unsafe mailText = call.mail == nil ? nil : fmemopen(nil, call.body.count + 1, "w+")
         set(CURLOPT_NOSIGNAL, 1)
         set(CURLOPT_URL, call.url)
         set(CURLOPT_PROTOCOLS_STR, "http,https")
@@ -26,18 +29,37 @@ struct EasyHandle: ~Copyable {
         set(CURLOPT_TCP_KEEPALIVE, 1)
         // All that curl can unpack; `CURLOPT_ACCEPT_ENCODING(3)`.
         if call.unpacksBody { set(CURLOPT_ACCEPT_ENCODING, "") }
-        unsafe ccurl_set_list(pointer, CURLOPT_HTTPHEADER, headers)
+        unsafe ccurl_set_list(
+            pointer,
+            call.mail == nil ? CURLOPT_HTTPHEADER : CURLOPT_MAIL_RCPT,
+            headers
+        )
         setIdentity(call.identity)
         switch call.proxy {
         case .environment: break
         case .none: set(CURLOPT_NOPROXY, "*")
         }
-        setMethod(call)
+        if let mail = call.mail { setMail(mail, text: call.body) } else { setMethod(call) }
     }
 
     deinit {
         unsafe curl_easy_cleanup(pointer)
         unsafe curl_slist_free_all(headers)
+        if let file = unsafe mailText { unsafe fclose(file) }
+    }
+
+    private func setMail(_ mail: MailEnvelope, text: [UInt8]) {
+        guard let file = unsafe mailText else { preconditionFailure("out of memory") }
+        unsafe fwrite(text, 1, text.count, file)
+        unsafe rewind(file)
+        unsafe ccurl_set_bytes(pointer, CURLOPT_READDATA, file)
+        set(CURLOPT_UPLOAD, 1)
+        set(CURLOPT_PROTOCOLS_STR, "smtp,smtps")
+        set(CURLOPT_MAIL_FROM, mail.sender)
+        if mail.demandsTLS { set(CURLOPT_USE_SSL, Int(CURLUSESSL_ALL.rawValue)) }
+        guard let login = mail.login else { return }
+        set(CURLOPT_USERNAME, login.user)
+        set(CURLOPT_PASSWORD, login.password)
     }
 
     private func setIdentity(_ identity: HTTPIdentity) {
@@ -134,6 +156,7 @@ struct EasyHandle: ~Copyable {
 
     /// curl would call a body a form unless told otherwise.
     private static func list(_ call: HTTPCall) -> UnsafeMutablePointer<curl_slist>? {
+        if let mail = call.mail { return unsafe curl_slist_append(nil, mail.recipient) }
         var lines = call.headers.map {
             $0.value.isEmpty ? "\($0.name);" : "\($0.name): \($0.value)"
         }

@@ -24,6 +24,7 @@ package struct HTTPCall: Sendable {
     package var addresses: AddressRule?
     /// Holds up the answer's body while it is closed.
     package var valve: TransferValve?
+    package var mail: MailEnvelope?
 
     package init(
         method: String = "GET",

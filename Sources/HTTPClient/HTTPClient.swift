@@ -48,7 +48,7 @@ package final class HTTPClient: Sendable {
         receive: (@Sendable (HTTPStreamEvent) -> Void)?
     ) async throws(HTTPClientError) -> HTTPAnswer {
         let loop = loop
-        let url = try CheckedURL(call.url)
+        let url = try CheckedURL(call.url, isMail: call.mail != nil)
         try Self.check(call, url)
         let number = loop.number()
         let outcome = await withTaskCancellationHandler {

@@ -110,7 +110,10 @@ final class Transfer {
     /// One line with its end; a status line starts the headers anew, as after a redirect.
     private func takeHeader(_ bytes: UnsafeRawBufferPointer) -> Bool {
         let line = unsafe [UInt8](bytes)
-        if line.starts(with: "HTTP/".utf8) {
+        if order.call.mail != nil {
+            // The answer to QUIT says nothing of the mail.
+            if !line.starts(with: "221".utf8) { body = Array(line.dropFirst(4)) }
+        } else if line.starts(with: "HTTP/".utf8) {
             headers = []
         } else if let colon = line.firstIndex(of: UInt8(ascii: ":")) {
             let name = line[..<colon].map { (0x41...0x5A).contains($0) ? $0 | 0x20 : $0 }
@@ -165,7 +168,8 @@ final class Transfer {
 
     /// curl is done with the transfer; this or ``cancel()`` is called once, at its end.
     func finish(_ code: CURLcode) {
-        guard code == CURLE_OK else { return fail(problem(of: code)) }
+        let isRefusedMail = order.call.mail != nil && easy.status >= 400
+        guard code == CURLE_OK || isRefusedMail else { return fail(problem(of: code)) }
         if order.receive != nil { sendHead() }
         order.finish(.success(HTTPAnswer(status: easy.status, headers: headers, body: body)))
     }
@@ -196,7 +200,8 @@ final class Transfer {
             return .connectTimedOut(after: order.call.connectTimeout)
         case CURLE_PEER_FAILED_VERIFICATION, CURLE_SSL_CACERT_BADFILE: return .notTrusted(words)
         case CURLE_SSL_CERTPROBLEM: return .unusableCertificate(words)
-        case CURLE_SSL_CONNECT_ERROR: return .cannotConnect(words)
+        case CURLE_SSL_CONNECT_ERROR, CURLE_USE_SSL_FAILED, CURLE_LOGIN_DENIED:
+            return .cannotConnect(words)
         case CURLE_TOO_MANY_REDIRECTS: return .tooManyRedirects(limit: order.call.redirectLimit)
         case CURLE_UNSUPPORTED_PROTOCOL, CURLE_URL_MALFORMAT: return .malformedURL
         case _: return .broken(words)

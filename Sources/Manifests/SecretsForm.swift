@@ -39,6 +39,7 @@ extension TaskSpec {
         let texts: [String?]
         switch self {
         case .shell, .approval: texts = []
+        case .message(let task): return task.query.map { Self.sql($0).secrets } ?? []
         case .http(let task):
             var credentials: [String] = []
             switch task.credentials {

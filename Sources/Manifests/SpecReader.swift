@@ -11,7 +11,7 @@ enum SpecReader {
             "shell", "http", "sql", "secrets",
             "timeout", "kill_grace", "retries", "overlap", "misfire", "start_deadline",
             "catch_up_window",
-            "node_loss", "store_loss", "where", "route", "keep", "approval",
+            "node_loss", "store_loss", "where", "route", "keep", "approval", "message", "mailto",
         ] + FlowForm.fieldNames
 
     /// Reads a spec, or `nil` where faults leave nothing to return.
@@ -40,6 +40,7 @@ enum SpecReader {
         spec.description = description ?? spec.description
         spec.owner = owner ?? spec.owner
         spec.labels = labels ?? spec.labels
+        spec.mailTo = MessageTaskForm.mailTo(fields)
         spec.timeZone = timeZone
         spec.rules = rules
         spec.timeout = fields.duration("timeout", in: Limits.timeout)

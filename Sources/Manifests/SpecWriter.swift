@@ -10,6 +10,7 @@ enum SpecWriter {
         fields.add("description", spec.description, unless: plain.description)
         fields.add("owner", spec.owner, unless: plain.owner)
         fields["labels"] = list(spec.labels)
+        fields["mailto"] = list(spec.mailTo)
         fields["schedule"] = ScheduleList.value(of: spec)
         fields.add("time_zone", spec.timeZone, unless: plain.timeZone)
         fields.add(spec.rules)
@@ -17,6 +18,9 @@ enum SpecWriter {
         case .shell(let task): fields["shell"] = value(of: task)
         case .http(let task): fields["http"] = HTTPTaskForm.value(of: task)
         case .approval(let task): fields["approval"] = FlowForm.value(of: task)
+        case .message(let task):
+            fields["message"] = MessageTaskForm.value(of: task)
+            fields["sql"] = task.query.map(SQLTaskForm.value)
         case .sql(let task): fields["sql"] = SQLTaskForm.value(of: task)
         }
         fields["secrets"] = SecretsForm.value(of: spec.secrets)

@@ -17,7 +17,8 @@ package enum StoredForm {
             case .job: _ = try JobDocument.decodeBody(body)
             case .calendar: _ = try CalendarDocument.decodeBody(body)
             case .token: try checkToken(body)
-            case .node, .channel, .template, .pool, .member, .keyring: _ = try mapping(body)
+            case .node, .channel, .template, .policy, .pool, .member, .keyring:
+                _ = try mapping(body)
             }
             return []
         } catch {

@@ -5,7 +5,9 @@ internal import Vocabulary
 /// Reads the task of a spec.
 enum TaskReader {
     static func read(_ fields: MappingReader) -> TaskSpec? {
-        let named = ["shell", "http", "sql", "approval"].filter { fields[$0] != nil }
+        // Beside a message, a statement only says what fills it.
+        let named = ["shell", "http", fields["message"] == nil ? "sql" : "message", "approval"]
+            .filter { fields[$0] != nil }
         guard let kind = named.first, let value = fields[kind] else {
             fields.faults.add(
                 fields.pointer,
@@ -21,6 +23,7 @@ enum TaskReader {
         switch kind {
         case "http": return HTTPTaskForm.read(value, in: fields).map { .http($0) }
         case "approval": return FlowForm.approval(fields).map { .approval($0) }
+        case "message": return MessageTaskForm.read(fields).map { .message($0) }
         case "sql": return SQLTaskForm.read(value, in: fields).map { .sql($0) }
         case _: return ShellTaskReader.read(value, in: fields).map { .shell($0) }
         }

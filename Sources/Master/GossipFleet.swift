@@ -4,11 +4,15 @@ internal import Gossip
 internal import LockLease
 internal import Membership
 internal import Operations
+internal import Sealing
 internal import Vocabulary
 
 /// Tells the nodes by gossip what the store has.
 struct GossipFleet: Fleet {
     let gossip: GossipDriver
+    let keys: GossipKeys
+
+    var vault: Vault { keys.ring.vault }
 
     var nodes: [NodeName] { gossip.members.filter { $0.role == .node }.map(\.name) }
 

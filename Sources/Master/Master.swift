@@ -63,7 +63,7 @@ package struct Master: Sendable {
             tailer: services.tailer,
             zones: zones,
             clock: clock,
-            fleet: GossipFleet(gossip: services.gossip)
+            fleet: GossipFleet(gossip: services.gossip, keys: services.keys.keys)
         )
         let schedules = JobSchedules(calendars: operations.calendars, zones: zones)
         let scheme = settings.tls == nil ? "http" : "https"

@@ -1,4 +1,4 @@
-// Whole chains, approvals and pools.
+// Whole chains and approvals.
 
 internal import LockLease
 package import Manifests
@@ -78,25 +78,6 @@ extension Operations {
             to: run.node
         )
         return ended
-    }
-
-    /// Deletes a pool that no job uses.
-    package func removePool(
-        _ name: String,
-        expecting expectation: ObjectExpectation,
-        as caller: Caller,
-        _ intent: Intent
-    ) async throws(Problem) -> ObjectRecord {
-        try caller.demand(.applyManifests)
-        let record = try await editor.record(
-            ObjectKey(tenant: caller.tenant, kind: .pool, name: name)
-        )
-        try expectation.check(record)
-        return try await editor.change(
-            Editor.delete(record, expecting: .version(record.version)),
-            as: caller,
-            intent
-        )
     }
 
     /// Has the failed instant of `run` go on, if others or parts hang on it.

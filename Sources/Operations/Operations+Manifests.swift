@@ -61,6 +61,26 @@ extension Operations {
         return AppliedManifests(revision: revision, steps: steps)
     }
 
+    /// Deletes a pool, channel, template or policy that nothing uses.
+    package func remove(
+        _ kind: ObjectKind,
+        _ name: String,
+        expecting expectation: ObjectExpectation,
+        as caller: Caller,
+        _ intent: Intent
+    ) async throws(Problem) -> ObjectRecord {
+        try caller.demand(.applyManifests)
+        let record = try await editor.record(
+            ObjectKey(tenant: caller.tenant, kind: kind, name: name)
+        )
+        try expectation.check(record)
+        return try await editor.change(
+            Editor.delete(record, expecting: .version(record.version)),
+            as: caller,
+            intent
+        )
+    }
+
     /// Deletes what the manifests do not name.
     private func prune(
         _ tenant: String,

@@ -4,6 +4,7 @@ package import CronEval
 package import JobList
 package import LockLease
 internal import Manifests
+package import Sealing
 package import Vocabulary
 
 /// Carries out what callers ask for, each in the tenant in which he acts.
@@ -102,9 +103,11 @@ package protocol Fleet: Sendable {
 
     /// The members whose release would not obey a quota of runs.
     var ignoringQuotas: [NodeName] { get }
-    /// The members whose release knows no chains, parts and pools.
+    /// The members whose release knows no chains, parts, pools and messages.
     var ignoringFlows: [NodeName] { get }
 
+    /// What all members can open.
+    var vault: Vault { get }
     /// The list has changed.
     func tell(_ batch: ChangeBatch)
 

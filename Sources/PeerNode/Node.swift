@@ -1,5 +1,6 @@
 // A running node: starts its parts, carries news between them, and ends them in good order.
 
+internal import Courier
 internal import Gossip
 internal import JobList
 internal import LockLease
@@ -90,6 +91,7 @@ package struct Node: Sendable {
             { await parts.prune() },
             { await parts.copier?.run() },
             { await parts.examineStore() },
+            { await Courier(parts).run() },
         ]
     }
 
@@ -174,9 +176,19 @@ extension NodeParts {
         case .runner(.known(let orders)):
             for order in orders { copier?.track(order) }
             await dispatcher.adopt(orders)
+        case .runner(.messages(let messages, let order)): send(messages, of: order)
+        case .runner(.output(let report, let job)):
+            Task {
+                await RunMessages(self).mailOutput(
+                    of: report.run,
+                    job,
+                    hasFailed: !report.state.wentWell
+                )
+            }
         case .runner(.report(let report)):
             counters.record(report.state)
             copier?.ended(report.run)
+            mailings.ended(report)
             await dispatcher.ended(report)
         case .dispatcher(let news): await carry(news)
         }

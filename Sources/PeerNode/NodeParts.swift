@@ -40,6 +40,7 @@ struct NodeParts: Sendable {
     let client: MemberClient
     let restoredFile = RestoredLogs.File()
     let health = NodeHealth()
+    let mailings = Mailings()
     let noted = SavedSession()
     let triggerErrand = Errand<Void>()
     let noteErrand = Errand<SessionID>()

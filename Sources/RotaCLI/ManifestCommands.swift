@@ -75,7 +75,7 @@ enum ManifestCommands {
         let kinds = session.invocation.argument("KIND").map { [$0] } ?? ["calendar", "job"]
         var manifests: [Value] = []
         for kind in kinds {
-            let objects = try await session.api.list("/v1/\(kind)s").sorted {
+            let objects = try await session.api.list("/v1/\(kind.plural)").sorted {
                 $0.text("name") < $1.text("name")
             }
             manifests += objects.map { object -> Value in

@@ -18,6 +18,12 @@ package enum RotaTable {
             CommandGroup("cluster key", "The keys that gossip is sealed with"),
             CommandGroup("calendar", "Days on which jobs may be due"),
             CommandGroup("pool", "Limits over several jobs"),
+            CommandGroup("channel", "Ways to reach people"),
+            CommandGroup("policy", "Who hears of what"),
+            CommandGroup("template", "What messages say"),
+            CommandGroup("message", "Who was written to"),
+            CommandGroup("incident", "What is wrong now"),
+            CommandGroup("silence", "Times without alerts"),
             CommandGroup("tenant", "The teams that share the cluster"),
             CommandGroup("user", "The people who sign in"),
             CommandGroup("token", "What programs sign in with"),
@@ -25,7 +31,7 @@ package enum RotaTable {
             CommandGroup("context", "The clusters you talk to"),
         ],
         commands: overview + jobs + jobActions + runs + nodes + clusters + backups + calendars
-            + flows + manifests + people + own,
+            + flows + messages + manifests + people + own,
         globalOptions: [
             .text(
                 "output",
@@ -202,7 +208,7 @@ package enum RotaTable {
                     "KIND",
                     "What to export",
                     count: .optional,
-                    from: .choices(["job", "calendar"])
+                    from: .choices(["job", "calendar", "pool", "channel", "template", "policy"])
                 )
             ],
             examples: [Example("rota export > jobs.yaml", "Keep everything in one file.")]

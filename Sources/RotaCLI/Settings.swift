@@ -53,7 +53,11 @@ struct Settings: Sendable {
             }
             cluster = found
         }
-        if let urls = invocation.text("url") ?? world.variable("ROTA_URL") {
+        // The last --url of a new channel is its own, and must never get the token.
+        let masters = invocation.texts("url").dropLast(
+            invocation.path == ["channel", "add"] ? 1 : 0
+        )
+        if let urls = masters.last ?? world.variable("ROTA_URL") {
             let given = try ClusterContext.urls(in: urls)
             // A token belongs to the masters it was made for: it does not follow to others.
             if !Set(given).isSubset(of: cluster.urls) {

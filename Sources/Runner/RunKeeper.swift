@@ -44,6 +44,10 @@ package actor RunKeeper {
     /// What is left of logs that were given up.
     var remnants: [RunID: RunLog] = [:]
     var isFlushArmed = false
+    /// Processes of sendmail, whose ends are waited for.
+    var mailers: Set<Int32> = []
+    /// Passes what a run wants sent to the node.
+    var handMessages: @Sendable (MessageOrder) -> Void = { _ in }
     private var alarm: MonotonicInstant?
     private var unchecked: Set<RunID> = []
     /// Not before then are the processes looked at again.
@@ -314,6 +318,16 @@ package actor RunKeeper {
                 on: loop,
                 receive: receive
             )
+        case .message(let task):
+            return MessageExecutor(
+                task,
+                for: order,
+                values: values,
+                rules: host.rules,
+                on: loop,
+                hand: handMessages,
+                receive: receive
+            )
         case .approval:
             note("waits for a person: rota run approve \(run), or refuse", in: run)
             return ApprovalWait(loop: loop, receive: receive)
@@ -438,7 +452,7 @@ extension RunKeeper {
         if reapsStrays, nextReaping.map({ begin >= $0 }) ?? true {
             // A zombie costs nothing but its number; a snapshot of all processes costs much.
             nextReaping = begin.advanced(by: .seconds(1))
-            var leaders: Set<Int32> = []
+            var leaders = mailers
             for entry in runs.values { entry.task?.processID.map { _ = leaders.insert($0) } }
             ChildReaper.reapStrays(in: snapshot, sparing: leaders)
         }

@@ -47,11 +47,10 @@ extension RunMachine {
                 skips = task.skipCodes.map { .code(Int32($0)) }
                 limits = task.limits
                 leftovers = task.leftovers
+            // A tenant's default timeout must not answer for a person.
             case .approval(let task):
-                (timeout, unanswered) = (
-                    min(task.deadline, spec.timeout ?? task.deadline), task.otherwise
-                )
-            case .sql: break
+                (timeout, unanswered) = (task.deadline, task.otherwise)
+            case .sql, .message: break
             }
         }
     }

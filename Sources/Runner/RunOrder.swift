@@ -7,7 +7,7 @@ package import Vocabulary
 package struct RunOrder: Equatable, Sendable {
     package var grant: Grant
     package let name: ObjectKey
-    package let spec: JobSpec
+    package var spec: JobSpec
     package let node: NodeName
     /// The session that claimed it; its end is reported under it.
     package let session: SessionID

@@ -48,6 +48,13 @@ package actor RunnerServer {
     /// - Throws: ``SystemError`` if the socket cannot be made.
     package func open(_ keeper: RunKeeper) throws(SystemError) {
         self.keeper = keeper
+        keeper.assumeIsolated {
+            $0.handMessages = { [weak self] order in
+                self?.assumeIsolated {
+                    if $0.hasGreeted { $0.node?.send(RunnerNews.messages(order).line) }
+                }
+            }
+        }
         let listener = try Socket.listener(in: settings.doorFolder, called: RunnerPlace.socket)
         self.listener = listener
         loop.watch(listener.descriptor) { [weak self] in self?.assumeIsolated { $0.accept() } }
@@ -139,6 +146,13 @@ package actor RunnerServer {
                 $0.callback(run, token: token, outcome: outcome)
             }
             node?.send(RunnerNews.callback(number, isKnown: isKnown).line)
+        case .deliver(let number, let delivery):
+            // Only the node that has asked knows the number.
+            Task { [node] in
+                let attempt = await keeper.sender.send(delivery)
+                if node === self.node { node?.send(RunnerNews.tried(number, attempt).line) }
+            }
+        case .settled(let run, let outcome): keeper.assumeIsolated { $0.settle(run, outcome) }
         case .prune(let policy): prune(policy)
         case .stop(let grace): stop(grace)
         }
@@ -162,6 +176,9 @@ package actor RunnerServer {
             node.send(RunnerNews.report(report).line)
         }
         node.send(RunnerNews.ready.line)
+        for order in keeper.assumeIsolated({ $0.messageOrders }) {
+            node.send(RunnerNews.messages(order).line)
+        }
     }
 
     // MARK: What it is asked

@@ -3,6 +3,7 @@
 internal import Documents
 internal import LockLease
 package import LogSink
+package import Messages
 package import Vocabulary
 
 /// From the node to its runner.
@@ -22,6 +23,10 @@ package enum RunnerRequest: Equatable, Sendable {
     ///
     /// The answer is ``RunnerNews/callback(_:isKnown:)`` with the same number.
     case callback(Int64, RunID, token: String, CallbackOutcome)
+    /// One try; the answer is ``RunnerNews/tried(_:_:)`` with the same number.
+    case deliver(Int64, Delivery)
+    /// What has become of the messages of a run.
+    case settled(RunID, CallbackOutcome)
     case prune(LogRetention)
     /// End all runs, after at most `grace`, answer ``RunnerNews/stopped``, and exit.
     case stop(grace: Duration)
@@ -39,6 +44,9 @@ package enum RunnerNews: Equatable, Sendable {
     case ready
     /// Whether a callback's token belongs to a run that waits for it.
     case callback(Int64, isKnown: Bool)
+    case tried(Int64, Attempt)
+    /// Comes again on every connection until it is ``RunnerRequest/settled(_:_:)``.
+    case messages(MessageOrder)
     case stopped
 }
 
@@ -46,7 +54,7 @@ package enum RunnerNews: Equatable, Sendable {
 ///
 /// A node that is updated finds the runner of its former release, with tasks under way: version 1,
 /// that of release 0.1.0, stays among them. What a later version adds is said only where both sides
-/// speak it. Version 2 adds flows: inputs, results, approvals and the state `skipped`.
+/// speak it. Version 2 adds inputs, results, approvals, the state `skipped`, and messages.
 package let runnerWords = SpokenVersions(1...2)
 
 extension RunnerRequest {
@@ -61,6 +69,13 @@ extension RunnerRequest {
                 "word": "callback", "number": .integer(number), "run": .string(run.text),
                 "token": .string(token),
                 "succeeded": .bool(outcome.succeeded), "message": .string(outcome.message),
+            ]
+        case .deliver(let number, let delivery):
+            delivery.value.with(["word": "deliver", "number": .integer(number)])
+        case .settled(let run, let outcome):
+            [
+                "word": "settled", "run": .string(run.text), "succeeded": .bool(outcome.succeeded),
+                "message": .string(outcome.message),
             ]
         case .hold(let path): ["word": "hold", "path": .string(path)]
         case .rely(nil): ["word": "distrust"]
@@ -93,6 +108,17 @@ extension RunnerRequest {
             else { return nil }
             let outcome = CallbackOutcome(succeeded: succeeded, message: message)
             self = .callback(number, RunID(run), token: token, outcome)
+        case "deliver":
+            guard let delivery = Delivery(value) else { return nil }
+            self = .deliver(value["number"]?.integer ?? 0, delivery)
+        case "settled":
+            self = .settled(
+                RunID(value.text("run")),
+                CallbackOutcome(
+                    succeeded: value["succeeded"] == true,
+                    message: value.text("message")
+                )
+            )
         case "distrust": self = .rely(nil)
         case "trust":
             guard let session = value["session"]?.integer, let until = value["until"]?.integer,
@@ -136,6 +162,14 @@ extension RunnerNews {
         case .known(let order): ["word": "known", "order": order.value]
         case .report(let report): ["word": "report", "report": report.value]
         case .hello(let spoken): .object(spoken.members)
+        case .tried(let number, let attempt):
+            attempt.value.with(["word": "tried", "number": .integer(number)])
+        case .messages(let order):
+            [
+                "word": "messages", "run": .string(order.run.text),
+                "values": .object(order.values.mapValues(Value.string)),
+                "table": .array(order.table.map { .of($0) }),
+            ]
         case .ready: ["word": "ready"]
         case .callback(let number, let isKnown):
             ["word": "callback", "number": .integer(number), "known": .bool(isKnown)]
@@ -149,6 +183,15 @@ extension RunnerNews {
         else { return nil }
         switch word {
         case "hello": self = .hello(SpokenVersions(value))
+        case "tried": self = .tried(value["number"]?.integer ?? 0, Attempt(value))
+        case "messages":
+            self = .messages(
+                MessageOrder(
+                    run: RunID(value.text("run")),
+                    values: value["values"]?.object?.compactMapValues(\.string) ?? [:],
+                    table: MessageDocument(value).table
+                )
+            )
         case "ready": self = .ready
         case "stopped": self = .stopped
         case "callback":

@@ -105,7 +105,7 @@ extension JobSpec {
             case .shell(let task): !task.skipCodes.isEmpty
             case .http(let task): !task.skipStatuses.isEmpty
             case .sql(let task): task.skipsWithoutRows
-            case .approval: true
+            case .approval, .message: true
             }
         return isNewTask || flow != FlowSpec()
     }

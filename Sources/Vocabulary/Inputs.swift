@@ -55,8 +55,9 @@ package struct JobParameter: Hashable, Sendable {
         }
         let number = Double(value).flatMap { $0.isFinite ? $0 : nil }
         switch kind {
-        case .integer where Int64(value) == nil: return "a whole number"
-        case .number where number == nil: return "a number"
+        // A shell would read 010 as eight.
+        case .integer where Int64(value)?.description != value: return "a whole number"
+        case .number where number == nil || value.lowercased().contains("x"): return "a number"
         case .boolean where Bool(value) == nil: return "true or false"
         case .date where Instant(rfc3339: value + "T00:00:00Z") == nil:
             return "a date such as 2026-12-01"
@@ -93,9 +94,14 @@ extension JobSpec {
             case .http(let task): [task.url, task.body] + Array(task.headers.values)
             case .sql(let task): task.parameters
             case .approval: []
+            case .message(let task):
+                (task.query?.parameters ?? [])
+                    + (task.texts + task.template.allTexts).map(Optional.some)
             }
         return Set(
-            (texts + [flow.shards?.text]).flatMap { (try? TaskTemplate($0 ?? ""))?.inputs ?? [] }
+            (texts + [flow.shards?.text]).flatMap {
+                (try? TaskTemplate($0 ?? "", knowing: MessageTask.names))?.inputs ?? []
+            }
         )
     }
 }

@@ -73,6 +73,8 @@ package struct JobSpec: Hashable, Sendable {
     package var description = ""
     package var owner = ""
     package var labels: [String] = []
+    /// Who gets what a run prints, as under cron.
+    package var mailTo: [String] = []
     /// Cron text, `@every`, `@at`; `nil`: started by hand or by triggers only.
     package var schedule: String?
     /// An IANA name.
@@ -112,6 +114,7 @@ package enum TaskSpec: Hashable, Sendable {
     case http(HTTPTask)
     case sql(SQLTask)
     case approval(ApprovalTask)
+    case message(MessageTask)
 }
 
 /// How often and how soon a failed run is tried again.

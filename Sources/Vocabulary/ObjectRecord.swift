@@ -13,6 +13,8 @@ package enum ObjectKind: String, CaseIterable, Hashable, Comparable, Sendable {
     case member
     /// The cluster's keys, sealed to each member's identity.
     case keyring
+    /// Who hears of which incidents.
+    case policy
 
     package static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
 }

@@ -30,7 +30,8 @@ package struct TaskTemplate: Hashable, Sendable {
         }
     }
 
-    package init(_ text: String) throws(Flaw) {
+    /// `more`: Further names that it may have; one that ends in a dot stands for all that begin so.
+    package init(_ text: String, knowing more: [String] = []) throws(Flaw) {
         var rest = text[...]
         while let start = rest.firstRange(of: "{{") {
             if start.lowerBound > rest.startIndex {
@@ -42,21 +43,24 @@ package struct TaskTemplate: Hashable, Sendable {
                     detail: "{{ has no }} behind it; write {{open}} where two braces are meant"
                 )
             }
-            try append(String(inner[..<end.lowerBound].filter { $0 != " " }))
+            try append(String(inner[..<end.lowerBound].filter { $0 != " " }), more)
             rest = inner[end.upperBound...]
         }
         if !rest.isEmpty { pieces.append(.text(String(rest))) }
     }
 
-    private mutating func append(_ name: String) throws(Flaw) {
+    private mutating func append(_ name: String, _ more: [String]) throws(Flaw) {
         if name == Self.braces {
             pieces.append(.text("{{"))
-        } else if Self.names.contains(name) || InputName.isOne(name) {
+        } else if Self.names.contains(name) || InputName.isOne(name)
+            || more.contains(where: { $0.hasSuffix(".") ? name.hasPrefix($0) : name == $0 })
+        {
             pieces.append(.name(name))
         } else if name.hasPrefix(Self.secretPrefix), name.count > Self.secretPrefix.count {
             pieces.append(.secret(String(name.dropFirst(Self.secretPrefix.count))))
         } else {
-            let known = Self.names.map { "{{\($0)}}" }.joined(separator: ", ")
+            let known = (Self.names + more).map { "{{\($0)\($0.hasSuffix(".") ? "NAME" : "")}}" }
+                .joined(separator: ", ")
             throw Flaw(
                 detail: "{{\(name.prefix(40))}} stands for nothing; write one of \(known), "
                     + "{{secret.NAME}}, or {{open}} for two braces"
@@ -74,10 +78,11 @@ package struct TaskTemplate: Hashable, Sendable {
     }
 
     /// The parameters and results it asks for.
-    package var inputs: [String] {
-        pieces.compactMap {
-            if case .name(let name) = $0, InputName.isOne(name) { name } else { nil }
-        }
+    package var inputs: [String] { names.filter(InputName.isOne) }
+
+    /// All that it asks for but secrets.
+    package var names: [String] {
+        pieces.compactMap { if case .name(let name) = $0 { name } else { nil } }
     }
 
     /// Whether it is the same text for every run.

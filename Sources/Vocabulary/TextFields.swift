@@ -28,11 +28,12 @@ package struct TextFields: Sendable {
         single: [
             "name", "description", "owner", "schedule", "time_zone", "command", "directory",
             "input", "user", "url", "method", "body", "expect_body", "connection", "password",
-            "token", "statement", "only", "default", "pattern", "pool",
+            "token", "statement", "only", "default", "pattern", "pool", "title", "text", "code",
+            "secret", "channel", "template_code",
         ],
         several: [
             "labels", "environment", "headers", "secrets", "tags", "nodes", "argv", "parameters",
-            "except", "choices",
+            "except", "choices", "fields", "people", "variables",
         ]
     )
 

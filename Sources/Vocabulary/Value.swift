@@ -77,6 +77,11 @@ extension Value {
     /// The RFC 3339 instant in this text.
     package var instant: Instant? { string.flatMap { Instant(rfc3339: $0) } }
 
+    /// Every text in it, at any depth and in no order.
+    package var allTexts: [String] {
+        string.map { [$0] } ?? (array ?? object.map { Array($0.values) } ?? []).flatMap(\.allTexts)
+    }
+
     /// The member's text, or empty.
     package func text(_ name: String) -> String { self[name]?.string ?? "" }
 

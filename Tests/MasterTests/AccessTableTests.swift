@@ -47,6 +47,24 @@ struct `Every route` {
         try await yard.end()
     }
 
+    /// Answers the ids of what has no name.
+    private func hideMessages(_ yard: ClusterYard) async throws -> [String: String] {
+        let items: Value = [
+            ["kind": "channel", "name": "hidden", "spec": ["type": "sendmail", "to": "ada"]],
+            ["kind": "template", "name": "hidden", "spec": ["text": "x"]],
+            ["kind": "policy", "name": "hidden", "spec": ["when": "lost", "channel": "hidden"]],
+        ]
+        _ = try await yard.ask("POST", "/v1/apply", ["items": items])
+        let message = try await yard.ask(
+            "POST",
+            "/v1/messages",
+            ["channel": "hidden", "text": "x"]
+        )
+        let silence = try await yard.ask("POST", "/v1/silences", ["subject": "hidden"])
+        #expect([message.status, silence.status] == [202, 201])
+        return ["messages": message.document.text("id"), "silences": silence.document.text("id")]
+    }
+
     @Test func `hides another tenant's things, and another app's`() async throws {
         let yard = try await ClusterYard()
         let job = try await yard.make(
@@ -72,7 +90,7 @@ struct `Every route` {
         ).document.text("token")
         let ids = [
             "runs": "\(run)", "triggers": "\(trigger)", "tokens": token, "tenants": "default",
-        ]
+        ].merging(try await hideMessages(yard)) { $1 }
         let span: Value = ["from": "2026-01-01T00:00:00Z", "to": "2026-01-02T00:00:00Z"]
         for (method, pattern) in try await routes(yard)
         where pattern != "/v1/events" && (method == "GET" || pattern.contains("{")) {

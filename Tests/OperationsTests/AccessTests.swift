@@ -14,6 +14,8 @@ import Vocabulary
         let (wish, run) = (BackfillWish(from: .epoch, to: .epoch), RunID("R"))
         let spec: Value = ["shell": "true"]
         switch permission {
+        case .sendMessage: _ = try await operations.send([:], key: nil, as: caller)
+        case .silenceIncidents: _ = try await operations.endSilence("none", as: caller)
         case .pauseJob: _ = try await operations.pause("a", as: caller)
         case .resumeJob: _ = try await operations.resume("a", as: caller)
         case .startJob: _ = try await operations.start("a", as: caller)

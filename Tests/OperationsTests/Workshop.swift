@@ -8,6 +8,7 @@ import Operations
 import Platform
 import Synchronization
 import Testing
+import Sealing
 import Vocabulary
 
 /// What a test asks operations of.
@@ -117,6 +118,7 @@ final class ListeningFleet: Fleet {
     private let heard = Mutex<[String]>([])
 
     let ignoringQuotas: [NodeName] = []
+    let vault = Vault(.random())
     let ignoringFlows: [NodeName] = []
     let nodes = [NodeName("n1"), NodeName("n2")]
     var words: [String] { heard.withLock { $0 } }

@@ -60,7 +60,7 @@ import Testing
 
     static let shims = [
         "CLinux", "CSQLite", "CPostgres", "CMicroHTTPD", "CCurl", "CSodium", "CYAML",
-        "CODBC", "CZlib", "CGnuTLS", "CConsole",
+        "CODBC", "CZlib", "CGnuTLS", "CConsole", "CXLSXWriter",
     ]
 
     /// Reads rows such as `| 3 | JobList | what for | Vocabulary, Platform |`.

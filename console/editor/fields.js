@@ -57,6 +57,19 @@ export const tasks = () => ({
       ['http.async', t`Ends by a callback`, 'flag'],
     ],
   },
+  message: {
+    label: t`Message`,
+    main: 4,
+    fields: [
+      ['message.channel', t`Channel`],
+      ['message.to', t`Recipients`, 'list'],
+      ['message.template.title', t`Title`],
+      ['message.template.text', t`Body`, 'code'],
+      ['message.attach', t`Attach the rows as`, 'text', 'report.xlsx'],
+      ['message.key', t`Once for each`],
+      ['message.private', t`Keep the text out of the log`, 'flag'],
+    ],
+  },
   sql: {
     label: 'SQL',
     main: 2,
@@ -142,6 +155,7 @@ export const sections = () => [
     [
       ['description', t`Description`, 'code'],
       ['owner', t`Owner`],
+      ['mailto', t`Mail output to`, 'list'],
       ['labels', t`Labels`, 'list'],
       ['keep.runs', t`Runs to keep`, 'number', '100'],
       ['keep.age', t`Keep them for`, 'text', '30d'],

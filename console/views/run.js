@@ -68,7 +68,9 @@ function details({ id, job, instant, claimed, state }) {
     ['run', 'skip'],
   );
   const limits = allFields().filter(([name]) =>
-    /^(timeout|kill_grace|retries|keep\.log|shell\.(command|argv|limits)|approval|http\.url|sql\.statement)/.test(name),
+    /^(timeout|kill_grace|retries|keep\.log|shell\.(command|argv|limits)|approval|message\.channel|http\.url|sql\.statement)/.test(
+      name,
+    ),
   );
   return (/** @type {Run} */ run) => {
     const spec = versions.value?.items.find(old => Date.parse(old.updated) <= Date.parse(claimed))?.spec;

@@ -35,7 +35,7 @@ extension ObjectKind {
     /// Whether backups hold such objects; the others belong to one cluster and its hosts.
     package var isBackedUp: Bool {
         switch self {
-        case .job, .calendar, .channel, .template, .pool, .token, .node: true
+        case .job, .calendar, .channel, .template, .policy, .pool, .token, .node: true
         case .member, .keyring: false
         }
     }

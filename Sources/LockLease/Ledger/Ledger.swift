@@ -65,7 +65,7 @@ extension LeaseStore {
         }
     }
 
-    /// Removes what has expired by `now`, at most 500 prefixes a call.
+    /// Removes what has expired by `now`.
     package func pruneLedger(at now: Instant) async throws(StoreError) {
         var due = LedgerRange(under: LedgerWrite.expiries)
         due.before = LedgerWrite.expiries + now.unixMilliseconds.ledgerKey
@@ -74,6 +74,7 @@ extension LeaseStore {
             try await clear(LedgerRange(under: String(decoding: entry.value, as: UTF8.self)))
         }
         if !expired.isEmpty { try await post(expired.map { .remove($0.key) }) }
+        if expired.count == 500, !Task.isCancelled { try await pruneLedger(at: now) }
     }
 
     /// Removes the keys of `range` in small commits, between which others get on.

@@ -38,6 +38,8 @@ enum MasterAPI {
             ImportRoutes(master: master).routes,
             LoadRoutes(master: master).routes, CalendarDayRoutes(master: master).routes,
             FlowRoutes(master: master).routes, PoolRoutes(master: master).routes,
+            MessageRoutes(master: master).routes, MessageRuleRoutes(master: master).routes,
+            IncidentRoutes(master: master).routes,
             ConsoleRoutes(sessions: master.sessions).routes,
             [MemberRoute.route(master.settings.name, master.keys.keys, master.gossip)],
         ]

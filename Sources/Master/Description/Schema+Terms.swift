@@ -13,7 +13,8 @@ extension Schema {
             "schedule?": .text.or(.list(.text.or(.mapping))),
             "after?": .text.or(.list(.text)).or(.map(.text)), "within?": .duration,
             "shards?": .integer.or(.text), "pool?": .text, "priority?": .integer,
-            "parameters?": .map(.mapping), "approval?": .mapping,
+            "parameters?": .map(.mapping), "approval?": .mapping, "message?": .mapping,
+            "mailto?": .text.or(.list(.text)),
             "time_zone?": .text, "jitter?": .duration, "dst?": .mapping,
             "calendar?": .text.or(.mapping),
             "shell?": .text.or(.mapping), "http?": .text.or(.mapping), "sql?": .mapping,
@@ -25,7 +26,7 @@ extension Schema {
             "node_loss?": .text, "store_loss?": .words(["hold", "skip"]), "route?": .text,
             "where?": selector, "keep?": ["runs?": .integer, "age?": .duration, "log?": .text],
         ] as Schema).saying(
-            "What runs, and when; it has one of shell, http, sql and approval.",
+            "What runs, and when; it has one of shell, http, sql, message and approval.",
             as: ["schedule": "0 6 * * *", "shell": "echo report"]
         )
     )
@@ -48,7 +49,8 @@ extension Schema {
     static let manifest = named(
         "Manifest",
         [
-            "kind?": .words(["job", "calendar", "pool"]), "name": .text,
+            "kind?": .words(["job", "calendar", "pool", "channel", "template", "policy"]),
+            "name": .text,
             "spec": jobSpec.or(calendarSpec),
             "version?": .integer, "pause?": .mapping,
         ]

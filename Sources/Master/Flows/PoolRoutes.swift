@@ -63,7 +63,8 @@ struct PoolRoutes: Sendable {
 
     private func remove(_ call: Call) async throws(Problem) -> HTTPResponse {
         .deleted(
-            try await master.operations.removePool(
+            try await master.operations.remove(
+                .pool,
                 call.capture("name"),
                 expecting: Conditions(call.request).expectation,
                 as: master.caller(call),

@@ -47,6 +47,32 @@ package struct LogOrigin: Sendable {
         await LogFinding(origin: self).facts(of: run)?.value.object
     }
 
+    /// The end of what `run` has printed, without Rota's notes; waits a little for the log to be
+    /// closed.
+    package func output(of run: RunRecord, limit: Int) async -> String {
+        for round in 0...10 {
+            guard let (log, first) = try? await LogFinding(origin: self).find(run),
+                first.isComplete || round == 10
+            else {
+                guard members().contains(where: { $0.name == run.node && $0.state == .alive })
+                else { break }
+                try? await Task.sleep(for: .milliseconds(50 * round))
+                continue
+            }
+            let page = try? await log.read(
+                run.id,
+                from: max(0, first.end - Int64(limit)),
+                limit: 2 * limit
+            )
+            let bytes = (page?.lines ?? []).filter { $0.line.stream != .note }.flatMap(
+                \.line.printed
+            )
+            return (first.end > limit ? "…\n" : "")
+                + String(decoding: bytes.suffix(limit), as: UTF8.self)
+        }
+        return ""
+    }
+
     /// The last line that `run` has printed; `nil` if there is none, or its node is not there.
     package func lastLine(of run: RunRecord) async -> String? {
         guard members().contains(where: { $0.name == run.node && $0.state == .alive }),

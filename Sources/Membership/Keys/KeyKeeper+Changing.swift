@@ -92,7 +92,8 @@ extension KeyKeeper {
             if next == ring, forgetting.isEmpty { return ring }
             do throws(StoreError) {
                 try await commit(
-                    try await edits(next, over: record, forgetting: forgetting, removing: removed),
+                    try await edits(next, over: record, forgetting: forgetting, removing: removed)
+                        + resealing(from: ring, to: next),
                     audit: audit
                 )
                 install(next)

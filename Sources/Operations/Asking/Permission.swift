@@ -12,6 +12,8 @@ package enum Permission: CaseIterable, Sendable {
     case killRun
     case retryRun
     case approveRun
+    case sendMessage
+    case silenceIncidents
     case drainNode
     case editJob
     case editCalendar
@@ -31,7 +33,7 @@ package enum Permission: CaseIterable, Sendable {
     package var role: Role {
         switch self {
         case .pauseJob, .resumeJob, .startJob, .backfillJob, .cancelStarts, .killRun, .retryRun,
-            .approveRun,
+            .approveRun, .sendMessage, .silenceIncidents,
             .drainNode:
             .operator
         case .editJob, .editCalendar, .applyManifests: .editor
@@ -46,7 +48,7 @@ package enum Permission: CaseIterable, Sendable {
         switch self {
         case .drainNode, .backUpCluster, .restoreCluster, .governTenants, .governAccess: true
         case .pauseJob, .resumeJob, .startJob, .backfillJob, .cancelStarts, .killRun, .retryRun,
-            .approveRun,
+            .approveRun, .sendMessage, .silenceIncidents,
             .editJob, .editCalendar, .applyManifests, .editTenant, .manageUsers, .manageTokens,
             .readAudit:
             false

@@ -1,7 +1,7 @@
 // Calendars as this member's copy of the list has them, read once for each state.
 
 package import CronEval
-internal import JobList
+package import JobList
 internal import LockLease
 internal import Manifests
 package import Vocabulary
@@ -16,7 +16,7 @@ package actor CalendarCache {
     private let replica: Replica
     private var kept: [ObjectKey: (digest: Digest, calendar: DatedCalendar)] = [:]
 
-    init(replica: Replica) {
+    package init(replica: Replica) {
         self.replica = replica
     }
 

@@ -44,7 +44,7 @@ package struct EditTrail {
         case .node:
             verb = NodeDocument.isDraining(edit.body ?? []) ? "drain" : "undrain"
             tenant = AuditEntry.cluster
-        case .calendar, .channel, .template, .pool, .member, .keyring: break
+        case .calendar, .channel, .template, .policy, .pool, .member, .keyring: break
         }
         let entry = AuditEntry(
             "\(key.kind.rawValue).\(verb)",

@@ -31,14 +31,7 @@ extension Editor {
         in tenant: String,
         commit: ([Replacement], [LedgerWrite]) async throws(Problem) -> ChangeBatch
     ) async throws(Problem) -> ChangeBatch {
-        let outdated = fleet.ignoringFlows.map(\.text).joined(separator: ", ")
-        guard outdated.isEmpty || edits.allSatisfy({ $0.body == nil }) else {
-            throw Problem(
-                .conflict,
-                "The release of \(outdated) does not know all that this edit says.",
-                hint: "Update \(outdated) first"
-            )
-        }
+        if edits.contains(where: { $0.body != nil }) { try demandUpdatedFleet() }
         let key = "local/graphs/" + tenant
         return try await Ledger.retrying { () async throws(Problem) in
             let turn = try await Ledger(store).value(key)
@@ -60,6 +53,17 @@ extension Editor {
                 }
                 throw .overtaken
             }
+        }
+    }
+
+    func demandUpdatedFleet() throws(Problem) {
+        let outdated = fleet.ignoringFlows.map(\.text).joined(separator: ", ")
+        guard outdated.isEmpty else {
+            throw Problem(
+                .conflict,
+                "The release of \(outdated) does not know all that this edit says.",
+                hint: "Update \(outdated) first"
+            )
         }
     }
 

@@ -29,6 +29,7 @@ package struct Editor: Sendable {
         knowing known: [DocumentFault] = []
     ) async throws(Problem) -> ChangeBatch {
         try Self.check(edits, knowing: known)
+        try await checkMessages(edits)
         var former: [ObjectRecord?] = []
         for edit in edits { former.append(try await replaced(by: edit)) }
         guard zip(edits, former).contains(where: Self.touchesFlows) else {

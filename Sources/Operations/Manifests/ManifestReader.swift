@@ -3,6 +3,7 @@
 internal import Documents
 internal import LockLease
 internal import Manifests
+internal import Messages
 internal import Vocabulary
 
 /// Reads manifests: `kind`, `name`, `spec`, the `pause` of a job that is to be paused, and the
@@ -94,16 +95,21 @@ struct ManifestReader {
             }
             let key = ObjectKey(tenant: tenant, kind: .calendar, name: name)
             return try await calendar(key, spec, basedOn: version, at: pointer)
-        case "pool":
-            try item.demandMembers(Self.fields.filter { $0 != "pause" }, at: pointer)
-            return try await pool(
-                ObjectKey(tenant: tenant, kind: .pool, name: name),
-                spec,
-                basedOn: version,
-                at: pointer
-            )
         case let other:
-            let detail = "there are no manifests of kind \(other); write job, calendar or pool"
+            if let kind = ObjectKind(rawValue: other),
+                kind == .pool || MessageRules.kinds.contains(kind)
+            {
+                try item.demandMembers(Self.fields.filter { $0 != "pause" }, at: pointer)
+                return try await plain(
+                    ObjectKey(tenant: tenant, kind: kind, name: name),
+                    spec,
+                    basedOn: version,
+                    at: pointer
+                )
+            }
+            let detail =
+                "there are no manifests of kind \(other); write job, calendar, pool, "
+                + "channel, template or policy"
             throw Self.fault(detail, detail, "\(pointer)/kind")
         }
     }
@@ -208,26 +214,52 @@ struct ManifestReader {
         )
     }
 
-    private func pool(
+    /// An object that is its spec and no more.
+    private func plain(
         _ key: ObjectKey,
         _ value: Value,
         basedOn version: Version?,
         at pointer: String
     ) async throws(Problem) -> ManifestStep {
         try ObjectName.check(key.name, at: "\(pointer)/name")
-        let spec = try PoolDocument.spec(value, at: "\(pointer)/spec")
+        let place = "\(pointer)/spec"
         let present = try await operations.editor.current(key)
+        let checked =
+            switch key.kind {
+            case .channel: try ChannelDocument.spec(value, at: place)
+            case .template: try TemplateDocument.spec(value, at: place)
+            case .policy: try PolicyDocument.spec(value, zones: operations.editor.zones, at: place)
+            case _: try PoolDocument.spec(value, at: place)
+            }
+        let secrets =
+            key.kind == .channel
+            ? try ChannelSecrets(
+                checked,
+                key: key,
+                present: present,
+                vault: operations.fleet.vault,
+                at: place
+            ) : nil
+        let spec = secrets?.spec ?? checked
+        let unseen = secrets?.isChanged == true ? ["a sealed value is new"] : []
         let old = present.flatMap { ObjectDocument.value(of: $0)["spec"] }
-        if old == spec { return ManifestStep(key, .unchanged, edit: nil) }
+        if old == spec, unseen.isEmpty { return ManifestStep(key, .unchanged, edit: nil) }
+        var body = ["spec": spec]
+        body["sealed"] = secrets?.sealed.map(Value.string)
         try Self.check(version, key, present, at: pointer)
         let edit = ObjectEdit(
             key: key,
             expecting: present.map { .version($0.version) } ?? .absent,
             uid: Editor.newUID(),
-            change: .put(body: JSON.bytes(["spec": spec]), gate: nil)
+            change: .put(body: JSON.bytes(.object(body)), gate: nil)
         )
         guard let old else { return ManifestStep(key, .create, edit: edit) }
-        return ManifestStep(key, .update, diff: SpecDiff.lines(from: old, to: spec), edit: edit)
+        return ManifestStep(
+            key,
+            .update,
+            diff: SpecDiff.lines(from: old, to: spec) + unseen,
+            edit: edit
+        )
     }
 
     /// Refuses a change of what is not as its author saw it.

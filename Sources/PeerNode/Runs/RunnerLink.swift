@@ -2,6 +2,7 @@
 
 internal import LockLease
 package import LogSink
+internal import Messages
 package import Platform
 package import Runner
 package import Vocabulary
@@ -17,6 +18,9 @@ package actor RunnerLink {
         /// Runs of this node's former life, with what they were started by.
         case known([RunOrder])
         case report(RunReport)
+        case messages(MessageOrder, of: RunOrder)
+        /// A run has ended whose output is to be mailed.
+        case output(RunReport, of: JobSpec)
     }
 
     /// Starts a runner; the closure is called once it has ended.
@@ -48,6 +52,7 @@ package actor RunnerLink {
     private var holdPath: String?
     private var callbackCount: Int64 = 0
     private var callbacks: [Int64: CheckedContinuation<Bool?, Never>] = [:]
+    private var deliveries: [Int64: CheckedContinuation<Attempt, Never>] = [:]
     private var readyWaiters: [CheckedContinuation<Void, Never>] = []
     private var stopWaiter: CheckedContinuation<Void, Never>?
     private var stopGrace: Duration?
@@ -89,6 +94,8 @@ package actor RunnerLink {
 
     /// A runner of release 0.1.0 would drop an order that it cannot read.
     private func hand(_ order: RunOrder) {
+        var order = order
+        if !knowsFlows { order.spec.mailTo = [] }
         guard isReady, !knowsFlows, order.spec.needsFlows else { return send(.start(order)) }
         let why = "not started: the runner of \(order.node) is of an older release; restart it"
         receive(.report(RunReport(order.grant, .failed, nil, why)))
@@ -131,6 +138,28 @@ package actor RunnerLink {
     private func answer(_ number: Int64, _ isKnown: Bool?) {
         callbacks.removeValue(forKey: number)?.resume(returning: isKnown)
     }
+
+    /// Has the runner try to send; it may read secrets and start a mailer, which a node may not.
+    func deliver(_ delivery: Delivery) async -> Attempt {
+        guard isReady, knowsFlows else {
+            return Attempt(.later, "the node's runner is away, or of an older release")
+        }
+        callbackCount += 1
+        let number = callbackCount
+        send(.deliver(number, delivery))
+        loop.call(at: SystemClock.monotonic.advanced(by: .seconds(40))) { [weak self] in
+            self?.assumeIsolated { $0.tried(number) }
+        }
+        return await withCheckedContinuation { deliveries[number] = $0 }
+    }
+
+    private func tried(_ number: Int64, _ attempt: Attempt? = nil) {
+        deliveries.removeValue(forKey: number)?.resume(
+            returning: attempt ?? Attempt(.unknown, "the node's runner has not answered")
+        )
+    }
+
+    func settle(_ run: RunID, _ outcome: CallbackOutcome) { send(.settled(run, outcome)) }
 
     package func prune(_ policy: LogRetention) {
         send(.prune(policy))
@@ -242,6 +271,7 @@ package actor RunnerLink {
             channel = nil
             isReady = false
             for number in callbacks.keys { answer(number, nil) }
+            for number in deliveries.keys { tried(number) }
             guard !isClosed else { return }
             if stopGrace != nil { return stopped() }
             guard wasReady else {
@@ -272,10 +302,16 @@ package actor RunnerLink {
         case .known(let order): known[order.grant.run] = order
         case .report(let report):
             if !isReady { tellKnown(report.run) }
+            if let job = (ordered[report.run] ?? known[report.run])?.spec, !job.mailTo.isEmpty {
+                tell(.output(report, of: job))
+            }
             ordered[report.run] = nil
             known[report.run] = nil
             tell(.report(report))
         case .ready: becomeReady()
+        case .tried(let number, let attempt): tried(number, attempt)
+        case .messages(let messages):
+            if let order = ordered[messages.run] { tell(.messages(messages, of: order)) }
         case .callback(let number, let isKnown): answer(number, isKnown)
         case .stopped: stopped()
         }

@@ -80,7 +80,7 @@ extension Session {
         try confirm("Delete \(kind)/\(name)")
         let (object, revision) = try await api.change(
             "DELETE",
-            "/v1/\(kind)s/\(name.percentEncoded)"
+            "/v1/\(kind.plural)/\(name.percentEncoded)"
         )
         report(
             "\(kind)/\(name) deleted",

@@ -47,6 +47,7 @@ final class SQLExecutor: RunningTask, SQLWatch {
         for order: RunOrder,
         values: [String: String],
         rules: RuleSource,
+        into table: RowTable? = nil,
         on loop: EventLoop,
         receive: @escaping TaskReceiver
     ) {
@@ -54,7 +55,7 @@ final class SQLExecutor: RunningTask, SQLWatch {
         self.receive = receive
         let work: SQLWork
         do {
-            work = try SQLWork(task, for: order, values: values, rule: rules.current())
+            work = try SQLWork(task, for: order, values: values, rule: rules.current(), into: table)
         } catch let flaw as TaskTemplate.Flaw {
             fail(flaw.detail)
             return

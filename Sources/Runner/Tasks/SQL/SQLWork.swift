@@ -13,6 +13,8 @@ struct SQLWork {
     private let connection: ConnectionText
     private let parameters: [String?]
     private let guardRow: GuardRow?
+    /// Takes the rows in the place of the log.
+    private let table: RowTable?
     private let connectPatience = Duration.seconds(30)
 
     /// - Throws: What has no value on this node, or is not allowed on this host.
@@ -20,8 +22,10 @@ struct SQLWork {
         _ task: SQLTask,
         for order: RunOrder,
         values: [String: String],
-        rule: HostRule
+        rule: HostRule,
+        into table: RowTable? = nil
     ) throws(TaskTemplate.Flaw) {
+        self.table = table
         self.task = task
         let address = try TaskTemplate(task.connection).filled(with: values)
         // What was filled in has not been looked at yet.
@@ -101,6 +105,8 @@ struct SQLWork {
             if statement.header.isEmpty {
                 rows += statement.changedRows ?? 0
                 if let count = statement.changedRows { watch.note(Self.rows(count) + " changed") }
+            } else if let table {
+                rows += try table.read(statement, limit: task.rowLimit, watch)
             } else {
                 rows += try printRows(of: statement, watch)
             }

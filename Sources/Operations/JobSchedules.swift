@@ -1,16 +1,19 @@
-// Schedules of jobs as this master's copy of the list has them.
+// Schedules of jobs as this member's copy of the list has them.
 
-internal import CronEval
-internal import Operations
-internal import Vocabulary
+package import CronEval
+package import Vocabulary
 
 /// Compiles schedules with the calendars they go by.
-struct JobSchedules: Sendable {
-    let calendars: CalendarCache
-    let zones: ZoneCatalog
+package struct JobSchedules: Sendable {
+    package let calendars: CalendarCache
+    package let zones: ZoneCatalog
+
+    package init(calendars: CalendarCache, zones: ZoneCatalog) {
+        (self.calendars, self.zones) = (calendars, zones)
+    }
 
     /// The compiled schedule of a job, or `nil` if it has none or one of its calendars is missing.
-    func schedule(of record: ObjectRecord, _ job: Job) async -> Schedule? {
+    package func schedule(of record: ObjectRecord, _ job: Job) async -> Schedule? {
         var rule: CalendarRule?
         if let use = job.spec.rules.calendar {
             let found = await calendars.all(of: use, in: record.key.tenant)
@@ -32,7 +35,7 @@ struct JobSchedules: Sendable {
 
 extension Job {
     /// The first instant of `schedule` after `instant` that no pause covers.
-    func next(after instant: Instant, by schedule: Schedule?) -> Instant? {
+    package func next(after instant: Instant, by schedule: Schedule?) -> Instant? {
         guard let pause = pause(at: instant) else {
             return schedule?.next(after: instant)
         }

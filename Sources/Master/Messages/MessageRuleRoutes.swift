@@ -1,0 +1,124 @@
+// Channels, templates and policies; manifests make and change them.
+
+internal import HTTPService
+internal import Manifests
+internal import MemberAPI
+internal import Messages
+internal import Operations
+internal import Vocabulary
+
+/// The routes under `/v1/channels`, `/v1/templates` and `/v1/policies`.
+struct MessageRuleRoutes: Sendable {
+    private static let object: Schema = [
+        "kind": .text, "name": .text, "version": .integer, "spec": .mapping,
+    ]
+
+    let master: MasterParts
+
+    var routes: [Route] {
+        [
+            Route(
+                "GET",
+                "/v1/templates/{name}/preview",
+                .role(.reader),
+                .does(
+                    "Fills a template from a past run",
+                    ["text": .text, "document": .mapping],
+                    terms: ["run": .text.saying("A run's id.")]
+                ),
+                takes: ["run", "language"],
+                preview
+            ),
+            Route(
+                "GET",
+                "/v1/policies:simulate",
+                .role(.reader),
+                .does(
+                    "Counts what the policies would have sent about past runs",
+                    [
+                        "runs": .integer,
+                        "items": .list(["channel": .text, "alerts": .integer, "messages": .integer]
+                        ),
+                    ],
+                    terms: ["since": .duration]
+                ),
+                takes: ["since"],
+                simulate
+            ),
+        ] + routes(.channel, "channels") + routes(.template, "templates")
+            + routes(.policy, "policies")
+    }
+
+    private func routes(_ kind: ObjectKind, _ plural: String) -> [Route] {
+        [
+            Route(
+                "GET",
+                "/v1/\(plural)",
+                .role(.reader),
+                .does("Lists \(plural)", .page(Self.object)),
+                takes: ["limit", "cursor"]
+            ) { call async throws(Problem) in
+                try await ReadYourWrites.wait(for: call, feed: master.feed)
+                var all: [ObjectRecord] = []
+                try await master.replica.forEach(kind, in: call.tenant) { all.append($0) }
+                let (records, next) = try call.page(of: all, by: \.key.name)
+                return .page(records.map(ObjectDocument.value), next: next)
+            },
+            Route(
+                "GET",
+                "/v1/\(plural)/{name}",
+                .role(.reader),
+                .does("Shows a \(kind.rawValue)", Self.object)
+            ) { call async throws(Problem) in
+                .json(
+                    ObjectDocument.value(
+                        of: try await master.editor.record(
+                            ObjectKey(tenant: call.tenant, kind: kind, name: call.capture("name"))
+                        )
+                    )
+                )
+            },
+            Route(
+                "DELETE",
+                "/v1/\(plural)/{name}",
+                .to(.applyManifests),
+                .does("Deletes a \(kind.rawValue) that nothing uses", .deleted),
+                takes: [.trial]
+            ) { call async throws(Problem) in
+                .deleted(
+                    try await master.operations.remove(
+                        kind,
+                        call.capture("name"),
+                        expecting: Conditions(call.request).expectation,
+                        as: master.caller(call),
+                        call.intent()
+                    ),
+                    call
+                )
+            },
+        ]
+    }
+
+    private func preview(_ call: Call) async throws(Problem) -> HTTPResponse {
+        let run = call.request.parameter("run") ?? ""
+        let document = try await master.operations.preview(
+            call.capture("name"),
+            of: RunID(run.uppercased()),
+            language: call.request.parameter("language") ?? "en",
+            as: master.caller(call)
+        )
+        return .json(["text": .string(document.plainText), "document": document.value])
+    }
+
+    private func simulate(_ call: Call) async throws(Problem) -> HTTPResponse {
+        guard let time = DurationText.parse(call.request.parameter("since") ?? "7d"),
+            time <= .seconds(90 * 86_400)
+        else { throw Problem(.badRequest, "since is a duration of at most 90d, such as 7d.") }
+        return .json(
+            try await master.operations.simulatePolicies(
+                since: master.clock.now.advanced(by: .zero - time),
+                as: master.caller(call)
+            ).value
+        )
+    }
+}

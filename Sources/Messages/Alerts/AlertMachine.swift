@@ -1,0 +1,239 @@
+// From facts to incidents, and from incidents to messages.
+
+package import Vocabulary
+
+/// Opens and closes incidents by facts, never by time, and says who is to hear of them.
+package struct AlertMachine: Sendable {
+    /// Of so many incidents at most one call of ``tell(at:silences:offset:)`` tells.
+    package static let batch = 100
+
+    package var rules = MessageRules()
+    /// By their ids; a closed one stays until that is told.
+    package private(set) var incidents: [String: Incident] = [:]
+    package private(set) var open: [Incident.Topic: String] = [:]
+    /// The ids that ``takeChanges()`` will answer.
+    package private(set) var changed: Set<String> = []
+
+    package init(_ stored: [Incident] = []) {
+        for incident in stored {
+            incidents[incident.id] = incident
+            if incident.closed == nil { open[incident.topic] = incident.id }
+        }
+    }
+
+    /// What is to be stored since this was last asked; `nil` is an incident that is over.
+    package mutating func takeChanges() -> [(id: String, incident: Incident?)] {
+        defer { changed = [] }
+        return changed.sorted().map { ($0, incidents[$0]) }
+    }
+
+    // MARK: Facts
+
+    /// Opens `incident` if a policy wants it and its topic has none.
+    package mutating func raise(_ incident: Incident, at now: Instant) {
+        guard open[incident.topic] == nil, incidents[incident.id] == nil,
+            rules.policies[incident.topic.tenant]?.contains(where: { $0.wants(incident, at: now) })
+                == true
+        else { return }
+        (incidents[incident.id], open[incident.topic]) = (incident, incident.id)
+        changed.insert(incident.id)
+    }
+
+    package mutating func close(_ topic: Incident.Topic, isDeleted: Bool = false, at now: Instant) {
+        guard let id = open.removeValue(forKey: topic) else { return }
+        incidents[id]?.closed = now
+        if isDeleted { incidents[id]?.facts["deleted"] = "yes" }
+        changed.insert(id)
+    }
+
+    package mutating func started(_ run: RunRecord) {
+        for kind in [Incident.Kind.late, .notStarted, .noNode]
+        where fact("overlap", of: run.topic(kind)) == nil {
+            close(run.topic(kind), at: run.claimedAt)
+        }
+    }
+
+    /// A failure counts once no retry follows it.
+    ///
+    /// `job` is needed only for a run in trouble.
+    package mutating func ended(_ run: RunRecord, of job: JobSpec?) {
+        let now = run.finishedAt ?? run.claimedAt
+        if fact("run", of: run.topic(.tooLong)) == run.id.text {
+            close(run.topic(.tooLong), at: now)
+        }
+        if let overlap = fact("overlap", of: run.topic(.notStarted)).flatMap(
+            Instant.init(rfc3339:)
+        ), overlap < run.claimedAt {
+            close(run.topic(.notStarted), at: now)
+        }
+        for topic in [run.topic(.failed), run.topic(.lost)] where run.state.wentWell {
+            // That another part has gone well says nothing of the one that failed.
+            let (failed, own) = (fact("shard", of: topic) ?? "", run.key.shard)
+            if failed == own.description || !failed.hasSuffix("/\(own.count)") {
+                close(topic, at: now)
+            }
+        }
+        guard RunState.troubles.contains(run.state), let job, !run.isRetried(by: job) else {
+            return
+        }
+        let incident = Incident(
+            run.topic(run.state == .lost ? .lost : .failed),
+            since: now,
+            reason: run.reason,
+            run: run,
+            job: job
+        )
+        guard let id = open[incident.topic] else { return raise(incident, at: now) }
+        guard fact("run", of: incident.topic) != run.id.text else { return }
+        incidents[id]?.count += 1
+        incidents[id]?.facts = incident.facts
+        changed.insert(id)
+    }
+
+    /// Instants were passed over; what people have asked for themselves is no incident.
+    package mutating func skipped(
+        _ range: SkipRange,
+        of name: ObjectKey,
+        _ job: JobSpec?,
+        at now: Instant
+    ) {
+        guard ![.paused, .superseded, .after].contains(range.reason) else { return }
+        let reason =
+            "\(range.through) was skipped (\(range.reason.rawValue)); see rota why \(name.name)"
+        let topic = Incident.Topic(.notStarted, name.name, in: name.tenant)
+        raise(Incident(topic, since: now, reason: reason, job: job), at: now)
+        // A job that is always in its own way would flip with every start; see ended(_:of:).
+        guard range.reason == .overlap, let id = open[topic] else { return }
+        incidents[id]?.facts["overlap"] = now.description
+        changed.insert(id)
+    }
+
+    private func fact(_ name: String, of topic: Incident.Topic) -> String? {
+        open[topic].flatMap { incidents[$0]?.facts[name] }
+    }
+
+    // MARK: Telling
+
+    /// Whether ``tell(at:silences:offset:)`` would do anything if nothing were silenced.
+    package func hasNews(at now: Instant, offset: Policy.ZoneOffset) -> Bool {
+        incidents.values.contains { $0.closed != nil || !due($0, at: now, offset).isEmpty }
+    }
+
+    private func due(
+        _ incident: Incident,
+        at now: Instant,
+        _ offset: Policy.ZoneOffset
+    ) -> [(Policy, Range<Int>)] {
+        (rules.policies[incident.topic.tenant] ?? []).compactMap { policy in
+            policy.levelsDue(for: incident, at: incident.closed ?? now, offset: offset).map {
+                (policy, $0)
+            }
+        }
+    }
+
+    /// The messages that are due, oldest incident first.
+    ///
+    /// "Recovered" goes to exactly those who were told, whatever policies and silences say by then.
+    ///
+    /// - Complexity: O(incidents × policies of their tenant).
+    package mutating func tell(
+        at now: Instant,
+        silences: [Silence],
+        offset: Policy.ZoneOffset
+    ) -> [Message] {
+        let news = incidents.values.map { incident in
+            (
+                incident,
+                silences.contains { $0.covers(incident, at: now) }
+                    ? [] : due(incident, at: now, offset)
+            )
+        }.filter { $0.closed != nil || !$1.isEmpty }.sorted {
+            ($0.0.since, $0.0.id) < ($1.0.since, $1.0.id)
+        }
+        var messages: [Message] = []
+        for (var incident, due) in news.prefix(Self.batch) where messages.count < Self.batch {
+            incident.rounds += 1
+            var told: Set<MessageAddress> = []
+            for (policy, levels) in due {
+                incident.progress[policy.name] = .init(levels: levels.upperBound, toldAt: now)
+                for address in policy.levels[levels].flatMap({ addresses($0, incident) })
+                where told.insert(address).inserted {
+                    let listener = Incident.Listener(address: address, policy: policy.name)
+                    if !incident.listeners.contains(where: { $0.address == address }) {
+                        incident.listeners.append(listener)
+                    }
+                    messages.append(message(incident, for: listener, isRecovery: false, at: now))
+                }
+            }
+            if incident.closed != nil {
+                messages += incident.listeners.map {
+                    message(incident, for: $0, isRecovery: true, at: now)
+                }
+            }
+            incidents[incident.id] = incident.closed == nil ? incident : nil
+            changed.insert(incident.id)
+        }
+        return messages
+    }
+
+    private func addresses(_ level: Policy.Level, _ incident: Incident) -> [MessageAddress] {
+        let owners = (incident.facts["owner"] ?? "").split(separator: ",").map(String.init)
+        let wanted = level.recipients.flatMap { $0 == "{{owner}}" ? owners : [$0] }
+        return (rules.channel(level.channel, in: incident.topic.tenant)?.recipients(wanted) ?? [""])
+            .map { MessageAddress(channel: level.channel, recipient: $0) }
+    }
+
+    private func message(
+        _ incident: Incident,
+        for listener: Incident.Listener,
+        isRecovery: Bool,
+        at now: Instant
+    ) -> Message {
+        let (topic, channel) = (
+            incident.topic, rules.channel(listener.address.channel, in: incident.topic.tenant)
+        )
+        let policy = rules.policies[topic.tenant]?.first { $0.name == listener.policy }?.spec ?? [:]
+        let language = channel?.language ?? ""
+        let template = policy["template"].flatMap {
+            rules.template($0, in: topic.tenant, language: language)
+        }
+        let words = AlertWords(language: language)
+        let document =
+            isRecovery ? words.recovery(of: incident) : words.document(of: incident, by: template)
+        var message = Message(
+            key: [incident.id, isRecovery ? "recovered" : "\(incident.rounds)"],
+            tenant: topic.tenant,
+            to: listener.address,
+            document,
+            at: now
+        )
+        message.alert = .init(
+            incident: incident.id,
+            kind: topic.kind,
+            subject: topic.subject,
+            isRecovery: isRecovery
+        )
+        (message.source, message.job, message.run) = (
+            "policy/" + listener.policy, topic.kind.isOfJob ? topic.subject : "",
+            incident.facts["run"] ?? ""
+        )
+        if [.chat, .mail].contains(channel?.type.medium) {
+            message.due = now.advanced(by: policy.duration("group") ?? .seconds(20))
+            message.showsOutput = !isRecovery && !message.run.isEmpty && policy["output"] != false
+        }
+        return message
+    }
+}
+
+extension RunRecord {
+    /// Failures and losses are counted apart, so after both an alert may come one attempt early.
+    fileprivate func isRetried(by job: JobSpec) -> Bool {
+        if case .approval = job.task, state != .lost { return false }
+        let afterLoss = if case .retry(let limit) = job.nodeLoss { limit } else { 0 }
+        return kill == nil && key.attempt <= (state == .lost ? afterLoss : job.retries.limit)
+    }
+
+    package func topic(_ kind: Incident.Kind) -> Incident.Topic {
+        .init(kind, name.name, in: name.tenant)
+    }
+}

@@ -1,0 +1,115 @@
+// What alerts say where no template says otherwise.
+
+internal import Vocabulary
+
+/// Alerts in English or Chinese.
+package struct AlertWords {
+    private let isChinese: Bool
+
+    package init(language: String) { isChinese = language == "zh" }
+
+    private func say(_ english: String, _ chinese: String) -> String {
+        isChinese ? chinese : english
+    }
+
+    private func state(_ kind: Incident.Kind, isRecovery: Bool) -> String {
+        if isRecovery { return say("RECOVERED", "已恢复") }
+        return switch kind {
+        case .failed: say("FAILED", "失败")
+        case .lost: say("LOST", "丢失")
+        case .late: say("LATE", "延迟")
+        case .notStarted: say("NOT STARTED", "未启动")
+        case .tooLong: say("TOO LONG", "运行过久")
+        case .noNode: say("NO NODE", "无可用节点")
+        case .nodeDown: say("NODE DOWN", "节点故障")
+        case .clockOff: say("CLOCK OFF", "时钟偏差")
+        case .listDiverged: say("LIST DIVERGED", "列表不一致")
+        case .storeTrouble: say("STORE TROUBLE", "存储故障")
+        }
+    }
+
+    /// What templates can print of `incident`.
+    package func values(of incident: Incident) -> [String: String] {
+        let topic = incident.topic
+        return incident.facts.merging([
+            "state": state(topic.kind, isRecovery: false), "kind": topic.kind.rawValue,
+            "subject": topic.subject, "job": topic.kind.isOfJob ? topic.subject : "",
+            "tenant": topic.tenant,
+            "since": Instant(unixSeconds: incident.since.unixSeconds).description,
+            "count": "\(incident.count)", "incident": incident.id,
+        ]) { $1 }
+    }
+
+    /// The alert of `incident`; what a template asks for in vain is empty, for the alert must
+    /// leave.
+    package func document(of incident: Incident, by template: MessageTemplate?) -> MessageDocument {
+        let template =
+            template
+            ?? MessageTemplate(
+                [
+                    "title": "{{state}} {{subject}}: {{reason}}",
+                    "fields": [
+                        say("Node", "节点"): "{{node}}", say("Owner", "负责人"): "{{owner}}",
+                        say("Run", "运行"): "{{run}}", say("Since", "开始于"): "{{since}}",
+                        say("To acknowledge", "确认"): incident.topic.kind == .storeTrouble
+                            ? "" : "rota incident ack {{incident}}",
+                    ],
+                ],
+                language: ""
+            )
+        return (try? template.document(values(of: incident).completed(template.names)))
+            ?? MessageDocument(title: incident.topic.subject)
+    }
+
+    func recovery(of incident: Incident) -> MessageDocument {
+        let lasted = DurationText.format(
+            .seconds(
+                max(1, (incident.closed ?? incident.since).unixSeconds - incident.since.unixSeconds)
+            )
+        )
+        let title = "\(state(incident.topic.kind, isRecovery: true)) \(incident.topic.subject)"
+        let isDeleted = incident.facts["deleted"] != nil
+        return MessageDocument(
+            title: title,
+            text: isDeleted
+                ? say("The job was deleted.", "任务已删除。")
+                : say("It has recovered after \(lasted).", "历时 \(lasted)。")
+        )
+    }
+
+    /// One message that says what all of `messages` say, in their order.
+    func merging(_ messages: [Message]) -> Message {
+        var merged = messages[0]
+        if messages.count > 1 {
+            var lines: [(state: String, subjects: [String])] = []
+            for alert in messages.compactMap(\.alert) {
+                let word = state(alert.kind, isRecovery: alert.isRecovery)
+                if lines.last?.state != word { lines.append((word, [])) }
+                lines[lines.count - 1].subjects.append(alert.subject)
+            }
+            let counts = Dictionary(lines.map { ($0, $1.count) }, uniquingKeysWith: +).sorted {
+                $0.key < $1.key
+            }
+            let text =
+                messages.count <= 5
+                    && messages.allSatisfy {
+                        $0.document.headline.contains($0.alert?.subject ?? "")
+                    }
+                ? messages.map(\.document.headline)
+                : lines.map { "\($0): \($1.joined(separator: ", "))" }
+            merged.document = MessageDocument(
+                title: counts.map { "\($1) \($0)" }.joined(separator: ", "),
+                text: text.joined(separator: "\n")
+            )
+            merged.document.people = Array(
+                Set(messages.flatMap(\.document.people)).sorted().prefix(10)
+            )
+            (merged.showsOutput, merged.mayBeSent) = (false, messages.contains(where: \.mayBeSent))
+        }
+        if merged.mayBeSent {
+            merged.document.title =
+                merged.document.title.cut(to: 220) + say(" (possibly sent before)", "（可能已发送过）")
+        }
+        return merged
+    }
+}

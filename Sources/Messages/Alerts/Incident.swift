@@ -1,0 +1,149 @@
+// Something that is wrong until a fact says otherwise.
+
+package import Vocabulary
+
+/// One trouble of one job, member or store, from its beginning until its end has been told.
+package struct Incident: Equatable, Sendable {
+    package enum Kind: String, CaseIterable, Sendable {
+        case failed, lost, late
+        case notStarted = "not-started"
+        case tooLong = "too-long"
+        case noNode = "no-node"
+        case nodeDown = "node-down"
+        case clockOff = "clock-off"
+        case listDiverged = "list-diverged"
+        case storeTrouble = "store-trouble"
+
+        package var isOfJob: Bool {
+            ![.nodeDown, .clockOff, .listDiverged, .storeTrouble].contains(self)
+        }
+    }
+
+    /// At most one incident is open for each.
+    package struct Topic: Hashable, Sendable {
+        package let tenant: String
+        package let kind: Kind
+        /// The name of the job or member.
+        package let subject: String
+
+        package init(_ kind: Kind, _ subject: String, in tenant: String) {
+            (self.tenant, self.kind, self.subject) = (tenant, kind, subject)
+        }
+    }
+
+    /// How far one policy has come with it.
+    struct Progress: Equatable, Sendable {
+        var levels: Int
+        var toldAt: Instant
+    }
+
+    /// Somebody who was told, and so hears of its end.
+    struct Listener: Equatable, Sendable {
+        let address: MessageAddress
+        let policy: String
+    }
+
+    package let id: String
+    package let topic: Topic
+    package let since: Instant
+    /// What templates can print of its last occurrence.
+    package var facts: [String: String]
+    package var labels: [String] = []
+    /// How often it has occurred in a row.
+    package var count = 1
+    package var closed: Instant?
+    var progress: [String: Progress] = [:]
+    var listeners: [Listener] = []
+    /// How often it was told.
+    var rounds = 0
+
+    package init(
+        _ topic: Topic,
+        since: Instant,
+        seen: Instant? = nil,
+        reason: String,
+        run: RunRecord? = nil,
+        job: JobSpec? = nil
+    ) {
+        id = String(
+            Message.id(of: [
+                topic.tenant, topic.kind.rawValue, topic.subject, (seen ?? since).description,
+                run?.id.text ?? "",
+            ]).prefix(14)
+        )
+        (self.topic, self.since, labels) = (topic, since, job?.labels ?? [])
+        facts =
+            run.map {
+                [
+                    "run": $0.id.text, "node": $0.node.text, "instant": $0.key.instant.description,
+                    "attempt": "\($0.key.attempt)", "shard": $0.key.shard.description,
+                ]
+            } ?? [:]
+        facts["reason"] = reason.cut(to: 300)
+        facts["owner"] = job?.owner
+    }
+
+    package init?(_ value: Value) {
+        guard let kind = Kind(rawValue: value.text("kind")), let since = value["since"]?.instant
+        else { return nil }
+        (id, self.since, closed) = (value.text("id"), since, value["closed"]?.instant)
+        topic = Topic(kind, value.text("subject"), in: value.text("tenant"))
+        facts = value["facts"]?.object?.compactMapValues(\.string) ?? [:]
+        (labels, count, rounds) = (
+            value.texts("labels"), value.count("count") ?? 1, value.count("rounds") ?? 0
+        )
+        progress = (value["policies"]?.object ?? [:]).mapValues {
+            Progress(levels: $0.count("levels") ?? 0, toldAt: $0["at"]?.instant ?? since)
+        }
+        listeners = value.items("told").map {
+            Listener(
+                address: MessageAddress(channel: $0.text("channel"), recipient: $0.text("to")),
+                policy: $0.text("policy")
+            )
+        }
+    }
+
+    package var value: Value {
+        let told = listeners.map {
+            Value.sparse([
+                "channel": .string($0.address.channel), "to": .string($0.address.recipient),
+                "policy": .string($0.policy),
+            ])
+        }
+        let policies = progress.mapValues {
+            Value.sparse(["levels": .of($0.levels), "at": .of($0.toldAt)])
+        }
+        return .sparse([
+            "id": .string(id), "tenant": .string(topic.tenant),
+            "kind": .string(topic.kind.rawValue), "subject": .string(topic.subject),
+            "since": .of(since), "closed": .of(closed),
+            "facts": .object(facts.mapValues(Value.string)), "labels": .of(labels),
+            "count": .of(count), "rounds": .of(rounds), "policies": .object(policies),
+            "told": .array(told),
+        ])
+    }
+}
+
+/// A time in which nothing new is told of some incidents; an acknowledgement is that of one.
+package struct Silence: Equatable, Sendable {
+    /// Has `tenant`, `until`, and `incident` or `subject`.
+    package let value: Value
+    package let until: Instant
+
+    package init(_ value: Value) {
+        (self.value, until) = (value, value["until"]?.instant ?? .epoch)
+    }
+
+    package func covers(_ incident: Incident, at now: Instant) -> Bool {
+        now < until && value.text("tenant") == incident.topic.tenant
+            && (value.text("incident") == incident.id
+                || incident.topic.subject.fits(value.text("subject")))
+    }
+}
+
+extension String {
+    /// Whether it is `pattern`, whose last `*` stands for any rest.
+    func fits(_ pattern: String) -> Bool {
+        pattern.hasSuffix("*") ? hasPrefix(pattern.dropLast()) : self == pattern
+    }
+}

@@ -1,0 +1,80 @@
+// What policies would have sent about runs that are past.
+
+package import Vocabulary
+
+/// Plays runs through the machines that alerts really pass; every request succeeds, and nobody
+/// acknowledges.
+package struct PolicySimulation {
+    private var alerts = AlertMachine()
+    private var queues: [ObjectKey: ChannelQueue] = [:]
+    private var counts: [String: (alerts: Int, messages: Int)] = [:]
+    private let runCount: Int
+
+    /// Reminders are looked for a thousand times in the whole stretch, and at every flip.
+    package init(
+        _ rules: MessageRules,
+        runs: [RunRecord],
+        jobs: [UID: JobSpec],
+        until end: Instant,
+        offset: Policy.ZoneOffset
+    ) {
+        (alerts.rules, runCount) = (rules, runs.count)
+        var rest = runs.compactMap { run in run.finishedAt.map { (end: $0, run: run) } }.sorted {
+            $0.end < $1.end
+        }[...]
+        var now = rest.first?.end ?? end
+        let stride = max(.seconds(1), now.duration(to: end) / 1_000)
+        var look = now
+        while now <= end || !rest.isEmpty {
+            let open = alerts.open.count
+            if let next = rest.first, next.end <= now {
+                alerts.ended(rest.removeFirst().run, of: jobs[next.run.key.job])
+            }
+            if open != alerts.open.count || now >= look { tell(at: now, offset) }
+            if now >= look { look = now.advanced(by: stride) }
+            let next = min(look, rest.first?.end ?? look)
+            send(from: now, until: next)
+            now = next
+        }
+        tell(at: end, offset)
+        send(from: now, until: now.advanced(by: .seconds(86_400)))
+    }
+
+    private mutating func tell(at now: Instant, _ offset: Policy.ZoneOffset) {
+        while alerts.hasNews(at: now, offset: offset) {
+            for message in alerts.tell(at: now, silences: [], offset: offset) {
+                queues[message.channelKey, default: ChannelQueue()].messages.append(message)
+                counts[message.address.channel, default: (0, 0)].alerts += 1
+            }
+        }
+    }
+
+    private mutating func send(from start: Instant, until end: Instant) {
+        for (key, channel) in alerts.rules.channels {
+            var now = start
+            while now < end, queues[key]?.messages.isEmpty == false {
+                guard queues[key]?.start(channel, at: now) != nil else {
+                    now = now.advanced(by: .seconds(1))
+                    continue
+                }
+                _ = queues[key]?.finish(Attempt(.sent, ""), of: channel.type, at: now)
+                counts[key.name]?.messages += 1
+            }
+        }
+    }
+
+    /// For each channel its alerts, and the messages that they were grouped into.
+    package var value: Value {
+        [
+            "runs": .of(runCount),
+            "items": .array(
+                counts.sorted { $0.key < $1.key }.map {
+                    [
+                        "channel": .string($0), "alerts": .of($1.alerts),
+                        "messages": .of($1.messages),
+                    ]
+                }
+            ),
+        ]
+    }
+}

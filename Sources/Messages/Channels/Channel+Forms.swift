@@ -1,0 +1,132 @@
+// Requests that a channel's own settings shape: telephones, and any service with HTTP.
+
+internal import Sealing
+package import Vocabulary
+
+extension Channel {
+    /// The media types of the generic form's `encoding`.
+    package static let encodings = [
+        "json": "application/json", "form": "application/x-www-form-urlencoded",
+        "xml": "application/xml", "text": "text/plain; charset=utf-8",
+    ]
+
+    /// Reads `url`, `body`, a header or a variable of a channel.
+    package static func parse(_ text: String) throws(TaskTemplate.Flaw) -> TaskTemplate {
+        try TaskTemplate(
+            text,
+            knowing: ["title", "text", "to", "id", "secret", "receipt", "field."]
+        )
+    }
+
+    private func fill(_ form: String, _ message: Message, escape: (String) -> String) -> String {
+        var values = [
+            "title": message.document.headline, "text": text(message.document),
+            "to": message.address.recipient, "id": message.id, "secret": secret,
+            "receipt": message.receiptURL, "job": message.job, "run": message.run,
+            "tenant": message.tenant,
+        ]
+        for field in message.document.fields { values["field." + field.name] = field.value }
+        guard let template = try? Self.parse(form) else { return form }
+        return (try? template.filled(with: values.completed(template.names), escape: escape))
+            ?? form
+    }
+
+    func generic(_ message: Message) -> ChannelRequest {
+        let encoding = spec["encoding"]?.string ?? "json"
+        let body = fill(spec.text("body"), message) {
+            switch encoding {
+            case "json": $0.inJSON
+            case "form": $0.inURL
+            case "xml": $0.inXML
+            case _: $0
+            }
+        }
+        var headers = spec.pairs("headers").map {
+            (name: $0, value: fill($1, message, escape: \.oneLine))
+        }
+        if !headers.contains(where: { $0.name.lowercased() == "content-type" }) {
+            headers.append(("Content-Type", Self.encodings[encoding] ?? ""))
+        }
+        let request = ChannelRequest(
+            method: spec["method"]?.string ?? "POST",
+            url: fill(url, message, escape: \.inURL),
+            headers: headers,
+            body: body.utf8Bytes
+        )
+        return spec["user"] == nil ? request : request.authorized(by: self)
+    }
+
+    func twilio(_ message: Message) -> ChannelRequest {
+        var fields = [
+            "To": message.address.recipient, "From": spec.text("from"),
+            "StatusCallback": message.receiptURL,
+        ]
+        if type == .twilioCall {
+            let voice = language == "zh" ? " language=\"zh-CN\"" : ""
+            let spoken = MessageDocument(title: message.document.title, text: message.document.text)
+            fields["Twiml"] = "<Response><Say\(voice)>\(text(spoken).inXML)</Say></Response>"
+        } else {
+            fields["Body"] = text(message.document)
+        }
+        let path =
+            """
+            /2010-04-01/Accounts/\(spec.text("user").inURL)/\
+            \(type == .twilioCall ? "Calls" : "Messages").json
+            """
+        return ChannelRequest(
+            url: url(ending: path),
+            headers: [("Content-Type", "application/x-www-form-urlencoded")],
+            body: ChannelRequest.query(fields).utf8Bytes
+        ).authorized(by: self)
+    }
+
+    /// The text is a template that Aliyun has approved; only its variables travel.
+    ///
+    /// - SeeAlso: Alibaba Cloud, "Request syntax and signature method V3".
+    func aliyun(_ message: Message, _ now: Instant, nonce: String) -> ChannelRequest {
+        let variables = spec.pairs("variables").map {
+            "\"\($0.inJSON)\":\"\(fill($1, message) { $0 }.inJSON)\""
+        }
+        let names =
+            type == .aliyunCall
+            ? ["CalledNumber", "CalledShowNumber", "TtsCode", "TtsParam"]
+            : ["PhoneNumbers", "SignName", "TemplateCode", "TemplateParam"]
+        let values = [
+            message.address.recipient, spec.text("from"), spec.text("template_code"),
+            "{\(variables.joined(separator: ","))}",
+        ]
+        let query = ChannelRequest.query(Dictionary(uniqueKeysWithValues: zip(names, values)))
+        let (origin, emptyBody) = (Self.origin(of: url), Hashing.sha256([]).hexadecimal)
+        let path = url.count > origin.count ? String(url.dropFirst(origin.count)) : "/"
+        let headers: [(name: String, value: String)] = [
+            ("host", String(origin.split(separator: "/").last ?? "")),
+            ("x-acs-action", type == .aliyunCall ? "SingleCallByTts" : "SendSms"),
+            ("x-acs-content-sha256", emptyBody),
+            ("x-acs-date", Instant(unixSeconds: now.unixSeconds).description),
+            ("x-acs-signature-nonce", nonce), ("x-acs-version", "2017-05-25"),
+        ]
+        let signed = headers.map(\.name).joined(separator: ";")
+        let canonical = [
+            "POST", path, query, headers.map { "\($0):\($1)\n" }.joined(), signed, emptyBody,
+        ].joined(separator: "\n")
+        let signature = Hashing.hmacSHA256(
+            "ACS3-HMAC-SHA256\n\(Hashing.sha256(canonical.utf8Bytes).hexadecimal)".utf8Bytes,
+            key: secret.utf8Bytes
+        )
+        let words = [
+            "Credential=" + spec.text("user"), "SignedHeaders=" + signed,
+            "Signature=" + signature.hexadecimal,
+        ]
+        return ChannelRequest(
+            url: "\(origin)\(path)?\(query)",
+            headers: headers + [
+                ("Authorization", "ACS3-HMAC-SHA256 " + words.joined(separator: ","))
+            ]
+        )
+    }
+}
+
+extension [String: String] {
+    /// The same with an empty text for each of `names` that has none.
+    func completed(_ names: [String]) -> Self { merging(names.map { ($0, "") }) { own, _ in own } }
+}

@@ -1,0 +1,57 @@
+// What goes to a provider, and what comes back.
+
+internal import Documents
+internal import Sealing
+internal import Vocabulary
+
+/// An HTTP request, or a mail.
+package struct ChannelRequest: Sendable {
+    package var method = "POST"
+    package var url: String
+    package var headers: [(name: String, value: String)] = []
+    package var body: [UInt8] = []
+
+    static func json(_ url: String, _ body: Value) -> Self {
+        Self(
+            url: url,
+            headers: [("Content-Type", "application/json; charset=utf-8")],
+            body: JSON.bytes(body)
+        )
+    }
+
+    static func query(_ fields: [String: String]) -> String {
+        fields.filter { !$1.isEmpty }.sorted { $0.key < $1.key }.map { "\($0)=\($1.inURL)" }.joined(
+            separator: "&"
+        )
+    }
+
+    /// Basic with a user, Bearer without, nothing without a secret.
+    func authorized(by channel: Channel) -> Self {
+        guard !channel.secret.isEmpty else { return self }
+        var request = self
+        let basic = channel.spec["user"]?.string.map {
+            "Basic " + Base64.text("\($0):\(channel.secret)".utf8Bytes)
+        }
+        request.headers.append(("Authorization", basic ?? "Bearer \(channel.secret)"))
+        return request
+    }
+
+    /// As people read it.
+    package var text: String {
+        (["\(method) \(url)"] + headers.map { "\($0): \($1)" } + [
+            "", String(decoding: body, as: UTF8.self),
+        ]).joined(separator: "\n")
+    }
+}
+
+/// What a provider has answered.
+package struct ChannelAnswer: Sendable {
+    /// Of HTTP or SMTP, or the exit code of sendmail.
+    package let status: Int
+    package let body: String
+    let retryAfter: String?
+
+    package init(status: Int, body: String, retryAfter: String? = nil) {
+        (self.status, self.body, self.retryAfter) = (status, body, retryAfter)
+    }
+}

@@ -1,0 +1,111 @@
+// A message as a mail.
+
+internal import Sealing
+internal import Vocabulary
+
+/// Text and HTML side by side, and perhaps a file.
+///
+/// Whatever people wrote is encoded, so it can begin no header and end no part.
+///
+/// - SeeAlso: RFC 5322; RFC 2045, 2046, 2047 and 2231.
+struct MailText {
+    let message: Message
+    /// Empty: the mailer says it.
+    let from: String
+    let now: Instant
+    let sheet: [UInt8]?
+
+    var bytes: [UInt8] {
+        var document = message.document
+        if document.title == document.headline, !(document.text + document.code).isEmpty {
+            document.title = ""
+        }
+        let html = "<div style=\"white-space: pre-wrap\">\(Markup.html.text(of: document))</div>"
+        let words = Self.multipart(
+            "alternative",
+            [Self.part("plain", document.plainText), Self.part("html", html)]
+        )
+        let body =
+            document.attachment.isEmpty ? words : Self.multipart("mixed", [words, attachment])
+        return (headers + body + [""]).joined(separator: "\r\n").utf8Bytes
+    }
+
+    private var headers: [String] {
+        let domain = from.split(separator: "@").dropFirst().first ?? "rota.invalid"
+        var lines = from.isEmpty ? [] : ["From: \(from)"]
+        lines += [
+            "To: \(message.address.recipient.oneLine)",
+            "Subject: \(Self.encoded(message.document.headline))", "Date: \(date)",
+            "Message-ID: <\(message.id)@\(domain)>", "Auto-Submitted: auto-generated",
+            "MIME-Version: 1.0",
+        ]
+        if message.alert != nil {
+            lines += ["In-Reply-To", "References"].map { "\($0): <\(message.thread)@\(domain)>" }
+        }
+        return lines
+    }
+
+    private var date: String {
+        let day = CivilDate(daysSinceEpoch: now.unixSeconds / 86_400)
+        let month = "JanFebMarAprMayJunJulAugSepOctNovDec".dropFirst(3 * (day.month - 1)).prefix(3)
+        return "\(day.day) \(month) \(day.year) \(now.description.dropFirst(11).prefix(8)) +0000"
+    }
+
+    private var attachment: [String] {
+        let type =
+            sheet == nil
+            ? "text/csv; charset=utf-8"
+            : "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+        let safe = String(
+            message.document.attachment.oneLine.suffix(60).map { "/\\".contains($0) ? "_" : $0 }
+        )
+        let name =
+            safe.inURL == safe
+            ? "filename=\"\(safe)\"" : "filename*=UTF-8''\(safe.cut(to: 250).inURL)"
+        let file = sheet ?? message.document.csv
+        return [
+            "Content-Type: \(type)", "Content-Disposition: attachment; \(name)",
+            "Content-Transfer-Encoding: base64", "",
+        ]
+            + stride(from: 0, to: file.count, by: 57).map {
+                Base64.text(Array(file[$0...].prefix(57)))
+            }
+    }
+
+    /// Neither encoding ever writes `=_`, so no text is a boundary.
+    private static func multipart(_ kind: String, _ parts: [[String]]) -> [String] {
+        ["Content-Type: multipart/\(kind); boundary=\"=_\(kind)\"", ""]
+            + parts.flatMap { ["--=_\(kind)"] + $0 } + ["--=_\(kind)--"]
+    }
+
+    private static func part(_ kind: String, _ text: String) -> [String] {
+        var lines = [
+            "Content-Type: text/\(kind); charset=utf-8",
+            "Content-Transfer-Encoding: quoted-printable", "",
+        ]
+        for source in text.utf8Bytes.split(separator: 0x0A, omittingEmptySubsequences: false) {
+            var line = ""
+            for (index, byte) in source.enumerated() {
+                if line.utf8.count > 72 {
+                    lines.append(line + "=")
+                    line = ""
+                }
+                let isPlain =
+                    byte == 0x20
+                    ? index + 1 < source.count : (0x21...0x7E).contains(byte) && byte != 0x3D
+                line +=
+                    isPlain ? String(Unicode.Scalar(byte)) : "=" + [byte].hexadecimal.uppercased()
+            }
+            lines.append(line)
+        }
+        return lines
+    }
+
+    private static func encoded(_ line: String) -> String {
+        guard !line.allSatisfy(\.isASCII) || line.contains("=?") else { return line }
+        let scalars = Array(line.unicodeScalars)
+        return stride(from: 0, to: scalars.count, by: 9).map {
+            "=?UTF-8?B?\(Base64.text(scalars[$0...].prefix(9).flatMap(\.utf8)))?="
+        }.joined(separator: "\r\n ")
+    }
+}

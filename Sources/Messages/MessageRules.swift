@@ -1,0 +1,52 @@
+// The channels, templates and policies of the list.
+
+internal import Documents
+package import Sealing
+package import Vocabulary
+
+/// All that people have said about messages.
+package struct MessageRules: Sendable {
+    package static let kinds: [ObjectKind] = [.channel, .template, .policy]
+
+    package private(set) var channels: [ObjectKey: Channel] = [:]
+    /// By tenant.
+    package private(set) var policies: [String: [Policy]] = [:]
+    private var templates: [ObjectKey: Value] = [:]
+    private var sealed: [ObjectKey: String] = [:]
+
+    package init() {}
+
+    /// Takes in an object by its stored body.
+    package mutating func add(_ key: ObjectKey, body: Value, created: Instant = .epoch) {
+        guard let spec = body["spec"] else { return }
+        switch key.kind {
+        case .channel: (channels[key], sealed[key]) = (Channel(spec), body["sealed"]?.string)
+        case .policy:
+            policies[key.tenant, default: []].append(Policy(key.name, spec, created: created))
+        case _: templates[key] = spec
+        }
+    }
+
+    package func channel(_ name: String, in tenant: String) -> Channel? {
+        channels[ObjectKey(tenant: tenant, kind: .channel, name: name)]
+    }
+
+    /// The template that `use` names, or is.
+    package func template(_ use: Value, in tenant: String, language: String) -> MessageTemplate? {
+        let spec =
+            if let name = use.string {
+                templates[ObjectKey(tenant: tenant, kind: .template, name: name)]
+            } else { Optional(use) }
+        return spec.map { MessageTemplate($0, language: language) }
+    }
+
+    /// A channel with its sealed values in their places; `nil` if `vault` cannot open them.
+    package func opened(_ key: ObjectKey, by vault: Vault) -> Channel? {
+        guard var channel = channels[key], let text = sealed[key] else { return channels[key] }
+        guard let bytes = vault.open(text, for: key.description),
+            let values = try? JSON.parse(bytes).object
+        else { return nil }
+        channel.spec = channel.spec.with(values)
+        return channel
+    }
+}

@@ -1,0 +1,121 @@
+// The messages that a task or a caller asks for.
+
+internal import Documents
+package import Vocabulary
+
+/// Turns a ``MessageTask`` and the rows of its statement into messages.
+///
+/// Rows that agree in every column that the task names make one message, and are its table. So a
+/// task that names no column sends one table, and `to: "{{row.mail}}"` sends everybody his own
+/// rows.
+package struct Mailing {
+    /// Of one document as JSON; etcd takes no more than a few of these in one commit.
+    package static let byteLimit = 1 << 20
+
+    private let task: MessageTask
+    private let tenant: String
+    private let template: MessageTemplate
+    package let channel: Channel
+
+    /// - Throws: What `task` names and `rules` lack.
+    package init(
+        _ task: MessageTask,
+        in tenant: String,
+        rules: MessageRules
+    ) throws(TaskTemplate.Flaw) {
+        guard let channel = rules.channel(task.channel, in: tenant) else {
+            throw .init(detail: "there is no channel \(task.channel.plain); see rota channel list")
+        }
+        guard let template = rules.template(task.template, in: tenant, language: channel.language)
+        else {
+            throw .init(
+                detail:
+                    """
+                    there is no template \((task.template.string ?? "").plain); see rota \
+                    template list
+                    """
+            )
+        }
+        guard task.attachment == nil || channel.type.medium == .mail else {
+            throw .init(detail: "only mail takes files; leave attach out")
+        }
+        (self.task, self.tenant, self.channel, self.template) = (task, tenant, channel, template)
+    }
+
+    /// The messages for `table`, which is a header and rows, or empty.
+    ///
+    /// They are the same ones whenever `source` and `occasion` are; the task's `key` replaces the
+    /// occasion.
+    package func messages(
+        from source: String,
+        on occasion: String,
+        values: [String: String],
+        table: [[String]],
+        at now: Instant
+    ) throws(TaskTemplate.Flaw) -> [Message] {
+        let header = (table.first ?? []).map { MessageTask.rowPrefix + $0 }
+        let inText = template.names.filter { $0.hasPrefix(MessageTask.rowPrefix) }
+        let named = Set(
+            inText + task.texts.flatMap { (try? MessageTemplate.parse($0))?.names ?? [] }
+        ).filter { $0.hasPrefix(MessageTask.rowPrefix) }
+        if let unknown = named.subtracting(header).min() {
+            throw .init(
+                detail:
+                    """
+                    {{\(unknown)}} is no column; there are: \
+                    \((table.first ?? []).joined(separator: ", "))
+                    """
+            )
+        }
+        let columns = header.indices.filter { named.contains(header[$0]) }
+        var groups = Dictionary(grouping: table.dropFirst()) { row in columns.map { row[$0] } }
+        if columns.isEmpty, groups.isEmpty { groups[[]] = [] }
+        var messages: [Message] = []
+        for cells in columns.isEmpty
+            ? [[]] : table.dropFirst().map({ row in columns.map { row[$0] } })
+        {
+            guard let rows = groups.removeValue(forKey: cells) else { continue }
+            var values = values.merging(zip(columns.map { header[$0] }, cells)) { $1 }
+            values["rows"] = "\(rows.count)"
+            func fill(_ text: String) throws(TaskTemplate.Flaw) -> String {
+                try MessageTemplate.parse(text).filled(with: values)
+            }
+            var document = try template.document(values)
+            document.attachment = try fill(task.attachment ?? "")
+            let isPersonal =
+                !inText.isEmpty || !columns.isEmpty && [.sms, .call].contains(channel.type.medium)
+            if !isPersonal || task.attachment != nil { document.table = table.prefix(1) + rows }
+            guard JSON.bytes(document.value).count <= Self.byteLimit else {
+                throw .init(
+                    detail:
+                        """
+                        a message has more than \(SizeText.format(Self.byteLimit)); send fewer \
+                        rows, or a link
+                        """
+                )
+            }
+            let key = try task.key.map(fill).map { [$0] } ?? [occasion] + cells
+            for recipient in channel.recipients(try task.recipients.map(fill)) {
+                var message = Message(
+                    key: [source] + key,
+                    tenant: tenant,
+                    to: MessageAddress(channel: task.channel, recipient: recipient),
+                    document,
+                    at: now
+                )
+                (message.source, message.job, message.run) = (
+                    source, values["job"] ?? "", values["run"] ?? ""
+                )
+                message.isPrivate = task.isPrivate
+                messages.append(message)
+            }
+            guard messages.count <= ChannelQueue.limit else {
+                throw .init(
+                    detail: "these are more than \(ChannelQueue.limit) messages; select fewer rows"
+                )
+            }
+        }
+        var seen: Set<String> = []
+        return messages.filter { seen.insert($0.id).inserted }
+    }
+}

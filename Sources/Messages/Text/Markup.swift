@@ -1,0 +1,100 @@
+// A document in the language of one channel, cut to its size.
+
+internal import Vocabulary
+
+/// How a channel writes the parts of a document.
+struct Markup: Sendable {
+    var escape: @Sendable (String) -> String = { $0 }
+    var bold = ("", "")
+    var code = ("", "")
+    /// Takes an escaped label and an address.
+    var link: @Sendable (String, String) -> String = { "\($0): \($1)" }
+    var hasTables = false
+
+    static let plain = Self()
+    static let feishu = Self(escape: \.withoutMarkup)
+    static let slack = Self(escape: \.inSlack, link: { "<\($1.inSlack)|\($0)>" })
+    static let markdown = Self(
+        escape: \.withoutMarkup,
+        bold: ("**", "**"),
+        link: { "[\($0)](\($1))" }
+    )
+    static let telegram = Self(
+        escape: \.inXML,
+        bold: ("<b>", "</b>"),
+        code: ("<pre>", "</pre>"),
+        link: { "<a href=\"\($1.inXML)\">\($0)</a>" }
+    )
+
+    static var html: Self {
+        var markup = telegram
+        markup.hasTables = true
+        return markup
+    }
+
+    /// `document` in at most `limit` bytes.
+    ///
+    /// It is cut before it is escaped, so no escape is halved.
+    func text(of document: MessageDocument, limit: Int = .max) -> String {
+        var document = document
+        while true {
+            let text = whole(document)
+            guard text.utf8.count > limit, document.shorten() else { return text }
+        }
+    }
+
+    private func whole(_ document: MessageDocument) -> String {
+        var lines = [wrap(document.title.oneLine, in: bold), escape(document.text)]
+        lines += document.fields.map { escape("\($0.name): \($0.value)") }
+        if document.attachment.isEmpty { lines.append(table(document.table)) }
+        lines.append(wrap(document.code, in: code))
+        lines += document.webLinks.map { link(escape($0.name.oneLine), $0.value) }
+        return lines.filter { !$0.isEmpty }.joined(separator: "\n")
+    }
+
+    private func wrap(_ text: String, in marks: (String, String)) -> String {
+        text.isEmpty ? "" : marks.0 + escape(text) + marks.1
+    }
+
+    private func table(_ rows: [[String]]) -> String {
+        guard hasTables, !rows.isEmpty else {
+            return wrap(
+                rows.map { $0.map(\.oneLine).joined(separator: " | ") }.joined(separator: "\n"),
+                in: code
+            )
+        }
+        let lines = rows.enumerated().map { index, row in
+            let tag = index == 0 ? "th" : "td"
+            return "<tr>" + row.map { "<\(tag)>\(escape($0))</\(tag)>" }.joined() + "</tr>"
+        }
+        return #"<table border="1" cellpadding="4" cellspacing="0">"# + lines.joined() + "</table>"
+    }
+}
+
+extension MessageDocument {
+    /// The links that lead to a page, and so run no script.
+    var webLinks: [Pair] {
+        links.filter { $0.value.hasPrefix("https://") || $0.value.hasPrefix("http://") }.map {
+            Pair($0.name, $0.value.inLink)
+        }
+    }
+
+    /// The people whose names can stand in a mention.
+    var mentions: [String] {
+        people.filter {
+            !$0.isEmpty && $0.count <= 64
+                && $0.allSatisfy {
+                    $0.isASCII && ($0.isLetter || $0.isNumber || "+-_.".contains($0))
+                }
+        }
+    }
+
+    /// Without any markup.
+    package var plainText: String { Markup.plain.text(of: self) }
+
+    /// The table as a file; Excel needs the mark at its beginning to read UTF-8.
+    var csv: [UInt8] {
+        ("\u{FEFF}" + table.map { $0.map(\.inCSV).joined(separator: ",") + "\r\n" }.joined())
+            .utf8Bytes
+    }
+}

@@ -1,0 +1,52 @@
+// Documents with places for values.
+
+package import Vocabulary
+
+/// The spec of a template: the parts of a document, perhaps in several `languages`.
+package struct MessageTemplate: Sendable {
+    /// What an alert has, besides the names of ``TaskTemplate``.
+    package static let alertNames = [
+        "state", "kind", "subject", "reason", "since", "count", "owner", "incident",
+    ]
+
+    private let spec: Value
+
+    /// Parts that `language` has no words for are taken as they are.
+    package init(_ spec: Value, language: String) {
+        self.spec = spec.with(spec["languages"]?[language]?.object ?? [:]).with(["languages": .null]
+        )
+    }
+
+    /// Reads one text of a template.
+    package static func parse(_ text: String) throws(TaskTemplate.Flaw) -> TaskTemplate {
+        try TaskTemplate(text, knowing: alertNames + MessageTask.names)
+    }
+
+    /// The names of the values that it asks for.
+    package var names: [String] { spec.allTexts.flatMap { (try? Self.parse($0))?.names ?? [] } }
+
+    /// The document for `values`; a field whose text comes out empty is left out.
+    ///
+    /// - Throws: What has no value.
+    package func document(_ values: [String: String]) throws(TaskTemplate.Flaw) -> MessageDocument {
+        func fill(_ text: String) throws(TaskTemplate.Flaw) -> String {
+            try Self.parse(text).filled(with: values)
+        }
+        var document = MessageDocument(
+            title: try fill(spec.text("title")),
+            text: try fill(spec.text("text"))
+        )
+        document.code = try fill(spec.text("code"))
+        document.people = try spec.texts("people").map(fill)
+        for (name, text) in spec.pairs("fields") {
+            document.fields.append(.init(name, try fill(text)))
+        }
+        document.fields.removeAll(where: \.value.isEmpty)
+        for (name, text) in spec.pairs("links") {
+            document.links.append(
+                .init(name, try Self.parse(text).filled(with: values, escape: \.inURL))
+            )
+        }
+        return document
+    }
+}

@@ -1,0 +1,61 @@
+// Where messages, incidents and silences stand in the ledger.
+
+internal import Documents
+package import LockLease
+package import Messages
+package import Vocabulary
+
+/// Keys and writes.
+///
+/// All are one store's own: a restored backup must not send anything again.
+///
+/// A space ends a tenant's name, which may have slashes in it.
+package enum MessageKeys {
+    /// Who is the courier, and how far it has read the events.
+    package static let courier = "local/courier"
+    /// The ids that the courier has not seen yet, that it has to send, and that it is to take back.
+    package static let inbox = "local/inbox/"
+    package static let outbox = "local/outbox/"
+    package static let withdrawal = " withdrawn"
+    package static let incidents = "local/incident/"
+    package static let silences = "local/silence/"
+
+    static func prefix(_ id: String) -> String { "local/message/\(id)/" }
+    static func state(_ id: String) -> String { prefix(id) + "state" }
+    static func document(_ id: String) -> String { prefix(id) + "document" }
+    static func log(of tenant: String) -> String { "local/messages/\(tenant) " }
+
+    /// A new message, and its line in the log, which has the newest first.
+    package static func writes(adding message: Message, keep: Duration?) -> [LedgerWrite] {
+        let line =
+            log(of: message.tenant) + (Int64.max - message.created.unixMilliseconds).ledgerKey
+            + "-\(message.id)"
+        let end = message.created.advanced(by: keep ?? Channel.sendmail.keep)
+        return [
+            .put(state(message.id), JSON.bytes(message.value)),
+            .put(document(message.id), JSON.bytes(message.document.value)),
+            .put(line + ".", Array(message.id.utf8)), .expire(prefix(message.id), at: end),
+            .expire(line, at: end),
+        ]
+    }
+
+    /// A message as it stands now.
+    package static func writes(changing message: Message) -> [LedgerWrite] {
+        let gone =
+            message.state.isFinal
+            ? [outbox + message.id] + (message.isPrivate ? [document(message.id)] : []) : []
+        return [.put(state(message.id), JSON.bytes(message.value))] + gone.map { .remove($0) }
+    }
+
+    package static func write(
+        _ attempt: Attempt,
+        of message: Message,
+        by node: NodeName,
+        at now: Instant
+    ) -> LedgerWrite {
+        .put(
+            prefix(message.id) + "try/" + now.unixMilliseconds.ledgerKey,
+            JSON.bytes(attempt.value.with(["at": .of(now), "node": .string(node.text)]))
+        )
+    }
+}

@@ -1,0 +1,173 @@
+// Handing messages to the courier, and reading what has become of them.
+
+internal import Manifests
+internal import Documents
+package import LockLease
+package import Messages
+package import Vocabulary
+
+/// The messages in the store.
+///
+/// Once one is posted, only the courier changes it.
+package struct MessageLog: Sendable {
+    private let store: any LeaseStore
+    private var ledger: Ledger { Ledger(store) }
+
+    package init(_ store: any LeaseStore) { self.store = store }
+
+    /// Stores those of `messages` that are not there yet; after a failure, call it again with the
+    /// same.
+    ///
+    /// One that an earlier run has certainly not got sent begins anew.
+    package func post(_ messages: [Message], keep: Duration) async throws(Problem) {
+        // A commit has at most ten expectations, and room for one large document.
+        let step = messages.contains { JSON.bytes($0.document.value).count > 100_000 } ? 1 : 10
+        for start in stride(from: 0, to: messages.count, by: step) where !Task.isCancelled {
+            let part = messages[start...].prefix(step)
+            try await Ledger.retrying { () async throws(Problem) in
+                let stored = try await ledger.values(part.map { MessageKeys.state($0.id) })
+                var writes: [LedgerWrite] = []
+                for message in part {
+                    let old = stored[MessageKeys.state(message.id)]
+                    if let old = old.map({ Message($0, document: .null) }),
+                        old.run == message.run
+                            || ![.refused, .expired, .withdrawn].contains(old.state)
+                    {
+                        continue
+                    }
+                    writes.append(
+                        .expect(MessageKeys.state(message.id), old.map { JSON.bytes($0) })
+                    )
+                    writes +=
+                        MessageKeys.writes(adding: message, keep: keep).prefix(
+                            old == nil ? .max : 2
+                        ) + [.put(MessageKeys.inbox + message.id, [1])]
+                }
+                if !writes.isEmpty { try await ledger.post(writes) }
+            }
+        }
+    }
+
+    /// Asks the courier to drop those of `ids` that it has not begun to send.
+    package func withdraw(_ ids: [String]) async throws(Problem) {
+        for start in stride(from: 0, to: ids.count, by: 250) {
+            try await ledger.post(
+                ids[start...].prefix(250).map {
+                    .put(MessageKeys.inbox + $0 + MessageKeys.withdrawal, [1])
+                }
+            )
+        }
+    }
+
+    /// Those of `ids` that are kept, in the same order.
+    package func messages(
+        _ ids: [String],
+        withDocuments: Bool = false
+    ) async throws(Problem) -> [Message] {
+        var found: [Message] = []
+        let step = withDocuments ? 10 : 100
+        for start in stride(from: 0, to: ids.count, by: step) {
+            let part = ids[start...].prefix(step)
+            let values = try await ledger.values(
+                part.map(MessageKeys.state) + (withDocuments ? part.map(MessageKeys.document) : [])
+            )
+            found += part.compactMap { id in
+                values[MessageKeys.state(id)].map {
+                    Message($0, document: values[MessageKeys.document(id)] ?? .null)
+                }
+            }
+        }
+        return found
+    }
+
+    /// Returns once every one of `ids` is sent or given up, or after about `limit`.
+    package func wait(
+        for ids: [String],
+        limit: Duration = .seconds(Int32.max)
+    ) async throws(Problem) {
+        var (rest, waited) = (ids[...], Duration.zero)
+        while !rest.isEmpty, waited < limit, !Task.isCancelled {
+            if try await messages(Array(rest.prefix(50))).allSatisfy(\.state.isFinal) {
+                rest = rest.dropFirst(50)
+                continue
+            }
+            let pause = min(.seconds(2), .milliseconds(50) + waited / 10)
+            try? await Task.sleep(for: pause)
+            waited += pause
+        }
+    }
+
+    /// A message with its text, every try and its receipt; a table shows only how long it is.
+    package func entry(_ id: String, in tenant: String) async throws(Problem) -> Value? {
+        guard id.allSatisfy(\.isHexDigit) else { return nil }
+        let parts = try await ledger.values(under: MessageKeys.prefix(id))
+        let part = { name in parts.first { $0.name == name }?.value ?? .null }
+        guard part("state").text("tenant") == tenant else { return nil }
+        var document = MessageDocument(part("state")["private"] == true ? .null : part("document"))
+        let rows = exchange(&document.table, with: []).dropFirst().count
+        return part("state").with([
+            "title": .string(document.title), "document": document.value, "rows": .of(rows),
+            "attempts": .array(parts.filter { $0.name.hasPrefix("try/") }.map(\.value)),
+            "receipt": part("receipt"),
+        ])
+    }
+
+    /// The entries of `tenant` that are wanted, newest first.
+    ///
+    /// A page looks at no more than a thousand.
+    package func page(
+        of tenant: String,
+        after cursor: String?,
+        limit: Int,
+        where isWanted: (Value) -> Bool
+    ) async throws(Problem) -> (items: [Value], next: String?) {
+        let prefix = MessageKeys.log(of: tenant)
+        var range = LedgerRange(under: prefix)
+        range.after += cursor ?? ""
+        let lines: [LedgerEntry]
+        do throws(StoreError) { lines = try await store.ledger(in: range, limit: 1_001) } catch {
+            throw Problem(error)
+        }
+        var items: [Value] = []
+        for (index, line) in lines.enumerated() {
+            if items.count == limit || index == 1_000 {
+                return (items, String(lines[index - 1].key.dropFirst(prefix.count)))
+            }
+            if let entry = try await entry(String(decoding: line.value, as: UTF8.self), in: tenant),
+                isWanted(entry)
+            {
+                items.append(entry)
+            }
+        }
+        return (items, nil)
+    }
+
+    /// Notes what a provider has said of the delivery; steps on the way, which may come late, are
+    /// left out.
+    package func note(receipt status: String, of id: String, at now: Instant) async throws(Problem)
+    {
+        guard
+            !["queued", "sending", "sent", "initiated", "ringing", "in-progress"].contains(status),
+            try await !messages([id]).isEmpty
+        else { return }
+        try await ledger.post([
+            .put(
+                MessageKeys.prefix(id) + "receipt",
+                JSON.bytes(["status": .string(status.cut(to: 60).plain), "at": .of(now)])
+            )
+        ])
+    }
+
+    /// Of one tenant, or of all.
+    package func incidents(in tenant: String?) async throws(Problem) -> [Incident] {
+        try await ledger.values(under: MessageKeys.incidents).compactMap { Incident($0.value) }
+            .filter { tenant == nil || $0.topic.tenant == tenant }
+    }
+
+    /// Of all tenants.
+    package func silences(at now: Instant) async throws(Problem) -> [Silence] {
+        try await ledger.values(under: MessageKeys.silences).map { Silence($0.value) }.filter {
+            $0.until > now
+        }
+    }
+}

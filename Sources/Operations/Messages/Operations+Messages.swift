@@ -1,0 +1,191 @@
+// Writing to people, and asking for quiet.
+
+internal import Documents
+internal import JobList
+internal import LockLease
+internal import Manifests
+package import Messages
+package import Vocabulary
+
+extension Operations {
+    package var messages: MessageLog { MessageLog(store) }
+
+    /// With all that is committed by now.
+    func messageRules(_ caller: Caller) async throws(Problem) -> MessageRules {
+        try await editor.catchUp()
+        return try await editor.replica.messageRules(of: caller.tenant)
+    }
+
+    /// Has what `request` says sent, once for each `key` while the log keeps it; answers the ids.
+    package func send(
+        _ request: Value,
+        key: String?,
+        isTest: Bool = false,
+        as caller: Caller
+    ) async throws(Problem) -> [String] {
+        try caller.demand(.sendMessage)
+        let (task, values) = try MessageTaskForm.request(request)
+        let rules = try await messageRules(caller)
+        let mailing: Mailing
+        var made: [Message]
+        do throws(TaskTemplate.Flaw) {
+            mailing = try Mailing(task, in: caller.tenant, rules: rules)
+            made = try mailing.messages(
+                from: caller.name,
+                on: key ?? RequestID.random.text,
+                values: values.merging(["tenant": caller.tenant]) { $1 },
+                table: [],
+                at: clock.now
+            )
+        } catch { throw Problem(.fieldInvalid, "Nothing was sent: \(error.detail).") }
+        for index in made.indices {
+            if let flaw = mailing.channel.flaw(ofRecipient: made[index].address.recipient) {
+                throw .field("to", flaw)
+            }
+            made[index].isTest = isTest
+        }
+        try await messages.post(made, keep: mailing.channel.keep)
+        return made.map(\.id)
+    }
+
+    /// What the template `name` would have said of a run.
+    package func preview(
+        _ name: String,
+        of id: RunID,
+        language: String,
+        as caller: Caller
+    ) async throws(Problem) -> MessageDocument {
+        _ = try await editor.record(ObjectKey(tenant: caller.tenant, kind: .template, name: name))
+        let run = try await run(id, of: caller)
+        let incident = Incident(
+            run.topic(run.state == .lost ? .lost : .failed),
+            since: run.finishedAt ?? run.claimedAt,
+            reason: run.reason,
+            run: run,
+            job: await editor.replica.spec(of: run.key.job)
+        )
+        return AlertWords(language: language).document(
+            of: incident,
+            by: try await messageRules(caller).template(
+                .string(name),
+                in: caller.tenant,
+                language: language
+            )
+        )
+    }
+
+    /// Stops the reminders and the escalation of one incident for `time`.
+    package func acknowledge(
+        _ id: String,
+        for time: Duration,
+        reason: String,
+        as caller: Caller
+    ) async throws(Problem) -> Value {
+        try caller.demand(.silenceIncidents)
+        guard try await messages.incidents(in: caller.tenant).contains(where: { $0.id == id })
+        else {
+            throw Problem(
+                .notFound,
+                "No incident \(id.cut(to: 40).plain) is open.",
+                hint: "rota incident list"
+            )
+        }
+        return try await addSilence(
+            ["incident": .string(id)],
+            time,
+            reason,
+            audit("incident.ack", id, by: caller),
+            caller
+        )
+    }
+
+    /// Tells nothing new of the jobs or members that fit `subject` for `time`.
+    package func silence(
+        _ subject: String,
+        for time: Duration,
+        reason: String,
+        as caller: Caller
+    ) async throws(Problem) -> Value {
+        try caller.demand(.silenceIncidents)
+        guard (1...200).contains(subject.utf8.count), !subject.dropLast().contains("*") else {
+            throw .field("subject", "write a job or node, or how their names begin and then *")
+        }
+        return try await addSilence(
+            ["subject": .string(subject)],
+            time,
+            reason,
+            audit("silence.create", subject, by: caller),
+            caller
+        )
+    }
+
+    private func addSilence(
+        _ about: Value,
+        _ time: Duration,
+        _ reason: String,
+        _ entry: [LedgerWrite],
+        _ caller: Caller
+    ) async throws(Problem) -> Value {
+        guard (.seconds(1) ... .seconds(90 * 86_400)).contains(time) else {
+            throw .field("for", "write a duration from 1s to 90d")
+        }
+        let (id, until) = (String(RequestID.random.text.suffix(10)), clock.now.advanced(by: time))
+        let silence = about.with([
+            "id": .string(id), "tenant": .string(caller.tenant), "until": .of(until),
+            "by": .string(caller.name), "reason": .string(reason.cut(to: 500)),
+        ])
+        try await Ledger(store).post(
+            entry + [
+                .put(MessageKeys.silences + id + ".", JSON.bytes(silence)),
+                .expire(MessageKeys.silences + id, at: until),
+            ]
+        )
+        return silence
+    }
+
+    package func endSilence(_ id: String, as caller: Caller) async throws(Problem) -> Value {
+        try caller.demand(.silenceIncidents)
+        guard
+            let silence = try await messages.silences(at: clock.now).map(\.value).first(where: {
+                $0.text("id") == id && $0.text("tenant") == caller.tenant
+            })
+        else {
+            throw Problem(
+                .notFound,
+                "There is no silence \(id.cut(to: 40).plain).",
+                hint: "rota silence list"
+            )
+        }
+        try await Ledger(store).post(
+            audit("silence.delete", id, by: caller) + [.remove(MessageKeys.silences + id + ".")]
+        )
+        return silence
+    }
+
+    /// What today's policies would have sent about the newest 20,000 runs since `start`.
+    package func simulatePolicies(
+        since start: Instant,
+        as caller: Caller
+    ) async throws(Problem) -> PolicySimulation {
+        var filter = RunFilter()
+        (filter.tenant, filter.from, filter.limit) = (caller.tenant, start, 1_000)
+        var (runs, jobs): ([RunRecord], [UID: JobSpec]) = ([], [:])
+        repeat {
+            let page = try await ask { [filter] store async throws(StoreError) in
+                try await store.runs(filter)
+            }
+            runs += page
+            filter.before = page.last?.id
+        } while filter.before != nil && runs.count < 20_000
+        for job in Set(runs.filter { !$0.state.wentWell }.map(\.key.job)) {
+            jobs[job] = await editor.replica.spec(of: job)
+        }
+        return PolicySimulation(
+            try await messageRules(caller),
+            runs: runs,
+            jobs: jobs,
+            until: clock.now,
+            offset: editor.zones.offset
+        )
+    }
+}

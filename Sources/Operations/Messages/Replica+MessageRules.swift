@@ -1,0 +1,49 @@
+// The rules about messages, from a copy of the list.
+
+package import CronEval
+internal import Documents
+package import JobList
+internal import Manifests
+package import Messages
+package import Vocabulary
+
+extension Replica {
+    /// Of one tenant, or of all.
+    package nonisolated func messageRules(of tenant: String?) async throws(Problem) -> MessageRules
+    {
+        var rules = MessageRules()
+        for kind in MessageRules.kinds {
+            do throws(ReplicaError) {
+                var last: ObjectKey?
+                while case let page = try await records(
+                    kind: kind,
+                    tenant: tenant,
+                    after: last,
+                    limit: 500
+                ), !page.isEmpty {
+                    for record in page {
+                        rules.add(
+                            record.key,
+                            body: (try? JSON.parse(record.body)) ?? .null,
+                            created: record.createdAt
+                        )
+                    }
+                    last = page.last?.key
+                }
+            } catch { throw Problem(.unavailable, "The list cannot be read: \(error)") }
+        }
+        return rules
+    }
+
+    /// What the job `uid` says; `nil` if it is gone.
+    package nonisolated func spec(of uid: UID) async -> JobSpec? {
+        (try? await record(uid: uid)).flatMap { JobDocument.salvage($0.body)?.job.spec }
+    }
+}
+
+extension ZoneCatalog {
+    /// For quiet hours; UTC where this host lacks the zone.
+    package func offset(of name: String, at instant: Instant) -> Int {
+        rules(named: name)?.offsetInSeconds(at: instant) ?? 0
+    }
+}

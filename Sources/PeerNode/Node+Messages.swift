@@ -1,0 +1,51 @@
+// This node as the courier's host, and the messages of its runs.
+
+internal import Courier
+internal import Gossip
+internal import LockLease
+internal import MemberAPI
+internal import Membership
+internal import Messages
+internal import Runner
+internal import Sealing
+internal import Synchronization
+internal import Vocabulary
+
+extension NodeParts: CourierHost {
+    var name: NodeName { settings.member.name }
+    var vault: Vault { keys.keys.ring.vault }
+    var members: [Member] { gossip.members }
+
+    func deliver(_ delivery: Delivery) async -> Attempt { await runner.deliver(delivery) }
+
+    func output(of run: RunRecord, limit: Int) async -> String {
+        await origin.output(of: run, limit: limit)
+    }
+
+    /// Has the messages of a run sent, and tells the runner what has become of them.
+    func send(_ messages: MessageOrder, of order: RunOrder) {
+        guard case .message(let task) = order.spec.task else { return }
+        let sending = Task {
+            let (isSent, words) = await RunMessages(self).send(
+                task,
+                of: order.name,
+                order.grant.key,
+                values: messages.values,
+                table: messages.table
+            )
+            await runner.settle(messages.run, CallbackOutcome(succeeded: isSent, message: words))
+        }
+        mailings.byRun.withLock { $0[messages.run] = sending }
+    }
+}
+
+/// The runs whose messages are waited for.
+final class Mailings: Sendable {
+    let byRun = Mutex<[RunID: Task<Void, Never>]>([:])
+
+    /// What a killed run has not sent stays unsent; that of a lost one goes out all the same.
+    func ended(_ report: RunReport) {
+        let sending = byRun.withLock { $0.removeValue(forKey: report.run) }
+        if report.state != .lost { sending?.cancel() }
+    }
+}

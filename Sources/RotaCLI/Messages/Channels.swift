@@ -1,0 +1,164 @@
+// Channels, templates and policies.
+
+internal import CommandTable
+internal import Vocabulary
+
+/// Commands about where messages go, and who hears what.
+enum Channels {
+    static func add(_ session: Session) async throws(Failure) -> ExitCode {
+        let (given, name) = (session.invocation, session.invocation.argument("NAME") ?? "")
+        var spec: [String: Value] = [:]
+        for field in ["type", "url", "secret", "user", "from", "language"] {
+            spec[field] = given.text(field).map(Value.string)
+        }
+        if given.flag("to") { spec["to"] = .of(given.texts("to")) }
+        var items: [Value] = [["kind": "channel", "name": .string(name), "spec": .object(spec)]]
+        do throws(Failure) {
+            let plan = try await session.api.change(
+                "POST",
+                "/v1/apply",
+                [("dry_run", "1")],
+                body: ["items": .array(items)]
+            )
+            if ApplyAnswer(plan.object).count(of: "update") > 0 {
+                try session.confirm("Replace channel/\(name)")
+            }
+        } catch { throw error.naming(items) }
+        if try await session.api.list("/v1/policies").isEmpty {
+            if (try? session.confirm("Tell \(name) when a job fails, is lost or does not start"))
+                != nil
+            {
+                var policy: [String: Value] = [
+                    "when": ["failed", "lost", "not-started"], "channel": .string(name),
+                ]
+                if given.text("type")?.hasSuffix("mail") == true, !given.flag("to") {
+                    policy["to"] = "{{owner}}"
+                    session.note("Without --to, alerts go to each job's owner.")
+                }
+                items.append(["kind": "policy", "name": .string(name), "spec": .object(policy)])
+            } else {
+                session.note("No policy sends alerts there. For one: the same with --yes")
+            }
+        }
+        return try await apply(items, next: "Try it: rota channel test \(name)", session)
+    }
+
+    /// The ping is a job, so it stops whenever jobs do, for whatever reason.
+    static func watchdog(_ session: Session) async throws(Failure) -> ExitCode {
+        let every = DurationText.format(session.invocation.duration("every") ?? .seconds(60))
+        let spec: Value = [
+            "description": "Tells an outside watcher that jobs still run",
+            "schedule": .string("@every \(every)"),
+            "http": ["url": .of(session.invocation.argument("URL"))], "timeout": "20s",
+            "misfire": "skip",
+        ]
+        return try await apply(
+            [["kind": "job", "name": "rota/watchdog", "spec": spec]],
+            next: "See its pings: rota job show rota/watchdog",
+            session
+        )
+    }
+
+    private static func apply(
+        _ items: [Value],
+        next: String,
+        _ session: Session
+    ) async throws(Failure) -> ExitCode {
+        let (answer, revision) = try await session.api.change(
+            "POST",
+            "/v1/apply",
+            body: ["items": .array(items)]
+        )
+        let titles = items.map(OutputFormat.title)
+        session.report(
+            titles.joined(separator: " and ") + " saved",
+            revision: revision,
+            object: answer,
+            as: titles
+        )
+        session.note(next)
+        return .done
+    }
+
+    static func list(_ session: Session) async throws(Failure) -> ExitCode {
+        try await list("channels", ["type", "to", "url"], next: "rota channel add --help", session)
+    }
+    static func listTemplates(_ session: Session) async throws(Failure) -> ExitCode {
+        try await list("templates", ["title"], next: "rota apply -f FILE", session)
+    }
+    static func listPolicies(_ session: Session) async throws(Failure) -> ExitCode {
+        try await list(
+            "policies",
+            ["channel", "jobs", "when"],
+            next: "rota channel add --help",
+            session
+        )
+    }
+
+    private static func list(
+        _ plural: String,
+        _ fields: [String],
+        next: String,
+        _ session: Session
+    ) async throws(Failure) -> ExitCode {
+        session.print(
+            try await session.api.list("/v1/\(plural)"),
+            as: OutputFormat.title,
+            under: ["NAME"] + fields.map { $0.uppercased() },
+            orSay: "There are no \(plural). Add one: \(next)"
+        ) { object in
+            [object.text("name")]
+                + fields.map { object["spec"]?[$0]?.allTexts.joined(separator: ", ") ?? "" }
+        }
+        return .done
+    }
+
+    /// The command that deletes one of `kind`.
+    static func remove(_ kind: String) -> @Sendable (Session) async throws(Failure) -> ExitCode {
+        { session async throws(Failure) in
+            try await session.delete(kind, session.invocation.argument("NAME") ?? "")
+        }
+    }
+
+    static func preview(_ session: Session) async throws(Failure) -> ExitCode {
+        let (given, name) = (session.invocation, session.invocation.argument("NAME") ?? "")
+        let answer = try await session.api.get(
+            "/v1/templates/\(name.percentEncoded)/preview",
+            [("run", given.run), ("language", given.text("language") ?? "en")]
+        )
+        session.print(
+            session.settings.format.text(of: answer, as: ["template/\(name)"])
+                ?? answer.text("text").lines(behind: "")
+        )
+        return .done
+    }
+
+    static func simulate(_ session: Session) async throws(Failure) -> ExitCode {
+        let answer = try await session.api.get(
+            "/v1/policies:simulate",
+            [
+                (
+                    "since",
+                    DurationText.format(
+                        session.invocation.duration("since") ?? .seconds(7 * 86_400)
+                    )
+                )
+            ]
+        )
+        session.print(
+            answer["items"]?.array ?? [],
+            as: OutputFormat.titles("channel", by: "channel"),
+            under: ["CHANNEL", "ALERTS", "MESSAGES"],
+            orSay: "0 messages would have been sent."
+        ) { line in
+            [line.text("channel")] + ["alerts", "messages"].map { "\(line[$0]?.integer ?? 0)" }
+        }
+        session.note(
+            """
+            By the failures and losses among \
+            \(Int(answer["runs"]?.integer ?? 0).counted("run")), if nobody had acknowledged.
+            """
+        )
+        return .done
+    }
+}

@@ -1,0 +1,23 @@
+// What a keeper does for messages.
+
+internal import Vocabulary
+
+extension RunKeeper {
+    var sender: Sender {
+        Sender(host: host, loop: loop) { [weak self] process, isRunning in
+            self?.assumeIsolated {
+                if isRunning { $0.mailers.insert(process) } else { $0.mailers.remove(process) }
+            }
+        }
+    }
+
+    /// The runs that wait for their messages.
+    var messageOrders: [MessageOrder] {
+        runs.values.compactMap { ($0.task as? MessageExecutor)?.waiting }
+    }
+
+    /// The node says what has become of the messages of `run`.
+    func settle(_ run: RunID, _ outcome: CallbackOutcome) {
+        (runs[run]?.task as? MessageExecutor)?.settle(outcome)
+    }
+}

@@ -1,0 +1,45 @@
+// Secrets that stand in the list, and that only members can read.
+
+/// Seals with the newest of a cluster's keys, and opens with any.
+package struct Vault: Sendable {
+    private let keys: [SecretKey]
+
+    package init(_ used: SecretKey, others: [SecretKey] = []) {
+        keys = ([used] + others).map { Hashing.derive($0, purpose: "rota vault") }
+    }
+
+    /// `plain` as text that opens only for the same `place`.
+    package func seal(_ plain: [UInt8], for place: String) -> String {
+        let nonce = SecureRandom.bytes(Sealer.nonceLength)
+        return Base64.text(
+            nonce + Sealer.seal(plain, nonce: nonce, additional: Array(place.utf8), key: keys[0])
+        )
+    }
+
+    /// `nil`: sealed by another cluster or for another place, or changed since.
+    package func open(_ text: String, for place: String) -> [UInt8]? {
+        guard let bytes = Base64.bytes(text), bytes.count > Sealer.nonceLength else { return nil }
+        let nonce = Array(bytes.prefix(Sealer.nonceLength))
+        return keys.lazy.compactMap {
+            Sealer.open(
+                bytes.dropFirst(nonce.count),
+                nonce: nonce,
+                additional: Array(place.utf8),
+                key: $0
+            )
+        }.first
+    }
+
+    /// A word for an address, which only members can make of `subject`.
+    package func token(for subject: String) -> String { Self.token(subject, keys[0]) }
+
+    package func isToken(_ text: String, for subject: String) -> Bool {
+        keys.contains { Hashing.areEqual(Array(text.utf8), Array(Self.token(subject, $0).utf8)) }
+    }
+
+    private static func token(_ subject: String, _ key: SecretKey) -> String {
+        Base64.urlText(
+            Hashing.mix(Array(subject.utf8), with: Hashing.derive(key, purpose: "tokens"))
+        )
+    }
+}

@@ -1,0 +1,61 @@
+// A table as a file for Excel, by libxlsxwriter.
+
+internal import CXLSXWriter
+internal import Glibc
+
+/// Writes Office Open XML workbooks.
+package enum Spreadsheet {
+    /// Why there is no file, in the library's words.
+    package struct Failure: Error, CustomStringConvertible {
+        package let description: String
+    }
+
+    /// One sheet with `rows`, the first as its header.
+    ///
+    /// Every cell is text, so none is computed.
+    ///
+    /// - Throws: For a cell of more than 32,767 characters, or without room for temporary files.
+    package static func bytes(of rows: [[String]]) throws(Failure) -> [UInt8] {
+        // Release 1.1.4 writes only to a path; this file has no name that others could open.
+        guard let file = unsafe tmpfile() else {
+            throw Failure(description: "no temporary file can be made")
+        }
+        defer { unsafe fclose(file) }
+        guard let book = unsafe workbook_new("/proc/self/fd/\(fileno(file))") else {
+            preconditionFailure("out of memory")
+        }
+        let sheet = unsafe workbook_add_worksheet(book, nil)
+        let bold = unsafe workbook_add_format(book)
+        unsafe format_set_bold(bold)
+        unsafe worksheet_freeze_panes(sheet, 1, 0)
+        unsafe worksheet_set_column(
+            sheet,
+            0,
+            lxw_col_t(clamping: (rows.first?.count ?? 1) - 1),
+            20,
+            nil
+        )
+        var code = LXW_NO_ERROR
+        for (row, cells) in rows.enumerated() {
+            for (column, text) in cells.enumerated() where code == LXW_NO_ERROR {
+                code = unsafe worksheet_write_string(
+                    sheet,
+                    lxw_row_t(row),
+                    lxw_col_t(clamping: column),
+                    text,
+                    row == 0 ? bold : nil
+                )
+            }
+        }
+        if let failure = [code, unsafe workbook_close(book)].first(where: { $0 != LXW_NO_ERROR }) {
+            throw Failure(description: unsafe String(cString: lxw_strerror(failure)))
+        }
+        unsafe fseek(file, 0, SEEK_END)
+        var bytes = [UInt8](repeating: 0, count: unsafe ftell(file))
+        unsafe rewind(file)
+        guard unsafe fread(&bytes, 1, bytes.count, file) == bytes.count else {
+            throw Failure(description: "its file cannot be read")
+        }
+        return bytes
+    }
+}

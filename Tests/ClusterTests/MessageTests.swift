@@ -1,0 +1,43 @@
+import Foundation
+import TestSupport
+import Testing
+
+/// The whole way once; `make test-messages` has the providers.
+@Suite struct `Messages of a cluster` {
+    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    func `tell of a failure and its end, and keep their secrets`() async throws {
+        let cluster = try await TestCluster(nodes: 2)
+        defer { cluster.end() }
+        // Any server will do that answers 200.
+        let server = try #require(cluster.members["m1"]?.http)
+        try cluster.write(
+            """
+            - kind: channel
+              name: ops
+              spec: {type: http, method: GET, url: '\(server)/healthz?hunter2={{id}}'}
+            - {kind: policy, name: ops, spec: {when: failed, channel: ops, group: 0s}}
+            - {name: backup, spec: {shell: 'test -e \(cluster.path("disk"))'}}
+            - {name: greet, spec: {message: {channel: ops, template: {title: 'from {{job}}'}}}}
+            """,
+            to: "all.yaml"
+        )
+        _ = try cluster.output(of: "apply --yes -f \(cluster.path("all.yaml"))")
+        _ = try cluster.output(of: "job run greet --wait")
+        _ = try cluster.output(of: "channel add chat --type slack --url \(server)/hunter2")
+        for _ in 1...2 { #expect(try cluster.rota("job", "run", "backup", "--wait").code == 6) }
+        try cluster.write("", to: "disk")
+        _ = try cluster.output(of: "job run backup --wait")
+        var titles: [String] = []
+        try await eventually("all is told", within: .seconds(60)) {
+            titles = try cluster.items(of: "message list --state sent").compactMap {
+                $0["title"] as? String
+            }.sorted()
+            return titles.count >= 3
+        }
+        #expect(titles == ["FAILED backup: exit 1", "RECOVERED backup", "from greet"])
+        for line in ["channel test ops", "export channel", "audit list", "message list -o json"] {
+            #expect(try !cluster.output(of: line).contains("hunter2"))
+        }
+        #expect(try cluster.rota("channel", "rm", "ops", "--yes").err.contains("uses the channel"))
+    }
+}

@@ -1,0 +1,219 @@
+import Testing
+import Vocabulary
+@testable import Messages
+
+private func at(_ seconds: Int) -> Instant { start.advanced(by: .seconds(seconds)) }
+
+private func rules(_ policy: [String: Value], type: Value = "wecom") -> MessageRules {
+    var rules = MessageRules()
+    rules.add(
+        ObjectKey(tenant: "acme", kind: .channel, name: "ops"),
+        body: ["spec": ["type": type]]
+    )
+    rules.add(
+        ObjectKey(tenant: "acme", kind: .policy, name: "ops"),
+        body: ["spec": (["when": "failed", "channel": "ops", "to": "ada"] as Value).with(policy)]
+    )
+    return rules
+}
+
+private let plainJob = JobSpec(task: .shell(ShellTask(command: "true")))
+
+private func run(
+    _ state: RunState,
+    _ second: Int,
+    _ name: String = "backup",
+    attempt: Int = 1,
+    shard: Shard = .whole
+) -> RunRecord {
+    RunRecord(
+        id: RunID("R\(second)"),
+        key: RunKey(job: UID(name), instant: start, shard: shard, attempt: attempt),
+        name: ObjectKey(tenant: "acme", kind: .job, name: name),
+        cause: .schedule,
+        fence: Fence(1),
+        revision: .zero,
+        node: NodeName("n1"),
+        session: SessionID(1),
+        state: state,
+        claimedAt: start,
+        finishedAt: at(second),
+        reason: "exit 1"
+    )
+}
+
+extension AlertMachine {
+    fileprivate init(policy: [String: Value]) {
+        self.init()
+        rules = MessagesTests.rules(policy)
+    }
+
+    /// Who hears of trouble (`ada`) and of its end (`ada ok`); each time from what was stored.
+    fileprivate mutating func heard(
+        _ second: Int,
+        after runs: RunRecord...,
+        job: JobSpec = plainJob,
+        silences: [Silence] = []
+    ) -> [String] {
+        for run in runs { ended(run, of: job) }
+        let known = rules
+        self = Self(incidents.values.compactMap { Incident($0.value) })
+        rules = known
+        return tell(at: at(second), silences: silences) { _, _ in 3_600 }.map {
+            $0.address.recipient + ($0.alert?.isRecovery == true ? " ok" : "")
+        }
+    }
+}
+
+@Suite struct Alerts {
+    @Test func `tell each flip once, also several between two looks`() {
+        var alerts = AlertMachine(policy: [:])
+        #expect(alerts.heard(1, after: run(.succeeded, 0), run(.killed, 1)) == [])
+        #expect(
+            alerts.heard(5, after: run(.failed, 2), run(.succeeded, 3), run(.timedOut, 4)) == [
+                "ada", "ada ok", "ada",
+            ]
+        )
+        #expect(alerts.heard(6, after: run(.failed, 6)) == [])
+    }
+
+    @Test func `wait for the last retry, and for as many failures as asked`() {
+        var (alerts, job) = (AlertMachine(policy: ["after": 2]), plainJob)
+        job.retries.limit = 1
+        #expect(
+            alerts.heard(
+                3,
+                after: run(.failed, 1),
+                run(.failed, 2, attempt: 2),
+                run(.failed, 3),
+                job: job
+            ) == []
+        )
+        #expect(alerts.heard(4, after: run(.failed, 4, attempt: 2), job: job) == ["ada"])
+    }
+
+    @Test func `escalate until acknowledged, and tell the end to exactly those who were told`() {
+        var alerts = AlertMachine(policy: [
+            "escalate": [["after": "1m", "to": "bob"], ["after": "1m", "to": "eve"]]
+        ])
+        #expect(alerts.heard(0, after: run(.failed, 0)) == ["ada"])
+        #expect([59, 60].map { alerts.heard($0) } == [[], ["bob"]])
+        let acknowledged = Silence([
+            "tenant": "acme", "incident": .of(alerts.incidents.keys.first), "until": .of(at(999)),
+        ])
+        #expect(alerts.heard(500, silences: [acknowledged]) == [])
+        alerts.rules = MessageRules()
+        #expect(
+            alerts.heard(600, after: run(.succeeded, 600), silences: [acknowledged]) == [
+                "ada ok", "bob ok",
+            ]
+        )
+        #expect(alerts.incidents.isEmpty)
+    }
+
+    @Test func `hold back in quiet hours, and remind once a day`() {
+        // It is 23:13:20 there.
+        var alerts = AlertMachine(policy: ["quiet": "23:00-01:00", "repeat": "1d"])
+        #expect(alerts.heard(0, after: run(.failed, 0)) == [])
+        #expect(
+            [6_399, 6_400, 80_000, 92_800, 92_801].map { alerts.heard($0).count } == [
+                0, 1, 0, 1, 0,
+            ]
+        )
+    }
+
+    @Test(
+        arguments: [["jobs": "etl/*"], ["owner": "bob"], ["labels": "db"], ["when": "lost"]]
+            as [[String: Value]]
+    )
+    func `leave out what a policy does not name`(_ policy: [String: Value]) {
+        var alerts = AlertMachine(policy: policy)
+        #expect(alerts.heard(0, after: run(.failed, 0)) == [])
+    }
+
+    @Test func `of a job that keeps overlapping are one incident`() {
+        var (alerts, slow) = (AlertMachine(policy: ["when": "not-started"]), run(.succeeded, 90))
+        let skip = SkipRange(from: start, through: at(60), count: 1, reason: .overlap)
+        alerts.skipped(skip, of: slow.name, plainJob, at: at(60))
+        #expect(alerts.heard(90, after: slow) == ["ada"])
+        (slow.claimedAt, slow.finishedAt) = (at(120), at(130))
+        alerts.started(slow)
+        #expect(alerts.heard(120) == [])
+        #expect(alerts.heard(130, after: slow) == ["ada ok"])
+    }
+
+    @Test func `of a part are not ended by another part`() {
+        var alerts = AlertMachine(policy: [:])
+        #expect(
+            alerts.heard(
+                2,
+                after: run(.failed, 1, shard: Shard(index: 1, of: 2)),
+                run(.succeeded, 2, shard: Shard(index: 2, of: 2))
+            ) == ["ada"]
+        )
+    }
+
+    @Test func `are counted for the past as they would have been sent`() {
+        let runs = [run(.failed, 0), run(.succeeded, 5), run(.failed, 100), run(.failed, 200)]
+        let past = PolicySimulation(
+            rules([:]),
+            runs: runs,
+            jobs: [UID("backup"): plainJob],
+            until: at(900)
+        ) { _, _ in 0 }
+        #expect(past.value["items"] == [["channel": "ops", "alerts": 3, "messages": 2]])
+    }
+}
+
+@Suite struct Queues {
+    @Test func `name a thousand jobs in a few messages of the smallest chat`() {
+        var (alerts, queue, texts) = (AlertMachine(policy: [:]), ChannelQueue(), [String]())
+        let names = (0..<1_000).map { "billing/customer_report-\($0)" }
+        for second in 0..<90 {
+            for name in names.dropFirst(second * 17).prefix(17) {
+                alerts.ended(run(.failed, second, name), of: plainJob)
+            }
+            queue.messages += alerts.tell(at: at(second), silences: []) { _, _ in 0 }
+            guard let delivery = queue.start(channel(.wecom), at: at(second)) else { continue }
+            texts.append(delivery.channel.text(delivery.message.document, .markdown))
+            _ = queue.finish(Attempt(.sent, ""), of: .wecom, at: at(second))
+        }
+        #expect(texts.count <= 20)
+        #expect(
+            texts.flatMap { $0.split { " ,\n".contains($0) } }.filter { $0.hasPrefix("billing") }
+                .map(String.init).sorted() == names.sorted()
+        )
+    }
+
+    @Test func `keep to the rate from one courier to the next`() {
+        var queue = ChannelQueue()
+        let sent = [0, 1, 2, 59, 62].map { second in
+            queue = ChannelQueue(pace: queue.pace)
+            queue.messages = [message()]
+            return queue.start(channel(.webhook, ["rate": 2]), at: at(second)) != nil
+        }
+        #expect(sent == [true, true, false, false, true])
+    }
+
+    @Test(arguments: ChannelType.allCases)
+    func `repeat what had no answer and say so, unless it costs`(_ type: ChannelType) {
+        var queue = ChannelQueue()
+        queue.messages = [message()]
+        _ = queue.start(channel(type), at: start)
+        _ = queue.finish(Attempt(.unknown, ""), of: type, at: start)
+        #expect(queue.start(channel(type), at: at(4)) == nil)
+        let title = queue.start(channel(type), at: at(5))?.message.document.title
+        #expect(title == ([.sms, .call].contains(type.medium) ? nil : " (possibly sent before)"))
+    }
+
+    @Test func `never let the end overtake its alert, and give up old news`() {
+        var (alerts, queue) = (AlertMachine(), ChannelQueue())
+        alerts.rules = rules([:], type: "pagerduty")
+        for state in [RunState.failed, .succeeded] { alerts.ended(run(state, 0), of: plainJob) }
+        queue.messages = alerts.tell(at: start, silences: []) { _, _ in 0 }
+        _ = queue.start(channel(.pagerduty), at: start)
+        _ = queue.finish(Attempt(.later, ""), of: .pagerduty, at: start)
+        #expect(queue.start(channel(.pagerduty), at: at(1)) == nil)
+        #expect(queue.expire(.pagerduty, at: at(90_000)).map(\.state) == [.expired, .expired])
+    }
+}
