@@ -186,7 +186,7 @@ export const filterBox = (list, name, label, placeholder = label) =>
     'aria-label': label,
     placeholder,
     value: choice(name),
-    oninput: e => narrow(list, { [name]: e.target.value }, 80),
+    oninput: e => narrow(list, { [name]: e.target.value }, 30),
   });
 
 /**
