@@ -45,7 +45,7 @@ struct MappingReader {
             let nearest = FieldNames.nearest(to: name, among: known)
             let advice =
                 nearest.map { "did you mean \($0)?" }
-                ?? "it may have \(known.joined(separator: ", "))"
+                ?? (known.isEmpty ? "remove it" : "it may have \(known.joined(separator: ", "))")
             fault(name, "there is no field \(Value.string(name).quoted): \(advice)")
         }
     }

@@ -51,7 +51,9 @@ enum Running {
             return .done
         }
         let deadline = Deadline(given.duration("timeout"), session.world.clock)
-        var id = try await runID(of: trigger, job: name, deadline, session)
+        guard var id = try await runID(of: trigger, job: name, deadline, session) else {
+            return .done
+        }
         while true {
             session.note("run \(id) started")
             if given.flag("follow") {
@@ -62,6 +64,9 @@ enum Running {
                 try await follower.follow(writer, .reached)
             }
             let run = try await end(of: id, deadline, session)
+            if given.flag("follow"), run["cause"] == "part" {
+                session.note("that was one part; the others: rota run list --job \(name)")
+            }
             if given.flag("graph") || run["cause"] == "part" {
                 return try await Chains.attend(
                     id,
@@ -102,26 +107,31 @@ enum Running {
     }
 
     /// The id of the run that a trigger becomes once a node has claimed it.
+    ///
+    /// `nil`: the job has no parts this time, and so has gone well without a run.
     private static func runID(
         of trigger: Value,
         job: String,
         _ deadline: Deadline,
         _ session: Session
-    ) async throws(Failure) -> String {
+    ) async throws(Failure) -> String? {
         if let id = runID(in: trigger) { return id }
         guard let instant = trigger["instant"]?.string else {
             throw Failure(.failed, "The master did not say which run it will be")
         }
         var asking = PatientAsking(session, deadline)
-        var hasSaidWaiting = false
+        var rounds = 0
         while true {
             let found = try await asking.get(JobEditing.path(job) + "/runs", [("instant", instant)])
             let run = found?["items"]?.array?.first {
                 $0["attempt"]?.integer ?? 1 >= trigger["attempt"]?.integer ?? 1
             }
             if let id = run?["id"]?.string { return id }
-            if !hasSaidWaiting { session.note("waiting for a node to start it") }
-            hasSaidWaiting = true
+            if rounds == 0 { session.note("waiting for a node to start it") }
+            rounds += 1
+            if rounds % 8 == 0, try await Chains.isOverWithoutRun(job, at: instant, session) {
+                return nil
+            }
             try await asking.pause(pace, while: "no node has started it: rota why \(job)")
         }
     }

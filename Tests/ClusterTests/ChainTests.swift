@@ -23,6 +23,33 @@ import Testing
     }
 
     @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    func `say what has failed, and what waits for whom`() async throws {
+        let cluster = try await TestCluster(nodes: 1)
+        defer { cluster.end() }
+        try cluster.write(
+            """
+            - {name: parts, spec: {shards: 3, shell: 'test $ROTA_SHARD != 1/3'}}
+            - {name: first, spec: {schedule: '@yearly', shell: 'true'}}
+            - {name: ask, spec: {after: first, timeout: 1s, approval: {otherwise: approve}}}
+            - {name: last, spec: {after: ask, shell: 'true'}}
+            - {name: none, spec: {after: parts, shards: '{{after.parts.n}}', shell: 'true'}}
+            """,
+            to: "all.yaml"
+        )
+        _ = try cluster.output(of: "apply --yes -f \(cluster.path("all.yaml"))")
+        let first = try #require(cluster.document(of: "job run first --wait")["id"] as? String)
+        for job in ["parts", "none"] {
+            #expect(try cluster.rota("job", "run", job, "--wait", "--timeout", "60s").code == 6)
+        }
+        #expect(try cluster.output(of: "job list --filter state:failed").contains("failed"))
+        #expect(try cluster.rota("status").out.contains("parts"))
+        #expect(try cluster.output(of: "why ask").contains("waits for a person until"))
+        _ = try cluster.output(of: "job set last after=first")
+        #expect(try cluster.output(of: "why last").contains("run retry RUN --graph"))
+        #expect(try cluster.output(of: "run retry \(first) --graph -o name").contains("job/last"))
+    }
+
+    @Test(.tags(.integration), .timeLimit(.minutes(3)))
     func `run as they stand in the manual`() async throws {
         let cluster = try await TestCluster(nodes: 2)
         defer { cluster.end() }

@@ -79,8 +79,10 @@ extension StoreModel {
         if !step.meets(job.flow) {
             pass(step, of: job, instant, because: .after, at: now)
         } else if now <= job.flow.pausedUntil ?? .startOfTime {
+            step.reason = "it was paused"
             pass(step, of: job, instant, because: .paused, at: now)
         } else if isBacklogged(job) {
+            step.reason = "too many of its instants were waiting"
             pass(step, of: job, instant, because: .overlap, at: now)
         } else {
             start(step, of: job, instant, .after, at: now)
@@ -133,7 +135,7 @@ extension StoreModel {
     }
 
     /// Takes the end and the results of `need` into `step`, if that instant of it is over.
-    private mutating func hear(
+    mutating func hear(
         _ need: JobFlow.Need,
         _ instant: Instant,
         _ step: inout FlowStep,

@@ -74,7 +74,11 @@ extension StoreModel {
     }
 
     private mutating func wantsRetry(_ job: JobCursor, _ instant: Instant) -> Bool {
-        let step = step(job.uid, instant)
+        var step = step(job.uid, instant)
+        // An edit may have given it a need that had ended by then.
+        for need in job.flow.needs
+        where job.flow.isFollower && step.phase == .waiting && !self.step(need.job, instant).isAlone
+        { hear(need, instant, &step, for: job) }
         guard !instantsUnderWay(of: job.uid, counting: { _ in true }).contains(instant) else {
             return false
         }

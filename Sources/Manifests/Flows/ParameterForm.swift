@@ -62,7 +62,7 @@ package enum ParameterForm {
         parameter.kind = fields.word("type") ?? .text
         parameter.description = fields.text("description", limit: JobParameter.valueBytes) ?? ""
         parameter.least = fields.integer("min", in: .min ... .max)
-        parameter.most = fields.integer("max", in: .min ... .max)
+        parameter.most = fields.integer("max", in: (parameter.least ?? .min) ... .max)
         parameter.pattern = fields.text("pattern", limit: JobParameter.valueBytes)
         if let pattern = parameter.pattern, (try? BytePattern("^(\(pattern))$")) == nil {
             fields.wrong("pattern", .string(pattern), write: "a regular expression such as [a-z]+")

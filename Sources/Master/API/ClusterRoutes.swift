@@ -104,9 +104,7 @@ struct ClusterRoutes: Sendable {
         var open = RunFilter()
         open.tenant = call.tenant
         let running = try await master.openRuns(open)
-        let failures = try await master.ask { store async throws(StoreError) in
-            try await store.lastFailures(in: call.tenant)
-        }
+        let failures = try await failures(in: call.tenant)
         let attention = try await Attention(master, tenant: call.tenant, running: running)
         return .json([
             "tenant": .string(call.tenant), "revision": .string(head.revision.description),
@@ -119,6 +117,30 @@ struct ClusterRoutes: Sendable {
             ),
             "attention": .array(attention.items + failures.map(Attention.item(of:))),
         ])
+    }
+
+    /// With the jobs whose newest part has gone well, and another has not.
+    private func failures(in tenant: String) async throws(Problem) -> [RunRecord] {
+        let divided = try await master.upcoming.summaries(
+            of: tenant,
+            withNext: false,
+            at: master.clock.now
+        ).map { $0.filter(\.value.hasParts) }
+        let last = try await master.lastRuns(of: divided)
+        let hidden = divided.flatMap(\.values).compactMap { last[$0.uid] ?? nil }.filter {
+            $0.id != $0.newest && RunState.troubles.contains($0.state)
+        }
+        return try await master.ask { store async throws(StoreError) in
+            var found = try await store.lastFailures(in: tenant)
+            for part in hidden {
+                if let run = try await store.run(part.id),
+                    !found.contains(where: { $0.key.job == run.key.job })
+                {
+                    found.append(run)
+                }
+            }
+            return found
+        }
     }
 
     private func count(_ tenant: String) async -> Int {

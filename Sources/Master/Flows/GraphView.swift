@@ -69,7 +69,8 @@ struct GraphView {
         (filter.job, filter.from, filter.through, filter.limit) = (uid, instant, instant, 1)
         // Of parts, one that says why the whole has failed.
         if let step, step.phase == .ended, step.parts.count > 0 { filter.states = [step.state] }
-        let run = try await master.runs(filter).first.map { RunView.value(of: $0) }
+        let record = try await master.runs(filter).first
+        let run = record.map { RunView.value(of: $0) }
         guard let step else {
             return [
                 "state": run?["state"] ?? (isToCome ? "waiting" : "not-run"), "run": run ?? .null,
@@ -84,7 +85,10 @@ struct GraphView {
             }
         var fields: [String: Value] = [
             "state": .string(state),
-            "note": .string(step.words(under: job.spec.flow).joined(separator: "; ")),
+            "note": .string(
+                record?.approvalWords(job.spec)
+                    ?? step.words(under: job.spec.flow).joined(separator: "; ")
+            ),
             "run": run ?? .null,
             "results": .object(step.results.mapValues { .string($0) }),
         ]
@@ -123,5 +127,18 @@ extension FlowSpec {
     var afterWords: String {
         after.sorted { $0.key < $1.key }.map { $1 == .succeeded ? $0 : "\($0) (\($1.rawValue))" }
             .joined(separator: ", ")
+    }
+}
+
+extension RunRecord {
+    /// For whom an open approval waits, and until when.
+    func approvalWords(_ job: JobSpec) -> String? {
+        guard state.isOpen, case .approval(let task) = job.task else { return nil }
+        let whom = task.approvers.isEmpty ? "a person" : task.approvers.joined(separator: " or ")
+        return
+            """
+            waits for \(whom) until \(claimedAt.advanced(by: task.deadline)): rota run approve \
+            \(id)
+            """
     }
 }

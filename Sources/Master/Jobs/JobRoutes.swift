@@ -107,6 +107,11 @@ struct JobRoutes: Sendable {
         var status: [String: Value] = [
             "open_runs": .of(runs.count(where: \.state.isOpen)), "last": views.first ?? .null,
         ]
+        if let last = runs.first, last.cause.isPart,
+            let failed = try? await master.store.speaking(for: last), failed != last
+        {
+            status["last"] = RunView.value(of: failed)
+        }
         if runCount > 0 {
             let brief = ["id", "state", "claimed", "duration_ms"]
             status["runs"] = .array(

@@ -14,6 +14,7 @@ struct JobSummary: Sendable {
     let description: String
     let labels: [String]
     let pool: String?
+    let hasParts: Bool
     let calendars: [String]
     /// The nodes that it is bound to.
     let nodes: [NodeName]
@@ -28,6 +29,7 @@ struct JobSummary: Sendable {
         labels = job?.spec.labels.map { $0.lowercased() } ?? []
         calendars = job?.spec.rules.calendar?.names ?? []
         pool = job?.spec.flow.pool
+        hasParts = job?.spec.flow.shards != nil
         nodes = job?.spec.selector.nodes ?? []
     }
 }

@@ -6,12 +6,15 @@ internal import Vocabulary
 /// Asks the store once about each job, and from then on reads the feed of events.
 actor LastRuns {
     struct Run: Sendable {
+        /// The newest run; another than `id` where an earlier part has failed.
+        let newest: RunID
         let id: RunID
         let state: RunState
         let node: NodeName
         let claimed: Instant
 
-        init(_ run: RunRecord) {
+        init(_ run: RunRecord, newest: RunID) {
+            self.newest = newest
             (id, state, node, claimed) = (run.id, run.state, run.node, run.claimedAt)
         }
     }
@@ -48,7 +51,11 @@ actor LastRuns {
             let part = Array(unknown[start...].prefix(500))
             let found = try await store.recentRuns(of: part, count: 1).runs
             for job in part {
-                runs[job] = .some(found[job]?.first { !$0.state.isOpen }.map(Run.init))
+                if let run = found[job]?.first(where: { !$0.state.isOpen }) {
+                    runs[job] = Run(try await store.speaking(for: run), newest: run.id)
+                } else {
+                    runs[job] = .some(nil)
+                }
             }
         }
         return runs
@@ -57,13 +64,28 @@ actor LastRuns {
     private func follow() async throws(StoreError) {
         while let seen = position, let batches = try await store.events(after: seen, limit: 1_000) {
             for case .ended(let run) in batches.flatMap(\.events) {
-                if let known = runs[run.key.job], known?.id ?? run.id <= run.id {
-                    runs[run.key.job] = Run(run)
+                if run.cause.isPart {
+                    runs.removeValue(forKey: run.key.job)
+                } else if let known = runs[run.key.job], known?.newest ?? run.id <= run.id {
+                    runs[run.key.job] = Run(run, newest: run.id)
                 }
             }
             position = batches.last?.position ?? seen
             if batches.count < 1_000 { return }
         }
         (position, runs) = (try await store.eventHead(), [:])
+    }
+}
+
+extension LeaseStore {
+    /// The run that says how the instant of `run` stands: itself, or a part that has failed.
+    func speaking(for run: RunRecord) async throws(StoreError) -> RunRecord {
+        guard run.cause.isPart, run.state.wentWell, let step = try await steps(of: [run.key])[0],
+            !step.parts.failed.isEmpty
+        else { return run }
+        var filter = RunFilter()
+        (filter.job, filter.from, filter.through) = (run.key.job, run.key.instant, run.key.instant)
+        (filter.states, filter.limit) = ([step.state], 1)
+        return try await runs(filter).first ?? run
     }
 }

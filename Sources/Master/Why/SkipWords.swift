@@ -78,7 +78,9 @@ struct SkipWords: Equatable, Sendable {
 
     private static func after(_ facts: WhyFacts) -> Parts {
         (
-            .skipped, "the jobs before it did not end as after wants",
+            .skipped,
+            facts.step.flatMap { $0.reason.isEmpty ? nil : $0.reason }
+                ?? "the jobs before it did not end as after wants",
             "after=\(facts.job.spec.flow.afterWords)",
             ("rota job graph \(facts.name) --at \(facts.at)", "see its chain")
         )

@@ -27,7 +27,9 @@ struct WhyReport: Equatable, Sendable {
         }
         decide(facts)
         lines += facts.step?.words(under: facts.job.spec.flow).map { "chain     \($0)" } ?? []
-        if verdict == .waiting, let pool = facts.pool { lines.append("pool      \(pool)") }
+        if verdict == .waiting || !facts.waiting.isEmpty, let pool = facts.pool {
+            lines.append("pool      \(pool)")
+        }
         if verdict != .ran { lines += facts.quotas.map { "quota     \($0)" } }
         let others = facts.waiting.count { $0.key.instant != facts.at }
         if others > 0 {
@@ -73,7 +75,11 @@ struct WhyReport: Equatable, Sendable {
     private mutating func decide(_ facts: WhyFacts) {
         let isWaiting = facts.waiting.contains { $0.key.instant == facts.at }
         // A range of skips may reach over what a calendar took out; it was not among them.
-        if let skip = facts.skip, facts.calling != .takenOut { skipped(skip, facts) }
+        if let skip = facts.skip, facts.calling != .takenOut,
+            skip.reason != .after || facts.runs.isEmpty
+        {
+            skipped(skip, facts)
+        }
         if !facts.runs.isEmpty { ran(facts) }
         if let trigger = facts.waiting.first(where: { $0.key.instant == facts.at }) {
             let isHeld = trigger.cause == .after && facts.step?.phase == .waiting
@@ -110,6 +116,9 @@ struct WhyReport: Equatable, Sendable {
         } else if first.hasBegun || facts.step != nil {
             verdict = .waiting
             lines.append("waiting   for \(facts.job.spec.flow.afterWords), however long that takes")
+            if facts.updatedAt > facts.at {
+                mends.append("rota run retry RUN --graph: go on by the job as it was edited since")
+            }
         } else {
             verdict = .skipped
             lines.append("not run   no start of \(first.name) is known for this instant")
@@ -223,6 +232,7 @@ struct WhyReport: Equatable, Sendable {
     private mutating func ran(_ facts: WhyFacts) {
         for run in facts.runs { lines.append(Self.attempt(run, facts)) }
         guard let first = facts.runs.first, let last = facts.runs.last else { return }
+        if let wait = last.approvalWords(facts.job.spec) { lines.append("approval  \(wait)") }
         let delay = facts.at.duration(to: first.claimedAt)
         switch first.cause {
         // Asked for afterwards: the instant keeps the verdict it had, if that is known.

@@ -36,13 +36,17 @@ struct WhyRoutes: Sendable {
         let now = master.clock.now
         let first = try await first(of: record, job)
         let steps = try await stepInstants(of: first.record, first.job)
-        let asked = try call.instant("at") ?? (first.job.spec.schedule == nil ? steps.last : nil)
+
         let timeline = JobTimeline(
             record: first.record,
             job: first.job,
             calendars: await master.calendars.all(of: first.job, in: call.tenant),
             zones: master.zones
         )
+        let byHand = steps.last.flatMap {
+            $0 > timeline.instant(atOrBefore: now) ?? .epoch ? $0 : nil
+        }
+        let asked = try call.instant("at") ?? byHand
         let waiting = try await waiting(record.uid)
         var others = waiting.map(\.key.instant) + steps
         if let asked {

@@ -74,6 +74,22 @@ enum Chains {
         }
     }
 
+    /// Whether an instant has gone well without any run; throws why it has failed without one.
+    static func isOverWithoutRun(
+        _ job: String,
+        at instant: String,
+        _ session: Session
+    ) async throws(Failure) -> Bool {
+        let graph = try? await session.api.get(JobEditing.path(job) + "/graph", [("at", instant)])
+        guard let step = graph?["items"]?.array?.first(where: { $0.text("name") == job }),
+            step["run"] == .null, let state = RunState(rawValue: step.text("state"))
+        else { return false }
+        let words = "job/\(job) \(state.rawValue) without a run: \(step.text("note"))"
+        guard state.wentWell else { throw Failure(.runFailed, words) }
+        session.report(words, revision: nil, object: step, as: ["job/\(job)"])
+        return true
+    }
+
     static func approve(_ session: Session) async throws(Failure) -> ExitCode {
         try await answer("approve", session)
     }
