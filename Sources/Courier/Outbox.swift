@@ -18,6 +18,8 @@ struct Outbox {
     private static let writeLimit = 800
 
     var writes: [LedgerWrite] = []
+    /// Alerts that were given up, and have certainly not arrived.
+    var unheard: [Message] = []
     /// How fast each channel was written to.
     private(set) var paces: [String: Value]
     private let host: any CourierHost
@@ -114,6 +116,9 @@ struct Outbox {
 
     private mutating func note(_ messages: [Message]) {
         writes += messages.flatMap(MessageKeys.writes(changing:))
+        unheard += messages.filter {
+            $0.alert != nil && !$0.mayBeSent && [.refused, .expired].contains($0.state)
+        }
         guard
             let lost = messages.first(where: { [.refused, .expired, .unknown].contains($0.state) })
         else { return }

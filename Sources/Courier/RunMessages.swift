@@ -43,7 +43,12 @@ package struct RunMessages: Sendable {
                 ids = messages.map(\.id)
                 try await log.post(messages, keep: mailing.channel.keep)
                 try await log.wait(for: ids)
-                if !Task.isCancelled { return Self.summary(try await log.messages(ids)) }
+                let ended = try await log.messages(ids)
+                // The run before may have withdrawn them only after this one found them waiting.
+                let isOver =
+                    ended.count == ids.count
+                    && !ended.contains { $0.beginsAnew(in: values["run"] ?? "") }
+                if isOver, !Task.isCancelled { return Self.summary(ended) }
             } catch let flaw as TaskTemplate.Flaw {
                 return (false, "nothing was sent: " + flaw.detail)
             } catch { try? await Task.sleep(for: .seconds(1)) }

@@ -43,6 +43,18 @@ extension Shift {
     /// Where events were not read in time, how each job stands now has to do.
     private mutating func bridgeGap() async throws {
         let head = try await host.store.eventHead()
+        for topic in alerts.open.keys where [.failed, .lost].contains(topic.kind) {
+            guard
+                let job = try await host.replica.record(
+                    ObjectKey(tenant: topic.tenant, kind: .job, name: topic.subject)
+                )?.uid,
+                let last = try await host.store.recentRuns(of: [job], count: 1).runs[job]?.first(
+                    where: \.state.wentWell
+                )
+            else { continue }
+            alerts.ended(last, of: nil)
+            if alerts.changed.count >= 300 { return }
+        }
         for (tenant, policies) in alerts.rules.policies {
             let start = max(readUntil, policies.map(\.created).min() ?? readUntil)
             for run in try await host.store.lastFailures(in: tenant)

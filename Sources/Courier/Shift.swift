@@ -68,6 +68,7 @@ struct Shift {
             // What was decided before a failed read is committed all the same.
             do { try await look() } catch { host.log.debug("courier.blind", ["error": "\(error)"]) }
             let deliveries = outbox.step(alerts.rules, at: SystemClock.wall)
+            for message in exchange(&outbox.unheard, with: []) { alerts.unheard(message) }
             outbox.writes += alerts.takeChanges().map { id, incident in
                 incident.map { .put(MessageKeys.incidents + id, JSON.bytes($0.value)) }
                     ?? .remove(MessageKeys.incidents + id)

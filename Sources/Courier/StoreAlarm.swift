@@ -44,7 +44,7 @@ enum StoreAlarm {
             for delivery in outbox.step(alerts.rules, at: now) {
                 outbox.send(delivery, alerts.rules)
             }
-            outbox.writes = []
+            (outbox.writes, outbox.unheard) = ([], [])
         }
     }
 }

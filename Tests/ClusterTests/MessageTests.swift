@@ -38,6 +38,11 @@ import Testing
         for line in ["channel test ops", "export channel", "audit list", "message list -o json"] {
             #expect(try !cluster.output(of: line).contains("hunter2"))
         }
+        let nobody = """
+            - {kind: channel, name: mail, spec: {type: sendmail}}
+            - {kind: policy, name: mail, spec: {when: failed, channel: mail}}
+            """
+        #expect(try cluster.rota("apply", "-f", "-", input: nobody).err.contains("no recipient"))
         #expect(try cluster.rota("channel", "rm", "ops", "--yes").err.contains("uses the channel"))
     }
 }

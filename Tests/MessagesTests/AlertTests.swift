@@ -142,6 +142,17 @@ extension AlertMachine {
         #expect(alerts.heard(130, after: slow) == ["ada ok"])
     }
 
+    @Test(arguments: [RunState.failed, .succeeded])
+    func `that were refused count as untold`(next: RunState) {
+        var alerts = AlertMachine(policy: [:])
+        alerts.ended(run(.failed, 0), of: plainJob)
+        for message in alerts.tell(at: start, silences: [], offset: { _, _ in 0 }) {
+            alerts.unheard(message)
+        }
+        #expect(alerts.heard(1) == [])
+        #expect(alerts.heard(2, after: run(next, 2)) == (next == .failed ? ["ada"] : []))
+    }
+
     @Test func `of a part are not ended by another part`() {
         var alerts = AlertMachine(policy: [:])
         #expect(
@@ -183,6 +194,30 @@ extension AlertMachine {
             texts.flatMap { $0.split { " ,\n".contains($0) } }.filter { $0.hasPrefix("billing") }
                 .map(String.init).sorted() == names.sorted()
         )
+    }
+
+    @Test func `do not try again what was withdrawn on its way`() {
+        var queue = ChannelQueue()
+        queue.messages = [message()]
+        _ = queue.start(channel(.mail), at: start)
+        #expect(queue.withdraw([message().id]) == [])
+        let ended = queue.finish(Attempt(.unknown, ""), of: .mail, at: start)
+        #expect(ended.map(\.state) == [.withdrawn] && !ended[0].beginsAnew(in: "R2"))
+    }
+
+    @Test func `get no two texts under one key`() throws {
+        var task = MessageTask(channel: "ops", template: ["text": "{{row.n}}"])
+        task.key = "2026"
+        let mailing = try Mailing(task, in: "acme", rules: rules([:]))
+        #expect(throws: TaskTemplate.Flaw.self) {
+            try mailing.messages(
+                from: "",
+                on: "",
+                values: [:],
+                table: [["n"], ["1"], ["2"]],
+                at: start
+            )
+        }
     }
 
     @Test func `keep to the rate from one courier to the next`() {

@@ -10,5 +10,5 @@
     message:
       channel: greetings
       to: "{{row.phone}}"
-      key: "{{row.year}}"
+      key: "{{row.name}} {{row.year}}"
       template: {title: Happy birthday, fields: {name: "{{row.name}}"}}

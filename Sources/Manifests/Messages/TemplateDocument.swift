@@ -10,7 +10,17 @@ package enum TemplateDocument {
 
     /// Checks what somebody wrote, and answers it as it is stored.
     package static func spec(_ value: Value, at pointer: String) throws(Problem) -> Value {
-        try MappingReader.read(value, at: pointer, known: fieldNames, check)
+        try MappingReader.read(value, at: pointer, known: fieldNames) { fields in
+            check(fields)
+            if let result = MessageTemplate(value, language: "").names.first(where: {
+                $0.hasPrefix(InputName.resultPrefix)
+            }) {
+                fields.faults.add(
+                    fields.pointer,
+                    "for {{\(result)}}, write the template in its job"
+                )
+            }
+        }
         return value.withoutNulls
     }
 

@@ -86,6 +86,8 @@ package struct AlertMachine: Sendable {
         guard let id = open[incident.topic] else { return raise(incident, at: now) }
         guard fact("run", of: incident.topic) != run.id.text else { return }
         incidents[id]?.count += 1
+        // Nobody has got it so far; the channel may have been mended since.
+        if incidents[id]?.listeners.isEmpty == true { incidents[id]?.progress = [:] }
         incidents[id]?.facts = incident.facts
         changed.insert(id)
     }
@@ -105,6 +107,15 @@ package struct AlertMachine: Sendable {
         // A job that is always in its own way would flip with every start; see ended(_:of:).
         guard range.reason == .overlap, let id = open[topic] else { return }
         incidents[id]?.facts["overlap"] = now.description
+        changed.insert(id)
+    }
+
+    /// `message` has certainly not arrived; if it was the first, its recipient knows of nothing.
+    package mutating func unheard(_ message: Message) {
+        guard let id = message.alert?.incident, incidents[id] != nil else { return }
+        incidents[id]?.listeners.removeAll {
+            $0.address == message.address && $0.since == message.created
+        }
         changed.insert(id)
     }
 
@@ -158,7 +169,11 @@ package struct AlertMachine: Sendable {
                 incident.progress[policy.name] = .init(levels: levels.upperBound, toldAt: now)
                 for address in policy.levels[levels].flatMap({ addresses($0, incident) })
                 where told.insert(address).inserted {
-                    let listener = Incident.Listener(address: address, policy: policy.name)
+                    let listener = Incident.Listener(
+                        address: address,
+                        policy: policy.name,
+                        since: now
+                    )
                     if !incident.listeners.contains(where: { $0.address == address }) {
                         incident.listeners.append(listener)
                     }

@@ -67,8 +67,9 @@ package struct AlertWords {
                 max(1, (incident.closed ?? incident.since).unixSeconds - incident.since.unixSeconds)
             )
         )
-        let title = "\(state(incident.topic.kind, isRecovery: true)) \(incident.topic.subject)"
         let isDeleted = incident.facts["deleted"] != nil
+        let word = isDeleted ? say("CLOSED", "已关闭") : state(incident.topic.kind, isRecovery: true)
+        let title = "\(word) \(incident.topic.subject)"
         return MessageDocument(
             title: title,
             text: isDeleted

@@ -41,6 +41,7 @@ package struct Incident: Equatable, Sendable {
     struct Listener: Equatable, Sendable {
         let address: MessageAddress
         let policy: String
+        let since: Instant
     }
 
     package let id: String
@@ -98,7 +99,8 @@ package struct Incident: Equatable, Sendable {
         listeners = value.items("told").map {
             Listener(
                 address: MessageAddress(channel: $0.text("channel"), recipient: $0.text("to")),
-                policy: $0.text("policy")
+                policy: $0.text("policy"),
+                since: $0["at"]?.instant ?? since
             )
         }
     }
@@ -107,7 +109,7 @@ package struct Incident: Equatable, Sendable {
         let told = listeners.map {
             Value.sparse([
                 "channel": .string($0.address.channel), "to": .string($0.address.recipient),
-                "policy": .string($0.policy),
+                "policy": .string($0.policy), "at": .of($0.since),
             ])
         }
         let policies = progress.mapValues {

@@ -190,7 +190,8 @@ extension Channel {
     private func pagerDuty(_ message: Message) -> ChannelRequest {
         let payload: Value = [
             "summary": .string(message.document.headline),
-            "source": .string("rota/\(message.tenant)"), "severity": "critical",
+            "source": .string("rota/\(message.tenant)"),
+            "severity": message.isTest ? "info" : "critical",
             "custom_details": ["text": .string(text(message.document))],
         ]
         return .json(

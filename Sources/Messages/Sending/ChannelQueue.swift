@@ -16,6 +16,8 @@ package struct ChannelQueue: Sendable {
     package var messages: [Message] = []
     private var starts: [Instant]
     private var restsUntil: Instant
+    /// Withdrawn while their request was under way.
+    private var unwanted: Set<String> = []
 
     /// Goes on at the ``pace`` of an earlier one.
     package init(pace: Value = .null) {
@@ -64,13 +66,13 @@ package struct ChannelQueue: Sendable {
         )
     }
 
-    /// "Recovered" never overtakes the alert that it ends.
+    /// Alerts go first, and "recovered" never overtakes the alert that it ends.
     private func firstDue(at now: Instant) -> Int? {
-        guard messages.contains(where: { $0.due <= now }) else { return nil }
         var threads: Set<String> = []
         return messages.firstIndex {
-            threads.insert($0.thread + $0.address.recipient).inserted && $0.due <= now
-        }
+            $0.alert != nil && threads.insert($0.thread + $0.address.recipient).inserted
+                && $0.due <= now
+        } ?? messages.firstIndex { $0.alert == nil && $0.due <= now }
     }
 
     /// As many alerts for `address` as can all be named; a telephone only hears how many they are.
@@ -99,6 +101,7 @@ package struct ChannelQueue: Sendable {
         at now: Instant
     ) -> [Message] {
         if let pause = attempt.pause { restsUntil = now.advanced(by: pause) }
+        let unwanted = exchange(&unwanted, with: [])
         return change(where: { $0.state == .sending }) { message in
             let wait = Duration.seconds(Self.backoff[min(message.tries, Self.backoff.count - 1)])
             message.due = now.advanced(by: attempt.pause ?? wait)
@@ -114,6 +117,9 @@ package struct ChannelQueue: Sendable {
             where isCostly || message.isTest || message.tries > 3 && message.mayBeSent:
                 message.state = .unknown
             case .unknown: (message.state, message.mayBeSent) = (.waiting, true)
+            }
+            if message.state == .waiting, unwanted.contains(message.id) {
+                message.state = .withdrawn
             }
         }
     }
@@ -131,7 +137,10 @@ package struct ChannelQueue: Sendable {
 
     /// Takes back those of `ids` that wait; answers them.
     package mutating func withdraw(_ ids: Set<String>) -> [Message] {
-        change(where: { $0.state == .waiting && ids.contains($0.id) }) { $0.state = .withdrawn }
+        unwanted.formUnion(ids.intersection(sending.map(\.id)))
+        return change(where: { $0.state == .waiting && ids.contains($0.id) }) {
+            $0.state = .withdrawn
+        }
     }
 
     /// No more at once than fit into one commit.

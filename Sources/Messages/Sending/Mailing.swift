@@ -115,7 +115,21 @@ package struct Mailing {
                 )
             }
         }
-        var seen: Set<String> = []
-        return messages.filter { seen.insert($0.id).inserted }
+        return try Self.distinct(messages)
+    }
+
+    private static func distinct(_ messages: [Message]) throws(TaskTemplate.Flaw) -> [Message] {
+        var (kept, documents): ([Message], [String: MessageDocument]) = ([], [:])
+        for message in messages {
+            switch documents.updateValue(message.document, forKey: message.id) {
+            case nil: kept.append(message)
+            case message.document: break
+            case _:
+                throw .init(
+                    detail: "two texts for one recipient have the same key; add a column to key"
+                )
+            }
+        }
+        return kept
     }
 }

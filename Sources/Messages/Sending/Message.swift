@@ -91,6 +91,11 @@ package struct Message: Equatable, Sendable {
         ObjectKey(tenant: tenant, kind: .channel, name: address.channel)
     }
 
+    /// Whether an earlier run than `run` has certainly not got it sent.
+    package func beginsAnew(in run: String) -> Bool {
+        self.run != run && !mayBeSent && [.refused, .expired, .withdrawn].contains(state)
+    }
+
     /// The same for all that is told of one incident.
     var thread: String { alert?.incident ?? id }
 

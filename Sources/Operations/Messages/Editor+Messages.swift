@@ -21,6 +21,7 @@ extension Editor {
                 let spec = (try? JSON.parse(body))?["spec"]
             else { continue }
             if edit.key.kind != .job || spec["mailto"] != nil { try demandUpdatedFleet() }
+            try await checkRecipients(of: edit.key, spec, among: edits)
             for key in Self.uses(of: edit.key, spec) where !edits.contains(where: { $0.key == key })
             {
                 guard try await current(key) == nil else { continue }
@@ -34,6 +35,29 @@ extension Editor {
                 )
             }
         }
+    }
+
+    private func checkRecipients(
+        of key: ObjectKey,
+        _ spec: Value,
+        among edits: [ObjectEdit]
+    ) async throws(Problem) {
+        for place in Self.places(of: key, spec) {
+            guard let name = (place["channel"] ?? spec["channel"])?.string else { continue }
+            let named = ObjectKey(tenant: key.tenant, kind: .channel, name: name)
+            let stored = try await current(named)?.body
+            let body = edits.first { $0.key == named }?.body ?? stored ?? []
+            guard let channel = (try? JSON.parse(body))?["spec"].flatMap({ Channel($0) }),
+                let flaw = channel.recipients(place.texts("to")).filter({ !$0.contains("{{") })
+                    .compactMap(channel.flaw).first
+            else { continue }
+            throw Problem(.fieldInvalid, "\(key.kind.rawValue)/\(key.name): \(flaw).")
+        }
+    }
+
+    /// The mappings that may name a channel, a template and recipients.
+    private static func places(of key: ObjectKey, _ spec: Value) -> [Value] {
+        key.kind == .policy ? [spec] + spec.items("escalate") : [spec["message"] ?? .null]
     }
 
     private func demandUnused(_ key: ObjectKey) async throws(Problem) {
@@ -56,10 +80,8 @@ extension Editor {
     }
 
     private static func uses(of key: ObjectKey, _ spec: Value) -> [ObjectKey] {
-        let places =
-            key.kind == .policy ? [spec] + spec.items("escalate") : [spec["message"] ?? .null]
-        return [ObjectKind.channel, .template].flatMap { kind in
-            places.compactMap { $0[kind.rawValue]?.string }.map {
+        [ObjectKind.channel, .template].flatMap { kind in
+            places(of: key, spec).compactMap { $0[kind.rawValue]?.string }.map {
                 ObjectKey(tenant: key.tenant, kind: kind, name: $0)
             }
         }

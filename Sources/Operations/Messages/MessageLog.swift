@@ -30,8 +30,7 @@ package struct MessageLog: Sendable {
                 for message in part {
                     let old = stored[MessageKeys.state(message.id)]
                     if let old = old.map({ Message($0, document: .null) }),
-                        old.run == message.run
-                            || ![.refused, .expired, .withdrawn].contains(old.state)
+                        !old.beginsAnew(in: message.run)
                     {
                         continue
                     }

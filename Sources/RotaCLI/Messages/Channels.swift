@@ -24,7 +24,11 @@ enum Channels {
                 try session.confirm("Replace channel/\(name)")
             }
         } catch { throw error.naming(items) }
-        if try await session.api.list("/v1/policies").isEmpty {
+        if !given.flag("to"),
+            ["telegram", "twilio-sms", "twilio-call"].contains(given.text("type"))
+        {
+            session.note("Without --to, no policy is made for it.")
+        } else if try await session.api.list("/v1/policies").isEmpty {
             if (try? session.confirm("Tell \(name) when a job fails, is lost or does not start"))
                 != nil
             {
