@@ -386,6 +386,8 @@ struct Inspector {
         // The last renewals are gone: either nobody was told of them, or everybody is of that.
         for session in beats.keys { beats[session]?.removeAll { $0 > time } }
         known = known.filter { id in model.sessions.contains { $0.id == id } }
+        // Another node may be given a forgotten number.
+        live = live.filter { [known] in known.contains($1) }
     }
 
     mutating func accepted(_ world: World) {

@@ -236,16 +236,23 @@ final class Nemesis {
             world.inspector.rolledBack(to: kept.at, isSilent: false, world)
             world.restartStore(for: away)
             world.after(away + world.draw(.seconds(20)...Int64.minutes(2)), "accept") {
-                [unowned self] in acceptIfRefused()
+                [unowned self] in
+                world.master?.isIdle = false
+                acceptIfRefused(since: world.now)
             }
         }
     }
 
-    private func acceptIfRefused() {
-        world.master?.isIdle = false
-        guard world.nodes.contains(where: \.refusesStore) else { return }
+    /// Nodes that stand still refuse it only when they go on, so somebody looks again.
+    private func acceptIfRefused(since lastLook: Int64, looks: Int = 10) {
+        guard world.nodes.contains(where: \.refusesStore) else {
+            guard looks > 0, !world.evidence.isHealing else { return }
+            return world.after(.minutes(1), "accept") { [unowned self, now = world.now] in
+                acceptIfRefused(since: now, looks: looks - 1)
+            }
+        }
         world.say("the restored store is accepted")
-        world.evidence.trouble(nil, from: world.now, to: world.now + recovery)
+        world.evidence.trouble(nil, from: lastLook, to: world.now + recovery)
         accept()
     }
 
@@ -288,10 +295,10 @@ final class Nemesis {
                 for node in world.nodes { node.mend(record) }
             }
         }
-        acceptIfRefused()
+        acceptIfRefused(since: world.now)
         world.announceMembers()
         world.pulse()
-        world.after(recovery, "accept") { [unowned self] in acceptIfRefused() }
+        world.after(recovery, "accept") { [unowned self] in acceptIfRefused(since: world.now) }
     }
 }
 

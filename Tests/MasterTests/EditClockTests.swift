@@ -20,6 +20,7 @@ import Vocabulary
         #expect(correction([]) == 0)
         #expect(correction([-8_000, -8_010, -7_990]) == -7_995)
         #expect(correction([3_600_000, 3_600_000]) == 3_600_000)
+        #expect(correction([3_599_650, 3_600_350]) == 3_599_650)
         // One of the others is wrong.
         #expect(correction([-8_000, 2, 0]) == 0)
         // Of two nobody knows which is.

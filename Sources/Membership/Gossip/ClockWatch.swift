@@ -55,7 +55,10 @@ package struct ClockWatch: Sendable {
 
     /// How far most clocks are ahead of ours; nothing where no majority agrees: nobody knows then.
     package static func correction(among others: [Duration]) -> Duration {
-        agree(others, within: bound) ? offset(among: others) ?? .zero : .zero
+        let median = offset(among: others) ?? .zero
+        // Two clocks that are each within the bound may be twice as far apart.
+        return agree(others, within: median.magnitude > bound * 2 ? bound * 2 : bound)
+            ? median : .zero
     }
 
     /// `others` is how far each other clock is ahead of ours; a node alone is as right as can be.
