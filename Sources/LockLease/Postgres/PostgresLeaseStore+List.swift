@@ -23,15 +23,14 @@ extension PostgresLeaseStore {
         SELECT \(SliceQuery.clock(2)), r.outcome, m.head_epoch, m.sequence, m.digest, m.epoch,
         m.floor, m.fence_floor FROM meta AS m LEFT JOIN request AS r ON r.id=$1
         """
+    /// One look-up for each name: a join, planned while the list was short, reads all of it for
+    /// each.
     private static let named = """
-        (SELECT o.uid FROM object AS o JOIN unnest($1::text[], $2::text[], $3::text[])
-        AS v(tenant, kind, name) USING (tenant, kind, name) WHERE kind='job')
+        unnest($1::text[], $2::text[], $3::text[]) AS v(t, k, n),
+        LATERAL (SELECT * FROM object WHERE tenant=t AND kind=k AND name=n LIMIT 1) AS o
         """
-    private static let objects = """
-        SELECT \(ObjectRecord.postgresColumns.names()) FROM object
-        JOIN unnest($1::text[], $2::text[], $3::text[]) AS v(tenant, kind, name)
-        USING (tenant, kind, name)
-        """
+    private static let isNamed = "uid=ANY(ARRAY(SELECT o.uid FROM \(named) WHERE k='job'))"
+    private static let objects = "SELECT \(ObjectRecord.postgresColumns.names()) FROM \(named)"
 
     private func loadCommit(
         _ edits: [ObjectEdit],
@@ -49,8 +48,8 @@ extension PostgresLeaseStore {
                 Step(SliceQuery.lockList, [lockSpace]),
                 Step(Self.state, [.text(id.text), clock]),
                 Step(Self.objects, keys),
-                Step(SliceQuery.cursors(where: "uid IN \(Self.named)", .locking), keys),
-                Step(SliceQuery.triggers(where: "uid IN \(Self.named)"), keys),
+                Step(SliceQuery.cursors(where: Self.isNamed, .locking), keys),
+                Step(SliceQuery.triggers(where: Self.isNamed), keys),
             ],
             until: deadline
         )
