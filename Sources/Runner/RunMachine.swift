@@ -319,8 +319,8 @@ extension RunMachine {
         switch stop {
         case .timeout(let limit): "took longer than its timeout of \(DurationText.format(limit))"
         // An answer ends the wait of an approval as a kill does.
-case .killed(let author) where rules.unanswered != nil: "the wait was ended by \(author)"
-case .killed(let author): "killed by \(author)"
+        case .killed(let author) where rules.unanswered != nil: "the wait was ended by \(author)"
+        case .killed(let author): "killed by \(author)"
         case .sessionLost: "its node lost its session in the store"
         case .shutdown: "its node was stopped"
         }
