@@ -55,7 +55,7 @@ function form(draft, change, check) {
   let kind = 'shell';
   const pick = (/** @type {string} */ other) => {
     aside[kind] = draft.spec[kind];
-    change({ spec: withValue(withValue(draft.spec, [kind], undefined), [other], aside[other]) });
+    change({ spec: withValue(withValue(draft.spec, [kind], undefined), [other], draft.spec[other] ?? aside[other]) });
     kind = other;
   };
   /** @param {import('../editor/fields.js').Field[]} fields */
