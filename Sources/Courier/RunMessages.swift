@@ -47,7 +47,9 @@ package struct RunMessages: Sendable {
                 // The run before may have withdrawn them only after this one found them waiting.
                 let isOver =
                     ended.count == ids.count
-                    && !ended.contains { $0.beginsAnew(in: values["run"] ?? "") }
+                    && !ended.contains {
+                        $0.state == .withdrawn && $0.beginsAnew(in: values["run"] ?? "")
+                    }
                 if isOver, !Task.isCancelled { return Self.summary(ended) }
             } catch let flaw as TaskTemplate.Flaw {
                 return (false, "nothing was sent: " + flaw.detail)
