@@ -40,13 +40,19 @@ package struct Courier {
         let host = host
         async let alarm: Void = StoreAlarm.run(host)
         var rules = RuleWatch(host: host)
+        // A node that starts again keeps its session, so nobody relieves it, whatever its rank.
+        var mayBeCourier = true
         while !Task.isCancelled {
             do {
-                if host.rank < 3, try await !rules.current().channels.isEmpty,
-                    var shift = try await Shift.begin(host)
-                {
-                    host.log.info("courier.began")
-                    try await shift.run()
+                if host.rank < 3 || mayBeCourier, try await !rules.current().channels.isEmpty {
+                    let record = try await host.store.ledger(MessageKeys.courier)
+                    mayBeCourier =
+                        host.rank < 3
+                        || (try? JSON.parse(record ?? []))?.text("node") == host.name.text
+                    if mayBeCourier, var shift = try await Shift.begin(host, after: record) {
+                        host.log.info("courier.began")
+                        try await shift.run()
+                    }
                 }
             } catch { host.log.debug("courier.interrupted", ["error": "\(error)"]) }
             try? await Task.sleep(for: .milliseconds(500))

@@ -44,8 +44,7 @@ struct Shift {
     }
 
     /// `nil` while another living node is the courier, or this one has no session.
-    static func begin(_ host: any CourierHost) async throws -> Self? {
-        let record = try await host.store.ledger(MessageKeys.courier)
+    static func begin(_ host: any CourierHost, after record: [UInt8]?) async throws -> Self? {
         let former = (try? JSON.parse(record ?? [])) ?? .null
         let living = try await host.store.sessions().filter { $0.isLive && !$0.isGone }.map(
             \.node.name.text
