@@ -57,6 +57,7 @@ struct JobPlan: Sendable {
     /// Whether all its schedules could be read and at least one thing can ever be due.
     var hasTimes: Bool
     var lastEraEnd: Instant?
+    var uncertainThrough: Instant?
     /// The calendars that its instants are worked out by; a claim names them.
     var calendars: [CalendarMark]
     /// How many jobs have it.
@@ -204,6 +205,8 @@ struct PlanLibrary: Sendable {
         plan.fault = compiler.fault
         plan.hasTimes = compiler.fault == nil && isScheduled
         plan.lastEraEnd = compiler.lastEraEnd
+        let eras = outline.job.eras
+        plan.uncertainThrough = eras.count < JobSpec.eraLimit ? nil : eras.first?.until
         plan.calendars = calendars.marks(
             of: outline.job.spec.rules.calendar,
             in: outline.tenant
@@ -273,7 +276,8 @@ extension PlanLibrary {
                     through: span.through
                 )
             },
-            lastEraEnd: plan.lastEraEnd
+            lastEraEnd: plan.lastEraEnd,
+            uncertainThrough: plan.uncertainThrough
         )
     }
 }

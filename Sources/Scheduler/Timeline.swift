@@ -36,8 +36,11 @@ package struct Timeline: Sendable {
     /// A job keeps only its last eras. A cursor that stayed behind a forgotten era would meet
     /// instants of a schedule that was not in force then.
     package let lastEraEnd: Instant?
+    /// Up to here the oldest era may stand in for forgotten ones.
+    let uncertainThrough: Instant?
 
-    package init(stretches: [Stretch], lastEraEnd: Instant?) {
+    package init(stretches: [Stretch], lastEraEnd: Instant?, uncertainThrough: Instant? = nil) {
+        self.uncertainThrough = uncertainThrough
         self.stretches = stretches
         self.lastEraEnd = lastEraEnd
     }

@@ -135,6 +135,13 @@ package struct VerdictPlan: Equatable, Sendable {
     ) {
         to = cursor
         catchUpRuns = limits.runsBefore
+        defer {
+            // No count is better than one by a schedule that may not have been in force.
+            for index in skips.indices
+            where skips[index].from < timeline.uncertainThrough ?? .startOfTime {
+                skips[index].count = 0
+            }
+        }
         let newest = timeline.newest(after: cursor, through: now) { instant in
             rules.absence(of: instant, at: now)?.from
         }

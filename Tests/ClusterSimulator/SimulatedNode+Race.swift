@@ -159,6 +159,7 @@ extension SimulatedNode {
             return handle(.failed(id, isUnknown: false))
         }
         if world.mutant == .unknownIsRead, claims[id] != nil { return read(id, items) }
+        if claims[id] != nil { repeatedClaims[id] = false }
         claims[id] = items
         if world.mutant == .poolCheckedBefore, world.poolUse < World.poolLimit {
             world.sawRoom.insert(id)
@@ -175,6 +176,7 @@ extension SimulatedNode {
     private func conclude(_ id: RequestID, _ reply: StoreReply) {
         switch reply {
         case .outcomes(let outcomes):
+            repeatedClaims[id]? = !outcomes.contains { if case .won = $0 { true } else { false } }
             claims[id] = nil
             handle(.claimed(id, outcomes))
         case .failed(let error) where error.isUnknown && world.mutant != .unknownIsRefused:
@@ -182,6 +184,29 @@ extension SimulatedNode {
         case _:
             claims[id] = nil
             handle(.failed(id, isUnknown: false))
+        }
+    }
+
+    /// Closes what a delayed sending has won after its repetition had lost, as `ForgottenRuns` does.
+    ///
+    /// Only this case is closed here, so that the checks still see any other run that is forgotten.
+    func closeForgotten(_ outcomes: [ClaimOutcome], of id: RequestID, _ session: SessionID) {
+        guard repeatedClaims[id] == true else { return }
+        for case .won(let grants) in outcomes {
+            for grant in grants {
+                world.after(60_000, on: self, "forgotten") { [unowned self] in
+                    let end = Completion(
+                        run: grant.run,
+                        fence: grant.fence,
+                        state: .lost,
+                        exit: nil,
+                        reason: "not started: its node has not heard of its claim",
+                        retryDelay: .zero
+                    )
+                    completions.append((session, end))
+                    flush(in: 5)
+                }
+            }
         }
     }
 

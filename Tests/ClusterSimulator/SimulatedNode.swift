@@ -78,6 +78,8 @@ final class SimulatedNode {
     /// What an unknown claim's wire id is, where a mistake changes it.
     var wireIDs: [RequestID: Int] = [:]
     var claims: [RequestID: [ClaimItem]] = [:]
+    /// Claims that were sent more than once, and whether the store has answered that none won.
+    var repeatedClaims: [RequestID: Bool] = [:]
     var members: [Candidate] = []
     var clockWatch = ClockWatch()
     var isClockOff = false

@@ -137,6 +137,7 @@ extension World {
         }
         let outcomes = try store.model.claim(claimant, id: id, items: taken, at: clock)
         inspector.claimed(items, outcomes, by: session, as: id, from: sender, self)
+        nodes[sender].closeForgotten(outcomes, of: id, session)
         if mutant == .queueDropped {
             for trigger in store.model.waiting where trigger.cause == .queued {
                 store.model.forgeWaiting(trigger.id)
