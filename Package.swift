@@ -39,6 +39,7 @@ func tests(of name: String, on more: [Target.Dependency] = [], exclude: [String]
 
 let package = Package(
     name: "rota",
+    products: [.library(name: "RotaWorker", targets: ["RotaWorker"])],
     targets: [
         // The floors are those of ARCHITECTURE.md.
 
@@ -75,6 +76,8 @@ let package = Package(
         // Floor 3: none imports another.
         module("ClusterAccess", on: ["Documents", "Sealing", "Vocabulary"]),
         module("CronEval", on: ["Vocabulary"]),
+        module("Workers", on: ["Vocabulary"]),
+        module("RotaWorker", on: ["HTTPClient"]),
         module("Gossip", on: ["Vocabulary"]),
         module("Messages", on: ["Documents", "Sealing", "Vocabulary"]),
         module(
@@ -96,8 +99,8 @@ let package = Package(
         module(
             "Runner",
             on: [
-                "Vocabulary", "Platform", "HTTPClient", "Sealing", "Documents", "LockLease",
-                "LogSink", "ODBC", "Manifests", "Messages", "Spreadsheet",
+                "Documents", "HTTPClient", "LockLease", "LogSink", "Manifests", "Messages", "ODBC",
+                "Platform", "Sealing", "Spreadsheet", "Vocabulary", "Workers",
             ]
         ),
 
@@ -129,9 +132,9 @@ let package = Package(
         module(
             "MemberAPI",
             on: [
-                "Vocabulary", "Platform", "HTTPService", "HTTPClient", "Sealing", "Documents",
-                "Gossip", "LockLease", "LogSink", "Manifests", "JobList", "Membership",
-                "Certificates",
+                "Certificates", "CronEval", "Documents", "Gossip", "HTTPClient", "HTTPService",
+                "JobList", "LockLease", "LogSink", "Manifests", "Membership", "Operations",
+                "Platform", "Sealing", "Vocabulary",
             ]
         ),
 
@@ -155,10 +158,10 @@ let package = Package(
         module(
             "PeerNode",
             on: [
-                "Vocabulary", "Platform", "HTTPService", "HTTPClient", "Sealing", "Documents",
-                "CommandTable", "CronEval", "Gossip", "LockLease", "LogSink", "Scheduler",
-                "Manifests", "JobList", "Runner", "Membership", "MemberAPI", "HostSetup", "Courier",
-                "Messages",
+                "CommandTable", "Courier", "CronEval", "Documents", "Gossip", "HTTPClient",
+                "HTTPService", "HostSetup", "JobList", "LockLease", "LogSink", "Manifests",
+                "MemberAPI", "Membership", "Messages", "Operations", "Platform", "Runner",
+                "Scheduler", "Sealing", "Vocabulary", "Workers",
             ]
         ),
         module(
@@ -430,8 +433,8 @@ let package = Package(
         tests(
             of: "Operations",
             on: [
-                "Vocabulary", "Platform", "CronEval", "JobList", "LockLease", "ListFixtures",
-                "Manifests",
+                "CronEval", "JobList", "ListFixtures", "LockLease", "Manifests", "Platform",
+                "Sealing", "Vocabulary",
             ]
         ),
         tests(

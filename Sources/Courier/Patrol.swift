@@ -133,11 +133,17 @@ struct Patrol {
                 let cursor = cursors[record.uid]
             else { continue }
             let topic = { Incident.Topic($0, record.key.name, in: record.key.tenant) }
-            let hasNode = nodes.contains { job.spec.selector.matches(name: $0.name, tags: $0.tags) }
+            let app = WorkerNeed(of: job.spec.task, in: record.key.tenant)?.app
+            let hasNode = nodes.contains { node in
+                job.spec.selector.matches(name: node.name, tags: node.tags)
+                    && app.map { node.tags[$0.tag] != nil } ?? true
+            }
             if hasNode { alerts.close(topic(.noNode), at: now) }
             let start = max(cursor, record.updatedAt, job.pause?.until ?? cursor)
             let unclaimed = await schedules.schedule(of: record, job)?.next(after: start)
-            guard let due = [unclaimed, starts[record.uid]].compactMap(\.self).min(), due < now
+            let ping = try await host.store.nextPing(of: record.uid, job, zones: host.zones)
+            guard let due = [unclaimed, starts[record.uid], ping].compactMap(\.self).min(),
+                due < now
             else { continue }
             let isMissed = unclaimed.map { $0.advanced(by: job.spec.startDeadline) < now } == true
             let reason =

@@ -217,6 +217,13 @@ extension GossipMachine {
         _ = object()
     }
 
+    mutating func setTags(_ tags: [String: String]) {
+        guard me.tags != tags, tags.count <= WireLimit.tags else { return }
+        me.tags = tags
+        raiseIncarnation(above: me.incarnation)
+        _ = object()
+    }
+
     mutating func gossipIfDue(at now: MonotonicInstant) {
         guard !broadcasts.isEmpty else { return }
         if let due = calendar.gossip, due > now { return }

@@ -41,6 +41,8 @@ package enum GossipEvent: Equatable, Sendable {
     case load(MemberLoad)
     /// This peer's time zone data is of this release from now on, and lacks zones that jobs name.
     case zoneData(String, missing: [String] = [])
+    /// All tags of this member, at most 32.
+    case tags([String: String])
     /// Others may be at these addresses.
     case meet([PeerAddress])
     /// This member is gone for good: say its goodbye for it.
@@ -299,6 +301,7 @@ package struct GossipMachine: Sendable {
             )
         case .load(let load): self.load = load
         case .zoneData(let release, let missing): setZoneData(release, missing: missing)
+        case .tags(let tags): setTags(tags)
         case .meet(let addresses): meet(addresses, at: now)
         case .dismiss(let name): dismiss(name, at: now)
         case .leave: leave(at: now)

@@ -33,6 +33,8 @@ package struct JobDefinition: Equatable, Sendable {
     package let digest: Digest
     package let spec: JobSpec
     package let links: JobLinks
+    /// Of an executor task: the tokens of the app's executors, by address.
+    package var executors: [String: String] = [:]
 
     package init(name: ObjectKey, digest: Digest, spec: JobSpec, links: JobLinks = JobLinks()) {
         self.links = links

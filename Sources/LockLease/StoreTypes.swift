@@ -176,6 +176,10 @@ package struct JobGate: Equatable, Sendable {
         )
         flow = JobFlow(job)
         // A refusal is final, and waiting for a person does no harm twice.
+        // Pings are recorded in their order, and each once.
+        if case .ping = job.spec.task {
+            (overlap, retries, nodeLoss) = (.queue, RetryPolicy(), .retry(limit: 100))
+        }
         if case .approval = job.spec.task {
             (retries, nodeLoss) = (RetryPolicy(), .retry(limit: 100))
         }
@@ -286,6 +290,8 @@ package struct Completion: Equatable, Sendable {
     ///
     /// The shell draws the jitter; the store decides whether there is a next attempt.
     package let retryDelay: Duration
+    /// Whether no attempt follows, whatever the job allows.
+    package var isFinal = false
     /// What its task has printed with `::set`, for the jobs after it.
     package var results: [String: String] = [:]
 

@@ -48,7 +48,16 @@ package enum OutlineForm {
         to outline: inout [UInt8]
     ) -> Bool {
         var spec = Array("{".utf8)
+        var worker: [UInt8] = []
         let isSound = scanner.forEachField { key, scanner in
+            if key == "worker" {
+                worker = Array("{".utf8)
+                return scanner.forEachField { key, scanner in
+                    guard let value = scanner.value() else { return false }
+                    if key != "payload" { append(key, body[value], to: &worker) }
+                    return true
+                }
+            }
             guard let value = scanner.value() else { return false }
             if fieldNames.contains(key) {
                 append(key, body[value], to: &spec)
@@ -58,7 +67,11 @@ package enum OutlineForm {
             return true
         }
         // A spec without a task would be none.
-        append("shell", Array("\":\"".utf8)[...], to: &spec)
+        if worker.isEmpty {
+            append("shell", Array("\":\"".utf8)[...], to: &spec)
+        } else {
+            append("worker", worker[...] + "}".utf8, to: &spec)
+        }
         spec.append(UInt8(ascii: "}"))
         append("spec", spec[...], to: &outline)
         return isSound

@@ -17,6 +17,9 @@ enum SecretsForm {
                 return "this is no place for a secret; write one such as "
                     + #""file:/etc/rota/secrets/db""#
             } ?? [:]
+        if task?.app != nil, !texts.isEmpty {
+            fields.fault("secrets", "an application has secrets of its own; remove these")
+        }
         let declared = Set((fields["secrets"]?.object ?? [:]).keys)
         for name in (task?.secrets ?? []).subtracting(declared).sorted() {
             fields.fault(
@@ -38,7 +41,7 @@ extension TaskSpec {
     fileprivate var secrets: Set<String> {
         let texts: [String?]
         switch self {
-        case .shell, .approval: texts = []
+        case .shell, .approval, .worker, .executor, .ping: texts = []
         case .message(let task): return task.query.map { Self.sql($0).secrets } ?? []
         case .http(let task):
             var credentials: [String] = []

@@ -12,6 +12,7 @@ enum SpecReader {
             "timeout", "kill_grace", "retries", "overlap", "misfire", "start_deadline",
             "catch_up_window",
             "node_loss", "store_loss", "where", "route", "keep", "approval", "message", "mailto",
+            "worker", "executor", "ping",
         ] + FlowForm.fieldNames
 
     /// Reads a spec, or `nil` where faults leave nothing to return.

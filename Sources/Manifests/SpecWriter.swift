@@ -21,6 +21,9 @@ enum SpecWriter {
         case .message(let task):
             fields["message"] = MessageTaskForm.value(of: task)
             fields["sql"] = task.query.map(SQLTaskForm.value)
+        case .worker(let task): fields["worker"] = AppTaskForms.value(of: task)
+        case .executor(let task): fields["executor"] = AppTaskForms.value(of: task)
+        case .ping(let task): fields["ping"] = AppTaskForms.value(of: task)
         case .sql(let task): fields["sql"] = SQLTaskForm.value(of: task)
         }
         fields["secrets"] = SecretsForm.value(of: spec.secrets)

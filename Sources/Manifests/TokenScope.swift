@@ -25,7 +25,7 @@ package struct TokenScope: Equatable, Sendable {
     package init?(_ record: ObjectRecord) {
         guard let body = try? JSON.parse(record.body), let name = body["name"]?.string,
             let tenant = body["tenant"]?.string,
-            let role = Role(word: (body["limited"] ?? body).text("role"))
+            let role = Role(tokenWord: (body["limited"] ?? body).text("role"))
         else { return nil }
         self.init(name: name, tenant: tenant, role: role)
         app = body["limited"]?["app"]?.string
@@ -43,11 +43,15 @@ package struct TokenScope: Equatable, Sendable {
             var scope = Self(
                 name: name,
                 tenant: fields.text("tenant", limit: 127) ?? tenant,
-                role: fields.role("role") ?? .reader
+                role: fields["role"] == "worker" ? .worker : fields.role("role") ?? .reader
             )
             scope.app = fields.text("app", limit: 127)
+            if scope.role == .worker, scope.app == nil || scope.tenant == "*" {
+                fields.fault("app", "a worker's token is for one app of one tenant; name them")
+            }
             for (field, text) in [
-                ("app", scope.app), ("tenant", scope.tenant == "*" ? nil : scope.tenant),
+                ("app", scope.role == .worker ? scope.app?.lowercased() : scope.app),
+                ("tenant", scope.tenant == "*" ? nil : scope.tenant),
             ] {
                 if let text, !ObjectKey.isValid(name: text) {
                     fields.wrong(field, .string(text), write: "a-z, 0-9 and . _ / -")

@@ -57,14 +57,7 @@ package struct Master: Sendable {
             load: ZoneInfoFiles.bytes(named:)
         )
         let clock = EditClock(services.gossip, of: settings.name)
-        let operations = Operations(
-            store: services.store,
-            replica: services.replica,
-            tailer: services.tailer,
-            zones: zones,
-            clock: clock,
-            fleet: GossipFleet(gossip: services.gossip, keys: services.keys.keys)
-        )
+        let operations = Operations(services, zones: zones, clock: clock)
         let schedules = JobSchedules(calendars: operations.calendars, zones: zones)
         let scheme = settings.tls == nil ? "http" : "https"
         let sessions = Sessions(

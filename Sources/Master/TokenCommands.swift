@@ -28,9 +28,10 @@ enum TokenCommands {
                 .text(
                     "role",
                     "ROLE",
-                    "reader, operator, editor or admin (reader)",
-                    from: .choices(Role.allCases.map(\.word))
+                    "reader, operator, editor, admin or worker (reader)",
+                    from: .choices(Role.ofTokens.map(\.word))
                 ),
+                .text("app", "APP", "The one app that it is for; a worker needs this"),
             ],
             examples: [
                 Example(
@@ -78,15 +79,26 @@ enum TokenCommands {
     }
 
     private static func create(_ invocation: Invocation, _ url: String) async throws -> Int32 {
-        guard let name = invocation.text("name"), !name.isEmpty else {
+        let app = invocation.text("app")
+        if let app, !AppName.isValid(app) {
+            throw MemberError("--app is \(app.quoted). Write \(AppName.form)")
+        }
+        guard let name = invocation.text("name") ?? app, !name.isEmpty else {
             throw MemberError("--name is missing: say whom the token is for")
         }
         let tenant = invocation.text("tenant") ?? "default"
         guard tenant == "*" || ObjectKey.isValid(name: tenant) else {
             throw MemberError("--tenant is \"\(tenant)\". Write a-z, 0-9 and . _ / -, or *")
         }
-        let role = invocation.text("role").flatMap(Role.init(word:)) ?? .reader
-        print(try await create(name: name, tenant: tenant, role: role) { try openStore(url) }.text)
+        let role = invocation.text("role").flatMap(Role.init(tokenWord:)) ?? .reader
+        guard role != .worker || app != nil && tenant != "*" else {
+            throw MemberError("A worker's token is for one app of one tenant. Write --app APP")
+        }
+        print(
+            try await create(name: name, tenant: tenant, role: role, app: app) {
+                try openStore(url)
+            }.text
+        )
         return 0
     }
 
@@ -95,10 +107,13 @@ enum TokenCommands {
         name: String,
         tenant: String,
         role: Role,
+        app: String? = nil,
         in store: () throws -> any LeaseStore
     ) async throws -> AccessToken {
         let token = AccessToken.generate()
-        let edit = TokenScope(name: name, tenant: tenant, role: role).edit(for: token.digest)
+        var scope = TokenScope(name: name, tenant: tenant, role: role)
+        scope.app = app
+        let edit = scope.edit(for: token.digest)
         if let fault = StoredForm.faults(of: edit).first {
             throw MemberError("--name cannot be that: \(fault.detail)")
         }

@@ -13,6 +13,8 @@ package enum Access: Equatable, Sendable {
     case role(Role)
     /// This role for the whole cluster: it touches what all tenants share.
     case clusterRole(Role)
+    /// Whoever may do the work of an app; the route checks which.
+    case worker
     /// Members of the cluster only.
     case cluster
 
@@ -24,6 +26,7 @@ package enum Access: Equatable, Sendable {
         case .role(let role): "tenant \(role.word)"
         case .clusterRole(let role): "cluster \(role.word)"
         case .cluster: "member"
+        case .worker: "worker"
         }
     }
 }
@@ -81,7 +84,7 @@ package struct Principal: Equatable, Sendable {
                 .notAllowed,
                 "\(name) is \(role.word); this needs a member of the cluster."
             )
-        case .open, .signedIn, .role, .clusterRole, .cluster: break
+        case .open, .signedIn, .role, .clusterRole, .cluster, .worker: break
         }
     }
 }

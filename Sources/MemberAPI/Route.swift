@@ -48,7 +48,7 @@ package struct Route: Sendable {
     private var isStrict: Bool {
         switch access {
         case .open, .cluster: false
-        case .signedIn, .role, .clusterRole: true
+        case .signedIn, .role, .clusterRole, .worker: true
         }
     }
 }

@@ -65,6 +65,13 @@ package struct Router: Sendable {
         // Who is not signed in does not learn which paths exist.
         guard try await identify(request) != .anonymous else { throw Self.notSignedIn }
         guard others.isEmpty else { return Self.wrongMethod(request, others) }
+        if request.path.hasPrefix("/v1/work:") {
+            throw Problem(
+                .notFound,
+                "Workers poll and report at nodes.",
+                hint: "Set ROTA_URL to a node: rota node list"
+            )
+        }
         throw Problem(.notFound, "There is nothing at \(request.path).", hint: "GET /v1")
     }
 
@@ -114,7 +121,7 @@ package struct Router: Sendable {
         _ route: Route,
         _ captures: [String: String]
     ) throws(Problem) {
-        guard let app = principal.scope?.app, route.access != .signedIn,
+        guard let app = principal.scope?.app, ![.signedIn, .worker].contains(route.access),
             !route.pattern.hasPrefix("/v1/runs/{id}")
         else { return }
         guard route.pattern.hasPrefix("/v1/jobs/{name}"),

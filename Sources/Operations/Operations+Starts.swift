@@ -11,6 +11,7 @@ extension Operations {
     /// - Parameters:
     ///   - name: The job.
     ///   - parameters: Their values by name, where they are not to be the defaults.
+    ///   - inputs: What its kind of task takes besides.
     ///   - expectation: What it is to be like.
     ///   - caller: Who starts it.
     ///   - id: Under the same one again nothing new starts, and the first answer comes again.
@@ -21,6 +22,7 @@ extension Operations {
     package func start(
         _ name: String,
         parameters: Value? = nil,
+        inputs: [String: String] = [:],
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller,
         _ id: RequestID = .random
@@ -30,7 +32,7 @@ extension Operations {
         try expectation.check(record)
         return try await start(
             record.key,
-            try ParameterForm.inputs(parameters, for: job.spec),
+            try ParameterForm.inputs(parameters, for: job.spec).merging(inputs) { $1 },
             caller,
             id
         )

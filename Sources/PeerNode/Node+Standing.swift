@@ -8,6 +8,7 @@ internal import Membership
 internal import Platform
 internal import Scheduler
 internal import Vocabulary
+internal import Workers
 
 extension NodeParts {
     private static let interval = Duration.milliseconds(500)
@@ -51,13 +52,15 @@ extension NodeParts {
     /// Lets the dispatcher know who takes part in the race.
     func enter(_ members: [Member]) async {
         let status = await dispatcher.status
-        await dispatcher.members(
-            members.candidates(
-                settings.member.name,
-                isDraining: status.isDraining,
-                doubts: health.doubts
-            )
+        var candidates = members.candidates(
+            name,
+            isDraining: status.isDraining,
+            doubts: health.doubts
         )
+        if let me = candidates.firstIndex(where: { $0.name == name }) {
+            candidates[me].tags.merge(await broker.tags.all) { $1 }
+        }
+        await dispatcher.members(candidates)
     }
 
     /// The list here is too old to decide by, or is so no more.

@@ -11,6 +11,7 @@ package import Platform
 internal import Runner
 internal import Scheduler
 internal import Vocabulary
+internal import Workers
 
 /// One `rota-node`, from its first thread to its last.
 package struct Node: Sendable {
@@ -72,6 +73,7 @@ package struct Node: Sendable {
             }
             group.cancelAll()
         }
+        await parts.broker.close()
         server.stop()
         parts.log.info("node.stopped")
     }
@@ -172,6 +174,9 @@ extension NodeParts {
     private func carry(_ news: NewsQueue.News) async {
         switch news {
         case .gossip(let news): await carry(news)
+        case .apps:
+            await gossip.setTags(broker.tags.gossiped(with: settings.ownTags))
+            await enter(gossip.members)
         case .session(let news): await carry(news)
         case .runner(.known(let orders)):
             for order in orders { copier?.track(order) }
@@ -189,6 +194,7 @@ extension NodeParts {
             counters.record(report.state)
             copier?.ended(report.run)
             mailings.ended(report)
+            await broker.ended(report.run)
             await dispatcher.ended(report)
         case .dispatcher(let news): await carry(news)
         }

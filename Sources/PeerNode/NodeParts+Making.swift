@@ -13,6 +13,7 @@ internal import Runner
 internal import Scheduler
 internal import Sealing
 internal import Vocabulary
+internal import Operations
 
 extension NodeParts {
     /// Opens everything a node needs; nothing runs yet.
@@ -34,13 +35,7 @@ extension NodeParts {
             services.keys.keys.memberToken
         }
         let (copies, copier) = openCopies(settings, logs, gossip, client, log)
-        let runner = runnerLink(
-            settings,
-            address: address,
-            loop: loop,
-            newsQueue: newsQueue,
-            log: log
-        )
+        let runner = runnerLink(settings, address, loop, newsQueue, log)
         let completions = Completions(
             loop: loop,
             store: store,
@@ -48,59 +43,51 @@ extension NodeParts {
             triggered: { newsQueue.tell(.dispatcher(.triggered)) },
             recorded: { run in runner.assumeIsolated { $0.recorded(run) } }
         )
-        let sessions = sessionKeeper(
-            settings,
-            address: address,
-            loop: loop,
-            store: store,
-            newsQueue: newsQueue,
-            log: log
+        let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
+        let operations = Operations(
+            services,
+            zones: zones,
+            clock: EditClock(gossip, of: settings.member.name)
         )
-        let zones = ZoneCatalog(
-            release: ZoneInfoFiles.version,
-            load: ZoneInfoFiles.bytes(named:)
-        )
+        let broker = WorkerBroker(loop: loop, runner: runner, registry: operations.apps) {
+            newsQueue.tell(.apps)
+        }
+        let dispatcher = dispatcher(settings, services, operations, loop, log) { news in
+            guard case .start(let order) = news else { return newsQueue.tell(.dispatcher(news)) }
+            // All live on this loop: a start waits for nothing else.
+            runner.assumeIsolated { $0.start(order) }
+            broker.assumeIsolated { $0.offer(order) }
+            copier?.track(order)
+        }
+        await broker.tellSlots(to: dispatcher)
         return NodeParts(
             settings: settings,
             log: log,
             loop: loop,
-            store: store,
-            replica: services.replica,
-            feed: services.feed,
+            services: services,
             events: TopicFeed(feed: services.feed, store: store) { gossip.members },
-            tailer: services.tailer,
             logs: logs,
             copies: copies,
             copier: copier,
             runner: runner,
             completions: completions,
-            dispatcher: dispatcher(
-                settings,
-                runner,
-                zones: zones,
-                loop: loop,
-                store: store,
-                replica: services.replica,
-                copier: copier,
-                newsQueue: newsQueue,
-                log: log
-            ),
+            dispatcher: dispatcher,
             zones: zones,
-            gossip: gossip,
-            keys: services.keys,
-            sessions: sessions,
+            sessions: sessionKeeper(settings, address, loop, store, newsQueue, log),
             counters: RunCounters(),
             newsQueue: newsQueue,
-            client: client
+            client: client,
+            broker: broker,
+            operations: operations
         )
     }
 
     private static func runnerLink(
         _ settings: NodeSettings,
-        address: String,
-        loop: EventLoop,
-        newsQueue: NewsQueue,
-        log: DaemonLog
+        _ address: String,
+        _ loop: EventLoop,
+        _ newsQueue: NewsQueue,
+        _ log: DaemonLog
     ) -> RunnerLink {
         var runner = RunnerSettings(
             name: settings.member.name,
@@ -123,11 +110,11 @@ extension NodeParts {
 
     private static func sessionKeeper(
         _ settings: NodeSettings,
-        address: String,
-        loop: EventLoop,
-        store: any LeaseStore,
-        newsQueue: NewsQueue,
-        log: DaemonLog
+        _ address: String,
+        _ loop: EventLoop,
+        _ store: any LeaseStore,
+        _ newsQueue: NewsQueue,
+        _ log: DaemonLog
     ) -> SessionKeeper {
         SessionKeeper(
             loop: loop,
@@ -188,49 +175,38 @@ extension NodeParts {
     }
 
     private static func plan(_ settings: NodeSettings, address: String) -> MemberServices.Plan {
-        var tags = settings.tags
-        // Where the databases of two nodes differ, so may the instants of their jobs.
-        tags[ZoneDataWatch.tag] = ZoneInfoFiles.version
-        return MemberServices.Plan(
+        MemberServices.Plan(
             settings.member,
             role: .node,
             httpAddress: address,
-            tags: tags
+            tags: settings.ownTags
         )
     }
 
     private static func dispatcher(
         _ settings: NodeSettings,
-        _ runner: RunnerLink,
-        zones: ZoneCatalog,
-        loop: EventLoop,
-        store: any LeaseStore,
-        replica: Replica,
-        copier: LogCopier?,
-        newsQueue: NewsQueue,
-        log: DaemonLog
+        _ services: MemberServices,
+        _ operations: Operations,
+        _ loop: EventLoop,
+        _ log: DaemonLog,
+        tell: @escaping @Sendable (Dispatcher.News) -> Void
     ) -> Dispatcher {
         let me = settings.member.name
         let scheduler = SchedulerMachine(
             me: me,
             settings: settings.scheduling,
-            zones: zones,
+            zones: operations.editor.zones,
             seed: SecureRandom.seed()
         )
         return Dispatcher(
             loop: loop,
-            store: store,
+            store: services.store,
             machine: DispatchMachine(me: me, scheduler: scheduler, slots: settings.slots),
             log: log,
-            definitions: { await definitions(of: $0, in: replica, log) },
-            tell: { news in
-                guard case .start(let order) = news else {
-                    return newsQueue.tell(.dispatcher(news))
-                }
-                // Both live on this loop: a start waits for nothing else.
-                runner.assumeIsolated { $0.start(order) }
-                copier?.track(order)
-            }
+            definitions: {
+                await operations.apps.completing(definitions(of: $0, in: services.replica, log))
+            },
+            tell: tell
         )
     }
 
@@ -254,5 +230,12 @@ extension NodeParts {
             log.warning("list.unreadable", ["jobs": "\(uids.count)", "error": "\(error)"])
             return [:]
         }
+    }
+}
+
+extension NodeSettings {
+    /// Where the zone databases of two nodes differ, so may the instants of their jobs.
+    var ownTags: [String: String] {
+        tags.merging([ZoneDataWatch.tag: ZoneInfoFiles.version]) { $1 }
     }
 }

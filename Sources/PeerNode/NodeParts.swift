@@ -12,32 +12,30 @@ internal import Scheduler
 internal import Sealing
 internal import Synchronization
 internal import Vocabulary
+internal import Operations
 
 /// Everything a node consists of.
 struct NodeParts: Sendable {
     let settings: NodeSettings
     let log: DaemonLog
     let loop: EventLoop
-    let store: any LeaseStore
-    let replica: Replica
-    let feed: ChangeFeed
+    var services: MemberServices
     let events: TopicFeed
-    let tailer: StoreTailer
     let logs: any LogReader
     /// Copies of other nodes' logs; `nil` where all nodes keep their logs in one place.
     let copies: LogCopies?
     let copier: LogCopier?
-    let runner: RunnerLink
+    var runner: RunnerLink
     let completions: Completions
     let dispatcher: Dispatcher
     /// What its schedules go by.
     let zones: ZoneCatalog
-    let gossip: GossipDriver
-    let keys: KeyKeeper
     let sessions: SessionKeeper
     let counters: RunCounters
     let newsQueue: NewsQueue
     let client: MemberClient
+    let broker: WorkerBroker
+    let operations: Operations
     let restoredFile = RestoredLogs.File()
     let health = NodeHealth()
     let mailings = Mailings()
@@ -45,6 +43,12 @@ struct NodeParts: Sendable {
     let triggerErrand = Errand<Void>()
     let noteErrand = Errand<SessionID>()
 
+    var store: any LeaseStore { services.store }
+    var replica: Replica { services.replica }
+    var feed: ChangeFeed { services.feed }
+    var tailer: StoreTailer { services.tailer }
+    var gossip: GossipDriver { services.gossip }
+    var keys: KeyKeeper { services.keys }
     /// Logs of other nodes, as far as they are here.
     var shared: any LogReader { copies?.reader ?? logs }
 
@@ -106,6 +110,8 @@ final class NewsQueue: Sendable {
         case session(SessionKeeper.News)
         case runner(RunnerLink.News)
         case dispatcher(Dispatcher.News)
+        /// Other apps have workers here now.
+        case apps
     }
 
     let news: AsyncStream<News>

@@ -57,7 +57,7 @@ enum StateSign {
         case .open?: return ("▶", .active)
         case .succeeded?: return ("✓", .good)
         case .failed?, .timedOut?, .killed?: return ("✕", .bad)
-        case .skipped?: return ("–", .dim)
+        case .skipped?, .returned?: return ("–", .dim)
         case .lost?: return ("!", .warning)
         case nil: break
         }

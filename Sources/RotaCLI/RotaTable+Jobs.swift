@@ -328,7 +328,8 @@ extension RotaTable {
     ]
 
     private static let runStates = [
-        "running", "succeeded", "skipped", "failed", "timed-out", "killed", "lost", "waiting",
+        "running", "succeeded", "skipped", "failed", "timed-out", "killed", "lost", "returned",
+        "waiting",
     ]
 
     private static func killCommand(_ path: String) -> Command {

@@ -18,6 +18,7 @@ package enum RotaTable {
             CommandGroup("cluster key", "The keys that gossip is sealed with"),
             CommandGroup("calendar", "Days on which jobs may be due"),
             CommandGroup("pool", "Limits over several jobs"),
+            CommandGroup("worker", "Applications that run jobs"),
             CommandGroup("channel", "Ways to reach people"),
             CommandGroup("policy", "Who hears of what"),
             CommandGroup("template", "What messages say"),
@@ -31,7 +32,7 @@ package enum RotaTable {
             CommandGroup("context", "The clusters you talk to"),
         ],
         commands: overview + jobs + jobActions + runs + nodes + clusters + backups + calendars
-            + flows + messages + manifests + people + own,
+            + flows + workers + messages + manifests + people + own,
         globalOptions: [
             .text(
                 "output",

@@ -66,6 +66,7 @@ extension RunReport {
         members["exit"] = exit.map { .string($0.description) }
         if !results.isEmpty { members["results"] = .object(results.mapValues { .string($0) }) }
         members["reason"] = .string(reason)
+        members["retry"] = retry.map { .integer($0.milliseconds) }
         return .object(members)
     }
 
@@ -82,6 +83,7 @@ extension RunReport {
             exit: value["exit"]?.string.flatMap(ExitStatus.init),
             reason: value["reason"]?.string ?? ""
         )
+        retry = value["retry"]?.integer.map { .milliseconds($0) }
         results = value["results"]?.object?.compactMapValues(\.string) ?? [:]
     }
 }

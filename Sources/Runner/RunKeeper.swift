@@ -4,6 +4,7 @@ internal import LockLease
 package import LogSink
 package import Platform
 package import Vocabulary
+internal import Workers
 
 /// Runs what it is ordered to and reports every run exactly once.
 ///
@@ -20,6 +21,9 @@ package actor RunKeeper {
         var machine: RunMachine
         var task: (any RunningTask)?
         var isPaused = false
+        /// Of a run in a worker, which has no task here.
+        var lease: WorkerLease?
+        var retry: Duration?
         /// When its machine asked to be woken.
         var wakes: [MonotonicInstant] = []
     }
@@ -29,7 +33,7 @@ package actor RunKeeper {
 
     let loop: EventLoop
     let sink: any LogSink
-    private let http: any HTTPSending
+    let http: any HTTPSending
     let host: TaskHost
     let journal: RunJournal
     let log: DaemonLog
@@ -44,6 +48,7 @@ package actor RunKeeper {
     /// What is left of logs that were given up.
     var remnants: [RunID: RunLog] = [:]
     var isFlushArmed = false
+    var isLeaseCheckArmed = false
     /// Processes of sendmail, whose ends are waited for.
     var mailers: Set<Int32> = []
     /// Passes what a run wants sent to the node.
@@ -54,10 +59,10 @@ package actor RunKeeper {
     private var nextCheck: MonotonicInstant?
     private var waiting: ArraySlice<RunOrder> = []
     private var nextReaping: MonotonicInstant?
-    private var isStopping = false
-    private var trust: SessionTrust?
+    var isStopping = false
+    var trust: SessionTrust?
     /// Where the node serves HTTP.
-    private var nodeAddress: String?
+    var nodeAddress: String?
     private var unrecorded: [RunID: (order: RunOrder, report: RunReport)] = [:]
     private var stopWaiters: [CheckedContinuation<Void, Never>] = []
     private var earlyKills = BoundedMap<KillOrder>(limit: memory)
@@ -120,6 +125,8 @@ package actor RunKeeper {
     /// At most one starts in each turn of the loop: a start takes as long as hundreds of other
     /// things, and what says how long the session is trusted must not wait behind a thousand.
     package func start(_ order: RunOrder) {
+        // Its worker may be asking for it already.
+        if case .worker = order.spec.task { return begin(order) }
         waiting.append(order)
         if waiting.count == 1 { startNextSoon() }
     }
@@ -171,7 +178,7 @@ package actor RunKeeper {
         }
     }
 
-    private func isTrusted(_ order: RunOrder) -> Bool {
+    func isTrusted(_ order: RunOrder) -> Bool {
         trust.map { $0.session == order.session && SystemClock.monotonic < $0.until } ?? false
     }
 
@@ -233,6 +240,7 @@ package actor RunKeeper {
         for action in actions {
             switch action {
             case .start: launch(run)
+            case .end(let signal) where runs[run]?.order.spec.task.app != nil: cancel(run, signal)
             case .end(let signal): runs[run]?.task?.end(signal, in: snapshotOfThisTurn())
             case .checkTree: check(run)
             case .nameLeftovers:
@@ -280,7 +288,7 @@ package actor RunKeeper {
         do throws(SpawnError) {
             let task = try makeTask(order, secrets)
             runs[run]?.task = task
-            recordLeader(of: run, task)
+            if let task { recordLeader(of: run, task) }
             log.debug("run.started", ["run": run.text, "job": order.name.description])
             handle(.started, for: run)
         } catch {
@@ -288,72 +296,12 @@ package actor RunKeeper {
         }
     }
 
-    private func makeTask(
-        _ order: RunOrder,
-        _ secrets: [String: String]
-    ) throws(SpawnError) -> any RunningTask {
-        let run = order.grant.run
-        let receive: TaskReceiver = { [weak self] event in
-            self?.assumeIsolated { $0.receive(event, of: run) }
-        }
-        let values = TaskVariables.values(for: order, secrets: secrets)
-        switch order.spec.task {
-        case .shell(let task):
-            return try ShellExecutor(
-                TaskVariables.giving(values, to: task, of: order.spec),
-                for: order,
-                at: host,
-                secrets: secrets,
-                on: loop,
-                receive: receive
-            )
-        case .http(let task):
-            return HTTPExecutor(
-                task,
-                for: order,
-                values: values,
-                callback: makeCallback(of: run),
-                addresses: host.addresses,
-                through: http,
-                on: loop,
-                receive: receive
-            )
-        case .message(let task):
-            return MessageExecutor(
-                task,
-                for: order,
-                values: values,
-                rules: host.rules,
-                on: loop,
-                hand: handMessages,
-                receive: receive
-            )
-        case .approval:
-            note("waits for a person: rota run approve \(run), or refuse", in: run)
-            return ApprovalWait(loop: loop, receive: receive)
-        case .sql(let task):
-            return SQLExecutor(
-                task,
-                for: order,
-                values: values,
-                rules: host.rules,
-                on: loop,
-                receive: receive
-            )
-        }
-    }
-
-    /// Where the end of asynchronous work can be told, if the node has told its own address.
-    private func makeCallback(of run: RunID) -> CallbackAddress? {
-        guard let nodeAddress else { return nil }
-        let token = CallbackAddress.makeToken()
-        let origin = nodeAddress.hasPrefix("https://") ? nodeAddress : "http://" + nodeAddress
-        let url = "\(origin)/v1/runs/\(run.text)/callback/\(token)"
-        return CallbackAddress(url: url, token: token)
-    }
-
     /// The end of asynchronous work, told by whoever did it; answers whether the token is known.
     package func callback(_ run: RunID, token: String, outcome: CallbackOutcome) -> Bool {
+        if token == CallbackAddress.vouched, let task = runs[run]?.task as? ExecutorRun {
+            task.settle(outcome)
+            return true
+        }
         let task = runs[run]?.task as? HTTPExecutor
         return task?.callback(token: token, outcome: outcome) ?? false
     }
@@ -368,7 +316,7 @@ package actor RunKeeper {
         }
     }
 
-    private func receive(_ event: TaskEvent, of run: RunID) {
+    func receive(_ event: TaskEvent, of run: RunID) {
         switch event {
         case .output(let stream, let bytes): collect(bytes, from: stream, of: run)
         case .outputClosed: handle(.outputClosed, for: run)
@@ -384,6 +332,7 @@ package actor RunKeeper {
         log.debug("run.finished", ["run": run.text, "state": state.rawValue, "reason": reason])
         var report = RunReport(entry.order.grant, state, exit, reason)
         report.results = logs[run]?.results(at: SystemClock.wall) ?? [:]
+        if [.failed, .returned].contains(state) { report.retry = entry.retry }
         conclude(report, of: entry.order)
         endLog(of: run)
         releaseStopWaiters()
@@ -433,7 +382,7 @@ extension RunKeeper {
     ///
     /// What has been started since is in its leader's group, which is signalled without a snapshot,
     /// or is met by the next one.
-    private func snapshotOfThisTurn() -> ProcessSnapshot {
+    func snapshotOfThisTurn() -> ProcessSnapshot {
         if let turnSnapshot { return turnSnapshot }
         let snapshot = takeSnapshot()
         turnSnapshot = snapshot

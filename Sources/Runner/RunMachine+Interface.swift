@@ -33,6 +33,9 @@ extension RunMachine {
         /// Between two looks at whether the processes are gone.
         package var poll = Duration.milliseconds(50)
 
+        /// Whether the task runs in an application, which can only be asked to end it.
+        package var isRemote = false
+
         package init() {}
 
         package init(_ spec: JobSpec) {
@@ -50,7 +53,9 @@ extension RunMachine {
             // A tenant's default timeout must not answer for a person.
             case .approval(let task):
                 (timeout, unanswered) = (task.deadline, task.otherwise)
-            case .sql, .message: break
+            case .worker, .executor:
+                (isRemote, killPatience, poll) = (true, RunMachine.ever, .seconds(1))
+            case .sql, .message, .ping: break
             }
         }
     }
@@ -66,6 +71,8 @@ extension RunMachine {
         case judged(ExitStatus?, failure: String?)
         /// A statement has found and changed no row, and its job calls that nothing to do.
         case noRows
+        /// As an application has told it, or its silence.
+        case told(RunState, String)
     }
 
     /// What happened to the run.

@@ -62,6 +62,11 @@ package struct RunMachine: Equatable, Sendable {
 
     package var isFinished: Bool { phase == .finished }
 
+    /// Why Rota is ending the run, and how long it gives it.
+    var cancellation: (reason: String, grace: Duration)? {
+        stop.map { (words(for: $0), givenGrace ?? rules.grace) }
+    }
+
     /// Whether the main process has not exited.
     package var isTaskUnderWay: Bool { ending == nil && phase != .idle && phase != .finished }
 
@@ -113,6 +118,10 @@ package struct RunMachine: Equatable, Sendable {
 
     private mutating func ended(_ ending: Ending, at now: MonotonicInstant) -> [Action] {
         guard self.ending == nil else { return [] }
+        if rules.isRemote, phase != .idle {
+            self.ending = ending
+            return finish()
+        }
         switch phase {
         case .idle, .finished:
             return []
@@ -226,6 +235,9 @@ package struct RunMachine: Equatable, Sendable {
         case .lingering, .flushing:
             let note = "the output is still held open by a process outside the run; not read on"
             return [.closeOutput, .note(note)] + finish()
+        case .terminating where rules.isRemote:
+            return [.note("its handler ignores the cancellation; the run stays open")]
+                + kill(at: now)
         case .terminating:
             ignoredTerm = ending == nil
             let note = "still there after its grace; sending KILL"
@@ -273,18 +285,22 @@ package struct RunMachine: Equatable, Sendable {
 // MARK: Words
 
 extension RunMachine {
-    private static let ever = Duration.seconds(100 * 365 * 86_400)
+    static let ever = Duration.seconds(100 * 365 * 86_400)
     private static let survivalNote = "processes of this run did not end after KILL"
 
     private var status: ExitStatus? {
         switch ending {
         case .exit(let status), .limited(let status, _): status
         case .judged(let status, failure: _): status
-        case .failed, .noRows, nil: nil
+        case .failed, .noRows, .told, nil: nil
         }
     }
 
     private var verdict: (RunState, String) {
+        // What never began is not lost with its node.
+        if case .told(.returned, let why) = ending, stop.map(state) == .lost {
+            return (.returned, why)
+        }
         if let stop {
             if state(for: stop) == .timedOut, let fallback = rules.unanswered {
                 return fallback.verdict
@@ -300,6 +316,7 @@ extension RunMachine {
         return switch ending {
         case .noRows: (.skipped, "the task had nothing to do (no rows)")
         case .exit(let status): verdict(for: status)
+        case .told(let state, let why): (state, why)
         case .limited(_, let why): (.failed, why)
         case .failed(let why): (.failed, why)
         case .judged(_, failure: let why): (why == nil ? .succeeded : .failed, why ?? "")

@@ -39,6 +39,8 @@ package struct RunReport: Equatable, Sendable {
     package let reason: String
     /// What its task has printed with `::set`.
     package var results: [String: String] = [:]
+    /// When its handler wants the next attempt; below zero: never.
+    package var retry: Duration?
 
     package init(
         run: RunID,

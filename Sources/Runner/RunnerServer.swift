@@ -3,6 +3,7 @@
 package import LogSink
 package import Platform
 internal import Vocabulary
+internal import Workers
 
 /// Carries a node's requests to the keeper, and the keeper's reports to the node.
 package actor RunnerServer {
@@ -153,6 +154,12 @@ package actor RunnerServer {
                 if node === self.node { node?.send(RunnerNews.tried(number, attempt).line) }
             }
         case .settled(let run, let outcome): keeper.assumeIsolated { $0.settle(run, outcome) }
+        case .work(let number, let value):
+            guard let report = try? WorkReport(passedOn: value) else { return }
+            node?.send(
+                RunnerNews.worked(number, keeper.assumeIsolated { $0.hear(report) }.value).line
+            )
+        case .giveBack(let run): keeper.assumeIsolated { $0.giveBack(run) }
         case .prune(let policy): prune(policy)
         case .stop(let grace): stop(grace)
         }

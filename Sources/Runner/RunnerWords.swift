@@ -27,6 +27,10 @@ package enum RunnerRequest: Equatable, Sendable {
     case deliver(Int64, Delivery)
     /// What has become of the messages of a run.
     case settled(RunID, CallbackOutcome)
+    /// A worker's report; the answer is ``RunnerNews/worked(_:_:)`` with the same number.
+    case work(Int64, Value)
+    /// No worker has taken the run.
+    case giveBack(RunID)
     case prune(LogRetention)
     /// End all runs, after at most `grace`, answer ``RunnerNews/stopped``, and exit.
     case stop(grace: Duration)
@@ -45,6 +49,7 @@ package enum RunnerNews: Equatable, Sendable {
     /// Whether a callback's token belongs to a run that waits for it.
     case callback(Int64, isKnown: Bool)
     case tried(Int64, Attempt)
+    case worked(Int64, Value)
     /// Comes again on every connection until it is ``RunnerRequest/settled(_:_:)``.
     case messages(MessageOrder)
     case stopped
@@ -54,7 +59,8 @@ package enum RunnerNews: Equatable, Sendable {
 ///
 /// A node that is updated finds the runner of its former release, with tasks under way: version 1,
 /// that of release 0.1.0, stays among them. What a later version adds is said only where both sides
-/// speak it. Version 2 adds inputs, results, approvals, the state `skipped`, and messages.
+/// speak it. Version 2 adds inputs, results, approvals, the state `skipped`, messages
+/// and workers.
 package let runnerWords = SpokenVersions(1...2)
 
 extension RunnerRequest {
@@ -77,6 +83,9 @@ extension RunnerRequest {
                 "word": "settled", "run": .string(run.text), "succeeded": .bool(outcome.succeeded),
                 "message": .string(outcome.message),
             ]
+        case .work(let number, let report):
+            report.with(["word": "work", "number": .integer(number)])
+        case .giveBack(let run): ["word": "give-back", "run": .string(run.text)]
         case .hold(let path): ["word": "hold", "path": .string(path)]
         case .rely(nil): ["word": "distrust"]
         case .rely(let trust?):
@@ -108,17 +117,6 @@ extension RunnerRequest {
             else { return nil }
             let outcome = CallbackOutcome(succeeded: succeeded, message: message)
             self = .callback(number, RunID(run), token: token, outcome)
-        case "deliver":
-            guard let delivery = Delivery(value) else { return nil }
-            self = .deliver(value["number"]?.integer ?? 0, delivery)
-        case "settled":
-            self = .settled(
-                RunID(value.text("run")),
-                CallbackOutcome(
-                    succeeded: value["succeeded"] == true,
-                    message: value.text("message")
-                )
-            )
         case "distrust": self = .rely(nil)
         case "trust":
             guard let session = value["session"]?.integer, let until = value["until"]?.integer,
@@ -149,7 +147,27 @@ extension RunnerRequest {
         case "stop":
             guard let grace = value["grace"]?.integer else { return nil }
             self = .stop(grace: .milliseconds(grace))
-        case _: return nil
+        case _:
+            guard let request = Self.ofVersion2(word, value) else { return nil }
+            self = request
+        }
+    }
+
+    private static func ofVersion2(_ word: String, _ value: Value) -> Self? {
+        let (number, run) = (value["number"]?.integer ?? 0, RunID(value.text("run")))
+        return switch word {
+        case "deliver": Delivery(value).map { .deliver(number, $0) }
+        case "settled":
+            .settled(
+                run,
+                CallbackOutcome(
+                    succeeded: value["succeeded"] == true,
+                    message: value.text("message")
+                )
+            )
+        case "work": .work(number, value)
+        case "give-back": .giveBack(run)
+        case _: nil
         }
     }
 }
@@ -170,6 +188,8 @@ extension RunnerNews {
                 "values": .object(order.values.mapValues(Value.string)),
                 "table": .array(order.table.map { .of($0) }),
             ]
+        case .worked(let number, let answer):
+            answer.with(["word": "worked", "number": .integer(number)])
         case .ready: ["word": "ready"]
         case .callback(let number, let isKnown):
             ["word": "callback", "number": .integer(number), "known": .bool(isKnown)]
@@ -192,6 +212,7 @@ extension RunnerNews {
                     table: MessageDocument(value).table
                 )
             )
+        case "worked": self = .worked(value["number"]?.integer ?? 0, value)
         case "ready": self = .ready
         case "stopped": self = .stopped
         case "callback":

@@ -58,6 +58,7 @@ struct JobPlan: Sendable {
     var hasTimes: Bool
     var lastEraEnd: Instant?
     var uncertainThrough: Instant?
+    var worker: WorkerNeed?
     /// The calendars that its instants are worked out by; a claim names them.
     var calendars: [CalendarMark]
     /// How many jobs have it.
@@ -125,12 +126,13 @@ struct PlanLibrary: Sendable {
         guard !vacant.isEmpty || plans.count < JobTable.planLimit else { return nil }
         var plan = JobPlan(
             tenant: outline.tenant,
-            audience: ranking.acquire(outline.job.spec),
+            audience: ranking.acquire(outline.job.spec, in: outline.tenant),
             misfires: JobPlan.Misfires(outline.job.spec),
             pause: outline.job.pause,
             kept: kept,
             spans: [],
             hasTimes: false,
+            worker: WorkerNeed(of: outline.job.spec.task, in: outline.tenant),
             calendars: [],
             users: 1
         )

@@ -46,6 +46,8 @@ struct ClaimRequest: Sendable {
     /// The runs it has room reserved for.
     var runs: Int
     let sentAt: Moment
+    /// Those of the runs that need workers.
+    var workers: [WorkerNeed: Int] = [:]
     /// Set while the outcome is unknown and the request waits to be sent again.
     var isUnknown = false
     /// Whether the store may have taken it, whatever becomes of a repetition; how long that took
@@ -65,6 +67,10 @@ struct PendingClaims: Sendable {
 
     /// How many more runs may be planned; negative if there are fewer slots than reservations.
     var available: Int { free - requests.reduce(0) { $0 + $1.runs } }
+
+    var workers: [WorkerNeed: Int] {
+        requests.reduce([:]) { $0.merging($1.workers, uniquingKeysWith: +) }
+    }
 
     func isTrusted(at now: MonotonicInstant) -> Bool {
         trustedUntil.map { now < $0 } ?? false

@@ -74,8 +74,8 @@ struct Ranking: Sendable {
     }
 
     /// Takes a share of the audience of such jobs; ``release(_:)`` gives it back.
-    mutating func acquire(_ spec: JobSpec) -> Audience {
-        let key = Key(terms: Eligibility.Terms(of: spec), route: spec.route)
+    mutating func acquire(_ spec: JobSpec, in tenant: String) -> Audience {
+        let key = Key(terms: Eligibility.Terms(of: spec, in: tenant), route: spec.route)
         if let index = indexes[key] {
             shelves[index]?.users += 1
             return index
@@ -186,5 +186,7 @@ extension Candidate {
 }
 
 extension Eligibility.Terms {
-    fileprivate var isWithoutSelector: Bool { tags.isEmpty && nodes.isEmpty && only == nil }
+    fileprivate var isWithoutSelector: Bool {
+        tags.isEmpty && nodes.isEmpty && only == nil && app == nil
+    }
 }

@@ -57,6 +57,7 @@ extension SchedulerMachine {
             absences: absences.all(at: now.wall)
         )
         rules.overQuotaSince = quotaWaits.since(item.tenant)
+        let room = room(in: batch, for: shared.worker)
         let plan = VerdictPlan(
             from: cursor,
             at: clock,
@@ -65,7 +66,7 @@ extension SchedulerMachine {
             within: PlanLimits(
                 instants: settings.instantsPerItem,
                 // An item is admitted whole, so one with more runs than the quota never would be.
-                runs: rules.overQuotaSince == nil ? batch.room : min(1, batch.room),
+                runs: rules.overQuotaSince == nil ? room : min(1, room),
                 catchUps: budget.available(at: now.monotonic),
                 runsBefore: catchUps[slot] ?? 0
             )
@@ -73,20 +74,15 @@ extension SchedulerMachine {
         batch.examined += plan.examined
         guard plan.to > cursor else {
             switch plan.end {
-            case .noSlot: starve(item, slot, shared.audience)
+            case .noSlot:
+                starve(item, slot, shared.audience, for: batch.room > 0 ? shared.worker : nil)
             case .paced: paced.insert(item)
             case .complete, .moreInstants: waitOn(slot, by: clock, at: now)
             }
             return
         }
         budget.spend(plan.runs.count { $0.cause == .catchUp })
-        let runs = plan.runs.map { run in
-            PlannedRun(
-                instant: run.instant,
-                run: RunID.make(at: now.wall, using: &random),
-                cause: run.cause
-            )
-        }
+        let runs = plan.runs.map { name($0, at: now) }
         enter(slot, .claiming)
         batch.add(
             ClaimItem(
@@ -101,8 +97,28 @@ extension SchedulerMachine {
                 to: plan.to,
                 catchUpRuns: plan.end == .complete ? nil : plan.catchUpRuns
             ),
-            runs: runs.count
+            runs: runs.count,
+            for: shared.worker
         )
+    }
+
+    private mutating func name(_ run: VerdictPlan.Run, at now: Moment) -> PlannedRun {
+        PlannedRun(
+            instant: run.instant,
+            run: RunID.make(at: now.wall, using: &random),
+            cause: run.cause
+        )
+    }
+
+    func worker(of slot: JobSlot) -> WorkerNeed? {
+        jobs.plan(of: slot).flatMap { plans[$0].worker }
+    }
+
+    /// How many more runs `batch` may have of a job that needs `worker`.
+    private func room(in batch: ClaimBatch, for worker: WorkerNeed?) -> Int {
+        guard let worker else { return batch.room }
+        let reserved = pendingClaims.workers.merging(batch.workers, uniquingKeysWith: +)
+        return min(batch.room, workerWaits.room(for: worker, besides: reserved))
     }
 
     /// Lets a job wait for what comes next, also if it is due by this node's clock alone.
@@ -117,9 +133,10 @@ extension SchedulerMachine {
     private mutating func starve(
         _ item: ReadyItem,
         _ slot: JobSlot,
-        _ audience: Ranking.Audience
+        _ audience: Ranking.Audience,
+        for worker: WorkerNeed?
     ) {
-        starved.insert(item)
+        if let worker { workerWaits.hold(item, for: worker) } else { starved.insert(item) }
         if ranking.count(audience) > 1 {
             passedShards.pass(jobs[record: slot].shard, through: item.instant)
         }
@@ -136,6 +153,12 @@ extension SchedulerMachine {
             return triggers.wait(id, .waiting, until: now.wall)
         }
         guard batch.room > 0 else { return starved.insert(item) }
+        var worker = worker(of: slot)
+        // The part of another node is claimed only to be given up.
+        if case .part(let owner?) = entry.trigger.cause, owner != ranking.me { worker = nil }
+        if let worker, room(in: batch, for: worker) == 0 {
+            return workerWaits.hold(item, for: worker)
+        }
         triggers.enter(id, .claiming)
         batch.add(
             ClaimItem(
@@ -144,7 +167,8 @@ extension SchedulerMachine {
                 subject: .trigger(id, run: RunID.make(at: now.wall, using: &random))
             ),
             about: .trigger(id),
-            runs: 1
+            runs: 1,
+            for: worker
         )
     }
 
@@ -154,13 +178,27 @@ extension SchedulerMachine {
         var room = pendingClaims.available
         while room > 0, let item = starved.popFirst() {
             room -= 1
-            switch item.subject {
-            case .trigger: ready.insert(item)
-            case .job(let slot, let key):
-                guard jobs.holds(slot, key, in: .ready) else { continue }
-                let isPassed = passedShards.hasPassed(jobs[record: slot].shard, at: item.instant)
-                goOn(slot, as: item, orLook: isPassed, at: now)
-            }
+            retry(item, at: now)
+        }
+    }
+
+    mutating func feedWorkers(at now: Moment) {
+        guard !workerWaits.isEmpty, ready.isEmpty else { return }
+        // What waits may have been edited or taken meanwhile, and then leaves its slot to the next.
+        while ready.isEmpty, readWishes.isEmpty,
+            case let items = workerWaits.release(besides: pendingClaims.workers), !items.isEmpty
+        {
+            for item in items { retry(item, at: now) }
+        }
+    }
+
+    private mutating func retry(_ item: ReadyItem, at now: Moment) {
+        switch item.subject {
+        case .trigger(let id): if triggers.entries[id] != nil { ready.insert(item) }
+        case .job(let slot, let key):
+            guard jobs.holds(slot, key, in: .ready) else { return }
+            let isPassed = passedShards.hasPassed(jobs[record: slot].shard, at: item.instant)
+            goOn(slot, as: item, orLook: isPassed, at: now)
         }
     }
 
@@ -266,6 +304,11 @@ extension SchedulerMachine {
             let outcome = index < outcomes.count ? outcomes[index] : nil
             if case .won(let grants) = outcome {
                 pendingClaims.free -= grants.count
+                if !request.workers.isEmpty,
+                    let worker = jobs.slot(of: request.items[index].job).flatMap(worker)
+                {
+                    workerWaits.count(won: grants.count, of: worker)
+                }
                 for grant in grants {
                     noteStart(grant)
                     actions.append(.start(grant))
@@ -418,13 +461,20 @@ private struct ClaimBatch {
     private(set) var items: [ClaimItem] = []
     private var subjects: [ClaimRequest.Subject] = []
     private var runs = 0
+    private(set) var workers: [WorkerNeed: Int] = [:]
 
     init(room: Int, sentAt: Moment) {
         self.room = room
         self.sentAt = sentAt
     }
 
-    mutating func add(_ item: ClaimItem, about subject: ClaimRequest.Subject, runs: Int) {
+    mutating func add(
+        _ item: ClaimItem,
+        about subject: ClaimRequest.Subject,
+        runs: Int,
+        for worker: WorkerNeed?
+    ) {
+        if let worker { workers[worker, default: 0] += runs }
         items.append(item)
         subjects.append(subject)
         room -= runs
@@ -432,6 +482,13 @@ private struct ClaimBatch {
     }
 
     func request(named id: RequestID) -> ClaimRequest {
-        ClaimRequest(id: id, items: items, subjects: subjects, runs: runs, sentAt: sentAt)
+        ClaimRequest(
+            id: id,
+            items: items,
+            subjects: subjects,
+            runs: runs,
+            sentAt: sentAt,
+            workers: workers
+        )
     }
 }

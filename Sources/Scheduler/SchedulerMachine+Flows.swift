@@ -12,7 +12,8 @@ extension SchedulerMachine {
         _ links: JobLinks
     ) -> ClaimSight {
         var sight = ClaimSight()
-        sight.needsInputs = !spec.flow.parameters.isEmpty || !spec.inputNames.isEmpty
+        sight.needsInputs =
+            !spec.flow.parameters.isEmpty || !spec.inputNames.isEmpty || spec.task.hasOwnInputs
         if spec.flow.shards == .nodes, let slot = jobs.slot(of: item.job),
             let plan = jobs.plan(of: slot)
         {

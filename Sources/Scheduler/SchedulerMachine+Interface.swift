@@ -132,6 +132,8 @@ package enum SchedulerEvent: Equatable, Sendable {
     case trusted(until: MonotonicInstant?)
     /// How many more runs this node can take.
     case slots(free: Int)
+    /// The workers whose polls are open here, after every start so far was offered.
+    case workers([WorkerSlots])
     /// What the store's triggers are now.
     case triggers([Trigger])
     /// Where cursors stand, as read from the store.

@@ -120,7 +120,10 @@ extension SchedulerMachine {
         var slot = start
         while slot < end, found < settings.readBatch {
             if jobs[record: slot].phase == .resting, jobs[slot].isAhead {
-                if rank(slot, due: jobs[slot].position) == 0 {
+                // The first node's workers may lack the handler.
+                if let rank = rank(slot, due: jobs[slot].position),
+                    rank == 0 || worker(of: slot) != nil
+                {
                     found += 1
                     fires.remove(slot, &jobs)
                     doubt(slot)

@@ -66,6 +66,7 @@ package struct SchedulerMachine: Sendable {
     /// What may be made up for as soon as it is not too much at once.
     var paced = FairQueue()
     var quotaWaits = QuotaWaits()
+    var workerWaits = WorkerWaits()
     var budget: CatchUpBudget
     var latency = ClaimLatency()
     /// How much later each next node tries: what is set, stretched to what is measured.
@@ -125,6 +126,7 @@ package struct SchedulerMachine: Sendable {
         case .members(let candidates): update(candidates, at: now)
         case .trusted(let until): trust(until: until, at: now)
         case .slots(let free): pendingClaims.free = free
+        case .workers(let slots): workerWaits.update(slots)
         case .triggers(let list): triggers.update(list, at: now.wall)
         case .cursors(let cursors): learn(cursors, at: now)
         case .cursorsUnavailable(let uids): readFailed(uids, at: now)
@@ -141,6 +143,7 @@ package struct SchedulerMachine: Sendable {
         findDue(at: now)
         audit(at: now)
         feedStarved(at: now)
+        feedWorkers(at: now)
         feedPaced(at: now)
         retryQuotas(at: now)
         tidyTurns()

@@ -103,24 +103,7 @@ package final class Sessions: Sendable {
 
     /// Who makes `call`, for operations.
     package func caller(of call: Call) -> Caller {
-        let principal = call.principal
-        var caller = Caller(
-            name: principal.name,
-            tenant: call.tenant,
-            role: principal.role(in: call.tenant) ?? .reader,
-            clusterRole: principal.clusterRole
-        )
-        let ways = [
-            principal.session.map { _ in "browser" },
-            principal.token.map { "token \(TokenScope.id(of: $0))" },
-        ]
-        caller.source = source(
-            principal.name,
-            call.request,
-            via: ways.compactMap(\.self).joined(separator: ", ")
-        )
-        caller.app = principal.scope?.app
-        return caller
+        call.principal.caller(in: call.tenant, from: call.request.peer, at: NodeName(site.master))
     }
 
     func source(_ name: String, _ request: HTTPRequest, via: String) -> AuditSource {

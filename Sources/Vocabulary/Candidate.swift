@@ -50,12 +50,17 @@ package enum Obstacle: Equatable, Sendable, CustomStringConvertible {
     case zoneData(String, wanted: String)
     /// Its host lacks the job's time zone, so that it cannot tell when the job is due.
     case zone(String)
+    /// It has no worker of this app, or none of the build; when it last had one.
+    case worker(String, build: Int, lastSeen: String?)
 
     package var description: String {
         switch self {
         case .selector(let lack): "does not match where: \(lack)"
         case .route(let name): "the route names \(name.text)"
         case .draining: "is draining"
+        case .worker(let app, let build, let lastSeen):
+            "has no worker of \(app)" + (build > 0 ? " from build \(build) on" : "")
+                + (lastSeen.map { " (last seen \($0))" } ?? "")
         case .clock(let offset?): "its clock is off by \(DurationText.format(offset.magnitude))"
         case .clock(nil): "its clock is off"
         case .stale: "its list is too old to decide by"
@@ -89,10 +94,15 @@ package struct Eligibility: Equatable, Sendable {
         package let only: NodeName?
         /// The time zone that its schedule goes by; empty if it needs no data for that.
         package let zone: String
+        /// Whose workers a node must have, and from which build on.
+        package let app: AppName?
+        let build: Int
 
         fileprivate var isZoned: Bool { !zone.isEmpty }
 
-        package init(of spec: JobSpec) {
+        package init(of spec: JobSpec, in tenant: String = "default") {
+            let need = WorkerNeed(of: spec.task, in: tenant)
+            (app, build) = (need?.app, need?.build ?? 0)
             tags = spec.selector.tags
             nodes = Set(spec.selector.nodes)
             if case .node(let name) = spec.route { only = name } else { only = nil }
@@ -119,6 +129,13 @@ package struct Eligibility: Equatable, Sendable {
         if let only = terms.only { keepOut { $0.name == only ? nil : .route(only) } }
         keepOut { $0.isDraining ? .draining : nil }
         keepOut { $0.missingZones.contains(terms.zone) ? .zone(terms.zone) : nil }
+        if let app = terms.app {
+            keepOut { node in
+                let build = node.tags[app.tag].flatMap { Int($0) } ?? -1
+                return build >= terms.build
+                    ? nil : .worker(app.name, build: terms.build, lastSeen: node.tags[app.goneTag])
+            }
+        }
         keepOutUnlessAll { $0.isClockOff ? .clock($0.clockOffset) : nil }
         keepOutUnlessAll { $0.isStale ? .stale : nil }
         guard terms.isZoned else { return }
@@ -139,10 +156,11 @@ package struct Eligibility: Equatable, Sendable {
     package static func order(
         of members: [Candidate],
         for spec: JobSpec,
+        tenant: String = "default",
         in shard: VirtualShard,
         _ question: RouteQuestion? = nil
     ) -> [(name: NodeName, obstacle: Obstacle?)] {
-        let who = Eligibility(of: Terms(of: spec), among: members)
+        let who = Eligibility(of: Terms(of: spec, in: tenant), among: members)
         let first = shard.ranked(who.eligible, under: question ?? RouteQuestion(route: spec.route))
         let rest = who.obstacles.sorted { $0.key < $1.key }.map { ($0.key, Optional($0.value)) }
         return first.map { ($0, nil) } + rest

@@ -44,6 +44,8 @@ package enum Sharding: Hashable, Sendable {
     case input(String)
     /// One on each node that may run the job.
     case nodes
+    /// One for each XXL-JOB executor of the app.
+    case executors
 
     /// Reads ``text``.
     package init?(text: String) {
@@ -52,8 +54,10 @@ package enum Sharding: Hashable, Sendable {
         } else if text.hasPrefix("{{" + InputName.resultPrefix), text.hasSuffix("}}") {
             self = .input(String(text.dropFirst(2).dropLast(2)))
         } else {
-            guard text == "nodes" else { return nil }
-            self = .nodes
+            guard let word = [Self.nodes, .executors].first(where: { $0.text == text }) else {
+                return nil
+            }
+            self = word
         }
     }
 
@@ -63,6 +67,7 @@ package enum Sharding: Hashable, Sendable {
         case .count(let count): "\(count)"
         case .input(let name): "{{\(name)}}"
         case .nodes: "nodes"
+        case .executors: "executors"
         }
     }
 }
@@ -98,14 +103,15 @@ extension JobSpec {
     /// Whether it is due when the jobs before it have ended, and at no time of its own.
     package var isFollower: Bool { schedule == nil && !flow.after.isEmpty }
 
-    /// Whether it says anything that release 0.1.0 does not know.
+    /// Whether the store keeps a step for each of its instants; release 0.1.0 knows no such job.
     package var needsFlows: Bool {
         let isNewTask =
             switch task {
             case .shell(let task): !task.skipCodes.isEmpty
             case .http(let task): !task.skipStatuses.isEmpty
             case .sql(let task): task.skipsWithoutRows
-            case .approval, .message: true
+            case .approval, .message, .executor, .ping: true
+            case .worker: false
             }
         return isNewTask || flow != FlowSpec()
     }

@@ -93,7 +93,9 @@ extension JobSpec {
             case .shell: Array(environmentTemplates.values)
             case .http(let task): [task.url, task.body] + Array(task.headers.values)
             case .sql(let task): task.parameters
-            case .approval: []
+            case .approval, .ping: []
+            case .worker(let task): task.payload.allTexts.filter(\.namesInput)
+            case .executor(let task): task.param.namesInput ? [task.param] : []
             case .message(let task):
                 (task.query?.parameters ?? [])
                     + (task.texts + task.template.allTexts).map(Optional.some)

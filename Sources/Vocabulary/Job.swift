@@ -115,6 +115,9 @@ package enum TaskSpec: Hashable, Sendable {
     case sql(SQLTask)
     case approval(ApprovalTask)
     case message(MessageTask)
+    case worker(WorkerTask)
+    case executor(ExecutorTask)
+    case ping(PingTask)
 }
 
 /// How often and how soon a failed run is tried again.

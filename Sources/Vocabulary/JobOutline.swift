@@ -4,12 +4,16 @@
 package struct JobOutline: Hashable, Sendable {
     /// Whose calendars it names, and whose share and quota it counts to.
     package let tenant: String
-    /// Nothing in it says what runs.
+    /// Of what runs, it only says which workers are needed.
     package let job: Job
 
     package init(of job: Job, in tenant: String) {
         self.tenant = tenant
         var spec = JobSpec(task: .shell(ShellTask(command: "")), schedule: job.spec.schedule)
+        if case .worker(var task) = job.spec.task {
+            (task.payload, task.exitsIfDeaf) = (.null, false)
+            spec.task = .worker(task)
+        }
         spec.timeZone = job.spec.timeZone
         spec.rules = job.spec.rules
         spec.misfire = job.spec.misfire

@@ -99,6 +99,8 @@ package enum RunState: String, CaseIterable, Hashable, Sendable {
     case lost
     /// Its task said that there was nothing to do.
     case skipped
+    /// No worker took it, so nothing ran; the next attempt counts against no limit.
+    case returned
 
     package var isOpen: Bool { self == .open }
     package var wentWell: Bool { self == .succeeded || self == .skipped }
@@ -127,6 +129,9 @@ package enum ExitStatus: Hashable, Sendable {
 
 /// One attempt at one run, as the store records it.
 package struct RunRecord: Equatable, Sendable {
+    /// Ends the reason of a failure whose handler wants no retry.
+    package static let finalNote = " (no retry)"
+
     package var id: RunID
     package var key: RunKey
     package var name: ObjectKey

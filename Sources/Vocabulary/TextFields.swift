@@ -13,6 +13,8 @@ package struct TextFields: Sendable {
         case text
         /// A list or mapping whose values are text.
         case texts
+        /// An application's own document: every value in it is what it looks like.
+        case data
     }
 
     private let single: Set<String>
@@ -29,7 +31,7 @@ package struct TextFields: Sendable {
             "name", "description", "owner", "schedule", "time_zone", "command", "directory",
             "input", "user", "url", "method", "body", "expect_body", "connection", "password",
             "token", "statement", "only", "default", "pattern", "pool", "title", "text", "code",
-            "secret", "channel", "template_code",
+            "secret", "channel", "template_code", "app", "handler", "param", "uuid",
         ],
         several: [
             "labels", "environment", "headers", "secrets", "tags", "nodes", "argv", "parameters",
@@ -43,6 +45,8 @@ package struct TextFields: Sendable {
         if single.isEmpty, several.isEmpty { return .other }
         return switch parent {
         case .texts: .text
+        case .data: .data
+        case .other where name == "payload": .data
         case .text, .other: single.contains(name) ? .text : several.contains(name) ? .texts : .other
         }
     }
@@ -51,6 +55,7 @@ package struct TextFields: Sendable {
     package func place(ofElementsIn list: Place) -> Place {
         switch list {
         case .texts: .text
+        case .data: .data
         case .text, .other: .other
         }
     }

@@ -187,7 +187,7 @@ extension SimulatedNode {
         }
     }
 
-    /// Closes what a delayed sending has won after its repetition had lost, as `ForgottenRuns` does.
+    /// Closes what a delayed claim has won after its repetition had lost, like `ForgottenRuns`.
     ///
     /// Only this case is closed here, so that the checks still see any other run that is forgotten.
     func closeForgotten(_ outcomes: [ClaimOutcome], of id: RequestID, _ session: SessionID) {

@@ -34,34 +34,14 @@ import Vocabulary
             keyRing: KeyRing(keyless: "test")
         )
         let log = DaemonLog(name: "test", lowest: .error)
-        let parts = try await NodeParts.make(
+        var parts = try await NodeParts.make(
             NodeSettings(member),
             server: MemberServer(member, log: log),
             log: log
         )
-        return NodeParts(
-            settings: parts.settings,
-            log: parts.log,
-            loop: parts.loop,
-            store: store,
-            replica: parts.replica,
-            feed: parts.feed,
-            events: parts.events,
-            tailer: parts.tailer,
-            logs: parts.logs,
-            copies: parts.copies,
-            copier: parts.copier,
-            runner: runner ?? parts.runner,
-            completions: parts.completions,
-            dispatcher: parts.dispatcher,
-            zones: parts.zones,
-            gossip: parts.gossip,
-            keys: parts.keys,
-            sessions: parts.sessions,
-            counters: parts.counters,
-            newsQueue: parts.newsQueue,
-            client: parts.client
-        )
+        parts.services.store = store
+        parts.runner = runner ?? parts.runner
+        return parts
     }
 
     /// Carries news while `work` is done.

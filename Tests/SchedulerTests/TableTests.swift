@@ -98,7 +98,7 @@ import Vocabulary
         spec.selector.tags = ["disk": "ssd"]
         for me in names {
             var ranking = Ranking(me: me)
-            let audience = ranking.acquire(spec)
+            let audience = ranking.acquire(spec, in: "default")
             let before = ranking.rank(Ranking.everybody, shard, .plain)
             #expect(before == nil)
             var members = names.map { Candidate(name: $0, tags: ["disk": "ssd"]) }

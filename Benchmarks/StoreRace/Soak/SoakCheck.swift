@@ -150,7 +150,7 @@ struct SoakCheck {
         for run in contents.runs {
             switch run.state {
             case .lost: report.explained += 1
-            case .succeeded, .skipped, .failed, .timedOut, .killed:
+            case .succeeded, .skipped, .returned, .failed, .timedOut, .killed:
                 if !started.contains(run.id) { fault("run \(run.id) ended and never started") }
             case .open: fault("run \(run.id) of \(run.node) is still open")
             }

@@ -18,6 +18,8 @@ extension StoreModel {
         switch job.flow.shards {
         case .count(let count): step.parts.count = count
         case .nodes: (step.parts.count, step.parts.nodes) = (nodes.count, nodes)
+        // Without executors, one part fails and says so.
+        case .executors: step.parts.count = max(1, nodes.count)
         case .input(let name):
             let text = step.inputs[name]
             if let count = text.flatMap({ Int($0.trimmed) }), (0...Sharding.limit).contains(count) {

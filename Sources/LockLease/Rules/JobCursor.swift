@@ -80,6 +80,7 @@ struct Lineage: Equatable {
             guard case .retry(let limit) = gate.nodeLoss, losses < limit else { return nil }
             lineage.losses += 1
             return (.nodeLoss(of: run), lineage)
+        case .returned: return (.nodeLoss(of: run), lineage)
         case .open, .succeeded, .skipped, .killed:
             return nil
         }

@@ -9,6 +9,7 @@ struct RunEnding {
     var reason: String
     var retryDelay: Duration
     var results: [String: String] = [:]
+    var isFinal = false
 }
 
 extension Completion {
@@ -20,7 +21,8 @@ extension Completion {
             exit: exit,
             reason: reason,
             retryDelay: retryDelay,
-            results: results
+            results: results,
+            isFinal: isFinal
         )
     }
 }
@@ -185,7 +187,7 @@ extension StoreModel {
         var run = run
         let key = run.record.key
         jobs[key.job]?.cursor.open -= 1
-        if let job = jobs[key.job]?.cursor, !job.isDeleted,
+        if let job = jobs[key.job]?.cursor, !job.isDeleted, !ending.isFinal,
             let next = run.lineage.next(
                 after: ending.state,
                 of: run.record.id,
@@ -202,7 +204,7 @@ extension StoreModel {
                         attempt: key.attempt + 1
                     ),
                     of: job.name,
-                    run.record.cause.isPart ? run.record.cause : next.cause,
+                    run.record.cause.isKept(after: ending.state) ? run.record.cause : next.cause,
                     next.lineage,
                     notBefore: now.advanced(by: max(.zero, ending.retryDelay))
                 ).id
@@ -210,7 +212,9 @@ extension StoreModel {
         record(ending, of: run, now)
         usePool(of: key.job, freeingAt: now)
         if run.retry == nil {
-            conclude(key, run.record.cause, as: ending.state, results: ending.results, at: now)
+            // Only a kill or a deletion keeps a returned run from its next attempt.
+            let state = ending.state == .returned ? .killed : ending.state
+            conclude(key, run.record.cause, as: state, results: ending.results, at: now)
         }
         return (run.retry, hasPending(key.job))
     }
@@ -238,5 +242,12 @@ extension SessionView {
             isGone: isGone,
             openRuns: openRuns
         )
+    }
+}
+
+extension Cause {
+    /// Whether the next attempt has it too: a start by hand that never ran must still pass a pause.
+    fileprivate func isKept(after state: RunState) -> Bool {
+        if case .manual = self { state == .returned } else { isPart }
     }
 }

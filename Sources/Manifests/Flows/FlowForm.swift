@@ -21,6 +21,9 @@ enum FlowForm {
                 )
             }
         }
+        if spec.flow.shards == .executors, fields["executor"] == nil {
+            fields.fault("shards", "only an executor task has executors; write nodes or a number")
+        }
         spec.flow.pool = fields.text("pool", limit: Limits.tagBytes)
         spec.flow.priority = fields.integer("priority", in: -1_000...1_000) ?? 0
         spec.flow.parameters = ParameterForm.read(fields)

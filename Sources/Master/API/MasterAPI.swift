@@ -39,7 +39,7 @@ enum MasterAPI {
             LoadRoutes(master: master).routes, CalendarDayRoutes(master: master).routes,
             FlowRoutes(master: master).routes, PoolRoutes(master: master).routes,
             MessageRoutes(master: master).routes, MessageRuleRoutes(master: master).routes,
-            IncidentRoutes(master: master).routes,
+            IncidentRoutes(master: master).routes, WorkerRoutes(master: master).routes,
             ConsoleRoutes(sessions: master.sessions).routes,
             [MemberRoute.route(master.settings.name, master.keys.keys, master.gossip)],
         ]

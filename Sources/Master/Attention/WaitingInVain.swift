@@ -76,7 +76,12 @@ struct WaitingInVain: Sendable {
                 due.append(next)
             }
             guard let since = due.min() else { continue }
-            let obstacles = Placement(of: record.uid, job.spec, among: members).words.whoNot
+            let obstacles = Placement(
+                of: record.uid,
+                job.spec,
+                tenant: record.key.tenant,
+                among: members
+            ).words.whoNot
             let reason = obstacles.isEmpty ? "" : ": \(obstacles)"
             jobs.append(Waiting(name: record.key.name, since: since, reason: reason))
         }

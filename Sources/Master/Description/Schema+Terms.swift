@@ -14,6 +14,7 @@ extension Schema {
             "after?": .text.or(.list(.text)).or(.map(.text)), "within?": .duration,
             "shards?": .integer.or(.text), "pool?": .text, "priority?": .integer,
             "parameters?": .map(.mapping), "approval?": .mapping, "message?": .mapping,
+            "worker?": .mapping, "executor?": .mapping, "ping?": .mapping,
             "mailto?": .text.or(.list(.text)),
             "time_zone?": .text, "jitter?": .duration, "dst?": .mapping,
             "calendar?": .text.or(.mapping),
@@ -26,7 +27,7 @@ extension Schema {
             "node_loss?": .text, "store_loss?": .words(["hold", "skip"]), "route?": .text,
             "where?": selector, "keep?": ["runs?": .integer, "age?": .duration, "log?": .text],
         ] as Schema).saying(
-            "What runs, and when; it has one of shell, http, sql, message and approval.",
+            "What runs, and when; it has one task, such as shell, http or worker.",
             as: ["schedule": "0 6 * * *", "shell": "echo report"]
         )
     )
@@ -124,7 +125,9 @@ extension Schema {
         "language": .words(["en", "zh"]).orNull, "zone": .text.orNull,
         "role": .role.orNull.saying("In the request's tenant.", as: "operator"),
         "cluster_role": .role.orNull,
-        "app": .text.saying("Limits a token to the jobs APP and APP/…."),
+        "app": .text.saying(
+            "An application; it limits a token to its work, or to the jobs APP and APP/…."
+        ),
         "password": .text, "old_password": .text, "token": .text,
         "code": .text.saying("From a link."), "all": .flag,
         "forget": .list(.text).saying("Members that do not get the key."),

@@ -111,7 +111,12 @@ struct NextRoutes: Sendable {
                 return (items, true)
             }
             guard filter.until.map({ row.due <= $0 }) ?? true else { continue }
-            let placement = Placement(of: row.record.uid, row.job.spec, among: members)
+            let placement = Placement(
+                of: row.record.uid,
+                row.job.spec,
+                tenant: row.record.key.tenant,
+                among: members
+            )
             guard filter.node.map({ placement.able.first == $0 }) ?? true else { continue }
             items.append(Self.view(row, placement))
             if row.number < filter.perJob { Self.add(row, to: &later) }

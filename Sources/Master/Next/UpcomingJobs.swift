@@ -165,7 +165,7 @@ actor UpcomingJobs {
             record.key.name,
             due: due,
             hasCalendar: job.spec.rules.calendar != nil,
-            terms: Eligibility.Terms(of: job.spec)
+            terms: Eligibility.Terms(of: job.spec, in: record.key.tenant)
         )
     }
 

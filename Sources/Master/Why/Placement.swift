@@ -24,11 +24,11 @@ struct Placement: Equatable, Sendable {
     }
 
     /// `members` may hold masters, which run nothing, and nodes that are gone.
-    init(of job: UID, _ spec: JobSpec, among members: [Member]) {
+    init(of job: UID, _ spec: JobSpec, tenant: String = "default", among members: [Member]) {
         let nodes = members.filter { $0.role == .node }
         let shard = VirtualShard(of: job)
         let alive = nodes.filter { $0.state == .alive }.map { Candidate($0) }
-        let order = Eligibility.order(of: alive, for: spec, in: shard)
+        let order = Eligibility.order(of: alive, for: spec, tenant: tenant, in: shard)
         let gone = nodes.filter { $0.state != .alive }.sorted { $0.name < $1.name }
         places =
             order.map { Place(node: $0.name, obstacle: $0.obstacle?.description) }

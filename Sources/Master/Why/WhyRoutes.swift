@@ -170,6 +170,7 @@ struct WhyRoutes: Sendable {
         facts.placement = Placement(
             of: record.uid,
             facts.job.spec,
+            tenant: record.key.tenant,
             among: master.gossip.members
         )
     }

@@ -34,7 +34,7 @@ package struct Schema: Sendable, ExpressibleByDictionaryLiteral {
     package static let mapping = Self(["type": "object"])
     package static let instant = Self(["type": "string", "format": "date-time"])
     package static let duration = text.saying("A duration.", as: "1h30m")
-    package static let role = words(Role.allCases.map(\.word))
+    package static let role = words(Role.ofTokens.map(\.word))
 
     package static func words(_ words: [String]) -> Self {
         Self(["type": "string", "enum": .of(words)])

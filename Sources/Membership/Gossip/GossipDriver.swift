@@ -280,17 +280,6 @@ package actor GossipDriver {
         )
     }
 
-    /// Tells the others how busy this peer is, with its next signs of life.
-    package func setLoad(_ load: MemberLoad) {
-        handle(.load(load))
-    }
-
-    /// Tells the others of which release this peer's time zone data is from now on, and which zones
-    /// that jobs name it lacks.
-    package func setZoneData(_ release: String, missing: [String] = []) {
-        handle(.zoneData(release, missing: missing))
-    }
-
     /// How far the others' wall clocks are ahead of ours, as a whole; `nil` before it is known.
     package var clockOffset: Duration? { machine.clockOffset }
 

@@ -52,7 +52,7 @@ package struct MemberServices: Sendable {
         }
     }
 
-    package let store: any LeaseStore
+    package var store: any LeaseStore
     package let replica: Replica
     package let feed: ChangeFeed
     package let tailer: StoreTailer

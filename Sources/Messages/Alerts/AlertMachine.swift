@@ -244,6 +244,7 @@ extension RunRecord {
     /// Failures and losses are counted apart, so after both an alert may come one attempt early.
     fileprivate func isRetried(by job: JobSpec) -> Bool {
         if case .approval = job.task, state != .lost { return false }
+        if case .worker = job.task, reason.hasSuffix(Self.finalNote) { return false }
         let afterLoss = if case .retry(let limit) = job.nodeLoss { limit } else { 0 }
         return kill == nil && key.attempt <= (state == .lost ? afterLoss : job.retries.limit)
     }

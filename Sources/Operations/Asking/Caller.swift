@@ -30,6 +30,16 @@ package struct Caller: Equatable, Sendable {
         (permission.isOfCluster ? clusterRole : role).map { $0 >= permission.role } ?? false
     }
 
+    /// Refuses a caller who may not take the runs of the app `name`.
+    package func demandWork(of name: String) throws(Problem) {
+        guard role == .reader || app ?? name != name else { return }
+        throw Problem(
+            .notAllowed,
+            "The token of \(self.name) is not for the work of \(name.plain).",
+            hint: "rota token create NAME --role worker --app \(name.plain)"
+        )
+    }
+
     /// Refuses a caller who does not have `permission`.
     func demand(_ permission: Permission) throws(Problem) {
         guard !may(permission) else { return }

@@ -26,17 +26,23 @@ package struct Editor: Sendable {
         _ edits: [ObjectEdit],
         as caller: Caller,
         _ intent: Intent,
-        knowing known: [DocumentFault] = []
+        knowing known: [DocumentFault] = [],
+        posting writes: [LedgerWrite] = []
     ) async throws(Problem) -> ChangeBatch {
         try Self.check(edits, knowing: known)
         try await checkMessages(edits)
         var former: [ObjectRecord?] = []
         for edit in edits { former.append(try await replaced(by: edit)) }
         guard zip(edits, former).contains(where: Self.touchesFlows) else {
-            return try await change(Array(zip(edits, former)), guarded: [], as: caller, intent)
+            return try await change(Array(zip(edits, former)), guarded: writes, as: caller, intent)
         }
         return try await linking(edits, in: caller.tenant) { linked, guards async throws(Problem) in
-            try await change(linked, guarded: guards, as: caller, intent)
+            try await change(
+                linked,
+                guarded: guards + writes + pingWrites(for: linked),
+                as: caller,
+                intent
+            )
         }
     }
 

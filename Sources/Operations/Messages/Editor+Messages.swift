@@ -20,7 +20,9 @@ extension Editor {
             guard edit.key.kind == .job || MessageRules.kinds.contains(edit.key.kind),
                 let spec = (try? JSON.parse(body))?["spec"]
             else { continue }
-            if edit.key.kind != .job || spec["mailto"] != nil { try demandUpdatedFleet() }
+            if edit.key.kind != .job || spec["mailto"] != nil || spec["worker"] != nil {
+                try demandUpdatedFleet()
+            }
             try await checkRecipients(of: edit.key, spec, among: edits)
             for key in Self.uses(of: edit.key, spec) where !edits.contains(where: { $0.key == key })
             {

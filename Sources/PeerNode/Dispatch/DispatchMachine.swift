@@ -5,6 +5,7 @@ package import LockLease
 package import Runner
 package import Scheduler
 package import Vocabulary
+internal import Documents
 
 /// Decides what is claimed, started and reported; does nothing itself.
 ///
@@ -184,7 +185,7 @@ package struct DispatchMachine: Sendable {
                     refused.append((grant, why))
                 } else if let known = granted[grant.key.job] {
                     let order = RunOrder(
-                        grant: withParameters(grant, known.spec.flow),
+                        grant: withInputs(grant, of: known),
                         name: known.name,
                         spec: known.spec,
                         node: me,
@@ -231,6 +232,9 @@ package struct DispatchMachine: Sendable {
             guard let job = found[item.job] else { return nil }
             var item = item
             if job.hasFlow { item.sight = scheduler.sight(for: item, job.spec, job.links) }
+            if job.spec.flow.shards == .executors {
+                item.sight?.nodes = job.executors.keys.sorted().map { NodeName($0) }
+            }
             return item
         }
         requests[id]?.items = rest
@@ -250,6 +254,17 @@ package struct DispatchMachine: Sendable {
             retries: retries,
             hasFlow: granted[grant.key.job]?.hasFlow ?? false
         )
+    }
+
+    private func withInputs(_ grant: Grant, of job: JobDefinition) -> Grant {
+        var grant = withParameters(grant, job.spec.flow)
+        if !job.executors.isEmpty {
+            grant.inputs[ExecutorTask.executorsInput] = String(
+                decoding: JSON.bytes(.object(job.executors.mapValues(Value.string))),
+                as: UTF8.self
+            )
+        }
+        return grant
     }
 
     /// What was given by hand goes before the schedule's values, and those before the defaults.
@@ -295,7 +310,7 @@ package struct DispatchMachine: Sendable {
             session: run.session,
             report: report,
             retries: run.retries ?? RetryPolicy(),
-            hasFlow: run.hasFlow
+            hasFlow: run.hasFlow || report.state == .returned
         )
         return [.finish(ended)] + schedule(.slots(free: freeSlots), at: now)
     }
@@ -317,9 +332,11 @@ package struct EndedRun: Sendable {
             state: report.state,
             exit: report.exit,
             reason: report.reason,
-            retryDelay: retries.delay(beforeAttempt: report.key.attempt + 1, chance: chance)
+            retryDelay: report.retry
+                ?? retries.delay(beforeAttempt: report.key.attempt + 1, chance: chance)
         )
         completion.results = report.results
+        completion.isFinal = completion.retryDelay < .zero
         return completion
     }
 }

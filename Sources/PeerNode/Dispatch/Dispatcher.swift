@@ -120,6 +120,10 @@ package actor Dispatcher: ListHolder {
         handle(.trusted(session, until: until))
     }
 
+    func workers(_ slots: [WorkerSlots]) {
+        handle(.heard(.workers(slots)))
+    }
+
     package func triggers(_ triggers: [Trigger]) {
         handle(.heard(.triggers(triggers)))
     }

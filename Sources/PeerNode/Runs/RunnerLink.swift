@@ -53,6 +53,7 @@ package actor RunnerLink {
     private var callbackCount: Int64 = 0
     private var callbacks: [Int64: CheckedContinuation<Bool?, Never>] = [:]
     private var deliveries: [Int64: CheckedContinuation<Attempt, Never>] = [:]
+    private var reports: [Int64: CheckedContinuation<Value?, Never>] = [:]
     private var readyWaiters: [CheckedContinuation<Void, Never>] = []
     private var stopWaiter: CheckedContinuation<Void, Never>?
     private var stopGrace: Duration?
@@ -96,7 +97,9 @@ package actor RunnerLink {
     private func hand(_ order: RunOrder) {
         var order = order
         if !knowsFlows { order.spec.mailTo = [] }
-        guard isReady, !knowsFlows, order.spec.needsFlows else { return send(.start(order)) }
+        guard isReady, !knowsFlows, order.spec.needsFlows || order.spec.task.app != nil else {
+            return send(.start(order))
+        }
         let why = "not started: the runner of \(order.node) is of an older release; restart it"
         receive(.report(RunReport(order.grant, .failed, nil, why)))
     }
@@ -158,6 +161,26 @@ package actor RunnerLink {
             returning: attempt ?? Attempt(.unknown, "the node's runner has not answered")
         )
     }
+
+    /// The runner's answer to a worker's report; `nil` if it gives none.
+    func pass(report: Value) async -> Value? {
+        guard isReady, knowsFlows else { return nil }
+        callbackCount += 1
+        let number = callbackCount
+        send(.work(number, report))
+        loop.call(at: SystemClock.monotonic.advanced(by: .seconds(2))) { [weak self] in
+            self?.assumeIsolated { $0.worked(number, nil) }
+        }
+        return await withCheckedContinuation { reports[number] = $0 }
+    }
+
+    private func worked(_ number: Int64, _ answer: Value?) {
+        reports.removeValue(forKey: number)?.resume(returning: answer)
+    }
+
+    func giveBack(_ run: RunID) { send(.giveBack(run)) }
+
+    func has(_ run: RunID) -> Bool { ordered[run] != nil }
 
     func settle(_ run: RunID, _ outcome: CallbackOutcome) { send(.settled(run, outcome)) }
 
@@ -272,6 +295,7 @@ package actor RunnerLink {
             isReady = false
             for number in callbacks.keys { answer(number, nil) }
             for number in deliveries.keys { tried(number) }
+            for number in reports.keys { worked(number, nil) }
             guard !isClosed else { return }
             if stopGrace != nil { return stopped() }
             guard wasReady else {
@@ -309,6 +333,7 @@ package actor RunnerLink {
             known[report.run] = nil
             tell(.report(report))
         case .ready: becomeReady()
+        case .worked(let number, let answer): worked(number, answer)
         case .tried(let number, let attempt): tried(number, attempt)
         case .messages(let messages):
             if let order = ordered[messages.run] { tell(.messages(messages, of: order)) }

@@ -30,7 +30,7 @@ enum Tokens {
             "POST",
             "/v1/tokens",
             body: [
-                "name": .of(given.argument("NAME") ?? given.text("name")),
+                "name": .of(given.argument("NAME") ?? given.text("name") ?? given.text("app")),
                 "role": .of(given.text("role")), "app": .of(given.text("app")),
                 "ttl": .of(given.duration("ttl").map(DurationText.format)),
                 "tenant": given.flag("cluster") ? "*" : .null,

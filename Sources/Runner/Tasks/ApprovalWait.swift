@@ -4,11 +4,9 @@ internal import Platform
 internal import Vocabulary
 
 /// Keeps its run open until the deadline; an answer closes the run in the store, and ends this.
-struct ApprovalWait: RunningTask {
+struct ApprovalWait: ProcesslessTask {
     let loop: EventLoop
     let receive: TaskReceiver
-
-    var processID: Int32? { nil }
 
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
         loop.call {
@@ -16,12 +14,6 @@ struct ApprovalWait: RunningTask {
             receive(.ended(.failed("nobody has answered")))
         }
     }
-
-    func isGone(in snapshot: ProcessSnapshot) -> Bool { true }
-    func pauseOutput() {}
-    func resumeOutput() {}
-    func closeOutput() {}
-    func release() {}
 }
 
 extension ApprovalTask.Fallback {

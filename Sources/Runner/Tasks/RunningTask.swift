@@ -30,6 +30,18 @@ extension RunningTask {
     func leave() {}
 }
 
+/// A task without a process or a pipe on this host.
+protocol ProcesslessTask: RunningTask {}
+
+extension ProcesslessTask {
+    var processID: Int32? { nil }
+    func isGone(in snapshot: ProcessSnapshot) -> Bool { true }
+    func pauseOutput() {}
+    func resumeOutput() {}
+    func closeOutput() {}
+    func release() {}
+}
+
 /// What a task does; sent on the keeper's loop, in order.
 enum TaskEvent: Sendable {
     case output(LogStream, [UInt8])

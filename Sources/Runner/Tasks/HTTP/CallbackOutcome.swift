@@ -51,6 +51,9 @@ package struct CallbackOutcome: Equatable, Sendable {
 
 /// Where the end of one run's asynchronous work is told.
 package struct CallbackAddress: Equatable, Sendable {
+    /// Stands for the token where a member has checked the caller; no path can hold it.
+    package static let vouched = ""
+
     /// Handed to the server in `Rota-Callback`; has the token in it.
     package let url: String
     /// What a caller must know; nobody can guess it.

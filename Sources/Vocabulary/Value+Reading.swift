@@ -1,7 +1,5 @@
 // Short ways into documents that were checked when they were written.
 
-package import Vocabulary
-
 extension Value {
     /// The texts of the list called `name`; one text counts as a list of one.
     package func texts(_ name: String) -> [String] {
@@ -10,17 +8,19 @@ extension Value {
 
     package func items(_ name: String) -> [Value] { self[name]?.array ?? [] }
 
-    func count(_ name: String) -> Int? { self[name]?.integer.map { Int($0) } }
+    package func count(_ name: String) -> Int? { self[name]?.integer.map { Int($0) } }
 
-    func duration(_ name: String) -> Duration? { self[name]?.string.flatMap(DurationText.parse) }
+    package func duration(_ name: String) -> Duration? {
+        self[name]?.string.flatMap(DurationText.parse)
+    }
 
     /// The entries of the mapping of texts called `name`, by their names.
-    func pairs(_ name: String) -> [(name: String, value: String)] {
+    package func pairs(_ name: String) -> [(name: String, value: String)] {
         (self[name]?.object ?? [:]).map { ($0, $1.string ?? "") }.sorted { $0.name < $1.name }
     }
 
     /// What stands at a path such as `messages.0.status`, as text.
-    func text(at path: String) -> String? {
+    package func text(at path: String) -> String? {
         let found = path.split(separator: ".").reduce(Optional(self)) { value, step in
             value?[String(step)] ?? UInt16(step).flatMap { value?.array?.dropFirst(Int($0)).first }
         }
@@ -28,7 +28,7 @@ extension Value {
     }
 
     /// A mapping without the members that say nothing.
-    static func sparse(_ members: [String: Value]) -> Self {
+    package static func sparse(_ members: [String: Value]) -> Self {
         .object(members.filter { ![.null, "", [], false].contains($1) })
     }
 }

@@ -1,8 +1,7 @@
 // The time that edits are stamped with: the cluster's, whatever this master's own clock says.
 
 internal import Gossip
-internal import MemberAPI
-internal import Membership
+package import Membership
 internal import Platform
 internal import Operations
 package import Vocabulary
@@ -28,7 +27,7 @@ package struct EditClock: EditTime {
         self.wall = wall
     }
 
-    init(_ gossip: GossipDriver, of me: NodeName) {
+    package init(_ gossip: GossipDriver, of me: NodeName) {
         self.init(others: {
             gossip.members.filter { $0.state == .alive && $0.name != me }.map(\.clockOffset)
         })
@@ -64,7 +63,7 @@ package struct EditClock: EditTime {
     }
 
     /// Says `8000 ms ahead of`.
-    static func words(_ ahead: Duration) -> String {
+    package static func words(_ ahead: Duration) -> String {
         "\(ahead.magnitude.milliseconds) ms \(ahead < .zero ? "behind" : "ahead of")"
     }
 }

@@ -1,0 +1,43 @@
+// Operations at any member, and who asks for them.
+
+package import CronEval
+internal import LockLease
+internal import Manifests
+package import Membership
+package import Operations
+package import Vocabulary
+
+extension Operations {
+    /// The operations of a master, or of a node that serves workers and compatible endpoints.
+    package init(_ services: MemberServices, zones: ZoneCatalog, clock: EditClock) {
+        self.init(
+            store: services.store,
+            replica: services.replica,
+            tailer: services.tailer,
+            zones: zones,
+            clock: clock,
+            fleet: GossipFleet(gossip: services.gossip, keys: services.keys.keys)
+        )
+    }
+}
+
+extension Principal {
+    /// Who this is to operations and to the audit log, when he calls `member` from `address`.
+    package func caller(in tenant: String, from address: String, at member: NodeName) -> Caller {
+        var caller = Caller(
+            name: name,
+            tenant: tenant,
+            role: role(in: tenant) ?? .reader,
+            clusterRole: clusterRole
+        )
+        let ways = [session.map { _ in "browser" }, token.map { "token \(TokenScope.id(of: $0))" }]
+        caller.source = AuditSource(
+            name: name,
+            address: address,
+            via: ways.compactMap(\.self).joined(separator: ", "),
+            master: member.text
+        )
+        caller.app = scope?.app
+        return caller
+    }
+}

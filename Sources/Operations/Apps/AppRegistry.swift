@@ -1,0 +1,108 @@
+// What the store knows of applications: their executors, and which hosts are drained.
+
+internal import Documents
+package import JobList
+internal import LockLease
+internal import Sealing
+package import Vocabulary
+
+/// Reads and writes the ledger's entries about applications.
+package struct AppRegistry: Sendable {
+    /// An XXL-JOB executor that has registered within the last 90 s.
+    package struct Executor: Sendable {
+        package let app: String
+        package let address: String
+        package let seen: Instant
+        package let isDrained: Bool
+        let token: String
+    }
+
+    private static let term = Duration.seconds(90)
+
+    let operations: Operations
+
+    private var ledger: Ledger { Ledger(operations.store) }
+
+    static func drainKey(_ tenant: String, _ host: String = "") -> String {
+        "worker-drain/\(tenant) \(host)"
+    }
+
+    /// The hosts and processes that take no runs of `tenant`.
+    package func drained(in tenant: String) async throws(Problem) -> Set<String> {
+        Set(try await ledger.values(under: Self.drainKey(tenant)).map(\.name))
+    }
+
+    /// Records that an executor is there, with the `token` that it expects; `nil`: it has gone.
+    package func register(
+        _ address: String,
+        token: String?,
+        of app: String,
+        as caller: Caller
+    ) async throws(Problem) {
+        try caller.demandWork(of: app)
+        let (prefix, now) = ("local/executor/\(caller.tenant) \(app) ", operations.clock.now)
+        let others = try await ledger.values(under: prefix).filter { $0.name != address }
+        let stale = others.filter {
+            ($1["seen"]?.instant ?? .epoch).duration(to: now) > Self.term * 10
+        }
+        guard token == nil || others.count - stale.count < 1_000 else {
+            throw Problem(.quota, "\(app) has 1000 executors already.")
+        }
+        let entry = token.map {
+            JSON.bytes([
+                "app": .string(app), "address": .string(address), "seen": .of(now),
+                "token": .string(operations.fleet.vault.seal(Array($0.utf8), for: address)),
+            ])
+        }
+        try await ledger.post(
+            stale.prefix(20).map { .remove(prefix + $0.name) } + [
+                entry.map { .put(prefix + address, $0) } ?? .remove(prefix + address)
+            ]
+        )
+    }
+
+    /// The executors of one app or of all, by app and address.
+    package func executors(
+        of app: String? = nil,
+        in tenant: String
+    ) async throws(Problem) -> [Executor] {
+        let drained = try await drained(in: tenant)
+        return try await ledger.values(
+            under: "local/executor/\(tenant) " + (app.map { $0 + " " } ?? "")
+        ).compactMap { _, entry in
+            guard let seen = entry["seen"]?.instant,
+                seen.duration(to: operations.clock.now) < Self.term
+            else { return nil }
+            let address = entry.text("address")
+            let host = address.split { $0 == "/" || $0 == ":" }.dropFirst().first ?? ""
+            let token = operations.fleet.vault.open(entry.text("token"), for: address) ?? []
+            return Executor(
+                app: entry.text("app"),
+                address: address,
+                seen: seen,
+                isDrained: !drained.isDisjoint(with: [address, String(host)]),
+                token: String(decoding: token, as: UTF8.self)
+            )
+        }
+    }
+
+    /// `jobs` with the executors that may run them; a job is left out if the store does not tell.
+    package func completing(_ jobs: [UID: JobDefinition]) async -> [UID: JobDefinition] {
+        var (jobs, found) = (jobs, [AppName: [Executor]?]())
+        for (uid, job) in jobs {
+            guard case .executor(let task) = job.spec.task else { continue }
+            let app = AppName(task.app, in: job.name.tenant)
+            if !found.keys.contains(app) {
+                found[app] = .some(try? await executors(of: app.name, in: app.tenant))
+            }
+            guard case let executors?? = found[app] else {
+                jobs[uid] = nil
+                continue
+            }
+            for executor in executors where !executor.isDrained {
+                jobs[uid]?.executors[executor.address] = executor.token
+            }
+        }
+        return jobs
+    }
+}

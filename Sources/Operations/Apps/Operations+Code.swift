@@ -1,0 +1,201 @@
+// Jobs that an application's code declares.
+
+internal import Documents
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+extension Operations {
+    /// Makes the jobs of `app` what its code says, in one commit; people's changes stay.
+    ///
+    /// Only the greatest build counts, among those that live or have declared in the last 15 s.
+    ///
+    /// - Returns: `results`, with `name`, `action` and `kept` for each job.
+    /// - Throws: What is wrong with a manifest; that a name belongs to another app's job.
+    /// - Complexity: One read of the store for each job, and one commit if anything changes.
+    package func declare(
+        _ items: [Value],
+        of app: String,
+        build: Int,
+        greatestLiving: Int,
+        as caller: Caller
+    ) async throws(Problem) -> Value {
+        try caller.demandWork(of: app)
+        if caller.role != .worker { try caller.demand(.editJob) }
+        let specs = try await specs(of: items, app, in: caller.tenant)
+        let key = "worker-code/\(caller.tenant) \(app)"
+        return try await Ledger.retrying { () async throws(Problem) in
+            let former = try await Ledger(store).value(key)
+            let isRecent = (former?["at"]?.instant ?? .epoch).duration(to: clock.now) < .seconds(15)
+            let greatest = max(greatestLiving, isRecent ? former?.count("build") ?? 0 : 0)
+            guard build >= greatest else {
+                return [
+                    "superseded_by": .of(greatest),
+                    "results": .array(specs.keys.sorted().map { CodePlan.result($0, "unchanged") }),
+                ]
+            }
+            var plan = CodePlan(
+                app: app,
+                said: former?["jobs"]?.object ?? [:],
+                moment: await clock.moment()
+            )
+            try await plan.make(specs, editor, caller)
+            let next: Value = [
+                "build": .of(build), "at": .of(clock.now), "jobs": .object(plan.said),
+            ]
+            let writes = LedgerWrite.replace(key, former, by: next)
+            if !plan.edits.isEmpty {
+                do throws(Problem) {
+                    _ = try await editor.change(plan.edits, as: caller, .once, posting: writes)
+                } catch { throw [.changed, .nameTaken].contains(error.kind) ? .overtaken : error }
+            } else if former?["jobs"] != next["jobs"] || former?["build"] != next["build"] {
+                try await Ledger(store).post(writes)
+            }
+            return ["results": .array(plan.results)]
+        }
+    }
+
+    /// The checked specs by name, as the list would write them.
+    private func specs(
+        of items: [Value],
+        _ app: String,
+        in tenant: String
+    ) async throws(Problem) -> [String: Value] {
+        guard items.count <= 500, JSON.bytes(.array(items)).count <= 1 << 18 else {
+            throw Problem(
+                .tooLarge,
+                "Code declares at most 500 jobs in 256 KiB.",
+                hint: "rota apply takes more"
+            )
+        }
+        let defaults = try await editor.tenant(tenant)
+        var specs: [String: Value] = [:]
+        for (index, item) in items.enumerated() {
+            let (name, pointer, written) = (
+                item.text("name"), "#/items/\(index)", item["spec"] ?? [:]
+            )
+            try item.demandMembers(["kind", "name", "spec"], at: pointer)
+            try ObjectName.check(name, at: pointer + "/name")
+            let value = MergePatch.apply(
+                written,
+                to: ["worker": ["app": .string(app), "handler": .string(name)]]
+            )
+            guard item["kind"] ?? "job" == "job",
+                value["worker"]?["app"] ?? .string(app) == .string(app),
+                ["shell", "http", "sql", "message", "approval", "executor", "ping", "mailto"]
+                    .allSatisfy({ value[$0] == nil })
+            else {
+                throw Problem(
+                    .notAllowed,
+                    "\(name): code declares only worker jobs of \(app), without mailto.",
+                    hint: "rota apply"
+                )
+            }
+            var spec = try await editor.spec(
+                defaults.completing(value, replacing: nil),
+                tenant: tenant,
+                at: pointer + "/spec"
+            )
+            if case .worker(var task) = spec.task {
+                // The merge has dropped its nulls.
+                task.payload = written["worker"]?["payload"] ?? .null
+                spec.task = .worker(task)
+            }
+            guard specs.updateValue(JobDocument.encodeSpec(spec), forKey: name) == nil else {
+                throw Problem(
+                    .fieldInvalid,
+                    "\(name) is declared twice; give each job its own name."
+                )
+            }
+        }
+        return specs
+    }
+}
+
+/// The edits that one declaration comes to.
+private struct CodePlan {
+    let app: String
+    /// By job: the `spec` that code said last, and whether it has `dropped` the job since.
+    var said: [String: Value]
+    let moment: Instant
+    var edits: [ObjectEdit] = []
+    var results: [Value] = []
+
+    static func result(_ name: String, _ action: String, kept: [String] = []) -> Value {
+        ["name": .string(name), "action": .string(action), "kept": .of(kept)]
+    }
+
+    mutating func make(
+        _ specs: [String: Value],
+        _ editor: Editor,
+        _ caller: Caller
+    ) async throws(Problem) {
+        let names = Set(specs.keys).union(said.keys).sorted()
+        var present: [String: (record: ObjectRecord, job: Job)] = [:]
+        for name in names {
+            if let record = try await editor.current(caller.job(name)) {
+                present[name] = (record, try Editor.decode(record))
+            }
+        }
+        let appPause = Operations.pauseReason(of: app)
+        for name in names {
+            if let (record, job) = present[name] {
+                try await change(job, record, to: specs[name], editor)
+            } else if let spec = specs[name] {
+                guard said.updateValue(["spec": spec], forKey: name) != ["spec": spec] else {
+                    results.append(Self.result(name, "unchanged", kept: ["deleted"]))
+                    continue
+                }
+                var job = Job(spec: try await editor.spec(spec, tenant: caller.tenant))
+                if present.values.contains(where: { $0.job.isPaused(for: appPause) }) {
+                    job.pause = Pause(reason: appPause, since: moment)
+                }
+                edits.append(Editor.put(job, as: caller.job(name), expecting: .absent))
+                results.append(Self.result(name, "create"))
+            } else {
+                said[name] = nil
+            }
+        }
+    }
+
+    private mutating func change(
+        _ job: Job,
+        _ record: ObjectRecord,
+        to spec: Value?,
+        _ editor: Editor
+    ) async throws(Problem) {
+        let (name, reason) = (record.key.name, "the code of \(app) no longer names it")
+        guard case .worker(let task) = job.spec.task, task.app == app else {
+            guard said[name] != nil else {
+                throw Problem(
+                    .notAllowed,
+                    "The job \(name) is not of the app \(app).",
+                    hint: "Give yours another name"
+                )
+            }
+            return results.append(Self.result(name, "unchanged", kept: ["worker"]))
+        }
+        var changed = job
+        if let spec {
+            let merge = SpecMerge(
+                former: said[name]?["spec"] ?? [:],
+                next: spec,
+                present: JobDocument.encodeSpec(job.spec)
+            )
+            let merged = try await editor.spec(merge.spec, tenant: record.key.tenant)
+            if merged != job.spec { changed = job.edited(with: merged, at: moment) }
+            changed = changed.with(pause: false, reason, at: moment)
+            said[name] = ["spec": spec]
+            results.append(
+                Self.result(name, changed == job ? "unchanged" : "update", kept: merge.kept)
+            )
+        } else if said[name]?["dropped"] == nil {
+            changed = job.with(pause: true, reason, at: moment)
+            said[name] = said[name]?.with(["dropped": true])
+            results.append(Self.result(name, "pause"))
+        }
+        if changed != job {
+            edits.append(Editor.put(changed, as: record.key, expecting: .version(record.version)))
+        }
+    }
+}

@@ -1,0 +1,167 @@
+// Pings, and their absence, as runs.
+
+package import CronEval
+internal import Documents
+internal import JobList
+package import LockLease
+internal import Manifests
+package import Vocabulary
+
+extension Operations {
+    /// The job whose address ends in these 32 digits.
+    package func pingedJob(_ digits: String) async throws(Problem) -> ObjectRecord? {
+        if let record = try await editor.job(withUUID: digits) { return record }
+        if (try? await editor.replica.record(uid: UID(digits))) == nil {
+            try await editor.catchUp()
+        }
+        guard let record = try? await editor.replica.record(uid: UID(digits)),
+            let task = PingTask(record.body), task.uuid == nil
+        else { return nil }
+        return record
+    }
+
+    /// Records a ping of `job`; an end starts a run in the same commit.
+    ///
+    /// `id` pairs a start with its end, and makes a repeated end count once; it may be empty.
+    package func ping(
+        _ job: ObjectRecord,
+        _ signal: PingState.Signal,
+        id: String,
+        body: String,
+        as caller: Caller
+    ) async throws(Problem) {
+        try caller.demand(.startJob)
+        try await Ledger.retrying { () async throws(Problem) in
+            try await record(
+                signal,
+                id,
+                body,
+                of: job,
+                after: Ledger(store).value(PingState.prefix + job.uid.text)
+            )
+        }
+    }
+
+    /// Gives a failed run to each of the next 200 jobs that has gone down; any member may.
+    ///
+    /// - Returns: Where the next call goes on.
+    package func findSilentJobs(after key: String?) async throws(Problem) -> String? {
+        var range = LedgerRange(under: PingState.prefix)
+        range.after = key ?? range.after
+        let entries = try await ask { store async throws(StoreError) in
+            try await store.ledger(in: range, limit: 200)
+        }
+        for entry in entries {
+            let state = try? JSON.parse(entry.value)
+            guard
+                let found = try? await editor.replica.record(
+                    uid: UID(String(entry.key.dropFirst(PingState.prefix.count)))
+                ), let job = try? JobDocument.decodeBody(found.body),
+                case .ping(let task) = job.spec.task,
+                let why = PingState(state).silence(
+                    task,
+                    of: job,
+                    zones: editor.zones,
+                    at: clock.now
+                )
+            else { continue }
+            // A ping or another member may be faster.
+            try? await record(.failure(why), "", "", of: found, after: state)
+        }
+        return entries.count == 200 ? entries.last?.key : nil
+    }
+
+    private func record(
+        _ signal: PingState.Signal,
+        _ id: String,
+        _ body: String,
+        of job: ObjectRecord,
+        after former: Value?
+    ) async throws(Problem) {
+        var state = PingState(former)
+        let inputs = state.hear(signal, id: id, body: body, at: clock.now)
+        let writes = LedgerWrite.replace(PingState.prefix + job.uid.text, former, by: state.value)
+        guard let inputs else { return try await Ledger(store).post(writes) }
+        _ = try await ask { store async throws(StoreError) in
+            try await store.trigger(
+                job.key,
+                id: .random,
+                author: "ping",
+                inputs: inputs,
+                posting: writes
+            )
+        }
+        await fleet.tellOfStarts()
+    }
+}
+
+extension LeaseStore {
+    /// When a job expects its next ping; `nil` if it expects none, or is down already.
+    package func nextPing(
+        of uid: UID,
+        _ job: Job,
+        zones: ZoneCatalog
+    ) async throws(Problem) -> Instant? {
+        guard case .ping(let task) = job.spec.task else { return nil }
+        return PingState(try await Ledger(self).value(PingState.prefix + uid.text)).due(
+            task,
+            of: job,
+            zones: zones
+        )
+    }
+}
+
+extension Editor {
+    private static let uuids = "ping-uuid/"
+
+    fileprivate func job(withUUID digits: String) async throws(Problem) -> ObjectRecord? {
+        guard let entry = try await Ledger(store).value(Self.uuids + digits),
+            let record = try await current(
+                ObjectKey(tenant: entry.text("tenant"), kind: .job, name: entry.text("name"))
+            )
+        else { return nil }
+        return PingTask(record.body)?.digits == digits ? record : nil
+    }
+
+    /// Keeps the index of UUIDs right, and forgets the state of what is pinged no more.
+    func pingWrites(for steps: [Replacement]) async throws(Problem) -> [LedgerWrite] {
+        var (writes, named) = ([LedgerWrite](), Set<String>())
+        for (edit, former) in steps where edit.key.kind == .job {
+            let (old, new) = (
+                former.flatMap { PingTask($0.body) }, edit.body.flatMap { PingTask($0) }
+            )
+            if let former, old != nil, new == nil {
+                writes.append(.remove(PingState.prefix + former.uid.text))
+            }
+            guard old?.digits != new?.digits else { continue }
+            if let digits = old?.digits { writes.append(.remove(Self.uuids + digits)) }
+            guard let digits = new?.digits else { continue }
+            let namesake = try? await replica.record(uid: UID(digits))
+            guard named.insert(digits).inserted, try await job(withUUID: digits) == nil,
+                namesake.map({ $0.isDeleted || $0.key == edit.key }) ?? true
+            else {
+                throw Problem(
+                    .conflict,
+                    "Another job has the uuid of \(edit.key.name).",
+                    hint: "Make a new one: uuidgen"
+                )
+            }
+            writes.append(
+                .put(
+                    Self.uuids + digits,
+                    JSON.bytes(["tenant": .string(edit.key.tenant), "name": .string(edit.key.name)])
+                )
+            )
+        }
+        return writes
+    }
+}
+
+extension PingTask {
+    fileprivate init?(_ body: [UInt8]) {
+        guard case .ping(let task)? = JobDocument.salvage(body)?.job.spec.task else { return nil }
+        self = task
+    }
+
+    fileprivate var digits: String? { uuid.flatMap(Self.digits) }
+}

@@ -1,0 +1,99 @@
+// Pausing an app, and draining its hosts.
+
+internal import Documents
+internal import JobList
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+extension Operations {
+    package var apps: AppRegistry { AppRegistry(operations: self) }
+
+    /// Pauses all jobs of `app` in one edit, or takes back that pause and no other.
+    ///
+    /// - Returns: The names of its jobs.
+    /// - Throws: That it has none.
+    /// - Complexity: O(jobs of the tenant), and one commit.
+    package func setPaused(
+        _ isPaused: Bool,
+        app: String,
+        as caller: Caller
+    ) async throws(Problem) -> [String] {
+        try caller.demand(isPaused ? .pauseJob : .resumeJob)
+        return try await rebased(.anything) { () async throws(Problem) in
+            let jobs = try await jobs(in: caller.tenant) { $0.task.app == app }
+            guard !jobs.isEmpty else {
+                throw Problem(
+                    .notFound,
+                    "No job is of the app \(app.plain).",
+                    hint: "rota worker list"
+                )
+            }
+            let moment = await clock.moment()
+            let edits = jobs.compactMap { record, job -> ObjectEdit? in
+                let changed = job.with(pause: isPaused, Self.pauseReason(of: app), at: moment)
+                return changed == job
+                    ? nil : Editor.put(changed, as: record.key, expecting: .version(record.version))
+            }
+            if !edits.isEmpty { _ = try await editor.change(edits, as: caller, .once) }
+            return jobs.map(\.record.key.name)
+        }
+    }
+
+    static func pauseReason(of app: String) -> String { "the app \(app) is paused" }
+
+    /// Drains or undrains the workers and executors on `host`, which may also name one of them.
+    ///
+    /// - Throws: That it was not drained, when it is undrained.
+    package func setDrained(
+        _ isDrained: Bool,
+        host: String,
+        as caller: Caller
+    ) async throws(Problem) {
+        try caller.demand(.pauseJob)
+        guard host.utf8.count <= 255, host == host.plain else {
+            throw Problem(
+                .badRequest,
+                "That is no name of a host or worker.",
+                hint: "rota worker list"
+            )
+        }
+        if !isDrained, try await !apps.drained(in: caller.tenant).contains(host) {
+            throw Problem(.notFound, "\(host) is not drained.", hint: "rota worker list")
+        }
+        let key = AppRegistry.drainKey(caller.tenant, host)
+        try await Ledger(store).post(
+            [isDrained ? .put(key, JSON.bytes(true)) : .remove(key)]
+                + audit(isDrained ? "worker.drain" : "worker.undrain", host, by: caller)
+        )
+    }
+
+    /// The jobs of `tenant` that are wanted, by name, with every acknowledged edit.
+    ///
+    /// - Complexity: O(jobs of the tenant).
+    package func jobs(
+        in tenant: String,
+        where isWanted: (JobSpec) -> Bool
+    ) async throws(Problem) -> [(record: ObjectRecord, job: Job)] {
+        try await editor.catchUp()
+        var found: [(ObjectRecord, Job)] = []
+        try await editor.replica.forEach(.job, in: tenant) { record in
+            if let job = try? JobDocument.decodeBody(record.body), isWanted(job.spec) {
+                found.append((record, job))
+            }
+        }
+        return found
+    }
+}
+
+extension Job {
+    /// The job with or without the pause that has `reason`; other pauses stay.
+    func with(pause isPaused: Bool, _ reason: String, at moment: Instant) -> Job {
+        guard isPaused != self.isPaused(for: reason) else { return self }
+        return isPaused ? paused(reason: reason, at: moment) : resumed(from: reason, at: moment)
+    }
+
+    func isPaused(for reason: String) -> Bool {
+        pause.map { PauseParts($0).all.contains { $0.reason == reason } } ?? false
+    }
+}

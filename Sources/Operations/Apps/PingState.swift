@@ -1,0 +1,97 @@
+// Whether work that reports by pings is on time.
+
+internal import CronEval
+package import Vocabulary
+
+/// What the ledger keeps of a job with a `ping` task; a job that was never pinged has none.
+///
+/// - SeeAlso: Healthchecks, "Pinging API".
+package struct PingState: Equatable, Sendable {
+    package static let prefix = "ping/"
+    package static let textBytes = 10_000
+
+    package enum Signal: Equatable, Sendable {
+        case start, log, success
+        case failure(String)
+    }
+
+    private var ended: Instant?
+    private var started: Instant?
+    /// The `rid` of the open start, and that of the last end with its outcome.
+    private var startID = ""
+    private var lastEnd = ""
+    /// What was logged since the last end.
+    private var text = ""
+    /// Whether the last run has failed, so that silence has nothing to add.
+    private var isDown = false
+
+    package init(_ value: Value?) {
+        guard let value else { return }
+        (ended, started, isDown) = (
+            value["ended"]?.instant, value["started"]?.instant, value["down"] == true
+        )
+        (startID, lastEnd, text) = (value.text("rid"), value.text("last"), value.text("text"))
+    }
+
+    var value: Value {
+        .sparse([
+            "ended": .of(ended), "started": .of(started), "down": .bool(isDown),
+            "rid": .string(startID), "last": .string(lastEnd), "text": .string(text),
+        ])
+    }
+
+    /// Takes in a ping; answers the inputs of a run if it is an end, and no repetition.
+    mutating func hear(
+        _ signal: Signal,
+        id: String,
+        body: String,
+        at now: Instant
+    ) -> [String: String]? {
+        let mark = "\(id) \(signal == .success)"
+        if ![.start, .log].contains(signal), !id.isEmpty, lastEnd == mark { return nil }
+        if !body.isEmpty {
+            text =
+                String(decoding: (text + body).utf8.suffix(Self.textBytes), as: UTF8.self)
+                + (body.last?.isNewline == true ? "" : "\n")
+        }
+        var inputs: [String: String] = [:]
+        switch signal {
+        case .log: return nil
+        case .start:
+            (started, startID, lastEnd) = (now, id, "")
+            return nil
+        case .success: if id.isEmpty || id == startID { started = nil }
+        case .failure(let why): (started, inputs[PingTask.failureInput]) = (nil, why)
+        }
+        (ended, lastEnd, isDown) = (now, mark, signal != .success)
+        inputs[PingTask.textInput] = exchange(&text, with: "")
+        return inputs
+    }
+
+    /// When the next end is expected; time in a pause does not count.
+    func due(_ task: PingTask, of job: Job, zones: ZoneCatalog) -> Instant? {
+        guard !isDown, let last = ended.map({ max($0, job.resumedAt) }) else { return nil }
+        guard let text = task.schedule else { return last.advanced(by: task.period) }
+        return (try? Schedule(parsing: text, zone: job.spec.timeZone, in: zones, seed: "0"))?.next(
+            after: last
+        )
+    }
+
+    /// Why the job has gone down by `now`.
+    func silence(_ task: PingTask, of job: Job, zones: ZoneCatalog, at now: Instant) -> String? {
+        guard job.pause(at: now) == nil else { return nil }
+        if let started, max(started, job.resumedAt).advanced(by: task.grace) < now {
+            return "down: it started at \(started), and has not ended"
+        }
+        guard let due = due(task, of: job, zones: zones), due.advanced(by: task.grace) < now else {
+            return nil
+        }
+        return "down: a ping was due at \(due), and none has come"
+    }
+}
+
+extension Job {
+    fileprivate var resumedAt: Instant {
+        pause?.until ?? eras.last(where: \.isPaused)?.until ?? .startOfTime
+    }
+}

@@ -1,0 +1,172 @@
+// What workers call at a node.
+
+internal import Documents
+internal import Gossip
+internal import HTTPClient
+internal import HTTPService
+internal import LockLease
+internal import MemberAPI
+internal import Membership
+internal import Operations
+internal import Runner
+internal import Synchronization
+internal import Vocabulary
+internal import Workers
+
+/// The routes of `docs/worker-protocol.md`, and what members ask one another for them.
+final class WorkRoutes: Sendable {
+    private let node: NodeParts
+    /// Which nodes have the runs that were passed on lately.
+    private let homes = Mutex<[RunID: NodeName]>([:])
+
+    init(node: NodeParts) { self.node = node }
+
+    var routes: [Route] {
+        [
+            Route("POST", "/v1/work:poll", .worker, body: .bytes, poll),
+            Route("POST", "/v1/work:report", .worker, body: .bytes, report),
+            Route(
+                "POST",
+                "/v1/apply",
+                .worker,
+                takes: ["from", "build"],
+                body: ["items"],
+                declare
+            ),
+            Route("POST", "/v1/member/work", .cluster) { [node] call async throws(Problem) in
+                .json(
+                    await node.broker.hear(
+                        try WorkReport(passedOn: call.document()),
+                        isDirect: false
+                    ).0.value
+                )
+            },
+            Route("GET", "/v1/member/workers", .cluster) { [node] in
+                .page(await node.broker.view(of: $0.tenant))
+            },
+            Route("POST", "/v1/member/runs/{id}/end", .cluster, body: .bytes, end),
+        ]
+    }
+
+    private func poll(_ call: Call) async throws(Problem) -> HTTPResponse {
+        let poll = try WorkPoll(call.document(), tenant: call.tenant)
+        try node.caller(call).demandWork(of: poll.worker.app.name)
+        return HTTPResponse(
+            status: 200,
+            headers: [("Content-Type", "application/json")],
+            body: .stream(try await node.broker.open(poll))
+        )
+    }
+
+    private func report(_ call: Call) async throws(Problem) -> HTTPResponse {
+        guard call.request.body.count <= WorkReport.byteLimit else {
+            throw Problem(
+                .tooLarge,
+                "The report has \(call.request.body.count) bytes; at most 1 MiB is taken.",
+                hint: "Send less text at a time"
+            )
+        }
+        let report = try WorkReport(call.document(), tenant: call.tenant)
+        try node.caller(call).demandWork(of: report.worker.app.name)
+        var (answer, others) = await node.broker.hear(report, isDirect: true)
+        var parts: [NodeName: [WorkReport.Item]] = [:]
+        for item in others {
+            do {
+                if let home = try await home(of: item.run, in: call.tenant) {
+                    parts[home, default: []].append(item)
+                } else {
+                    answer.runs[item.run.text] = WorkAnswer.refusal
+                }
+            } catch { break }
+        }
+        await withTaskGroup { group in
+            for (home, items) in parts {
+                group.addTask { await self.pass(items, of: report, to: home) }
+            }
+            for await part in group { answer.merge(part) }
+        }
+        return .json(answer.value)
+    }
+
+    /// `nil`: the run is not open.
+    private func home(of id: RunID, in tenant: String) async throws(StoreError) -> NodeName? {
+        if let home = homes.withLock({ $0[id] }) { return home }
+        guard let run = try await node.store.run(id), run.state.isOpen, run.name.tenant == tenant
+        else { return nil }
+        homes.withLock {
+            if $0.count >= 10_000 { $0 = [:] }
+            $0[id] = run.node
+        }
+        return run.node
+    }
+
+    private func pass(
+        _ items: [WorkReport.Item],
+        of report: WorkReport,
+        to home: NodeName
+    ) async -> Value? {
+        var part = report
+        part.items = items
+        if home == node.name { return await node.broker.hear(part, isDirect: false).0.value }
+        // Briefly: the leases of the report's other runs are running.
+        if let member = node.members.first(where: { $0.name == home }),
+            let answer = try? await node.client.send(
+                "POST",
+                "/v1/member/work",
+                to: member.httpAddress,
+                body: part.value,
+                within: .seconds(1)
+            ), answer.status == 200
+        {
+            return try? JSON.parse(answer.body)
+        }
+        // The store knows whether they were taken over.
+        homes.withLock { for item in items { $0[item.run] = nil } }
+        return nil
+    }
+
+    private func declare(_ call: Call) async throws(Problem) -> HTTPResponse {
+        guard let app = call.request.parameter("from"), AppName.isValid(app) else {
+            throw Problem(
+                .badRequest,
+                "A node takes only the jobs of an app's code: write ?from=APP.",
+                hint: "rota apply asks a master"
+            )
+        }
+        guard let items = try call.document()["items"]?.array else { throw .noManifests }
+        let tag = AppName(app, in: call.tenant).tag
+        let living = node.members.aliveNodes.compactMap { $0.tags[tag].flatMap { Int($0) } }
+        return .json(
+            try await node.operations.declare(
+                items,
+                of: app,
+                build: try call.number("build", default: 0, in: 0...1 << 53),
+                greatestLiving: living.max() ?? 0,
+                as: node.caller(call)
+            )
+        )
+    }
+
+    /// An executor's callback, from the member that has heard it.
+    private func end(_ call: Call) async throws(Problem) -> HTTPResponse {
+        let body = try call.document()
+        let outcome = CallbackOutcome(
+            succeeded: body["succeeded"] == true,
+            message: body.text("message")
+        )
+        guard
+            await node.runner.callback(
+                RunID(call.capture("id")),
+                token: CallbackAddress.vouched,
+                outcome: outcome
+            ) != nil
+        else { throw Problem(.unavailable, "The runner does not answer.") }
+        return .json([:])
+    }
+}
+
+extension NodeParts {
+    fileprivate func caller(_ call: Call) -> Caller {
+        call.principal.caller(in: call.tenant, from: call.request.peer, at: name)
+    }
+}

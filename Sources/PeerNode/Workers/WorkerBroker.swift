@@ -1,0 +1,149 @@
+// The shell around `OfferMachine`: polls, offers, and reports of this node's runs.
+
+internal import LockLease
+internal import Operations
+internal import Platform
+internal import Runner
+internal import Vocabulary
+internal import Workers
+
+/// Stands between workers, the dispatcher and the runner; it shares their loop.
+actor WorkerBroker {
+    private let loop: EventLoop
+    private let runner: RunnerLink
+    private let registry: AppRegistry
+    private let tagsChanged: @Sendable () -> Void
+    private weak var dispatcher: Dispatcher?
+    private var machine = OfferMachine()
+    private var polls: [Int: AsyncStream<[Value]>.Continuation] = [:]
+    private var pollCount = 0
+    private var isStepPlanned = false
+    private var ticks: Int?
+    private var isReadingDrains = false
+    private(set) var tags = AppTags()
+
+    nonisolated var unownedExecutor: UnownedSerialExecutor { unsafe loop.asUnownedSerialExecutor() }
+
+    init(
+        loop: EventLoop,
+        runner: RunnerLink,
+        registry: AppRegistry,
+        tagsChanged: @escaping @Sendable () -> Void
+    ) {
+        (self.loop, self.runner, self.registry, self.tagsChanged) = (
+            loop, runner, registry, tagsChanged
+        )
+    }
+
+    func tellSlots(to dispatcher: Dispatcher) { self.dispatcher = dispatcher }
+
+    /// Opens a poll; nothing is offered in a tenant before its drains are known.
+    func open(_ poll: WorkPoll) async throws(Problem) -> PollBody {
+        if machine.drained[poll.worker.app.tenant] == nil {
+            try await readDrains(of: poll.worker.app.tenant)
+        }
+        pollCount += 1
+        let (offers, answer) = AsyncStream.makeStream(of: [Value].self)
+        polls[pollCount] = answer
+        machine.open(poll, as: pollCount, at: SystemClock.monotonic)
+        stepSoon()
+        return PollBody(offers) { [number = pollCount] in
+            self.loop.call {
+                self.assumeIsolated {
+                    $0.machine.hangUp(number, of: poll.worker)
+                    $0.stepSoon()
+                }
+            }
+        }
+    }
+
+    /// Offers `order` if it is a worker's.
+    func offer(_ order: RunOrder) {
+        guard let need = WorkerNeed(of: order.spec.task, in: order.name.tenant) else { return }
+        if let offer = order.offer {
+            machine.add(order.grant.run, need, offer, at: SystemClock.monotonic)
+        }
+        stepSoon()
+    }
+
+    func ended(_ run: RunID) { machine.remove(run) }
+
+    /// Answers for the runs of `report` that are here, and hands back the others.
+    func hear(_ report: WorkReport, isDirect: Bool) async -> (WorkAnswer, others: [WorkReport.Item])
+    {
+        if isDirect {
+            machine.hear(report, at: SystemClock.monotonic)
+            if report.isLeaving || ticks == nil { stepSoon() }
+        }
+        var (own, others, answer) = (report, [WorkReport.Item](), WorkAnswer())
+        own.items = []
+        for item in report.items {
+            if item.state == .started, machine.isTooLate(report.worker, for: item.run) {
+                answer.runs[item.run.text] = WorkAnswer.refusal
+            } else if !isDirect || runner.assumeIsolated({ $0.has(item.run) }) {
+                own.items.append(item)
+            } else {
+                others.append(item)
+            }
+        }
+        if !own.items.isEmpty { answer.merge(await runner.pass(report: own.value)) }
+        for (run, word) in answer.runs where word["go"] == true { machine.remove(RunID(run)) }
+        return (answer, others)
+    }
+
+    /// The workers of `tenant`; from now on its latest drains hold here.
+    func view(of tenant: String) async -> [Value] {
+        if machine.drained[tenant] != nil { try? await readDrains(of: tenant) }
+        return machine.view(of: tenant, at: SystemClock.monotonic, SystemClock.wall)
+    }
+
+    /// Answers the open polls, so that none is cut.
+    func close() { for poll in polls.values { poll.finish() } }
+
+    private func readDrains(of tenant: String) async throws(Problem) {
+        let drained = try await registry.drained(in: tenant)
+        if machine.drained.updateValue(drained, forKey: tenant) != drained { stepSoon() }
+    }
+
+    /// In the next turn of the loop, so that the runs of one claim go out in one answer.
+    private func stepSoon() {
+        guard !exchange(&isStepPlanned, with: true) else { return }
+        loop.call { self.assumeIsolated { $0.step() } }
+    }
+
+    private func step() {
+        isStepPlanned = false
+        for action in machine.step(at: SystemClock.monotonic) {
+            switch action {
+            case .answer(let number, let offers): polls.removeValue(forKey: number)?.yield(offers)
+            case .giveBack(let run): runner.assumeIsolated { $0.giveBack(run) }
+            }
+        }
+        let (slots, former) = (machine.slots, tags)
+        dispatcher?.assumeIsolated { $0.workers(slots) }
+        tags.update(machine.builds, at: SystemClock.wall)
+        if tags != former { tagsChanged() }
+        if ticks == nil, !machine.isIdle { tickLater(0) }
+    }
+
+    private func tickLater(_ count: Int) {
+        ticks = count
+        loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(250))) { [weak self] in
+            self?.assumeIsolated { $0.tick(count + 1) }
+        }
+    }
+
+    /// A node without workers has no ticks.
+    private func tick(_ count: Int) {
+        machine.expire(at: SystemClock.monotonic)
+        step()
+        guard !machine.isIdle else { return (ticks, machine.drained) = (nil, [:]) }
+        tickLater(count)
+        // In case a master could not tell this node of a drain.
+        guard count.isMultiple(of: 20), !exchange(&isReadingDrains, with: true) else { return }
+        Task {
+            for tenant in machine.drained.keys { try? await readDrains(of: tenant) }
+            isReadingDrains = false
+        }
+    }
+}

@@ -1,0 +1,62 @@
+// How a worker reaches its nodes.
+
+internal import Foundation
+internal import HTTPClient
+
+/// Where the nodes are, and the worker's token.
+public struct Connection: Sendable {
+    let urls: [String]
+    let token: String
+    private let authorityFile: String?
+    private let client = HTTPClient()
+
+    /// What is left out comes from the environment.
+    ///
+    /// - Parameters:
+    ///   - url: A node, or several with commas between: `ROTA_URL`.
+    ///   - token: `ROTA_TOKEN`, or what the file `ROTA_TOKEN_FILE` holds.
+    ///   - authorityFile: The cluster's certificate authority: `ROTA_AUTHORITY_FILE`.
+    public init(url: String? = nil, token: String? = nil, authorityFile: String? = nil) {
+        let environment = ProcessInfo.processInfo.environment
+        urls = (url ?? environment["ROTA_URL"] ?? "http://127.0.0.1:8471").split(separator: ",").map
+        { $0.trimmingCharacters(in: ["/", " "]) }
+        let saved = environment["ROTA_TOKEN_FILE"].flatMap {
+            try? String(contentsOfFile: $0, encoding: .utf8)
+        }
+        self.token = (token ?? environment["ROTA_TOKEN"] ?? saved ?? "").trimmingCharacters(
+            in: .whitespacesAndNewlines
+        )
+        self.authorityFile = authorityFile ?? environment["ROTA_AUTHORITY_FILE"]
+    }
+
+    /// What a node has said instead of an answer.
+    struct Refusal: Error, CustomStringConvertible {
+        let status: Int
+        let description: String
+    }
+
+    func post(_ body: [String: JSON], to url: String, within timeout: Duration) async throws -> JSON
+    {
+        let call = HTTPCall(
+            method: "POST",
+            url: url,
+            headers: [("Authorization", "Bearer " + token), ("Content-Type", "application/json")],
+            body: Array(try JSONEncoder().encode(body)),
+            timeout: timeout,
+            connectTimeout: .seconds(2),
+            maximumResponse: 128 << 20,
+            identity: HTTPIdentity(authorities: authorityFile)
+        )
+        let answer = try await client.send(call)
+        let document = try JSONDecoder().decode(JSON.self, from: Data(answer.body))
+        guard answer.status == 200 else {
+            throw Refusal(
+                status: answer.status,
+                description: ["detail", "hint"].compactMap { document[$0]?.text }.joined(
+                    separator: " "
+                )
+            )
+        }
+        return document
+    }
+}

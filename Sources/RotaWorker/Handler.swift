@@ -1,0 +1,111 @@
+// Functions by name, and when they are due.
+
+internal import Foundation
+
+/// How a handler is written inside a ``Worker``.
+public typealias On = Handler
+
+/// A function that jobs call by its name; a kill or a timeout cancels its task.
+public struct Handler: Sendable {
+    public let name: String
+    let body: @Sendable (Run) async throws -> Void
+    var jobs: [@Sendable () throws -> JSON] = []
+
+    /// A handler without a payload.
+    public init(_ name: String, _ body: @escaping @Sendable (Run) async throws -> Void) {
+        (self.name, self.body) = (name, body)
+    }
+
+    /// A handler with a payload; dates in it are RFC 3339.
+    ///
+    /// A payload that cannot be decoded fails the run without a retry.
+    public init<Payload: Decodable & SendableMetatype>(
+        _ name: String,
+        _ body: @escaping @Sendable (Payload, Run) async throws -> Void
+    ) {
+        self.init(name) { run in
+            let payload: Payload
+            do { payload = try (run.offer.payload ?? .null).decoded() } catch {
+                throw Failed("the payload is no \(Payload.self): \(error)", retry: .never)
+            }
+            try await body(payload, run)
+        }
+    }
+
+    /// Declares a job for this handler; whatever operators change in it stays.
+    ///
+    /// - Parameters:
+    ///   - schedule: Cron text, `@every 5m`, or `@at TIME`.
+    ///   - zone: An IANA name; UTC by default.
+    ///   - payload: At most 64 KiB as JSON.
+    ///   - job: Its name, if not the handler's.
+    ///   - retries: How often a failure is tried again.
+    ///   - timeout: After how long a run is cancelled.
+    /// - Returns: The handler with one more job.
+    public func due(
+        _ schedule: String,
+        zone: String? = nil,
+        payload: (any Encodable & Sendable)? = nil,
+        as job: String? = nil,
+        retries: Int? = nil,
+        timeout: Duration? = nil
+    ) -> Self {
+        var handler = self
+        handler.jobs.append { [name] in
+            var spec: [String: JSON] = [
+                "schedule": .text(schedule),
+                "worker": .object([
+                    "handler": .text(name),
+                    "payload": try payload.map { try JSON(encoding: $0) } ?? .null,
+                ]),
+            ]
+            spec["time_zone"] = zone.map(JSON.text)
+            spec["retries"] = retries.map(JSON.integer)
+            spec["timeout"] = timeout.map { .text("\($0.milliseconds)ms") }
+            return .object(["name": .text(job ?? name), "spec": .object(spec)])
+        }
+        return handler
+    }
+}
+
+/// Collects handlers, also from `if` and `for`.
+@resultBuilder
+public enum HandlerBuilder {
+    public static func buildExpression(_ handler: Handler) -> [Handler] { [handler] }
+    public static func buildExpression(_ handlers: [Handler]) -> [Handler] { handlers }
+    public static func buildBlock(_ parts: [Handler]...) -> [Handler] { buildArray(parts) }
+    public static func buildArray(_ parts: [[Handler]]) -> [Handler] { parts.flatMap(\.self) }
+    public static func buildOptional(_ part: [Handler]?) -> [Handler] { part ?? [] }
+    public static func buildEither(first part: [Handler]) -> [Handler] { part }
+    public static func buildEither(second part: [Handler]) -> [Handler] { part }
+}
+
+/// Thrown by a handler that has nothing to do; it is no failure.
+public struct Skip: Error, Equatable {
+    public let reason: String
+
+    public init(_ reason: String = "") { self.reason = reason }
+}
+
+/// Thrown by a handler that chooses when it is tried again; any other error fails a run too.
+public struct Failed: Error, Equatable {
+    /// When the next attempt comes, if the job's `retries` leave one.
+    public struct Retry: Equatable, Sendable {
+        let milliseconds: Int
+
+        public static let never = Self(milliseconds: -1)
+        public static func seconds(_ count: Int) -> Self { .after(.seconds(count)) }
+        /// At most a week.
+        public static func after(_ delay: Duration) -> Self {
+            Self(milliseconds: delay.milliseconds)
+        }
+    }
+
+    public let reason: String
+    /// `nil`: by the job's backoff.
+    public let retry: Retry?
+
+    public init(_ reason: String, retry: Retry? = nil) {
+        (self.reason, self.retry) = (reason, retry)
+    }
+}

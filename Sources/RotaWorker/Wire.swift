@@ -1,0 +1,90 @@
+// The documents of `docs/worker-protocol.md`.
+
+internal import Foundation
+
+struct Offer: Decodable {
+    let run: String
+    let fence: Int64
+    let job: String
+    let handler: String
+    let instant: String
+    let attempt: Int
+    let shard: String
+    let key: String
+    let payload: JSON?
+    var deaf: String?
+}
+
+/// Any document; a payload stays one until its handler's type is known.
+enum JSON: Codable, Equatable {
+    case null
+    case bool(Bool)
+    case integer(Int)
+    case number(Double)
+    case text(String)
+    case array([JSON])
+    case object([String: JSON])
+
+    init(from decoder: any Decoder) throws {
+        let value = try decoder.singleValueContainer()
+        if value.decodeNil() {
+            self = .null
+        } else if let text = try? value.decode(String.self) {
+            self = .text(text)
+        } else if let number = try? value.decode(Int.self) {
+            self = .integer(number)
+        } else if let flag = try? value.decode(Bool.self) {
+            self = .bool(flag)
+        } else if let members = try? value.decode([String: JSON].self) {
+            self = .object(members)
+        } else if let items = try? value.decode([JSON].self) {
+            self = .array(items)
+        } else {
+            self = .number(try value.decode(Double.self))
+        }
+    }
+
+    func encode(to encoder: any Encoder) throws {
+        var value = encoder.singleValueContainer()
+        switch self {
+        case .null: try value.encodeNil()
+        case .bool(let flag): try value.encode(flag)
+        case .integer(let number): try value.encode(number)
+        case .number(let number): try value.encode(number)
+        case .text(let text): try value.encode(text)
+        case .array(let items): try value.encode(items)
+        case .object(let members): try value.encode(members)
+        }
+    }
+
+    init(encoding value: some Encodable) throws {
+        let encoder = JSONEncoder()
+        encoder.dateEncodingStrategy = .iso8601
+        self = try JSONDecoder().decode(Self.self, from: encoder.encode(value))
+    }
+
+    func decoded<Wanted: Decodable>() throws -> Wanted {
+        let decoder = JSONDecoder()
+        decoder.dateDecodingStrategy = .iso8601
+        return try decoder.decode(Wanted.self, from: JSONEncoder().encode(self))
+    }
+
+    subscript(name: String) -> JSON? {
+        if case .object(let members) = self { members[name] } else { nil }
+    }
+
+    var text: String? { if case .text(let text) = self { text } else { nil } }
+
+    /// Of a number of milliseconds.
+    var duration: Duration? {
+        if case .integer(let count) = self { .milliseconds(count) } else { nil }
+    }
+
+    static func date(_ text: String) -> Date? {
+        try? Date.ISO8601FormatStyle(includingFractionalSeconds: text.contains(".")).parse(text)
+    }
+}
+
+extension Duration {
+    var milliseconds: Int { Int(min(1e15, max(0, self / .milliseconds(1)))) }
+}

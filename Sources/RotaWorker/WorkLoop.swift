@@ -1,0 +1,270 @@
+// Polls, reports and leases of one worker.
+
+internal import Foundation
+
+/// Speaks `docs/worker-protocol.md`; each change, and a tick every 100 ms, leads to one ``step()``.
+actor WorkLoop {
+    private struct Open {
+        let run: Run
+        var leaseEnd: ContinuousClock.Instant
+        /// `nil` until a node has said `go`.
+        var task: Task<Void, Never>?
+        /// Its last state, with what belongs to that.
+        var end: [String: JSON]?
+        /// When a cancelled handler has had its grace.
+        var graceEnd: ContinuousClock.Instant?
+        /// It is not ours any more, and only takes a slot until its handler returns.
+        var isDisowned = false
+    }
+
+    private enum Request { case poll, report, declaration }
+
+    private let queue = OwnQueue()
+    private let worker: Worker
+    private let connection: Connection
+    private let grace: Duration
+    private let identity: [String: JSON]
+    private let jobs: [JSON]
+    private let began = ContinuousClock.now
+    private var open: [String: Open] = [:]
+    private var underWay: [Request: Task<Void, Never>] = [:]
+    private var notBefore: [Request: ContinuousClock.Instant] = [:]
+    private var accepted: Set<Request> = []
+    private var hasNews = false
+    private var node = 0
+    private var complaint = ""
+    private var leftAt: ContinuousClock.Instant?
+    private var failure: WorkerError?
+    private var waiter: CheckedContinuation<Void, Never>?
+
+    nonisolated var unownedExecutor: UnownedSerialExecutor {
+        unsafe queue.asUnownedSerialExecutor()
+    }
+
+    init(_ worker: Worker, _ connection: Connection, grace: Duration) throws {
+        guard !connection.token.isEmpty, !connection.urls.isEmpty else {
+            throw WorkerError(
+                "set ROTA_URL to a node, and ROTA_TOKEN: "
+                    + "rota token create --role worker --app \(worker.app)"
+            )
+        }
+        (self.worker, self.connection, self.grace) = (worker, connection, grace)
+        let chance = UUID().uuidString.prefix(8).lowercased()
+        let name = "\(ProcessInfo.processInfo.hostName)/\(getpid())/\(chance)"
+        identity = [
+            "app": .text(worker.app), "build": .integer(worker.build), "worker": .text(name),
+        ]
+        jobs = try worker.handlers.values.flatMap(\.jobs).map { try $0() }
+    }
+
+    func run() async throws {
+        await withCheckedContinuation {
+            waiter = $0
+            tick()
+        }
+        for task in underWay.values { task.cancel() }
+        if let failure { throw failure }
+    }
+
+    nonisolated func leave() {
+        queue.call {
+            self.assumeIsolated {
+                ($0.leftAt, $0.hasNews) = ($0.leftAt ?? .now, true)
+                $0.step()
+            }
+        }
+    }
+
+    private func tick() {
+        guard waiter != nil else { return }
+        let now = ContinuousClock.now
+        for (id, entry) in open where entry.end == nil {
+            if entry.leaseEnd < now || leftAt.map({ $0 + grace < now }) == true { cancel(id) }
+            if entry.run.offer.deaf == "exit", let end = entry.graceEnd, end < now {
+                say("run \(id) ignores its cancellation; the process ends")
+                _exit(70)
+            }
+        }
+        step()
+        queue.call(after: .milliseconds(100)) { self.assumeIsolated { $0.tick() } }
+    }
+
+    private func step() {
+        guard waiter != nil else { return }
+        if hasNews, underWay[.report] == nil { (hasNews, notBefore[.report]) = (false, nil) }
+        begin(.report)
+        guard let leftAt else {
+            if open.count < worker.slots { begin(.poll) }
+            if accepted.contains(.report) { begin(.declaration) }
+            return
+        }
+        // A poll at another node than the report's is not answered soon.
+        let isDone = open.isEmpty && (underWay.isEmpty || leftAt + .seconds(2) < .now)
+        if isDone || leftAt + grace + .seconds(5) < .now { waiter.take()?.resume() }
+    }
+
+    // MARK: Requests
+
+    private func begin(_ request: Request) {
+        guard underWay[request] == nil, notBefore[request] ?? began <= .now else { return }
+        underWay[request] = Task(executorPreference: queue) { await self.send(request) }
+    }
+
+    private func send(_ request: Request) async {
+        let (asked, url) = (node, connection.urls[node % connection.urls.count] + "/v1/")
+        do {
+            let pause =
+                switch request {
+                case .poll: try await poll(url)
+                case .report: try await report(url)
+                case .declaration: try await declare(url)
+                }
+            notBefore[request] = .now + pause
+            accepted.insert(request)
+        } catch {
+            if !Task.isCancelled { failed(request, error, at: asked) }
+        }
+        underWay[request] = nil
+        step()
+    }
+
+    private func failed(_ request: Request, _ error: any Error, at asked: Int) {
+        notBefore[request] = .now + (request == .declaration ? .seconds(5) : .milliseconds(300))
+        if request != .declaration, node == asked, connection.urls.count > 1 {
+            node += 1
+            underWay[.poll]?.cancel()
+        }
+        let status = (error as? Connection.Refusal)?.status ?? 0
+        // A new token takes a moment to reach every node.
+        let isWrong =
+            [400, 403, 404, 413, 422].contains(status)
+            || status == 401 && began + .seconds(3) < .now
+        guard isWrong, !accepted.contains(request == .poll ? .report : request) else {
+            return say("\(error); trying again")
+        }
+        (failure, leftAt, hasNews) = (
+            failure ?? WorkerError("\(error)"), leftAt ?? .now, request != .report
+        )
+    }
+
+    private func declare(_ url: String) async throws -> Duration {
+        _ = try await connection.post(
+            ["items": .array(jobs)],
+            to: url + "apply?from=\(worker.app)&build=\(worker.build)",
+            within: .seconds(30)
+        )
+        // Again and again: after a rollback this build is the greatest once more.
+        return .seconds(60)
+    }
+
+    private func poll(_ url: String) async throws -> Duration {
+        let sentAt = ContinuousClock.now
+        let body: [String: JSON] = [
+            "handlers": .array(worker.handlers.keys.map(JSON.text)),
+            "free": .integer(worker.slots - open.count), "wait_ms": .integer(25_000),
+        ]
+        let answer = try await connection.post(
+            identity.merging(body) { $1 },
+            to: url + "work:poll",
+            within: .seconds(35)
+        )
+        let offers: [Offer] = try (answer["runs"] ?? .null).decoded()
+        for offer in offers where open[offer.run] == nil {
+            (open[offer.run], hasNews) = (Open(run: Run(offer), leaseEnd: .now), true)
+        }
+        // A node that stops answers at once.
+        return offers.isEmpty && .now < sentAt + .seconds(1) ? .milliseconds(300) : .zero
+    }
+
+    private func report(_ url: String) async throws -> Duration {
+        var (items, sent) = ([JSON](), [String: (bytes: Int, isAll: Bool)]())
+        // JSON may take six bytes for one.
+        var room = 120_000
+        for (id, entry) in open.shuffled() where !entry.isDisowned {
+            let (offset, text, isAll) = entry.run.unsent(limit: max(0, room))
+            let end = isAll && room > 0 ? entry.end : nil
+            room -= text.utf8.count + (end?["why"]?.text?.utf8.count ?? 0)
+            sent[id] = (text.utf8.count, isAll && end == entry.end)
+            let item: [String: JSON] = [
+                "run": .text(id), "fence": .integer(Int(entry.run.fence)), "at": .integer(offset),
+                "text": .text(text), "state": .text(entry.task == nil ? "started" : "running"),
+            ]
+            items.append(.object(item.merging(end ?? [:]) { $1 }))
+        }
+        let sentAt = ContinuousClock.now
+        let answer = try await connection.post(
+            identity.merging(["leaving": .bool(leftAt != nil), "runs": .array(items)]) { $1 },
+            to: url + "work:report",
+            within: .seconds(3)
+        )
+        var pause = answer["beat_ms"]?.duration ?? .seconds(1)
+        for (id, part) in sent {
+            guard let word = answer["runs"]?[id] else {
+                pause = min(pause, .milliseconds(300))
+                continue
+            }
+            open[id]?.run.confirm(part.bytes)
+            if !part.isAll { pause = .zero }
+            obey(word, for: id, until: sentAt + (answer["lease_ms"]?.duration ?? .zero))
+        }
+        return pause
+    }
+
+    // MARK: Handlers
+
+    private func obey(_ word: JSON, for id: String, until leaseEnd: ContinuousClock.Instant) {
+        guard let entry = open[id] else { return }
+        open[id]?.leaseEnd = leaseEnd
+        if word["go"] != .bool(true) {
+            cancel(id)
+            if entry.task == nil || entry.end != nil {
+                open[id] = nil
+            } else {
+                open[id]?.isDisowned = true
+            }
+        } else if word["cancel"] != nil {
+            if entry.task == nil { ended(id, ["state": .text("cancelled")]) }
+            cancel(id, grace: word["grace_ms"]?.duration)
+        } else if entry.task == nil, entry.end == nil, .now < leaseEnd {
+            open[id]?.task = Task.detached { [worker] in
+                await self.ended(id, Self.end(of: entry.run, in: worker))
+            }
+        }
+    }
+
+    private func cancel(_ id: String, grace: Duration? = nil) {
+        guard let task = open[id]?.task, open[id]?.graceEnd == nil else { return }
+        task.cancel()
+        open[id]?.graceEnd = .now + (grace ?? .seconds(5))
+    }
+
+    private func ended(_ id: String, _ end: [String: JSON]) {
+        if open[id]?.isDisowned == true { open[id] = nil } else { open[id]?.end = end }
+        hasNews = true
+        step()
+    }
+
+    private static func end(of run: Run, in worker: Worker) async -> [String: JSON] {
+        func end(_ state: String, _ why: String = "", retry: Failed.Retry? = nil) -> [String: JSON]
+        {
+            [
+                "state": .text(state),
+                "why": .text(String(decoding: why.utf8.prefix(1_000), as: UTF8.self)),
+                "retry_ms": retry.map { .integer($0.milliseconds) } ?? .null,
+            ]
+        }
+        do {
+            try await worker.perform(run)
+            return end("succeeded")
+        } catch let skip as Skip { return end("skipped", skip.reason) } catch let failed as Failed {
+            return end("failed", failed.reason, retry: failed.retry)
+        } catch { return end(Task.isCancelled ? "cancelled" : "failed", "\(error)") }
+    }
+
+    /// The same words are said once.
+    private func say(_ text: String) {
+        let gist = String(text.suffix(30))
+        guard exchange(&complaint, with: gist) != gist else { return }
+        try? FileHandle.standardError.write(contentsOf: Data("rota worker: \(text)\n".utf8))
+    }
+}

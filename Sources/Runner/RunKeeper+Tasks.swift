@@ -1,0 +1,81 @@
+// Which code carries out which kind of task.
+
+internal import LockLease
+internal import Platform
+internal import Vocabulary
+
+extension RunKeeper {
+    /// `nil` for a run in a worker.
+    func makeTask(
+        _ order: RunOrder,
+        _ secrets: [String: String]
+    ) throws(SpawnError) -> (any RunningTask)? {
+        let run = order.grant.run
+        let receive = receiver(for: run)
+        let values = TaskVariables.values(for: order, secrets: secrets)
+        switch order.spec.task {
+        case .shell(let task):
+            return try ShellExecutor(
+                TaskVariables.giving(values, to: task, of: order.spec),
+                for: order,
+                at: host,
+                secrets: secrets,
+                on: loop,
+                receive: receive
+            )
+        case .http(let task):
+            return HTTPExecutor(
+                task,
+                for: order,
+                values: values,
+                callback: makeCallback(of: run),
+                addresses: host.addresses,
+                through: http,
+                on: loop,
+                receive: receive
+            )
+        case .message(let task):
+            return MessageExecutor(
+                task,
+                for: order,
+                values: values,
+                rules: host.rules,
+                on: loop,
+                hand: handMessages,
+                receive: receive
+            )
+        case .worker(let task):
+            try awaitWorker(for: order, task)
+            return nil
+        case .executor(let task):
+            let call = try ExecutorCall(task, for: order, addresses: host.addresses, through: http)
+            return ExecutorRun(call, on: loop, receive: receive)
+        case .ping: return PingRecord(order.grant.inputs, on: loop, receive: receive)
+        case .approval:
+            note("waits for a person: rota run approve \(run), or refuse", in: run)
+            return ApprovalWait(loop: loop, receive: receive)
+        case .sql(let task):
+            return SQLExecutor(
+                task,
+                for: order,
+                values: values,
+                rules: host.rules,
+                on: loop,
+                receive: receive
+            )
+        }
+    }
+
+    /// Where the end of asynchronous work can be told, if the node has told its own address.
+    private func makeCallback(of run: RunID) -> CallbackAddress? {
+        guard let nodeAddress else { return nil }
+        let token = CallbackAddress.makeToken()
+        let origin = nodeAddress.hasPrefix("https://") ? nodeAddress : "http://" + nodeAddress
+        let url = "\(origin)/v1/runs/\(run.text)/callback/\(token)"
+        return CallbackAddress(url: url, token: token)
+    }
+
+    private func receiver(for run: RunID) -> TaskReceiver {
+        { [weak self] event in self?.assumeIsolated { $0.receive(event, of: run) } }
+    }
+}

@@ -1,0 +1,84 @@
+// The shell around the leases of runs in workers.
+
+internal import LockLease
+internal import LogSink
+internal import Platform
+internal import Vocabulary
+internal import Workers
+
+extension RunKeeper {
+    func awaitWorker(for order: RunOrder, _ task: WorkerTask) throws(SpawnError) {
+        _ = try order.filling(task.payload)
+        runs[order.grant.run]?.lease = WorkerLease(
+            app: AppName(task.app, in: order.name.tenant),
+            fence: order.grant.fence,
+            at: SystemClock.monotonic
+        )
+        armLeaseCheck()
+    }
+
+    /// Answers for every run of `report`; an end is in the journal before it is answered.
+    func hear(_ report: WorkReport) -> WorkAnswer {
+        let now = SystemClock.monotonic
+        var answer = WorkAnswer()
+        answer.lease = max(.zero, min(answer.lease, now.duration(to: trust?.until ?? now)))
+        for item in report.items {
+            let run = item.run
+            let isNew = runs[run]?.lease?.owner == nil
+            guard let order = runs[run]?.order, !isNew || isTrusted(order),
+                let outcome = runs[run]?.lease?.hear(item, from: report.worker, at: now)
+            else {
+                answer.runs[run.text] = WorkAnswer.refusal
+                continue
+            }
+            if isNew, let owner = runs[run]?.lease?.owner {
+                note("runs in \(owner.name), build \(owner.build)", in: run)
+            }
+            if !outcome.output.isEmpty { collect(outcome.output, from: .out, of: run) }
+            if let end = outcome.end { close(run, end) }
+            answer.runs[run.text] = outcome.answer
+        }
+        return answer
+    }
+
+    /// Ends a run that no worker has started; one that has started goes on.
+    func giveBack(_ run: RunID) {
+        if let lease = runs[run]?.lease, lease.owner == nil { close(run, lease.expiry) }
+    }
+
+    /// Asks an application to end `run`, which stays open until it has, or this node cannot wait.
+    func cancel(_ run: RunID, _ signal: EndSignal) {
+        guard let entry = runs[run], let (reason, grace) = entry.machine.cancellation else {
+            return
+        }
+        entry.task?.end(signal, in: snapshotOfThisTurn())
+        runs[run]?.lease?.cancel(because: reason, grace: grace)
+        let isGivenUp = signal == .kill && (isStopping || !isTrusted(entry.order))
+        loop.call { [weak self] in
+            self?.assumeIsolated {
+                $0.giveBack(run)
+                if isGivenUp { $0.handle(.ended(.told(.lost, reason)), for: run) }
+            }
+        }
+    }
+
+    private func close(_ run: RunID, _ end: WorkerLease.End) {
+        runs[run]?.retry = end.retry
+        handle(.ended(.told(end.state, end.reason)), for: run)
+    }
+
+    private func armLeaseCheck() {
+        guard !exchange(&isLeaseCheckArmed, with: true) else { return }
+        loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(500))) { [weak self] in
+            self?.assumeIsolated { $0.checkLeases() }
+        }
+    }
+
+    private func checkLeases() {
+        isLeaseCheckArmed = false
+        let now = SystemClock.monotonic
+        for (run, lease) in runs.compactMapValues(\.lease) {
+            if lease.deadline <= now { close(run, lease.expiry) } else { armLeaseCheck() }
+        }
+    }
+}

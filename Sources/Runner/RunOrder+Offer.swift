@@ -1,0 +1,44 @@
+// What an application is told of a run.
+
+internal import LockLease
+internal import Platform
+package import Vocabulary
+
+extension RunOrder {
+    /// What a poll is answered with; `nil` if this is no worker's, or lacks an input.
+    package var offer: Value? {
+        guard case .worker(let task) = spec.task, let payload = try? filling(task.payload) else {
+            return nil
+        }
+        let key = grant.key
+        let instant = key.instant.description
+        var offer: [String: Value] = [
+            "run": .string(grant.run.text), "fence": .integer(grant.fence.rawValue),
+            "job": .string(name.name), "handler": .string(task.handler),
+            "instant": .string(instant), "attempt": .of(key.attempt),
+            "shard": .string(key.shard.description), "payload": payload,
+            "key": .string("\(key.job)/\(instant)" + (key.shard == .whole ? "" : "/\(key.shard)")),
+        ]
+        if task.exitsIfDeaf { offer["deaf"] = "exit" }
+        return .object(offer)
+    }
+
+    /// `value` with the run's inputs in those texts that name one; elsewhere braces are just text.
+    func filling(_ value: Value) throws(SpawnError) -> Value {
+        switch value {
+        case .string(let text) where text.namesInput:
+            do throws(TaskTemplate.Flaw) {
+                return .string(
+                    try TaskTemplate(text).filled(
+                        with: TaskVariables.values(for: self, secrets: [:])
+                    )
+                )
+            } catch { throw .forbidden(error.detail) }
+        case .array(let items): return .array(try items.map(filling))
+        case .object(var members):
+            for (name, member) in members { members[name] = try filling(member) }
+            return .object(members)
+        case _: return value
+        }
+    }
+}

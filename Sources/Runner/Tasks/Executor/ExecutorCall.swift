@@ -1,0 +1,122 @@
+// The requests by which one run is started, read and killed at an XXL-JOB executor.
+
+internal import Documents
+internal import HTTPClient
+internal import LockLease
+internal import Platform
+internal import Vocabulary
+
+/// Speaks as XXL-JOB's admin does, from 2.2 to 3.4.
+struct ExecutorCall: Sendable {
+    struct Executor: Sendable {
+        let address: String
+        /// What it has registered with, and expects back.
+        let token: String
+    }
+
+    let task: ExecutorTask
+    /// In the order in which they are tried.
+    let executors: [Executor]
+    private let shard: Shard
+    private let param: Value
+    private let job: Value
+    private let log: Value
+    private let time = Value.integer(SystemClock.wall.unixMilliseconds)
+    private let addresses: AddressRule?
+    private let http: any HTTPSending
+
+    init(
+        _ task: ExecutorTask,
+        for order: RunOrder,
+        addresses: AddressRule?,
+        through http: any HTTPSending
+    ) throws(SpawnError) {
+        let (grant, id) = (order.grant, task.jobID(of: order.grant.key.job))
+        (self.task, self.addresses, self.http, shard) = (task, addresses, http, grant.key.shard)
+        (job, log) = (.of(id), .integer(ExecutorTask.logID(of: grant.run)))
+        if let given = grant.inputs[ExecutorTask.paramInput] {
+            param = .string(given)
+        } else {
+            param = try order.filling(.string(task.param))
+        }
+        let wanted = grant.inputs[ExecutorTask.addressesInput]?.split(separator: ",").map {
+            $0.trimmed.split(separator: "/")
+        }
+        let known = try? JSON.parse(Array((grant.inputs[ExecutorTask.executorsInput] ?? "").utf8))
+        let all = (known?.object ?? [:]).map { Executor(address: $0, token: $1.string ?? "") }
+            .filter { wanted?.contains($0.address.split(separator: "/")) ?? true }.sorted {
+                $0.address < $1.address
+            }
+        guard !all.isEmpty else {
+            throw .forbidden("no executor of \(task.app) is registered; see rota worker list")
+        }
+        let first =
+            switch task.pick {
+            case _ where shard != .whole: shard.index - 1
+            case .first, .idle: 0
+            case .last: all.count - 1
+            case .round: Int(grant.fence.rawValue)
+            case .hash: id
+            }
+        executors = all.indices.map { all[(first + $0) % all.count] }
+    }
+
+    /// The first executor that answers, or the first that is idle.
+    func choose() async -> Executor? {
+        for executor in executors {
+            let answer = await send(task.pick == .idle ? "idleBeat" : "beat", to: executor)
+            // Any answer to a beat will do: a refused run then says what is wrong.
+            if task.pick == .idle ? answer?["code"] == 200 : answer != nil { return executor }
+        }
+        return nil
+    }
+
+    /// The store has decided on overlap, and the runner keeps the timeout.
+    func run(at executor: Executor) async -> Value? {
+        await send(
+            "run",
+            to: executor,
+            [
+                "jobId": job, "executorHandler": .string(task.handler), "executorParams": param,
+                "executorBlockStrategy": "SERIAL_EXECUTION", "executorTimeout": 0, "logId": log,
+                "logDateTime": time, "glueType": "BEAN", "glueSource": "", "glueUpdatetime": 0,
+                "broadcastIndex": .of(shard.index - 1), "broadcastTotal": .of(shard.count),
+            ]
+        )
+    }
+
+    /// The log from `line` on, counted from 1; `nil` if there is no more now.
+    func read(from line: Int, at executor: Executor) async -> (text: String, next: Int)? {
+        let answer = await send(
+            "log",
+            to: executor,
+            ["logId": log, "logDateTim": time, "fromLineNum": .of(line)]
+        )
+        guard
+            let page = [answer?["content"], answer?["data"]].compactMap(\.self).first(where: {
+                $0.object != nil
+            }), let last = page.count("toLineNum"), (line..<Int(Int32.max)).contains(last)
+        else { return nil }
+        let text = page.text("logContent")
+        // This is how pyxxl says that the run has not begun.
+        guard !text.isEmpty, text != "No such logid logs." else { return nil }
+        return (text.last?.isNewline == true ? text : text + "\n", last + 1)
+    }
+
+    /// `nil`: it has not answered.
+    func send(_ path: String, to executor: Executor, _ body: Value? = nil) async -> Value? {
+        let url = executor.address + (executor.address.hasSuffix("/") ? "" : "/") + path
+        var call = HTTPCall(
+            method: "POST",
+            url: url,
+            headers: [("Content-Type", "application/json")],
+            body: JSON.bytes(body ?? ["jobId": job]),
+            timeout: .seconds(6),
+            connectTimeout: .seconds(3),
+            proxy: .none
+        )
+        if !executor.token.isEmpty { call.headers.append(("XXL-JOB-ACCESS-TOKEN", executor.token)) }
+        call.addresses = addresses
+        return try? JSON.parse(await http.send(call).body, limit: call.maximumResponse)
+    }
+}

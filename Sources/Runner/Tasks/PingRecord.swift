@@ -1,0 +1,18 @@
+// A ping as a run.
+
+internal import LogSink
+internal import Platform
+internal import Vocabulary
+
+/// Prints what a ping has said, and ends as it has said.
+struct PingRecord: ProcesslessTask {
+    init(_ inputs: [String: String], on loop: EventLoop, receive: @escaping TaskReceiver) {
+        loop.call {
+            receive(.output(.out, Array((inputs[PingTask.textInput] ?? "").utf8)))
+            receive(.outputClosed)
+            receive(.ended(.judged(nil, failure: inputs[PingTask.failureInput])))
+        }
+    }
+
+    func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {}
+}

@@ -1,0 +1,46 @@
+// What is due and waits for a free slot of a worker.
+
+internal import Vocabulary
+
+/// The free slots of this node's workers, and what waits for them.
+struct WorkerWaits: Sendable {
+    private var slots: [AppName: [WorkerSlots]] = [:]
+    /// Runs that were won since the slots were told.
+    private var won: [WorkerNeed: Int] = [:]
+    /// None is empty.
+    private var waiting: [WorkerNeed: BinaryHeap<ReadyItem>] = [:]
+
+    var isEmpty: Bool { waiting.isEmpty }
+
+    mutating func update(_ all: [WorkerSlots]) {
+        (slots, won) = (Dictionary(grouping: all, by: \.app), [:])
+    }
+
+    mutating func count(won runs: Int, of need: WorkerNeed) { won[need, default: 0] += runs }
+
+    mutating func hold(_ item: ReadyItem, for need: WorkerNeed) {
+        waiting[need, default: BinaryHeap()].insert(item)
+    }
+
+    /// How many runs may be claimed, besides those that claims under way have `reserved`.
+    func room(for need: WorkerNeed, besides reserved: [WorkerNeed: Int]) -> Int {
+        let able = slots[need.app]?.filter { $0.serves(need) } ?? []
+        let rivals = [won, reserved].joined().filter { other in
+            able.contains { $0.serves(other.key) }
+        }
+        return max(0, able.reduce(0) { $0 + $1.free } - rivals.reduce(0) { $0 + $1.value })
+    }
+
+    /// Takes out what there is room for now, the oldest first.
+    mutating func release(besides reserved: [WorkerNeed: Int]) -> [ReadyItem] {
+        var released: [ReadyItem] = []
+        for need in waiting.keys {
+            for _ in 0..<room(for: need, besides: reserved) {
+                guard let item = waiting[need]?.popFirst() else { break }
+                released.append(item)
+            }
+            if waiting[need]?.isEmpty == true { waiting[need] = nil }
+        }
+        return released.sorted()
+    }
+}

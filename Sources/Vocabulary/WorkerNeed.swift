@@ -1,0 +1,52 @@
+// What a job needs of a worker, and what a worker has free.
+
+/// An application of one tenant.
+package struct AppName: Hashable, Sendable {
+    package static let form = "letters, digits and . _ / -, at most 127"
+
+    package let tenant: String
+    package let name: String
+
+    package init(_ name: String, in tenant: String) { (self.name, self.tenant) = (name, tenant) }
+
+    /// Capitals are allowed, as XXL-JOB's apps have them.
+    package static func isValid(_ name: String) -> Bool {
+        ObjectKey.isValid(name: name.lowercased())
+    }
+
+    /// A node with workers of the app has this tag; its value is their greatest build.
+    package var tag: String { "app." + qualified }
+    /// A node whose last worker has gone has this tag for a day; its value says when.
+    package var goneTag: String { "gone." + qualified }
+
+    private var qualified: String { tenant == "default" ? name : "\(tenant):\(name)" }
+}
+
+/// Which workers can run a job.
+package struct WorkerNeed: Hashable, Sendable {
+    package let app: AppName
+    package let handler: String
+    package let build: Int
+
+    /// `nil` for a task that is no worker's.
+    package init?(of task: TaskSpec, in tenant: String) {
+        guard case .worker(let task) = task else { return nil }
+        (app, handler, build) = (AppName(task.app, in: tenant), task.handler, task.build)
+    }
+}
+
+/// The free slots of a worker whose poll is open.
+package struct WorkerSlots: Equatable, Sendable {
+    package let app: AppName
+    package let build: Int
+    package let handlers: Set<String>
+    package let free: Int
+
+    package init(app: AppName, build: Int, handlers: Set<String>, free: Int) {
+        (self.app, self.build, self.handlers, self.free) = (app, build, handlers, free)
+    }
+
+    package func serves(_ need: WorkerNeed) -> Bool {
+        build >= need.build && app == need.app && handlers.contains(need.handler)
+    }
+}

@@ -1,0 +1,195 @@
+// A node's workers, and which of them is offered which run.
+
+package import Vocabulary
+
+/// Matches claimed runs with open polls; does nothing itself.
+///
+/// Nothing here has to be right for safety, and a node that starts again knows none of it: the
+/// run's ``WorkerLease`` decides who starts.
+package struct OfferMachine: Sendable {
+    package enum Action: Equatable, Sendable {
+        case answer(poll: Int, offers: [Value])
+        /// No worker has taken the run.
+        case giveBack(RunID)
+    }
+
+    private struct Worker {
+        var seen: MonotonicInstant
+        var handlers: Set<String> = []
+        var poll: (number: Int, slots: WorkerSlots, until: MonotonicInstant)?
+        var runs: [RunID] = []
+        var isLeaving = false
+    }
+
+    private struct Offer {
+        let need: WorkerNeed
+        let document: Value
+        var until: MonotonicInstant
+        var holder: WorkerID?
+        /// Those who have let it run out.
+        var passed: Set<WorkerID> = []
+    }
+
+    /// How long a worker has to say `started`, and how long a run waits for a poll.
+    private static let offerTerm = Duration.seconds(5)
+    private static let pollWait = Duration.seconds(1)
+    private static let workerLimit = 5_000
+
+    private var workers: [WorkerID: Worker] = [:]
+    private var offers: [RunID: Offer] = [:]
+    /// Runs without a holder, oldest first.
+    private var waiting: [RunID] = []
+    private var actions: [Action] = []
+    /// Hosts and processes that get no offers, by tenant.
+    package var drained: [String: Set<String>] = [:]
+
+    package init() {}
+
+    // MARK: What happens
+
+    /// Poll `number` has come; it takes the place of the worker's former one.
+    package mutating func open(_ poll: WorkPoll, as number: Int, at now: MonotonicInstant) {
+        answer(poll.worker, with: [])
+        guard workers[poll.worker].map({ !$0.isLeaving }) ?? (workers.count < Self.workerLimit)
+        else { return actions.append(.answer(poll: number, offers: [])) }
+        var worker = workers[poll.worker] ?? Worker(seen: now)
+        (worker.seen, worker.handlers) = (now, poll.slots.handlers)
+        worker.poll = (number, poll.slots, now.advanced(by: poll.wait))
+        workers[poll.worker] = worker
+    }
+
+    /// The connection of a poll is closed.
+    package mutating func hangUp(_ number: Int, of worker: WorkerID) {
+        if workers[worker]?.poll?.number == number { answer(worker, with: []) }
+    }
+
+    /// A worker has sent `report` to this very node.
+    package mutating func hear(_ report: WorkReport, at now: MonotonicInstant) {
+        guard workers[report.worker] != nil || workers.count < Self.workerLimit else { return }
+        workers[report.worker, default: Worker(seen: now)].seen = now
+        workers[report.worker]?.runs = report.items.filter {
+            [.started, .running].contains($0.state)
+        }.map(\.run)
+        guard report.isLeaving else { return }
+        workers[report.worker]?.isLeaving = true
+        answer(report.worker, with: [])
+    }
+
+    /// A run was claimed; `document` is what a worker is told of it.
+    package mutating func add(
+        _ run: RunID,
+        _ need: WorkerNeed,
+        _ document: Value,
+        at now: MonotonicInstant
+    ) {
+        offers[run] = Offer(need: need, document: document, until: now.advanced(by: Self.pollWait))
+        waiting.append(run)
+    }
+
+    /// A run has started or ended.
+    package mutating func remove(_ run: RunID) { offers[run] = nil }
+
+    /// Ends the polls, offers and workers whose time is up.
+    package mutating func expire(at now: MonotonicInstant) {
+        for (id, worker) in workers {
+            if let poll = worker.poll {
+                workers[id]?.seen = now
+                if poll.until <= now { answer(id, with: []) }
+            } else if worker.seen.duration(to: now) >= WorkerLease.silence {
+                workers[id] = nil
+            }
+        }
+        for (run, var offer) in offers.filter({ $1.until <= now }).sorted(by: { $0.key < $1.key }) {
+            guard let holder = offer.holder.take() else {
+                offers[run] = nil
+                actions.append(.giveBack(run))
+                continue
+            }
+            offer.passed.insert(holder)
+            offer.until = now.advanced(by: Self.pollWait)
+            offers[run] = offer
+            waiting.append(run)
+        }
+    }
+
+    /// Offers each waiting run to the able worker with most free slots; answers what is to do.
+    ///
+    /// - Complexity: O(runs that wait × open polls).
+    package mutating func step(at now: MonotonicInstant) -> [Action] {
+        var polls = waiting.isEmpty ? [] : openPolls.map { (id: $0, slots: $1, given: [Value]()) }
+        func free(_ index: Int) -> Int { polls[index].slots.free - polls[index].given.count }
+        for run in exchange(&waiting, with: []) {
+            guard let offer = offers[run] else { continue }
+            let able = polls.indices.filter {
+                free($0) > 0 && polls[$0].slots.serves(offer.need)
+                    && !offer.passed.contains(polls[$0].id)
+            }
+            guard let best = able.max(by: { free($0) < free($1) }) else {
+                waiting.append(run)
+                continue
+            }
+            polls[best].given.append(offer.document)
+            offers[run]?.holder = polls[best].id
+            offers[run]?.until = now.advanced(by: Self.offerTerm)
+        }
+        for poll in polls where !poll.given.isEmpty { answer(poll.id, with: poll.given) }
+        return exchange(&actions, with: [])
+    }
+
+    private mutating func answer(_ worker: WorkerID, with offers: [Value]) {
+        if let poll = workers[worker]?.poll.take() {
+            actions.append(.answer(poll: poll.number, offers: offers))
+        }
+    }
+
+    // MARK: What it knows
+
+    package var isIdle: Bool { workers.isEmpty && offers.isEmpty }
+
+    /// The longest waiting first.
+    private var openPolls: [(WorkerID, WorkerSlots)] {
+        workers.compactMap { id, worker in worker.poll.map { (id, $0) } }.filter {
+            !isDrained($0.0)
+        }.sorted { $0.1.number < $1.1.number }.map { ($0, $1.slots) }
+    }
+
+    package var slots: [WorkerSlots] { openPolls.map(\.1) }
+
+    /// The greatest build of each app that takes runs here.
+    package var builds: [AppName: Int] {
+        Dictionary(
+            workers.filter { !$1.isLeaving && !isDrained($0) }.keys.map { ($0.app, $0.build) },
+            uniquingKeysWith: max
+        )
+    }
+
+    /// Whether `worker` has let its offer of `run` run out.
+    package func isTooLate(_ worker: WorkerID, for run: RunID) -> Bool {
+        offers[run]?.passed.contains(worker) == true
+    }
+
+    private func isDrained(_ worker: WorkerID) -> Bool {
+        worker.isAmong(drained[worker.app.tenant] ?? [])
+    }
+
+    /// The workers of `tenant`, as the API lists them.
+    package func view(of tenant: String, at now: MonotonicInstant, _ wall: Instant) -> [Value] {
+        workers.filter { $0.app.tenant == tenant && !($1.isLeaving && $1.runs.isEmpty) }.map {
+            id,
+            worker in
+            let silence = worker.seen.duration(to: now)
+            let state =
+                worker.isLeaving
+                ? "leaving"
+                : silence > Self.offerTerm
+                    ? "silent"
+                    : isDrained(id) ? "draining" : worker.runs.isEmpty ? "idle" : "working"
+            return [
+                "kind": "worker", "app": .string(id.app.name), "name": .string(id.name),
+                "build": .of(id.build), "state": .string(state),
+                "handlers": .of(worker.handlers.sorted()), "runs": .of(worker.runs.map(\.text)),
+                "seen": .of(wall.advanced(by: .zero - silence)),
+            ]
+        }
+    }
+}
