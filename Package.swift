@@ -90,6 +90,13 @@ let package = Package(
         module("Scheduler", on: ["Vocabulary", "CronEval", "LockLease"]),
         module("Manifests", on: ["Vocabulary", "Documents", "CronEval", "LockLease", "Messages"]),
         module("Crontab", on: ["Vocabulary", "CronEval"]),
+        module(
+            "CLISession",
+            on: [
+                "ClusterAccess", "CommandTable", "CronEval", "Documents", "HTTPClient", "Platform",
+                "Vocabulary",
+            ]
+        ),
 
         // Floor 5: the list's copy, and the process that runs tasks.
         module(
@@ -103,6 +110,7 @@ let package = Package(
                 "Platform", "Sealing", "Spreadsheet", "Vocabulary", "Workers",
             ]
         ),
+        module("CLITable", on: ["CLISession", "CommandTable", "Vocabulary"]),
 
         // Floor 6: the cluster that a member belongs to, and what people can have done.
         module(
@@ -121,7 +129,21 @@ let package = Package(
             ]
         ),
 
-        // Floor 7: messages, and what every member answers over HTTP.
+        // Floor 7: messages, what a master works out, and what every member answers over HTTP.
+        module(
+            "Verdicts",
+            on: [
+                "CronEval", "Gossip", "LockLease", "Manifests", "Membership", "Operations",
+                "Vocabulary",
+            ]
+        ),
+        module(
+            "JobIndex",
+            on: [
+                "CronEval", "JobList", "LockLease", "Manifests", "Operations", "Platform",
+                "Vocabulary",
+            ]
+        ),
         module(
             "Courier",
             on: [
@@ -167,17 +189,17 @@ let package = Package(
         module(
             "Master",
             on: [
-                "Vocabulary", "Platform", "HTTPService", "HTTPClient", "Sealing", "Documents",
-                "CommandTable", "CronEval", "Gossip", "LockLease", "LogSink", "Manifests",
-                "JobList", "Membership", "Operations", "MemberAPI", "Certificates", "ClusterAccess",
-                "HostSetup", "Crontab", "SignIn", "CConsole", "Messages",
+                "CConsole", "Certificates", "ClusterAccess", "CommandTable", "CronEval", "Crontab",
+                "Documents", "Gossip", "HTTPClient", "HTTPService", "HostSetup", "JobIndex",
+                "JobList", "LockLease", "LogSink", "Manifests", "MemberAPI", "Membership",
+                "Messages", "Operations", "Platform", "Sealing", "SignIn", "Verdicts", "Vocabulary",
             ]
         ),
         module(
             "RotaCLI",
             on: [
-                "Vocabulary", "Platform", "HTTPClient", "Documents", "CommandTable", "CronEval",
-                "Crontab", "ClusterAccess",
+                "CLISession", "CLITable", "ClusterAccess", "CommandTable", "CronEval", "Crontab",
+                "Platform", "Vocabulary",
             ]
         ),
 
@@ -458,14 +480,14 @@ let package = Package(
             of: "Master",
             on: [
                 "CommandTable", "CronEval", "Documents", "Gossip", "HTTPClient", "HTTPService",
-                "JobList", "LockLease", "Manifests", "MemberAPI", "Membership", "Operations",
-                "Platform", "Sealing", "Vocabulary",
+                "JobIndex", "JobList", "LockLease", "Manifests", "MemberAPI", "Membership",
+                "Operations", "Platform", "Sealing", "Verdicts", "Vocabulary",
             ],
             exclude: ["Golden"]
         ),
         tests(
             of: "RotaCLI",
-            on: ["CommandTable", "Documents", "Platform", "Vocabulary"],
+            on: ["CLISession", "CLITable", "CommandTable", "Documents", "Platform", "Vocabulary"],
             exclude: ["Golden"]
         ),
     ]

@@ -1,5 +1,6 @@
 // A running master: edits the list and issues kills, and holds nothing a node needs.
 
+internal import JobIndex
 internal import SignIn
 internal import CronEval
 internal import Gossip

@@ -1,5 +1,6 @@
 // The parts of a running master, and small questions that several routes ask.
 
+internal import JobIndex
 internal import SignIn
 internal import CronEval
 internal import Gossip

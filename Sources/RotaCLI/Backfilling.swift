@@ -1,5 +1,6 @@
 // Runs for instants of the past.
 
+internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

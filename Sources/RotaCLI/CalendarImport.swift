@@ -1,5 +1,6 @@
 // Calendars from iCalendar files: holidays, and the days on which they are made up for.
 
+internal import CLISession
 internal import CommandTable
 internal import CronEval
 internal import Vocabulary

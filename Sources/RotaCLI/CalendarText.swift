@@ -1,5 +1,6 @@
 // A calendar's document as days, and days as people look at them.
 
+internal import CLISession
 internal import CronEval
 internal import Vocabulary
 

@@ -1,5 +1,6 @@
 // Is every member well?
 
+internal import CLISession
 internal import Vocabulary
 
 /// The command `cluster status`.

@@ -1,5 +1,6 @@
 // Which code answers which command.
 
+internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,5 +1,6 @@
 // The plan of an import as people read it before anything happens.
 
+internal import CLISession
 internal import Crontab
 internal import Vocabulary
 

@@ -1,5 +1,6 @@
 // Brings the jobs of a crontab into the cluster: tried out first, and in portions.
 
+internal import CLISession
 internal import Crontab
 internal import Vocabulary
 

@@ -1,5 +1,6 @@
 // Every check, with what mends it.
 
+internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,5 +1,6 @@
 // What runs printed: whole, the end of it, or as it comes.
 
+internal import CLISession
 internal import CommandTable
 internal import Synchronization
 internal import Vocabulary

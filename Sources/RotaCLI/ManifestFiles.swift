@@ -1,5 +1,6 @@
 // The manifests that the options -f name: files, folders, standard input.
 
+internal import CLISession
 internal import CommandTable
 internal import Platform
 internal import Vocabulary

@@ -1,5 +1,6 @@
 // The machines that run jobs.
 
+internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

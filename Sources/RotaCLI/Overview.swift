@@ -1,5 +1,6 @@
 // The questions asked first: is all well, what comes next, and why not.
 
+internal import CLISession
 internal import ClusterAccess
 internal import CommandTable
 internal import Vocabulary

@@ -1,5 +1,6 @@
 // Where the process begins and ends.
 
+internal import CLISession
 internal import Platform
 
 /// The entry point of `rota`.

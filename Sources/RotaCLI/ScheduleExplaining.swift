@@ -1,5 +1,6 @@
 // What a schedule does, in words: of an expression, or of a job as the cluster has it.
 
+internal import CLISession
 internal import CommandTable
 internal import CronEval
 internal import Vocabulary

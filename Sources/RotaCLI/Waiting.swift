@@ -1,31 +1,7 @@
 // Waiting for what a master will say later: how long, and across how many failures.
 
+internal import CLISession
 internal import Vocabulary
-
-/// How long a command may wait.
-struct Deadline: Sendable {
-    private let end: MonotonicInstant?
-    private let clock: any CommandClock
-
-    /// `nil` waits for ever.
-    init(_ limit: Duration?, _ clock: any CommandClock) {
-        self.clock = clock
-        end = limit.map { clock.monotonic.advanced(by: $0) }
-    }
-
-    /// What is left, never less than a moment; `nil` without an end.
-    var remaining: Duration? {
-        end.map { max(.milliseconds(1), clock.monotonic.duration(to: $0)) }
-    }
-
-    private var isOver: Bool { end.map { clock.monotonic >= $0 } ?? false }
-
-    /// Waits, or says that there is no more time: `why` is what was waited for.
-    func pause(_ duration: Duration, while why: String) async throws(Failure) {
-        if isOver { throw Failure(.timedOut, "The time for waiting is over", why: why) }
-        await clock.wait(min(duration, remaining ?? duration))
-    }
-}
 
 /// How many failures in a row are borne by a command whose masters have answered before.
 struct Patience {

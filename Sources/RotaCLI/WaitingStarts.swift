@@ -1,5 +1,6 @@
 // Starts that nobody has begun yet, among the runs.
 
+internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
+@testable import JobIndex
 @testable import Master
 
 @Suite struct `Looking for text` {

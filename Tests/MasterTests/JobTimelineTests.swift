@@ -5,6 +5,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
+@testable import Verdicts
 @testable import Master
 
 /// Which instants there were, with calendars, and what is said of those they took out.

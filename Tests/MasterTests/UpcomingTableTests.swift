@@ -2,6 +2,7 @@ import Foundation
 import Testing
 import Vocabulary
 
+@testable import JobIndex
 @testable import Master
 
 @Suite struct `Upcoming jobs` {

@@ -5,6 +5,7 @@ import Platform
 import Testing
 import Vocabulary
 
+@testable import Verdicts
 @testable import Master
 
 /// Which instant a time stands for, along a job's life.

@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
+@testable import Verdicts
 @testable import Master
 
 /// One job that is due every minute, and what may have become of 00:10 on 1 January 2026.

@@ -4,6 +4,7 @@ import Synchronization
 import Testing
 import Vocabulary
 
+@testable import JobIndex
 @testable import Master
 
 @Suite struct `Time zone data that is installed while a master runs` {

@@ -1,3 +1,4 @@
+import CLISession
 import Foundation
 import Platform
 import RotaCLI

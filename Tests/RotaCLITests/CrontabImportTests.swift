@@ -1,3 +1,4 @@
+import CLISession
 import Documents
 import Platform
 import RotaCLI

@@ -1,3 +1,4 @@
+import CLISession
 import Platform
 import RotaCLI
 import Synchronization

@@ -1,3 +1,4 @@
+import CLISession
 import RotaCLI
 import Testing
 

@@ -1,3 +1,4 @@
+import CLISession
 import Documents
 import RotaCLI
 import Synchronization

@@ -1,3 +1,4 @@
+import CLITable
 import CommandTable
 import RotaCLI
 import TestSupport

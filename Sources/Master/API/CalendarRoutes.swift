@@ -1,5 +1,6 @@
 // Calendars: list, show, put, patch, remove.
 
+internal import JobIndex
 internal import JobList
 internal import CronEval
 internal import Documents

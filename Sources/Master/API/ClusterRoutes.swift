@@ -1,5 +1,6 @@
 // The cluster as a whole: is it sound, what needs somebody.
 
+internal import JobIndex
 internal import JobList
 internal import Membership
 internal import CronEval

@@ -1,5 +1,6 @@
 // Records as the documents that people and programs see.
 
+internal import Verdicts
 internal import CronEval
 internal import Documents
 internal import LockLease

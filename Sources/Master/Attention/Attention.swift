@@ -1,5 +1,6 @@
 // What needs somebody: jobs that failed, wait in vain or cannot be read, and hosts that are wrong.
 
+internal import JobIndex
 internal import CronEval
 internal import Gossip
 internal import LockLease

@@ -1,5 +1,6 @@
 // What needs somebody, with enough of its story that nobody has to ask again.
 
+internal import JobIndex
 internal import Gossip
 internal import HTTPService
 internal import LockLease

@@ -1,5 +1,7 @@
 // Jobs that are due and that no node may run.
 
+internal import JobIndex
+internal import Verdicts
 internal import Membership
 internal import JobList
 internal import CronEval

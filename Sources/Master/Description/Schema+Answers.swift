@@ -1,5 +1,6 @@
 // The documents that the API answers. `make verify-api` compares them with real answers.
 
+internal import Verdicts
 internal import Manifests
 internal import MemberAPI
 internal import SignIn

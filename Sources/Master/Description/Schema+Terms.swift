@@ -1,5 +1,6 @@
 // What requests may say: a parameter or field of one name means one thing.
 
+internal import JobIndex
 internal import LockLease
 internal import Manifests
 internal import MemberAPI

@@ -1,5 +1,6 @@
 // Pools and their use; manifests make and change them.
 
+internal import JobIndex
 internal import HTTPService
 internal import JobList
 internal import LockLease

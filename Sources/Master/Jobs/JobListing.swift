@@ -1,5 +1,6 @@
 // One page of the list of jobs.
 
+internal import JobIndex
 internal import Membership
 internal import Gossip
 internal import JobList

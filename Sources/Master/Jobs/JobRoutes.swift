@@ -1,5 +1,6 @@
 // Jobs as they are: list, show, and when they are next due.
 
+internal import JobIndex
 internal import JobList
 internal import CronEval
 internal import Documents

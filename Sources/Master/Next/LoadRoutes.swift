@@ -1,5 +1,6 @@
 // When many jobs start at once.
 
+internal import JobIndex
 internal import HTTPService
 internal import JobList
 internal import MemberAPI

@@ -1,5 +1,7 @@
 // What starts next, over all jobs of a tenant.
 
+internal import JobIndex
+internal import Verdicts
 internal import Membership
 internal import JobList
 internal import CronEval

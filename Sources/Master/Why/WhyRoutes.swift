@@ -1,5 +1,6 @@
 // Why a job did, did not, or will not start.
 
+internal import Verdicts
 internal import Manifests
 internal import Membership
 internal import CronEval
@@ -54,22 +55,11 @@ struct WhyRoutes: Sendable {
             others += found.map(\.key.instant)
         }
         let question = WhyQuestion(asked, at: now, along: timeline, besides: others)
-        var facts = WhyFacts(
-            now: now,
-            at: question.at,
-            name: record.key.name,
-            job: job,
-            createdAt: record.createdAt,
-            updatedAt: record.updatedAt,
-            author: record.author,
-            isDeleted: record.isDeleted,
-            calling: question.calling,
-            clock: timeline.clock(at: question.at, of: job, in: try call.language()),
-            before: question.before,
-            after: question.after,
-            next: timeline.next(after: now),
-            waiting: waiting
-        )
+        let clock = timeline.clock(at: question.at, of: job, in: try call.language())
+        var facts = WhyFacts(of: record, job, at: question.at, by: clock, now: now)
+        (facts.calling, facts.waiting) = (question.calling, waiting)
+        (facts.before, facts.after) = (question.before, question.after)
+        facts.next = timeline.next(after: now)
         if let span = timeline.span(at: question.at) {
             facts.calendars = CalendarWords.lines(on: question.at, in: span, zones: master.zones)
         }

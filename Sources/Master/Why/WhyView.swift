@@ -1,5 +1,6 @@
 // A verdict as the document that programs see.
 
+internal import Verdicts
 internal import Documents
 internal import LockLease
 internal import MemberAPI

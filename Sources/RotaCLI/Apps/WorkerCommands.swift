@@ -1,5 +1,6 @@
 // Workers, for their operators.
 
+internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,5 +1,6 @@
 // The file of a backup: its version, a line of JSON for each page, and a checksum.
 
+internal import CLISession
 internal import Platform
 internal import Vocabulary
 

@@ -1,5 +1,6 @@
 // Chains, seen and steered, and approvals.
 
+internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -13,8 +13,6 @@ struct GraphPicture {
         let row: Int
     }
 
-    static let formats = ["text", "dot", "svg"]
-
     let jobs: [Job]
     private let instant: String
 

@@ -1,5 +1,6 @@
 // Limits over several jobs.
 
+internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

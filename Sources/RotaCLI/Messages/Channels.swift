@@ -1,5 +1,6 @@
 // Channels, templates and policies.
 
+internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,5 +1,6 @@
 // Who did what.
 
+internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

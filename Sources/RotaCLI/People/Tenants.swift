@@ -1,5 +1,7 @@
 // Tenants, with their defaults and quotas.
 
+internal import CLITable
+internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

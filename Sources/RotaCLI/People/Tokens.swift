@@ -1,5 +1,6 @@
 // What programs sign in with.
 
+internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,0 +1,69 @@
+// Contexts as commands read and write them.
+
+package import ClusterAccess
+internal import Platform
+internal import Vocabulary
+
+extension ClusterContext {
+    package static let standard = Self(urls: ["http://127.0.0.1:8470"])
+
+    /// Tells clusters and tenants apart where something is kept for them.
+    package var key: String { "\(tenant ?? "")@\(urls.sorted().joined(separator: ","))" }
+
+    /// Masters in `text`, divided by commas, without slashes at their ends.
+    package static func urls(in text: String) throws(Failure) -> [String] {
+        let urls = text.split(separator: ",").map { part in
+            var url = part.trimmed
+            while url.hasSuffix("/") { url.removeLast() }
+            return String(url)
+        }.filter { !$0.isEmpty }
+        for url in urls
+        where !url.hasPrefix("http://") && !url.hasPrefix("https://")
+            || url.unicodeScalars.contains(where: \.isInvisible)
+        {
+            throw .usage("\(url.quoted) is no URL of a master. Write http://host:8470")
+        }
+        guard !urls.isEmpty else {
+            throw .usage("there is no URL of a master. Write http://host:8470")
+        }
+        return urls
+    }
+}
+
+extension ContextFile {
+    package static func path(in world: World) -> String {
+        UserFolders(world.environment).contextFile
+    }
+
+    /// The file's contexts; none if there is no file.
+    ///
+    /// A file that holds tokens and that others may read is refused.
+    package static func read(in world: World) throws(Failure) -> Self {
+        let path = path(in: world)
+        guard let mode = world.files.mode(of: path) else { return Self() }
+        let bytes = try Failure.reading { () throws(SystemError) in try world.files.read(path) }
+        guard let file = Self(bytes) else {
+            throw Failure(
+                .failed,
+                "\(path) cannot be read",
+                why: "It is not the JSON that rota wrote.",
+                next: "mv \(path) \(path).old and rota context add"
+            )
+        }
+        guard mode & 0o077 == 0 || file.contexts.values.allSatisfy({ $0.token == nil }) else {
+            throw Failure(
+                .refused,
+                "\(path) holds tokens and others may read it",
+                why: "Its mode is 0\(String(mode, radix: 8)); it must be 0600.",
+                next: "chmod 600 \(path)"
+            )
+        }
+        return file
+    }
+
+    package func write(in world: World) throws(Failure) {
+        try Failure.reading { () throws(SystemError) in
+            try world.files.write(Self.path(in: world), bytes, mode: 0o600)
+        }
+    }
+}

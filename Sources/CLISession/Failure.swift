@@ -1,0 +1,178 @@
+// How a command fails: its exit code, and at most three lines that say what, why and what next.
+
+internal import CommandTable
+package import Vocabulary
+
+/// The exit codes, as promised in `rota help exit-codes`.
+package enum ExitCode: Int32, CaseIterable, Sendable {
+    case done = 0
+    case failed = 1
+    case usage = 2
+    case notFound = 3
+    case notAllowed = 4
+    case conflict = 5
+    /// The run waited for did not succeed.
+    case runFailed = 6
+    case timedOut = 7
+    case unreachable = 8
+    /// Refused by a safety check.
+    case refused = 9
+    case interrupted = 130
+
+    package var meaning: String {
+        switch self {
+        case .done: "done; for diff and --plan: nothing would change"
+        case .failed:
+            "failed; for diff and --plan: something would change; for calendar test: a day is "
+                + "out;\n       for cluster status: something is wrong with a member;\n"
+                + "       for doctor: a check has failed"
+        case .usage: "the command line cannot be followed; for diff and --plan: any trouble"
+        case .notFound: "there is no such job, run, node or context"
+        case .notAllowed: "not signed in, or not allowed"
+        case .conflict: "somebody else changed it meanwhile"
+        case .runFailed: "the run that was waited for did not succeed"
+        case .timedOut: "the time for waiting is over"
+        case .unreachable: "no master can be reached"
+        case .refused: "refused by a safety check: it needs --yes"
+        case .interrupted: "interrupted from the keyboard"
+        }
+    }
+}
+
+/// Why a command did not do what it was asked.
+package struct Failure: Error, Equatable, Sendable {
+    package let code: ExitCode
+    package let what: String
+    package let why: String
+    package let next: String
+    /// From the answer, which has it only if something before the masters, such as a proxy, adds
+    /// it; shown with `--verbose`.
+    package let requestID: String
+    /// What was wrong with what was sent, each with its place.
+    package let faults: [Fault]
+    /// Whether the command line itself is at fault.
+    package let isUsage: Bool
+
+    /// A fault in a request's body, as the answer names it.
+    package struct Fault: Equatable, Sendable {
+        /// As in `items/3/spec/owner`.
+        package let place: String
+        package let detail: String
+    }
+
+    /// So many faults are told one by one.
+    private static let shownFaults = 5
+
+    package init(
+        _ code: ExitCode,
+        _ what: String,
+        why: String = "",
+        next: String = "",
+        requestID: String = "",
+        faults: [Fault] = []
+    ) {
+        isUsage = false
+        self.faults = faults
+        self.code = code
+        self.what = what
+        self.why = why
+        self.next = next
+        self.requestID = requestID
+    }
+
+    /// What the table cannot check.
+    package static func usage(_ what: String, next: String = "") -> Self {
+        Self(misused: what, example: next)
+    }
+
+    private init(misused what: String, example: String) {
+        code = .usage
+        self.what = what
+        why = ""
+        next = example
+        requestID = ""
+        faults = []
+        isUsage = true
+    }
+
+    /// The failure said by an answer that is no 2xx: `application/problem+json`, or anything else.
+    package init(answer: APIAnswer) {
+        let problem = Wire.value(answer.body)
+        let title = problem?["title"]?.string ?? "The master answered HTTP \(answer.status)"
+        self.init(
+            Self.code(ofStatus: answer.status),
+            title.plain,
+            why: Self.reason(in: problem ?? .null).plain,
+            next: (problem?["hint"]?.string ?? "").plain,
+            requestID: (problem?["request_id"]?.string ?? "").plain,
+            faults: Self.faults(in: problem ?? .null)
+        )
+    }
+
+    /// The same failure with the names of `items` where the API counts them: people know
+    /// `job/etl`, and not `items/3`.
+    package func naming(_ items: [Value]) -> Self {
+        var why = why
+        for fault in faults {
+            let steps = fault.place.split(separator: "/", maxSplits: 2)
+            guard steps.count == 3, steps[0] == "items", let index = Int(steps[1]),
+                items.indices.contains(index)
+            else { continue }
+            let title = OutputFormat.title(of: items[index]).plain
+            why = why.replacing("items/\(index)/", with: "\(title): ")
+        }
+        return Self(code, what, why: why, next: next, requestID: requestID, faults: faults)
+    }
+
+    /// What `application/problem+json` says is wrong, with its faults; of many the first ones.
+    package static func reason(in problem: Value) -> String {
+        let why = problem.text("detail")
+        let all = faults(in: problem).map { fault in
+            fault.place.isEmpty ? fault.detail : "\(fault.place): \(fault.detail)"
+        }
+        if all.count == 1, let only = all.first, only.hasSuffix(": " + why) { return only }
+        if all.isEmpty || all.allSatisfy({ why.contains($0) }) { return why }
+        let further = all.count > shownFaults ? "; and \(all.count - shownFaults) more" : ""
+        let list = all.prefix(shownFaults).joined(separator: "; ") + further
+        return why + (why.isEmpty ? "" : " ") + "(\(list))"
+    }
+
+    private static func faults(in problem: Value) -> [Fault] {
+        (problem["errors"]?.array ?? []).compactMap { error in
+            guard let detail = error["detail"]?.string else { return nil }
+            let pointer = error.text("pointer")
+            let place = pointer.hasPrefix("#/") ? String(pointer.dropFirst(2)) : pointer
+            return Fault(place: place, detail: detail)
+        }
+    }
+
+    private static func code(ofStatus status: Int) -> ExitCode {
+        switch status {
+        case 401, 403: .notAllowed
+        case 404: .notFound
+        case 409, 412: .conflict
+        case 502, 503, 504: .unreachable
+        case _: .failed
+        }
+    }
+
+    /// At most three lines, four with `--verbose`, each ending with a newline.
+    package func text(paint: Paint, verbosity: Verbosity) -> String {
+        var text = paint.apply(.bad, "✕") + " \(what)\n"
+        if !why.isEmpty { text += "  \(why)\n" }
+        if !next.isEmpty { text += "  Try: \(next)\n" }
+        if verbosity == .verbose, !requestID.isEmpty { text += "  Request: \(requestID)\n" }
+        return text
+    }
+
+    /// The same failure under the rules of diff(1), where 1 means that things differ.
+    package var asTrouble: Self {
+        guard code == .failed else { return self }
+        return Self(.usage, what, why: why, next: next, requestID: requestID)
+    }
+}
+
+/// How much a command says.
+package enum Verbosity: Sendable {
+    case quiet, normal, verbose
+}

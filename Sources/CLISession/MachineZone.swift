@@ -1,0 +1,63 @@
+// In which time zone this machine is, by everything that may say so.
+
+package import CronEval
+internal import Vocabulary
+
+/// What this machine says of its time zone.
+package enum MachineZone: Equatable, Sendable {
+    /// A name of the time zone database.
+    case named(String)
+    /// A setting that is no such name, as in `CET-1CEST,M3.5.0,M10.5.0/3`.
+    case nameless(String)
+    /// There is no setting; clocks then show UTC.
+    case unset
+
+    /// The zone by `TZ`, else by where `/etc/localtime` leads, else by Debian's `/etc/timezone`.
+    ///
+    /// - SeeAlso: tzset(3), localtime(5).
+    package init(of world: World, _ zones: ZoneCatalog) {
+        let setting = world.environment["TZ"] ?? Self.systemSetting(world)
+        guard let setting else {
+            self = .unset
+            return
+        }
+        let text = setting.hasPrefix(":") ? String(setting.dropFirst()) : setting
+        let path = text == Self.link ? Self.systemSetting(world) ?? "" : text
+        let name = Self.name(in: path)
+        if name.isEmpty || name == "UTC0" {
+            self = .named("UTC")
+        } else if zones.offset(at: .epoch, in: name) != nil {
+            self = .named(name)
+        } else {
+            self = .nameless(setting)
+        }
+    }
+
+    /// The name, if there is one; clocks without a setting show UTC.
+    package var name: String? {
+        switch self {
+        case .named(let name): name
+        case .nameless: nil
+        case .unset: "UTC"
+        }
+    }
+
+    private static let link = "/etc/localtime"
+
+    private static func systemSetting(_ world: World) -> String? {
+        if let target = world.files.link(at: link) { return target }
+        guard let bytes = try? world.files.read("/etc/timezone") else { return nil }
+        return try? SavedText.oneLine(bytes)
+    }
+
+    /// What stands behind the database's folder in a path; other texts as they are.
+    private static func name(in text: String) -> String {
+        let steps = text.split(separator: "/", omittingEmptySubsequences: true)
+        guard let folder = steps.lastIndex(of: "zoneinfo") else { return text }
+        var rest = steps[(folder + 1)...]
+        if rest.count > 1, let first = rest.first, first == "posix" || first == "right" {
+            rest = rest.dropFirst()
+        }
+        return rest.joined(separator: "/")
+    }
+}

@@ -1,0 +1,155 @@
+// Flags before environment before context file before defaults.
+
+package import ClusterAccess
+package import CommandTable
+internal import CronEval
+internal import Platform
+package import Vocabulary
+
+/// What one call of the program goes by.
+package struct Settings: Sendable {
+    package let contextName: String?
+    package let cluster: ClusterContext
+    /// A token that cannot be read stops only the commands that need one.
+    package let token: Result<String?, Failure>
+    package let format: OutputFormat
+    package let verbosity: Verbosity
+    package let paint: Paint
+    package let errorPaint: Paint
+
+    package init(_ invocation: Invocation, world: World) throws(Failure) {
+        format = OutputFormat(invocation)
+        if let word = invocation.text("output"), ["dot", "svg"].contains(word),
+            !["graph", "tree"].contains(invocation.path.last)
+        {
+            throw .usage("Only graphs are drawn as \(word)", next: "rota job graph JOB -o \(word)")
+        }
+        verbosity =
+            invocation.flag("quiet") ? .quiet : invocation.flag("verbose") ? .verbose : .normal
+        paint = Paint(option: invocation.text("color"), world: world, stream: .output)
+        errorPaint = Paint(option: invocation.text("color"), world: world, stream: .errors)
+        let file = try ContextFile.read(in: world)
+        (contextName, cluster) = try Self.cluster(invocation, file, world)
+        token = Result { [cluster] () throws(Failure) in try Self.token(invocation, cluster, world)
+        }
+    }
+
+    private static func cluster(
+        _ invocation: Invocation,
+        _ file: ContextFile,
+        _ world: World
+    ) throws(Failure) -> (String?, ClusterContext) {
+        let named = invocation.text("context") ?? world.variable("ROTA_CONTEXT")
+        let name = named ?? file.current
+        var cluster = ClusterContext.standard
+        if let name {
+            guard let found = file.contexts[name] else {
+                let near = name.nearest(among: file.contexts.keys.sorted())
+                throw Failure(
+                    .notFound,
+                    "There is no context \(name.quoted)",
+                    next: near.map { "--context \($0)" } ?? "rota context list"
+                )
+            }
+            cluster = found
+        }
+        // The last --url of a new channel is its own, and must never get the token.
+        let masters = invocation.texts("url").dropLast(
+            invocation.path == ["channel", "add"] ? 1 : 0
+        )
+        if let urls = masters.last ?? world.variable("ROTA_URL") {
+            let given = try ClusterContext.urls(in: urls)
+            // A token belongs to the masters it was made for: it does not follow to others.
+            if !Set(given).isSubset(of: cluster.urls) {
+                cluster.token = nil
+                cluster.tokenFile = nil
+                if named == nil { cluster.authority = nil }
+            }
+            cluster.urls = given
+        }
+        cluster.tenant =
+            invocation.text("tenant") ?? world.variable("ROTA_TENANT") ?? cluster.tenant
+        if let path = invocation.text("authority-file") ?? world.variable("ROTA_AUTHORITY_FILE") {
+            cluster.authority = try authority(in: path, world)
+        }
+        return (name, cluster)
+    }
+
+    private static func authority(in path: String, _ world: World) throws(Failure) -> String {
+        let bytes = try world.input(path)
+        guard let text = try? SavedText.read(bytes), text.contains("-BEGIN CERTIFICATE-"),
+            !text.contains("PRIVATE KEY-")
+        else {
+            throw Failure(
+                .failed,
+                "\(path.plain) is no file of certificates in PEM",
+                next: "the file /etc/rota/authority.pem of any member"
+            )
+        }
+        return text
+    }
+
+    private static func token(
+        _ invocation: Invocation,
+        _ cluster: ClusterContext,
+        _ world: World
+    ) throws(Failure) -> String? {
+        if let path = invocation.text("token-file") { return try token(in: path, world) }
+        if let token = world.variable("ROTA_TOKEN") { return String(token.trimmed) }
+        if let path = world.variable("ROTA_TOKEN_FILE") { return try token(in: path, world) }
+        if let token = cluster.token { return token }
+        guard let path = cluster.tokenFile else { return nil }
+        return try token(in: path, world)
+    }
+
+    /// The token in the file at `path`, or from standard input for `-`.
+    package static func token(in path: String, _ world: World) throws(Failure) -> String {
+        let bytes = try world.input(path)
+        if path != "-", let mode = world.files.mode(of: path), mode & 0o077 != 0 {
+            throw Failure(
+                .refused,
+                "\(path) holds a token and others may read it",
+                why: "Its mode is 0\(String(mode, radix: 8)); it must be 0600.",
+                next: "chmod 600 \(path)"
+            )
+        }
+        let token: String
+        do throws(SavedTextError) {
+            token = try SavedText.oneLine(bytes)
+        } catch {
+            throw Failure(.failed, "\(path) holds no token", why: error.sentence)
+        }
+        guard !token.isEmpty, token.utf8.allSatisfy({ (0x21...0x7E).contains($0) }) else {
+            throw Failure(.failed, "\(path) holds no token", why: "A token is one word of ASCII.")
+        }
+        return token
+    }
+}
+
+extension SavedTextError {
+    /// The description as a sentence by itself.
+    package var sentence: String {
+        let text = description
+        return text.prefix(1).uppercased() + text.dropFirst() + "."
+    }
+}
+
+extension World {
+    /// The bytes of the file at `path`, or of standard input for `-`; at most 16 MiB.
+    package func input(_ path: String) throws(Failure) -> [UInt8] {
+        guard path == "-" else {
+            return try Failure.reading { () throws(SystemError) in try files.read(path) }
+        }
+        var bytes: [UInt8] = []
+        while true {
+            let part = try Failure.reading { () throws(SystemError) in
+                try terminal.read(limit: 65_536)
+            }
+            if part.isEmpty { return bytes }
+            bytes += part
+            guard bytes.count <= 16 << 20 else {
+                throw Failure(.failed, "standard input is longer than 16 MiB")
+            }
+        }
+    }
+}

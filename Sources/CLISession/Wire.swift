@@ -1,0 +1,67 @@
+// JSON and YAML as this program reads and writes them.
+
+internal import Documents
+package import Vocabulary
+
+/// Documents to and from masters and people.
+package enum Wire {
+    /// The JSON value of `bytes`, or `nil` if they are none.
+    package static func value(_ bytes: [UInt8]) -> Value? {
+        try? JSON.parse(bytes)
+    }
+
+    package static func bytes(_ value: Value) -> [UInt8] {
+        JSON.bytes(value, pretty: false)
+    }
+
+    package static func json(_ value: Value) -> String {
+        String(decoding: JSON.bytes(value, pretty: false), as: UTF8.self)
+    }
+
+    /// Over several lines, ending with a newline.
+    package static func pretty(_ value: Value) -> String {
+        let text = String(decoding: JSON.bytes(value, pretty: true), as: UTF8.self)
+        return text.hasSuffix("\n") ? text : text + "\n"
+    }
+
+    package static func yaml(_ value: Value) -> String {
+        let text = YAML.text(value, keyOrder: YAML.manifestOrder)
+        return text.hasSuffix("\n") ? text : text + "\n"
+    }
+
+    /// The JSON value of text that stands for a member's value; `nil` if it is none.
+    package static func value(_ text: String, as place: TextFields.Place) -> Value? {
+        try? JSON.parse(Array(text.utf8), texts: .ofManifests, as: place)
+    }
+
+    /// The documents of a manifest: JSON if it begins like it, YAML otherwise.
+    ///
+    /// A list, or a mapping with nothing but `items`, counts as the documents in it.
+    package static func manifests(_ bytes: [UInt8], from source: String) throws(Failure) -> [Value]
+    {
+        let documents: [Value]
+        do {
+            let text = Array(try SavedText.read(bytes).utf8)
+            let first = text.first { !" \t\r\n".utf8.contains($0) }
+            let isJSON = first == UInt8(ascii: "{") || first == UInt8(ascii: "[")
+            documents = isJSON ? try braced(text) : try YAML.parse(text, texts: .ofManifests)
+        } catch {
+            throw Failure(.failed, "\(source) cannot be read", why: "\(error)".plain)
+        }
+        return documents.flatMap { document -> [Value] in
+            if let items = document.array { return items }
+            if let items = document["items"]?.array, document["kind"] == nil { return items }
+            return document == .null ? [] : [document]
+        }
+    }
+
+    /// What begins with a brace is JSON, or YAML that is written like it: `{kind: job, …}`.
+    private static func braced(_ text: [UInt8]) throws(DocumentError) -> [Value] {
+        do throws(DocumentError) {
+            return [try JSON.parse(text, texts: .ofManifests)]
+        } catch {
+            if let documents = try? YAML.parse(text, texts: .ofManifests) { return documents }
+            throw error
+        }
+    }
+}

@@ -1,0 +1,99 @@
+// Pages of `rota help` that are about no single command.
+
+internal import CLISession
+internal import Vocabulary
+
+/// What `rota help` explains besides commands.
+package enum HelpTopic: String, CaseIterable {
+    case exitCodes = "exit-codes"
+    case environment
+    case formats
+    case schedules
+
+    package var text: String {
+        switch self {
+        case .exitCodes: Self.exitCodesText
+        case .environment: Self.environmentText
+        case .formats: Self.formatsText
+        case .schedules: Self.schedulesText
+        }
+    }
+
+    private static var exitCodesText: String {
+        var text = "Exit codes of rota:\n\n"
+        for code in ExitCode.allCases {
+            let number = "\(code.rawValue)"
+            let gap = String(repeating: " ", count: 5 - number.count)
+            text += "  \(number)\(gap)\(code.meaning)\n"
+        }
+        return text
+    }
+
+    private static let environmentText = """
+        Options override the environment. The environment overrides the context, and the context
+        overrides the built-in defaults.
+
+          ROTA_CONTEXT     the context to use instead of the current one
+          ROTA_URL         masters to ask, in order, separated by commas
+          ROTA_TENANT      the tenant to act in
+          ROTA_TOKEN_FILE  a file of mode 0600 with the token
+          ROTA_TOKEN       the token itself; a file is safer
+          ROTA_AUTHORITY_FILE
+                           a file with the authority by which masters are trusted
+          TZ               the zone times are shown in
+          NO_COLOR         no colours; CLICOLOR_FORCE and FORCE_COLOR force colours
+          VISUAL, EDITOR   the editor of job edit
+          XDG_CONFIG_HOME  where contexts are kept: rota/contexts.json
+          XDG_STATE_HOME   where texts of failed edits are kept: rota/
+
+        Without any of them the master is http://127.0.0.1:8470.
+
+        """
+
+    private static let formatsText = """
+        Forms of output, by -o:
+
+          table  for people; columns may change with any release
+          wide   the same with more columns
+          json   exactly what the API answers; lists under "items"
+          jsonl  one object a line
+          yaml   the same as YAML
+          name   kind/name, one a line
+
+        With json or jsonl, run logs prints each line of the log as an object. When job run
+        --follow prints the run in a form for programs, the log goes to standard error.
+
+        If standard output is not a terminal, rota uses no colours, shortens nothing, and prints
+        times in full. Data goes to standard output, everything else to standard error.
+
+        """
+
+    private static let schedulesText = """
+        Schedules:
+
+          0 3 * * *            minute, hour, day of month, month, day of week
+          30 0 3 * * *         with seconds before them
+          0 0 9 * * MON 2027   and with a year after them
+          H 3 * * *            a minute of the job's own, to spread load
+          0 9 L * *            L: last day; LW: last weekday; 15W: weekday nearest the 15th
+          0 9 * * MON#1        the first Monday; FRIL: the last Friday
+          @daily               @hourly, @weekly, @monthly, @yearly
+          @every 90s           on a grid that never moves
+          @at 2026-11-21T03:00:00Z
+
+        Options of job add, job next --expr and job explain:
+
+          --jitter 5m          delay each job by its own fixed time, under five minutes
+          --dst-gap skip       skipped times: next (the default for fixed times), skip
+          --dst-overlap both   repeated times: first (the default for fixed times), last, both
+
+        A job's spec may have calendar: {only: NAME, except: [NAME], shift: next}; calendars
+        come from rota calendar import, or from manifests of kind calendar.
+
+        If both day fields are restricted, a day needs to match only one of them, as in cron.
+        With a plus, as in +FRI, it must match both. A cluster has no @reboot.
+
+        Try a schedule: rota job next --expr '0 9 L * *' --tz Asia/Shanghai
+
+        """
+}

@@ -1,0 +1,291 @@
+// The table of everything `rota` can be asked to do.
+
+internal import CLISession
+package import CommandTable
+internal import Vocabulary
+
+/// The commands of `rota`.
+package enum RotaTable {
+    /// What `--output` takes besides, where a command draws a graph.
+    package static let pictureFormats = ["text", "dot", "svg"]
+
+    package static let table = CommandTable(
+        program: "rota",
+        version: rotaVersion,
+        summary: "cron for a fleet",
+        groups: [
+            CommandGroup("job", "What runs, and when"),
+            CommandGroup("job import", "Take jobs over from elsewhere"),
+            CommandGroup("run", "What ran or is running, and its output"),
+            CommandGroup("node", "The machines that run jobs"),
+            CommandGroup("cluster", "The members, and what they trust one another by"),
+            CommandGroup("cluster key", "The keys that gossip is sealed with"),
+            CommandGroup("calendar", "Days on which jobs may be due"),
+            CommandGroup("pool", "Limits over several jobs"),
+            CommandGroup("worker", "Applications that run jobs"),
+            CommandGroup("channel", "Ways to reach people"),
+            CommandGroup("policy", "Who hears of what"),
+            CommandGroup("template", "What messages say"),
+            CommandGroup("message", "Who was written to"),
+            CommandGroup("incident", "What is wrong now"),
+            CommandGroup("silence", "Times without alerts"),
+            CommandGroup("tenant", "The teams that share the cluster"),
+            CommandGroup("user", "The people who sign in"),
+            CommandGroup("token", "What programs sign in with"),
+            CommandGroup("audit", "Who did what"),
+            CommandGroup("context", "The clusters you talk to"),
+        ],
+        commands: overview + jobs + jobActions + runs + nodes + clusters + backups + calendars
+            + flows + workers + messages + manifests + people + own,
+        globalOptions: [
+            .text(
+                "output",
+                short: "o",
+                "FORMAT",
+                "How to print",
+                from: .choices(OutputFormat.allCases.map(\.rawValue) + pictureFormats)
+            ),
+            .flag("json", "The same as --output json"),
+            .text("context", "NAME", "Which cluster, by its context", from: .names(of: "context")),
+            .text("url", "URL", "Masters to ask, in order, divided by commas"),
+            .text("tenant", "NAME", "Whose jobs"),
+            .text("token-file", "FILE", "Sign in with the token in it; - reads it", from: .files),
+            .text("authority-file", "FILE", "Trust masters by this authority", from: .files),
+            .text("zone", "ZONE", "Show times in this time zone"),
+            .flag("utc", "Show times in UTC"),
+            .flag("iso", "Show whole times instead of \"in 5m\""),
+            .text("color", "WHEN", "Use colours", from: .choices(["auto", "always", "never"])),
+            .flag("quiet", short: "q", "Say nothing about what was done"),
+            .flag("verbose", short: "v", "Say a refusal's request id; rota-master sends none"),
+        ]
+    )
+
+    static let jobName = Argument("JOB", "The job's name", from: .names(of: "job"))
+    package static let someJobs = Argument(
+        "JOB",
+        "The jobs' names, or patterns such as 'web1/*'",
+        count: .any,
+        from: .names(of: "job")
+    )
+    static let withLabel = Option.repeated("label", "TEXT", "All jobs with this label")
+    static let runID = Argument("RUN", "The run's id", from: .names(of: "run"))
+    static let confirmed = Option.flag("yes", short: "y", "Do not ask")
+    static let manifest = Option.repeated(
+        "file",
+        short: "f",
+        "FILE",
+        "A manifest, a folder of them, or - for standard input",
+        from: .files
+    )
+    static let limit = Option.number(
+        "limit",
+        short: "n",
+        "N",
+        "At most this many",
+        in: 1...1_000_000
+    )
+
+    private static let overview = [
+        Command(
+            "status",
+            "The cluster on one screen",
+            details: "How many nodes are alive, what needs you, what runs and what starts next.",
+            examples: [Example("rota status", "Is everything all right?")]
+        ),
+        Command(
+            "doctor",
+            "Check clocks, store, certificates, ports and disks",
+            details: """
+                Every check ends in OK, WARN or FAIL, and names the command that mends it. Each \
+                member checks its own host. Exits with 1 if a check fails.
+                """,
+            options: [
+                .flag("local", "Check the members of this host, without a master or a token"),
+                .text(
+                    "config-folder",
+                    "FOLDER",
+                    "The same, with settings in this folder",
+                    from: .files
+                ),
+            ],
+            examples: [
+                Example("rota doctor", "Is anything wrong in the fleet?"),
+                Example("rota doctor --local", "As root: why does this host's node not start?"),
+            ]
+        ),
+        Command(
+            "next",
+            "What starts next, and on which node",
+            arguments: [
+                Argument("JOB", "Only this job", count: .optional, from: .names(of: "job"))
+            ],
+            options: [
+                limit,
+                .repeated("match", "TEXT", "Only jobs whose name has this in it"),
+                .repeated("label", "TEXT", "Only jobs with this label"),
+                .repeated("node", "NODE", "Only starts expected on it", from: .names(of: "node")),
+                .text("until", "TIME", "Nothing later than this time or date"),
+                .flag("each", "Every start of a job, not only its next"),
+            ],
+            examples: [
+                Example("rota next -n 5", "The five jobs that start soonest, and where."),
+                Example("rota next --node n2 --each", "All that is expected on one node."),
+                Example("rota next etl/orders", "The next starts of one job."),
+            ]
+        ),
+        Command(
+            "why",
+            "Why a job did, did not or will not start",
+            arguments: [jobName],
+            options: [.text("at", "TIME", "The due time in question, as in 2026-11-21T03:00:00Z")],
+            examples: [
+                Example("rota why etl/orders", "What about its next start?"),
+                Example("rota why etl/orders --at 2026-11-21T03:00:00Z", "What about that one?"),
+            ]
+        ),
+    ]
+
+    private static let nodes = [
+        Command(
+            "node list",
+            "List nodes",
+            examples: [Example("rota node list -o wide", "With addresses, tags and versions.")]
+        ),
+        Command(
+            "node drain",
+            "Let a node's runs end and start no more on it",
+            arguments: [Argument("NODE", "The node's name", from: .names(of: "node"))],
+            options: [
+                .duration("deadline", "TIME", "Kill the runs that are left after this"), confirmed,
+            ],
+            examples: [Example("rota node drain n2 --yes", "Before its kernel is updated.")]
+        ),
+        Command(
+            "node undrain",
+            "Let a drained node run jobs again",
+            arguments: [Argument("NODE", "The node's name", from: .names(of: "node"))],
+            examples: [Example("rota node undrain n2", "After it.")]
+        ),
+        Command(
+            "node rm",
+            "Remove a node or master that has gone for good",
+            details: """
+                Closes its open runs as lost, changes the keys that it knew, and takes it off \
+                every list. Stop it first. Its host can come back only by a new invitation.
+                """,
+            arguments: [Argument("NODE", "The member's name", from: .names(of: "node"))],
+            options: [confirmed],
+            examples: [Example("rota node rm n2 --yes", "Its machine was given back.")]
+        ),
+    ]
+
+    private static let manifests = [
+        Command(
+            "apply",
+            "Make jobs and calendars what manifests say",
+            details: "Shows what would change, asks, and changes it. What no manifest names "
+                + "stays as it is, but for jobs under --prune. A manifest is YAML or JSON: kind, "
+                + "name, spec.",
+            options: [
+                manifest,
+                .flag("plan", "Only show it; exit 1 if something would change"),
+                .flag("prune", "Delete jobs that no manifest names"),
+                confirmed,
+            ],
+            examples: [
+                Example("rota apply -f jobs/", "Apply all manifests in a folder."),
+                Example("rota export | rota apply -f - --plan", "What differs? Nothing."),
+            ]
+        ),
+        Command(
+            "diff",
+            "Show what apply would change",
+            details: "Exits with 0 if nothing, 1 if something would change, and more for trouble.",
+            options: [manifest, .flag("prune", "Show what --prune would delete, too")],
+            examples: [Example("rota diff -f jobs/", "Compare a folder with the cluster.")]
+        ),
+        Command(
+            "export",
+            "Print all calendars and jobs as manifests",
+            details: "YAML unless -o json; in the order of names, so that it can be kept in git.",
+            arguments: [
+                Argument(
+                    "KIND",
+                    "What to export",
+                    count: .optional,
+                    from: .choices(["job", "calendar", "pool", "channel", "template", "policy"])
+                )
+            ],
+            examples: [Example("rota export > jobs.yaml", "Keep everything in one file.")]
+        ),
+    ]
+
+    private static let own = [
+        Command(
+            "context list",
+            "List the clusters you know",
+            examples: [Example("rota context list", "The current one has a star.")]
+        ),
+        Command(
+            "context use",
+            "Talk to this cluster from now on",
+            arguments: [Argument("NAME", "The context's name", from: .names(of: "context"))],
+            examples: [Example("rota context use acme", "For all later commands.")]
+        ),
+        Command(
+            "context add",
+            "Get to know a cluster",
+            details: "The masters are given by --url and the token by --token-file, which is read "
+                + "once and kept in a file that only you can read.",
+            arguments: [Argument("NAME", "A name of your choice")],
+            options: [.text("invitation", "TEXT", "Take master and authority from cluster invite")],
+            examples: [
+                Example(
+                    "rota context add acme --url https://m1:8470,https://m2:8470 --token-file -",
+                    "Two masters; the token comes from standard input."
+                )
+            ]
+        ),
+        Command(
+            "context rm",
+            "Forget a cluster",
+            arguments: [Argument("NAME", "The context's name", from: .names(of: "context"))],
+            examples: [Example("rota context rm acme", "Its token is forgotten, too.")]
+        ),
+        Command(
+            "context show",
+            "Show where commands go and why",
+            examples: [Example("rota context show", "Masters, tenant and file.")]
+        ),
+        Command(
+            "completion",
+            "Print the completion script of a shell",
+            arguments: [
+                Argument("SHELL", "Your shell", from: .choices(Shell.allCases.map(\.rawValue)))
+            ],
+            examples: [
+                Example(
+                    "rota completion bash > ~/.local/share/bash-completion/completions/rota",
+                    ""
+                )
+            ]
+        ),
+        Command("version", "Print the version", examples: [Example("rota version", "")]),
+        Command(
+            "help",
+            "Explain a command or a topic",
+            details: "Topics: \(HelpTopic.allCases.map(\.rawValue).joined(separator: ", ")).",
+            arguments: [Argument("WORD", "A command's words, or a topic", count: .any)],
+            examples: [
+                Example("rota help job add", "The same as rota job add --help."),
+                Example("rota help exit-codes", "What each exit code means."),
+            ]
+        ),
+        Command(
+            "__complete",
+            "Answer a shell's completion",
+            arguments: [Argument("WORD", "The words so far", count: .any)],
+            visibility: .hidden
+        ),
+    ]
+}

@@ -1,0 +1,118 @@
+// The grammar of filters: `state:failed label:billing node:n2 next<1h text`.
+
+package import Vocabulary
+
+/// A job with what is known of its runs.
+package struct JobFacts {
+    package let job: JobSummary
+    package var last: LastRuns.Run?
+    /// Where it runs now.
+    package var running: [NodeName]
+
+    package init(job: JobSummary, last: LastRuns.Run? = nil, running: [NodeName] = []) {
+        (self.job, self.last, self.running) = (job, last, running)
+    }
+}
+
+/// Terms that must all hold; `a,b` means either, `-` before a term its opposite; pure.
+package struct JobQuery: Sendable {
+    private typealias Test = @Sendable (JobFacts) -> Bool
+
+    private var tests: [Test] = []
+    package private(set) var needsRuns = false
+    package private(set) var needsNext = false
+
+    /// Reads `text`; quotation marks keep blanks and colons in a word.
+    package init(_ text: String, at now: Instant) throws(Problem) {
+        guard text.utf8.count <= 500 else {
+            throw Problem(.badRequest, "filter has \(text.utf8.count) bytes; write 500 at most.")
+        }
+        var isQuoted = false
+        let words = text.lowercased().split { character in
+            if character == "\"" { isQuoted.toggle() }
+            return character.isWhitespace && !isQuoted
+        }
+        for word in words {
+            let isOpposite = word.count > 1 && word.hasPrefix("-")
+            let alternatives = try term(word.dropFirst(isOpposite ? 1 : 0), at: now)
+            tests.append { facts in alternatives.contains { $0(facts) } != isOpposite }
+        }
+    }
+
+    /// Adds what the parameter `q` asks for.
+    package mutating func demand(text: String) { tests.append(Self.mentions(text.lowercased())) }
+
+    package func wants(_ facts: JobFacts) -> Bool { tests.allSatisfy { $0(facts) } }
+
+    private static func mentions(_ text: String) -> Test {
+        let needle = Needle(text.utf8)
+        return {
+            needle.isIn($0.job.key.name.utf8) || needle.isIn($0.job.description.utf8)
+                || $0.job.labels.contains(text)
+        }
+    }
+
+    private mutating func term(_ word: Substring, at now: Instant) throws(Problem) -> [Test] {
+        guard let sign = word.firstIndex(where: { !$0.isLetter }), ":<>".contains(word[sign]) else {
+            return [Self.mentions(word.filter { $0 != "\"" })]
+        }
+        var tests: [Test] = []
+        for value in word[sign...].dropFirst().filter({ $0 != "\"" }).split(
+            separator: ",",
+            omittingEmptySubsequences: false
+        ) {
+            tests.append(try test(word[...sign], String(value), at: now))
+        }
+        return tests
+    }
+
+    private mutating func test(
+        _ key: Substring,
+        _ value: String,
+        at now: Instant
+    ) throws(Problem) -> Test {
+        switch key {
+        case "label:", "tag:": return { $0.job.labels.contains(value) }
+        case "calendar:": return { $0.job.calendars.contains(value) }
+        case "pool:": return { $0.job.pool == value }
+        case "owner:": return { $0.job.owner == value }
+        case "name:": return { $0.job.key.name.hasPrefix(value) }
+        case "state:": return try state(value, at: now)
+        case "node:":
+            needsRuns = true
+            let isIt: @Sendable (NodeName) -> Bool = { $0.text.lowercased() == value }
+            return {
+                $0.running.contains(where: isIt) || $0.job.nodes.contains(where: isIt)
+                    || $0.last.map { isIt($0.node) } == true
+            }
+        case "next<", "next>":
+            guard let span = DurationText.parse(value) else {
+                throw Self.wrong(key + value, "next<90s or next>1h")
+            }
+            needsNext = true
+            let isWithin = key == "next<"
+            return { $0.job.next.map { (now.duration(to: $0) < span) == isWithin } ?? false }
+        case _:
+            throw Self.wrong(String(key), "state:, label:, owner:, node:, name:, next< or next>")
+        }
+    }
+
+    private mutating func state(_ word: String, at now: Instant) throws(Problem) -> Test {
+        if word == "paused" { return { $0.job.pausedUntil.map { now <= $0 } ?? false } }
+        needsRuns = true
+        switch (word, RunState(rawValue: word)) {
+        case ("running", _): return { !$0.running.isEmpty }
+        case ("new", _): return { $0.last == nil && $0.running.isEmpty }
+        case (_, let state?) where !state.isOpen: return { $0.last?.state == state }
+        case _:
+            throw Self.wrong(
+                "state:" + word,
+                "running, paused, new, succeeded, skipped, failed, timed-out, killed or lost"
+            )
+        }
+    }
+
+    private static func wrong(_ term: String, _ advice: String) -> Problem {
+        Problem(.badRequest, "The filter has \(term.quoted); write \(advice).")
+    }
+}

@@ -1,0 +1,84 @@
+// One page out of many jobs, in any order, without sorting them all.
+
+package import Vocabulary
+
+/// Keeps the first jobs behind a cursor while all are handed to it; pure.
+package struct JobSelection {
+    package enum Order: String, CaseIterable {
+        case name, next, last, updated
+    }
+
+    private struct Place {
+        let time: Int64
+        let key: ObjectKey
+    }
+
+    package let order: Order
+    private let sort: String
+    private let isDescending: Bool
+    private let limit: Int
+    private var after: Place?
+    /// One more than the limit, if there are as many.
+    private var first: [Place] = []
+    /// How many were handed to it.
+    package private(set) var total = 0
+
+    /// `sort`: An order's name; with `-` before it, backwards.
+    package init(sort: String, cursor: String?, limit: Int) throws(Problem) {
+        isDescending = sort.hasPrefix("-")
+        guard let order = Order(rawValue: String(sort.dropFirst(isDescending ? 1 : 0))) else {
+            throw Problem(
+                .badRequest,
+                "sort is \(sort.quoted); write name, next, last or updated, or as in -next."
+            )
+        }
+        (self.order, self.sort, self.limit) = (order, sort, limit)
+        guard let parts = cursor?.split(separator: ":", maxSplits: 3) else { return }
+        guard parts.count == 4, parts[0] == sort, let time = Int64(parts[1]) else {
+            throw Problem(
+                .badRequest,
+                "That is no cursor of this order; take next of the last page."
+            )
+        }
+        after = Place(
+            time: time,
+            key: ObjectKey(tenant: String(parts[3]), kind: .job, name: String(parts[2]))
+        )
+    }
+
+    package var keys: [ObjectKey] { first.prefix(limit).map(\.key) }
+
+    package var next: String? {
+        guard first.count > limit else { return nil }
+        let last = first[limit - 1]
+        return "\(sort):\(last.time):\(last.key.name):\(last.key.tenant)"
+    }
+
+    /// Jobs without such a time come last, in both directions.
+    package mutating func add(_ facts: JobFacts) {
+        total += 1
+        let time: Instant? =
+            switch order {
+            case .name: .epoch
+            case .next: facts.job.next
+            case .last: facts.last?.claimed
+            case .updated: facts.job.updated
+            }
+        let place = Place(
+            time: time?.unixMilliseconds ?? (isDescending ? .min : .max),
+            key: facts.job.key
+        )
+        guard first.count <= limit || precedes(place, first[limit]),
+            after.map({ precedes($0, place) }) ?? true
+        else { return }
+        first.insert(place, at: first.firstIndex { precedes(place, $0) } ?? first.count)
+        if first.count > limit + 1 { first.removeLast() }
+    }
+
+    private func precedes(_ one: Place, _ other: Place) -> Bool {
+        let (low, high) = isDescending ? (other, one) : (one, other)
+        return (low.time, low.key.tenant, low.key.name) < (
+            high.time, high.key.tenant, high.key.name
+        )
+    }
+}

@@ -1,0 +1,93 @@
+// How each job's newest run ended, without asking the store about every job each time.
+
+package import LockLease
+package import Vocabulary
+
+/// Asks the store once about each job, and from then on reads the feed of events.
+package actor LastRuns {
+    package struct Run: Sendable {
+        /// The newest run; another than `id` where an earlier part has failed.
+        package let newest: RunID
+        package let id: RunID
+        package let state: RunState
+        package let node: NodeName
+        package let claimed: Instant
+
+        package init(_ run: RunRecord, newest: RunID) {
+            self.newest = newest
+            (id, state, node, claimed) = (run.id, run.state, run.node, run.claimedAt)
+        }
+    }
+
+    private let store: any LeaseStore
+    /// `nil`: the job has no run that has ended.
+    private var runs: [UID: Run?] = [:]
+    private var position: EventPosition?
+    private var isReading = false
+
+    package init(store: any LeaseStore) { self.store = store }
+
+    /// The newest ended run of at least these jobs.
+    ///
+    /// `isTold`: Whether every node writes events; if not, all is asked anew.
+    package func all(
+        of jobs: [[String: JobSummary]],
+        isTold: Bool
+    ) async throws(StoreError) -> [UID: Run?] {
+        while isReading {
+            do { try await Task.sleep(for: .milliseconds(2)) } catch {
+                throw .unavailable("nobody waits any more")
+            }
+        }
+        isReading = true
+        defer { isReading = false }
+        if !isTold { position = nil }
+        try await follow()
+        var unknown: [UID] = []
+        for table in jobs {
+            for job in table.values where runs.index(forKey: job.uid) == nil {
+                unknown.append(job.uid)
+            }
+        }
+        for start in stride(from: 0, to: unknown.count, by: 500) {
+            let part = Array(unknown[start...].prefix(500))
+            let found = try await store.recentRuns(of: part, count: 1).runs
+            for job in part {
+                if let run = found[job]?.first(where: { !$0.state.isOpen }) {
+                    runs[job] = Run(try await store.speaking(for: run), newest: run.id)
+                } else {
+                    runs[job] = .some(nil)
+                }
+            }
+        }
+        return runs
+    }
+
+    private func follow() async throws(StoreError) {
+        while let seen = position, let batches = try await store.events(after: seen, limit: 1_000) {
+            for case .ended(let run) in batches.flatMap(\.events) {
+                if run.cause.isPart {
+                    runs.removeValue(forKey: run.key.job)
+                } else if let known = runs[run.key.job], known?.newest ?? run.id <= run.id {
+                    runs[run.key.job] = Run(run, newest: run.id)
+                }
+            }
+            position = batches.last?.position ?? seen
+            if batches.count < 1_000 { return }
+        }
+        (position, runs) = (try await store.eventHead(), [:])
+    }
+}
+
+extension LeaseStore {
+    /// The run that says how the instant of `run` stands: itself, or a part that has failed.
+    package func speaking(for run: RunRecord) async throws(StoreError) -> RunRecord {
+        guard run.cause.isPart, run.state.wentWell, let step = try await steps(of: [run.key])[0],
+            !step.parts.failed.isEmpty
+        else { return run }
+        var filter = RunFilter()
+        (filter.job, filter.from, filter.through) = (run.key.job, run.key.instant, run.key.instant)
+        (filter.states, filter.limit) = ([step.state], 1)
+        return try await runs(filter).first ?? run
+    }
+}

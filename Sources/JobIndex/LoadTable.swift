@@ -1,0 +1,44 @@
+// How many starts fall into each part of a stretch of time; pure.
+
+package import CronEval
+package import Vocabulary
+
+/// Counts the starts of jobs in parts of equal length.
+package struct LoadTable {
+    package struct Part: Equatable {
+        package let span: Range<Instant>
+        package var starts = 0
+        /// The first few jobs that start in it.
+        package var jobs: [String] = []
+    }
+
+    private static let namedJobs = 5
+
+    package private(set) var parts: [Part]
+    private let start: Instant
+    private let step: Duration
+
+    /// `step`: At least a millisecond.
+    package init(from start: Instant, step: Duration, count: Int) {
+        self.start = start
+        self.step = step
+        parts = (0..<count).map {
+            Part(span: start.advanced(by: step * $0)..<start.advanced(by: step * ($0 + 1)))
+        }
+    }
+
+    package var end: Instant { parts.last?.span.upperBound ?? start }
+
+    /// Counts the instants of `schedule` from `first` on.
+    ///
+    /// - Complexity: O(parts in which it starts), however often it does.
+    package mutating func add(_ job: String, _ schedule: Schedule, from first: Instant) {
+        var rest = max(first, start)
+        while let due = schedule.next(after: rest.advanced(by: .milliseconds(-1))), due < end {
+            let index = Int(start.duration(to: due).milliseconds / step.milliseconds)
+            rest = parts[index].span.upperBound
+            parts[index].starts += schedule.count(in: due..<rest)
+            if parts[index].jobs.count < Self.namedJobs { parts[index].jobs.append(job) }
+        }
+    }
+}

@@ -1,0 +1,199 @@
+// What comes next of all jobs, without working out all of them for each question.
+
+internal import CronEval
+package import JobList
+package import Operations
+internal import Platform
+package import Vocabulary
+
+/// An index of jobs by when they are due next, made when somebody first asks.
+///
+/// Making it costs one reading of the list and one evaluation per job: the only time at which all
+/// of them are worked out. From then on a question costs what was edited since the last one, one
+/// evaluation for each job that has been due since, and a step per row of its answer. All of that
+/// is done within the asker's time; what is left over waits for the next question, and the answer
+/// says that it is not complete.
+package actor UpcomingJobs {
+    private let feed: ChangeFeed
+    private let replica: Replica
+    private let schedules: JobSchedules
+    private var tables: [String: UpcomingTable] = [:]
+    /// Jobs of each tenant that cannot be read, and so are never due.
+    private var unreadable: [String: Set<String>] = [:]
+    /// By tenant and name.
+    private var summaries: [String: [String: JobSummary]] = [:]
+    private var cursor: FeedCursor?
+    private var isListed = false
+    private var isReading = false
+    /// How often time zones have got other rules.
+    private var renewals = 0
+
+    package init(feed: ChangeFeed, replica: Replica, schedules: JobSchedules) {
+        self.feed = feed
+        self.replica = replica
+        self.schedules = schedules
+    }
+
+    /// The jobs of `tenant` from the soonest after `now` on, and whether that is all of them.
+    package func order(
+        of tenant: String,
+        after now: Instant,
+        until deadline: MonotonicInstant
+    ) async -> (order: UpcomingTable.Order, jobs: Int, isComplete: Bool) {
+        let isComplete = await update(renewing: { $0 == tenant }, at: now, until: deadline)
+        let table = tables[tenant] ?? UpcomingTable()
+        return (table.inOrder(after: now), table.count, isComplete)
+    }
+
+    /// The jobs of `tenant`, or everybody's; their next instants are right only `withNext`.
+    ///
+    /// - Throws: That the index has not come that far within ten seconds.
+    package func summaries(
+        of tenant: String?,
+        withNext: Bool,
+        at now: Instant
+    ) async throws(Problem) -> [[String: JobSummary]] {
+        let isWanted = { (name: String) in name == tenant ?? name }
+        guard
+            await update(
+                renewing: { withNext && isWanted($0) },
+                at: now,
+                until: SystemClock.monotonic.advanced(by: .seconds(10))
+            )
+        else {
+            throw Problem(
+                .unavailable,
+                "This master is still reading the list.",
+                hint: "the same again"
+            )
+        }
+        return summaries.filter { isWanted($0.key) }.map(\.value)
+    }
+
+    /// One asker at a time brings the index up to date; answers whether it is.
+    private func update(
+        renewing isWanted: (String) -> Bool,
+        at now: Instant,
+        until deadline: MonotonicInstant
+    ) async -> Bool {
+        while isReading, SystemClock.monotonic < deadline {
+            try? await Task.sleep(for: .milliseconds(5))
+        }
+        guard !isReading else { return false }
+        isReading = true
+        defer { isReading = false }
+        var isComplete = await read(at: now, until: deadline)
+        for tenant in Array(tables.keys).filter(isWanted) {
+            isComplete = await renew(tenant, at: now, until: deadline) && isComplete
+        }
+        return isComplete
+    }
+
+    /// The names of jobs that cannot be read, as far as the index has come.
+    package func unreadable(of tenant: String) -> [String] { (unreadable[tenant] ?? []).sorted() }
+
+    /// The names of jobs that none of `members` may run, as far as the index has come.
+    package func unplaced(of tenant: String, among members: [Candidate]) -> [String] {
+        tables[tenant]?.names { Eligibility(of: $0, among: members).eligible.isEmpty } ?? []
+    }
+
+    /// Has all jobs worked out again, as their time zones may have other rules now.
+    package func renewZones() {
+        renewals += 1
+        for tenant in tables.keys { tables[tenant]?.doubtAll() }
+    }
+
+    /// The time zones that jobs go by, as far as the index has come.
+    package func zones(of tenant: String) -> Set<String> { tables[tenant]?.zones ?? [] }
+
+    /// Takes in the list, or what has changed in it; answers whether that is all.
+    private func read(at now: Instant, until deadline: MonotonicInstant) async -> Bool {
+        let kinds: Set<ObjectKind> = [.job, .calendar]
+        let cursor =
+            self.cursor
+            ?? feed.cursor(since: nil, filter: FeedFilter(kinds: kinds), mode: .latest)
+        self.cursor = cursor
+        while SystemClock.monotonic < deadline {
+            let items: [FeedItem]
+            do throws(FeedError) {
+                items = try await cursor.next(timeout: .zero)
+            } catch {
+                // The copy was mended, restored or is too far ahead: read it anew.
+                self.cursor = nil
+                (tables, unreadable, summaries) = ([:], [:], [:])
+                isListed = false
+                return false
+            }
+            for item in items {
+                switch item {
+                case .put(let record): await put(record, at: now)
+                case .delete(let record): remove(record)
+                case .lagging: break
+                case .bookmark:
+                    isListed = true
+                    return true
+                }
+            }
+        }
+        return false
+    }
+
+    private func put(_ record: ObjectRecord, at now: Instant) async {
+        guard record.key.kind == .job else {
+            tables[record.key.tenant]?.doubtCalendars()
+            return
+        }
+        guard let job = try? Editor.decode(record) else {
+            unreadable[record.key.tenant, default: []].insert(record.key.name)
+            let name = record.key.name
+            summaries[record.key.tenant, default: [:]][name] = JobSummary(record, nil, next: nil)
+            tables[record.key.tenant, default: UpcomingTable()]
+                .put(name, due: nil, hasCalendar: false)
+            return
+        }
+        unreadable[record.key.tenant]?.remove(record.key.name)
+        let known = renewals
+        let schedule = await schedules.schedule(of: record, job)
+        // Meanwhile the rules may have become others.
+        let due = known == renewals ? job.next(after: now, by: schedule) : .startOfTime
+        summaries[record.key.tenant, default: [:]][record.key.name] = JobSummary(
+            record,
+            job,
+            next: due
+        )
+        tables[record.key.tenant, default: UpcomingTable()].put(
+            record.key.name,
+            due: due,
+            hasCalendar: job.spec.rules.calendar != nil,
+            terms: Eligibility.Terms(of: job.spec, in: record.key.tenant)
+        )
+    }
+
+    private func remove(_ record: ObjectRecord) {
+        if record.key.kind == .job {
+            tables[record.key.tenant]?.remove(record.key.name)
+            summaries[record.key.tenant]?[record.key.name] = nil
+            unreadable[record.key.tenant]?.remove(record.key.name)
+        } else {
+            tables[record.key.tenant]?.doubtCalendars()
+        }
+    }
+
+    /// Works out again when the jobs are due whose time has passed; answers whether that is all.
+    private func renew(
+        _ tenant: String,
+        at now: Instant,
+        until deadline: MonotonicInstant
+    ) async -> Bool {
+        while let name = tables[tenant]?.passed(at: now) {
+            guard SystemClock.monotonic < deadline else { return false }
+            let key = ObjectKey(tenant: tenant, kind: .job, name: name)
+            if let record = try? await replica.record(key) {
+                await put(record, at: now)
+            } else {
+                tables[tenant]?.remove(name)
+            }
+        }
+        return isListed
+    }
+}

@@ -1,0 +1,224 @@
+// Jobs in the order in which they are due next; pure.
+
+package import Vocabulary
+
+/// The jobs of one tenant by when they are due next.
+///
+/// Memory grows with the jobs: a name, a uid and a time each. What is put or removed
+/// leaves an old entry in the heap, which is passed over when it comes up; once there are more of
+/// those than jobs, the heap is made anew.
+package struct UpcomingTable: Sendable {
+    /// A job in its turn.
+    package struct Turn: Equatable, Sendable {
+        package let due: Instant
+        package let name: String
+    }
+
+    private struct Slot: Sendable {
+        var name: String
+        /// `nil`: never, as far as is known.
+        var due: Instant?
+        var hasCalendar: Bool
+        /// Which of the table's terms are the job's.
+        var terms: Int32 = 0
+    }
+
+    package struct Entry: Comparable, Sendable {
+        package let due: Instant
+        let slot: Int32
+
+        package static func < (lhs: Self, rhs: Self) -> Bool {
+            (lhs.due, lhs.slot) < (rhs.due, rhs.slot)
+        }
+    }
+
+    private var slots: [Slot] = []
+    private var places: [String: Int32] = [:]
+    private var vacant: [Int32] = []
+    private var heap: [Entry] = []
+    /// Whom jobs admit; many share the same few terms.
+    private var terms: [Eligibility.Terms] = []
+    private var termPlaces: [Eligibility.Terms: Int32] = [:]
+
+    /// How many jobs there are, those that are never due included.
+    package var count: Int { places.count }
+
+    /// `terms`: Whom the job admits; `nil`: nobody can tell.
+    mutating func put(
+        _ name: String,
+        due: Instant?,
+        hasCalendar: Bool,
+        terms: Eligibility.Terms? = nil
+    ) {
+        var slot = Slot(name: name, due: due, hasCalendar: hasCalendar)
+        slot.terms = terms.map { number(of: $0) } ?? -1
+        let place: Int32
+        if let known = places[name] {
+            place = known
+            slots[Int(place)].terms = slot.terms
+            guard slots[Int(place)].due != due || slots[Int(place)].hasCalendar != hasCalendar
+            else { return }
+            slots[Int(place)] = slot
+        } else if let free = vacant.popLast() {
+            place = free
+            slots[Int(place)] = slot
+        } else {
+            place = Int32(slots.count)
+            slots.append(slot)
+        }
+        places[name] = place
+        if let due { insert(Entry(due: due, slot: place)) }
+        tidy()
+    }
+
+    package mutating func remove(_ name: String) {
+        guard let place = places.removeValue(forKey: name) else { return }
+        slots[Int(place)] = Slot(name: "", due: nil, hasCalendar: false)
+        vacant.append(place)
+        tidy()
+    }
+
+    /// The jobs whose terms are among those that `isWanted` picks, by name.
+    ///
+    /// - Complexity: O(jobs), and one question for each kind of terms.
+    package func names(where isWanted: (Eligibility.Terms) -> Bool) -> [String] {
+        let wanted = terms.map(isWanted)
+        guard wanted.contains(true) else { return [] }
+        return slots.filter { $0.terms >= 0 && !$0.name.isEmpty && wanted[Int($0.terms)] }
+            .map(\.name).sorted()
+    }
+
+    /// The time zones that its jobs go by.
+    ///
+    /// - Complexity: O(jobs).
+    package var zones: Set<String> {
+        let used = Set(slots.lazy.filter { !$0.name.isEmpty && $0.terms >= 0 }.map(\.terms))
+        return Set(used.map { terms[Int($0)].zone }).subtracting([""])
+    }
+
+    private mutating func number(of wanted: Eligibility.Terms) -> Int32 {
+        if let known = termPlaces[wanted] { return known }
+        if terms.count > 2 * slots.count + 64 { forgetTerms() }
+        let place = Int32(terms.count)
+        terms.append(wanted)
+        termPlaces[wanted] = place
+        return place
+    }
+
+    /// Leaves out the terms that no job has any more.
+    private mutating func forgetTerms() {
+        let old = terms
+        (terms, termPlaces) = ([], [:])
+        for index in slots.indices where slots[index].terms >= 0 {
+            slots[index].terms = number(of: old[Int(slots[index].terms)])
+        }
+    }
+
+    /// Has every job that goes by a calendar worked out again.
+    ///
+    /// - Complexity: O(jobs).
+    mutating func doubtCalendars() { doubt(\.hasCalendar) }
+
+    /// Has every job worked out again.
+    ///
+    /// - Complexity: O(jobs).
+    mutating func doubtAll() { doubt { !$0.name.isEmpty } }
+
+    private mutating func doubt(_ isDoubtful: (Slot) -> Bool) {
+        for (index, slot) in slots.enumerated() where isDoubtful(slot) {
+            slots[index].due = .startOfTime
+            insert(Entry(due: .startOfTime, slot: Int32(index)))
+        }
+        tidy()
+    }
+
+    /// The name of a job whose time in this table has passed at `now`, or is in doubt.
+    ///
+    /// It is answered until somebody puts it with a later time, or removes it.
+    package mutating func passed(at now: Instant) -> String? {
+        while let first = heap.first, first.due <= now {
+            if isCurrent(first) { return slots[Int(first.slot)].name }
+            removeFirst()
+        }
+        return nil
+    }
+
+    /// The jobs due after `now` from the soonest on, each once; O(log jobs) a step.
+    ///
+    /// Those whose time has passed, or is in doubt, are left out: when they are due next is not
+    /// known.
+    func inOrder(after now: Instant) -> Order { Order(heap: heap, table: self, after: now) }
+
+    private func isCurrent(_ entry: Entry) -> Bool { slots[Int(entry.slot)].due == entry.due }
+
+    /// Walks a heap without changing it, by a frontier of places whose parents are behind.
+    package struct Order: Sendable {
+        fileprivate let heap: [Entry]
+        fileprivate let table: UpcomingTable
+        private var frontier: [Int] = []
+        private let now: Instant
+        private var last: Entry?
+
+        fileprivate init(heap: [Entry], table: UpcomingTable, after now: Instant) {
+            self.heap = heap
+            self.table = table
+            self.now = now
+            frontier = heap.isEmpty ? [] : [0]
+        }
+
+        package mutating func next() -> Turn? {
+            while let place = frontier.popLast() {
+                for child in [2 * place + 1, 2 * place + 2] where child < heap.count {
+                    // The frontier is short; the soonest stands last.
+                    let entry = heap[child]
+                    let index = frontier.firstIndex { heap[$0] < entry } ?? frontier.count
+                    frontier.insert(child, at: index)
+                }
+                let entry = heap[place]
+                // Put twice with one time, a job has two equal entries.
+                guard entry.due > now, table.isCurrent(entry), entry != last else { continue }
+                last = entry
+                return Turn(due: entry.due, name: table.slots[Int(entry.slot)].name)
+            }
+            return nil
+        }
+    }
+}
+
+// MARK: - The heap
+
+extension UpcomingTable {
+    private mutating func tidy() {
+        guard heap.count > 2 * slots.count + 64 else { return }
+        // Sorted is a heap as well.
+        heap = slots.enumerated().compactMap { index, slot in
+            slot.due.map { Entry(due: $0, slot: Int32(index)) }
+        }.sorted()
+    }
+
+    private mutating func insert(_ entry: Entry) {
+        heap.append(entry)
+        var index = heap.count - 1
+        while index > 0, heap[index] < heap[(index - 1) / 2] {
+            heap.swapAt(index, (index - 1) / 2)
+            index = (index - 1) / 2
+        }
+    }
+
+    private mutating func removeFirst() {
+        let last = heap.removeLast()
+        guard !heap.isEmpty else { return }
+        heap[0] = last
+        var index = 0
+        while true {
+            var smallest = index
+            for child in [2 * index + 1, 2 * index + 2]
+            where child < heap.count && heap[child] < heap[smallest] {
+                smallest = child
+            }
+            guard smallest != index else { return }
+            heap.swapAt(index, smallest)
+            index = smallest
+        }
+    }
+}

@@ -1,0 +1,21 @@
+// Where a page of a list begins.
+
+internal import MemberAPI
+internal import Vocabulary
+
+/// Where the next page of a list begins: behind a name, and if it is everybody's, a tenant's.
+enum ListCursor {
+    static func text(_ key: ObjectKey, _ call: Call) -> String {
+        call.isForAllTenants ? "\(key.tenant):\(key.name)" : key.name
+    }
+
+    static func key(_ call: Call, _ kind: ObjectKind) -> ObjectKey? {
+        guard let text = call.cursor else { return nil }
+        // No name has a colon.
+        guard call.isForAllTenants, let colon = text.lastIndex(of: ":") else {
+            return ObjectKey(tenant: call.tenant, kind: kind, name: text)
+        }
+        let name = String(text[text.index(after: colon)...])
+        return ObjectKey(tenant: String(text[..<colon]), kind: kind, name: name)
+    }
+}

@@ -1,0 +1,131 @@
+// What a verdict is told from.
+
+package import LockLease
+package import Vocabulary
+
+/// All that is known of one instant of one job.
+package struct WhyFacts: Sendable {
+    /// How the instant stands to the job's schedule of the time.
+    package enum Calling: Equatable, Sendable {
+        case due
+        /// Calendars took it out, or moved it away.
+        case takenOut
+        /// Nothing was due then.
+        case notDue
+        /// The job runs only by hand or by triggers.
+        case noSchedule
+    }
+
+    /// The schedule in force at the instant.
+    package struct Clock: Equatable, Sendable {
+        package var schedule: String?
+        package var zone: String
+        package var words: String
+        /// When an edit ended it; `nil`: it is the present one.
+        package var until: Instant?
+        /// Whether an older edit may have come in between that is not kept.
+        package var isGuessed: Bool
+        package var isPaused: Bool
+
+        package init(
+            schedule: String?,
+            zone: String,
+            words: String,
+            until: Instant? = nil,
+            isGuessed: Bool = false,
+            isPaused: Bool = false
+        ) {
+            self.schedule = schedule
+            self.zone = zone
+            self.words = words
+            self.until = until
+            self.isGuessed = isGuessed
+            self.isPaused = isPaused
+        }
+    }
+
+    package var now: Instant
+    package var at: Instant
+    package var name: String
+    package var job: Job
+    package var createdAt: Instant
+    /// The last edit, and by whom.
+    package var updatedAt: Instant
+    package var author: String
+    package var isDeleted = false
+    package var calling = Calling.due
+    package var clock: Clock
+    /// What the calendars in force then say of it.
+    package var calendars: [String] = []
+    /// The nearest instants around it that were or are due.
+    package var before: Instant?
+    package var after: Instant?
+    /// The next one from now on, pauses left out.
+    package var next: Instant?
+    /// Every attempt at it, oldest first.
+    package var runs: [RunRecord] = []
+    package var skip: SkipRange?
+    /// A run that was under way when the instant was skipped for overlap.
+    package var rival: RunRecord?
+    package var cursor: Instant?
+    /// How many records of later runs there are, where nothing is known of this instant.
+    package var newerRuns: Int?
+    /// Triggers that wait for this job.
+    package var waiting: [Trigger] = []
+    /// Sessions that are alive; an open run of any other is lost.
+    package var living: Set<SessionID> = []
+    /// The quotas of runs that its tenant has now, with their use, in words.
+    package var quotas: [String] = []
+    /// Of a job that follows others: its first job, and whether that has begun this instant.
+    package var first: (name: String, hasBegun: Bool)?
+    package var step: FlowStep?
+    /// How full its pool is, in words.
+    package var pool: String?
+    package var placement = Placement([])
+}
+
+extension WhyFacts {
+    /// What the job itself tells; the rest is filled in as it is found.
+    package init(
+        of record: ObjectRecord,
+        _ job: Job,
+        at instant: Instant,
+        by clock: Clock,
+        now: Instant
+    ) {
+        (self.now, at, name, self.job, self.clock) = (now, instant, record.key.name, job, clock)
+        (createdAt, updatedAt) = (record.createdAt, record.updatedAt)
+        (author, isDeleted) = (record.author, record.isDeleted)
+    }
+}
+
+/// What became, or will become, of an instant.
+package enum WhyVerdict: String, CaseIterable, Sendable {
+    /// Started by the node whose turn it was, when it was due.
+    case ran
+    /// Started later than that, or caught up.
+    case late
+    /// Its last attempt was lost with its node.
+    case lost
+    /// Not run because of what the job says: overlap, a pause.
+    case skipped
+    /// Not run because nobody could in time, or nobody can tell.
+    case missed
+    /// A run of it waits for its turn.
+    case waiting
+    /// Due, and not decided yet.
+    case pending
+    /// Still to come.
+    case toCome = "to-come"
+    /// In a pause that still lasts.
+    case paused
+    /// Taken out or moved by a calendar.
+    case calendar
+    case notDue = "not-due"
+    /// Before the job was made.
+    case unborn = "before-the-job"
+    /// After the job was deleted.
+    case deleted
+    /// It was decided, and what was decided is no longer kept.
+    case pruned
+}
