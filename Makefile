@@ -1,5 +1,5 @@
 # Every target is one line; what it runs can be typed by hand.
-.PHONY: build test check lint tidy tsan release install deb images test-containers verify-api test-sso bench-tenants bench-api test-console bench-console soak-console pictures soak-chains bench-chains test-messages bench-messages soak test-upgrade soak-sleep soak-store bench-store bench-gossip bench-list bench-race bench-takeover bench-runs soak-runner test-systemd bench-scheduler prove-cron verify-cron bench-cron sim sim-cluster bench-sim fuzz up down clean packages
+.PHONY: build test check lint tidy tsan release install deb images test-containers verify-api test-sso bench-tenants bench-api test-console bench-console soak-console pictures soak-chains bench-chains test-messages bench-messages test-workers soak-workers bench-workers soak test-upgrade soak-sleep soak-store bench-store bench-gossip bench-list bench-race bench-takeover bench-runs soak-runner test-systemd bench-scheduler prove-cron verify-cron bench-cron sim sim-cluster bench-sim fuzz up down clean packages
 
 packages: ; @./testnet/packages
 build: packages ; swift build
@@ -37,6 +37,11 @@ bench-chains: packages ; ./testnet/trials/run chains_figures
 test-messages: packages ; ./testnet/trials/run messages
 # How soon an alert leaves, and a thousand failures while couriers are killed, on each store.
 bench-messages: packages ; ./testnet/trials/run messages_figures
+# Other people's clients at the compatible endpoints, and the README's worker in a package of its own.
+test-workers: packages ; ./testnet/trials/run compat && ./testnet/trials/run worker_package
+# A thousand kills of workers, nodes and runners, and a worker that is frozen past its lease.
+soak-workers: packages ; ./testnet/trials/run workers_soak
+bench-workers: packages ; ./testnet/trials/run workers_figures
 check: packages lint build test tsan
 # With ROTA_OTHER_BUILD=FOLDER the second node is of another build, as in a cluster that is half upgraded.
 soak: packages ; ROTA_SOAK_SECONDS=$${ROTA_SOAK_SECONDS:-600} ./testnet/test --filter ClusterTests

@@ -89,6 +89,7 @@ let package = Package(
         // Floor 4: decisions about time, and what the objects of the list say.
         module("Scheduler", on: ["Vocabulary", "CronEval", "LockLease"]),
         module("Manifests", on: ["Vocabulary", "Documents", "CronEval", "LockLease", "Messages"]),
+        module("Imports", on: ["CronEval", "Documents", "Vocabulary"]),
         module("Crontab", on: ["Vocabulary", "CronEval"]),
         module(
             "CLISession",
@@ -160,7 +161,15 @@ let package = Package(
             ]
         ),
 
-        // Floor 8: how people sign in, and how a host is set up.
+        // Floor 8: how people sign in, how a host is set up, and other schedulers' protocols.
+        module(
+            "Compat",
+            on: [
+                "CronEval", "Documents", "Gossip", "HTTPClient", "HTTPService", "Imports",
+                "LockLease", "Manifests", "MemberAPI", "Membership", "Operations", "Platform",
+                "Sealing", "Vocabulary",
+            ]
+        ),
         module(
             "SignIn",
             on: [
@@ -180,26 +189,27 @@ let package = Package(
         module(
             "PeerNode",
             on: [
-                "CommandTable", "Courier", "CronEval", "Documents", "Gossip", "HTTPClient",
-                "HTTPService", "HostSetup", "JobList", "LockLease", "LogSink", "Manifests",
-                "MemberAPI", "Membership", "Messages", "Operations", "Platform", "Runner",
-                "Scheduler", "Sealing", "Vocabulary", "Workers",
+                "CommandTable", "Compat", "Courier", "CronEval", "Documents", "Gossip",
+                "HTTPClient", "HTTPService", "HostSetup", "JobList", "LockLease", "LogSink",
+                "Manifests", "MemberAPI", "Membership", "Messages", "Operations", "Platform",
+                "Runner", "Scheduler", "Sealing", "Vocabulary", "Workers",
             ]
         ),
         module(
             "Master",
             on: [
-                "CConsole", "Certificates", "ClusterAccess", "CommandTable", "CronEval", "Crontab",
-                "Documents", "Gossip", "HTTPClient", "HTTPService", "HostSetup", "JobIndex",
-                "JobList", "LockLease", "LogSink", "Manifests", "MemberAPI", "Membership",
-                "Messages", "Operations", "Platform", "Sealing", "SignIn", "Verdicts", "Vocabulary",
+                "CConsole", "Certificates", "ClusterAccess", "CommandTable", "Compat", "CronEval",
+                "Crontab", "Documents", "Gossip", "HTTPClient", "HTTPService", "HostSetup",
+                "JobIndex", "JobList", "LockLease", "LogSink", "Manifests", "MemberAPI",
+                "Membership", "Messages", "Operations", "Platform", "Sealing", "SignIn", "Verdicts",
+                "Vocabulary",
             ]
         ),
         module(
             "RotaCLI",
             on: [
                 "CLISession", "CLITable", "ClusterAccess", "CommandTable", "CronEval", "Crontab",
-                "Platform", "Vocabulary",
+                "Imports", "Platform", "Vocabulary",
             ]
         ),
 
@@ -385,12 +395,20 @@ let package = Package(
         .testTarget(
             name: "ClusterTests",
             dependencies: [
-                "TestSupport", "HTTPClient", "SQLite", "rota", "rota-node", "rota-master",
+                "TestSupport", "Documents", "HTTPClient", "HTTPService", "RotaWorker", "SQLite",
+                "Vocabulary", "rota", "rota-node", "rota-master",
             ],
             swiftSettings: settings
         ),
         .testTarget(name: "TidyTests", dependencies: [], swiftSettings: settings),
         tests(of: "Vocabulary"),
+        tests(of: "Workers", on: ["Vocabulary"]),
+        tests(of: "RotaWorker"),
+        tests(
+            of: "Imports",
+            on: ["CronEval", "Documents", "Manifests", "Platform", "Vocabulary"],
+            exclude: ["Golden"]
+        ),
         tests(of: "Platform", on: ["Vocabulary"]),
         tests(of: "SQLite"),
         tests(of: "Postgres", on: ["Platform"]),
@@ -441,8 +459,8 @@ let package = Package(
         tests(
             of: "Runner",
             on: [
-                "Vocabulary", "Platform", "HTTPClient", "HTTPService", "LockLease", "LogSink",
-                "RunnerFixtures", "Documents",
+                "Documents", "HTTPClient", "HTTPService", "LockLease", "LogSink", "Platform",
+                "RunnerFixtures", "Vocabulary", "Workers",
             ]
         ),
         tests(

@@ -419,12 +419,12 @@ extension RotaTable {
         "POLICY",
         "Starts that were missed: latest, skip, all:N"
     )
-    private static let onTag = Option.repeated(
+    static let onTag = Option.repeated(
         "on-tag",
         "KEY=VALUE",
         "Only on nodes with this tag"
     )
-    private static let onNode = Option.repeated(
+    static let onNode = Option.repeated(
         "on-node",
         "NODE",
         "Only on this node",

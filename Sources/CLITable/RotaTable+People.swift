@@ -155,9 +155,14 @@ extension RotaTable {
             arguments: [Argument("NAME", "Whom or what it is for", count: .optional)],
             options: [
                 .text("name", "NAME", "The same as the argument"),
-                .text("role", "ROLE", "What it may do; reader unless told", from: .choices(roles)),
+                .text(
+                    "role",
+                    "ROLE",
+                    "What it may do; reader unless told",
+                    from: .choices(roles + ["worker"])
+                ),
                 .duration("ttl", "DURATION", "How long it holds; for ever unless told"),
-                .text("app", "APP", "It reaches only the jobs APP/… and their runs"),
+                .text("app", "APP", "A worker's app; other roles reach only the jobs APP/…"),
                 .flag("cluster", "For all tenants, and for the hosts"),
             ],
             examples: [Example("rota token create ci --role editor --ttl 90d", "For a pipeline.")]

@@ -35,7 +35,8 @@ package enum RotaTable {
             CommandGroup("audit", "Who did what"),
             CommandGroup("context", "The clusters you talk to"),
         ],
-        commands: overview + jobs + jobActions + runs + nodes + clusters + backups + calendars
+        commands: overview + jobs + jobActions + imports + runs + nodes + clusters + backups
+            + calendars
             + flows + workers + messages + manifests + people + own,
         globalOptions: [
             .text(

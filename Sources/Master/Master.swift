@@ -1,6 +1,7 @@
 // A running master: edits the list and issues kills, and holds nothing a node needs.
 
 internal import JobIndex
+internal import Compat
 internal import SignIn
 internal import CronEval
 internal import Gossip
@@ -53,10 +54,7 @@ package struct Master: Sendable {
         let plan = MemberServices.Plan(settings, role: .master, httpAddress: server.address)
         let services = try await MemberServices.open(plan, log: log) { _ in }
         services.replica.observe { moved($0) }
-        let zones = ZoneCatalog(
-            release: ZoneInfoFiles.version,
-            load: ZoneInfoFiles.bytes(named:)
-        )
+        let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
         let clock = EditClock(services.gossip, of: settings.name)
         let operations = Operations(services, zones: zones, clock: clock)
         let schedules = JobSchedules(calendars: operations.calendars, zones: zones)
@@ -75,6 +73,10 @@ package struct Master: Sendable {
             ),
             provider: api.provider
         )
+        let client = MemberClient(certificates: server.certificates) {
+            services.keys.keys.memberToken
+        }
+        let limiter = RateLimiter(api)
         return MasterParts(
             settings: settings,
             api: api,
@@ -82,28 +84,26 @@ package struct Master: Sendable {
             lastRuns: LastRuns(store: services.store),
             address: server.address,
             log: log,
-            store: services.store,
-            replica: services.replica,
-            feed: services.feed,
+            services: services,
             events: TopicFeed(feed: services.feed, store: services.store) {
                 [gossip = services.gossip] in
                 gossip.members
             },
-            tailer: services.tailer,
-            gossip: services.gossip,
-            client: MemberClient(certificates: server.certificates) {
-                services.keys.keys.memberToken
-            },
+            client: client,
             operations: operations,
             clock: clock,
-            keys: services.keys,
             requests: RequestCounters(),
             schedules: schedules,
             upcoming: UpcomingJobs(
                 feed: services.feed,
                 replica: services.replica,
                 schedules: schedules
-            )
+            ),
+            limiter: limiter,
+            compat: CompatAPI(settings, services, operations, client: client) {
+                call throws(Problem) in
+                try limiter.admit(call, .role(.reader))
+            }
         )
     }
 
@@ -134,6 +134,7 @@ package struct Master: Sendable {
             group.addTask { await follow() }
             group.addTask { await keepZones() }
             group.addTask { await pruneLedger() }
+            group.addTask { await parts.compat.watchPings() }
             group.addTask { await enforceDrainDeadlines() }
             group.addTask { await server.renewCertificates(by: parts.client, parts.gossip) }
             group.addTask {

@@ -1,6 +1,7 @@
 // The parts of a running master, and small questions that several routes ask.
 
 internal import JobIndex
+internal import Compat
 internal import SignIn
 internal import CronEval
 internal import Gossip
@@ -25,20 +26,23 @@ struct MasterParts: Sendable {
     /// Where others dial this master, `host:port`.
     let address: String
     let log: DaemonLog
-    let store: any LeaseStore
-    let replica: Replica
-    let feed: ChangeFeed
+    let services: MemberServices
     let events: TopicFeed
-    let tailer: StoreTailer
-    let gossip: GossipDriver
     let client: MemberClient
     let operations: Operations
     let clock: EditClock
-    let keys: KeyKeeper
     let requests: RequestCounters
     let schedules: JobSchedules
     let upcoming: UpcomingJobs
+    let limiter: RateLimiter
+    let compat: CompatAPI
 
+    var store: any LeaseStore { services.store }
+    var replica: Replica { services.replica }
+    var feed: ChangeFeed { services.feed }
+    var tailer: StoreTailer { services.tailer }
+    var gossip: GossipDriver { services.gossip }
+    var keys: KeyKeeper { services.keys }
     var zones: ZoneCatalog { schedules.zones }
     var calendars: CalendarCache { operations.calendars }
     /// The list as the store has it.

@@ -4,13 +4,15 @@ internal import Manifests
 package import HTTPService
 internal import Vocabulary
 
-/// Answers requests by a table of routes; authorisation happens here and nowhere else.
+/// Answers requests by a table of routes; no route checks access itself.
 package struct Router: Sendable {
     package typealias Identify = @Sendable (HTTPRequest) async throws(Problem) -> Principal
 
     package let routes: [Route]
     /// The addresses of reverse proxies that say truly whom they pass a request on for.
     package var trustedProxies: Set<String> = []
+    /// Asked first; it answers other protocols, and identifies their callers itself.
+    package var foreign: @Sendable (HTTPRequest) async -> HTTPResponse? = { _ in nil }
     private let patterns: [PathPattern]
     private let identify: Identify
     private let hasTenant: @Sendable (String) async -> Bool
@@ -43,6 +45,7 @@ package struct Router: Sendable {
         while trustedProxies.contains(request.peer), let hop = hops.popLast() {
             request.peer = String(hop.prefix(64))
         }
+        if let response = await foreign(request) { return finish(request, response) }
         do throws(Problem) {
             return finish(request, try await dispatch(request))
         } catch {

@@ -1,5 +1,6 @@
 // A running node: starts its parts, carries news between them, and ends them in good order.
 
+internal import Compat
 internal import Courier
 internal import Gossip
 internal import JobList
@@ -29,11 +30,11 @@ package struct Node: Sendable {
             keys: parts.keys.keys,
             store: parts.store
         )
-        server.gate.open(
-            NodeAPI(node: parts).router { request async throws(Problem) in
-                try await authorizer.principal(of: request)
-            }
-        )
+        var router = NodeAPI(node: parts).router { request async throws(Problem) in
+            try await authorizer.principal(of: request)
+        }
+        router.foreign = parts.compat.answer
+        server.gate.open(router)
         return Node(parts: parts, server: server)
     }
 
@@ -94,6 +95,7 @@ package struct Node: Sendable {
             { await parts.copier?.run() },
             { await parts.examineStore() },
             { await Courier(parts).run() },
+            { await parts.compat.watchPings() },
         ]
     }
 

@@ -1,5 +1,6 @@
 // Building a node from its settings: folders, files, threads, sockets, in that order.
 
+internal import Compat
 internal import CronEval
 internal import Gossip
 internal import HTTPClient
@@ -78,7 +79,8 @@ extension NodeParts {
             newsQueue: newsQueue,
             client: client,
             broker: broker,
-            operations: operations
+            operations: operations,
+            compat: CompatAPI(settings.member, services, operations, client: client)
         )
     }
 

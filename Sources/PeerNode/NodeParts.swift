@@ -1,5 +1,6 @@
 // The parts of a running node, and how they hear of one another.
 
+internal import Compat
 internal import CronEval
 internal import Gossip
 internal import JobList
@@ -36,6 +37,7 @@ struct NodeParts: Sendable {
     let client: MemberClient
     let broker: WorkerBroker
     let operations: Operations
+    let compat: CompatAPI
     let restoredFile = RestoredLogs.File()
     let health = NodeHealth()
     let mailings = Mailings()

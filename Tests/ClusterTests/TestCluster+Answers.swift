@@ -1,6 +1,7 @@
 // What the command line of a test's cluster answers, for tests that need it to succeed.
 
 import Foundation
+import HTTPClient
 import Testing
 
 extension TestCluster {
@@ -16,6 +17,31 @@ extension TestCluster {
     func document(of line: String) throws -> [String: Any] {
         let text = try output(of: line + " -o json")
         return try #require(JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: Any])
+    }
+
+    /// Of the runs of `job`, newest first.
+    func states(of job: String) throws -> [String] {
+        try items(of: "run list --job \(job)").compactMap { $0["state"] as? String }
+    }
+
+    /// Sends `line`, such as `GET /v1/jobs`, to a member.
+    @discardableResult
+    func ask(
+        _ line: String,
+        at member: String = "n1",
+        _ body: String = "",
+        token: String? = nil
+    ) async throws -> (status: Int, text: String) {
+        let words = line.split(separator: " ").map(String.init)
+        var call = HTTPCall(
+            method: words[0],
+            url: (members[member]?.http ?? "") + words[1],
+            proxy: .none
+        )
+        if !body.isEmpty { call.body = Array(body.utf8) }
+        call.headers = token.map { [("Authorization", "Bearer " + $0)] } ?? []
+        let answer = try await HTTPClient().send(call)
+        return (answer.status, String(decoding: answer.body, as: UTF8.self))
     }
 
     /// The items of a list.

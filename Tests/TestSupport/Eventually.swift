@@ -40,3 +40,6 @@ package func requireEventually(
         try await Task.sleep(for: .milliseconds(1))
     }
 }
+
+/// One step of work that goes on until it is told to stop; it throws when its task is cancelled.
+package func pace() async throws { try await Task.sleep(for: .milliseconds(10)) }

@@ -84,6 +84,37 @@ export const tasks = () => ({
       ['sql.transaction', t`In one transaction`, 'flag'],
     ],
   },
+  worker: {
+    label: 'Worker',
+    main: 2,
+    fields: [
+      ['worker.app', t`Application`],
+      ['worker.handler', t`Handler`],
+      ['worker.payload', t`Payload`, 'yaml'],
+      ['worker.build', t`From build`, 'number', '0'],
+      ['worker.deaf', t`If it ignores a kill`, ['wait', 'exit']],
+    ],
+  },
+  executor: {
+    label: 'XXL-JOB',
+    main: 3,
+    fields: [
+      ['executor.app', t`Application`],
+      ['executor.handler', t`Handler`],
+      ['executor.param', t`Parameter`, 'code'],
+      ['executor.pick', t`Which executor`, ['first', 'last', 'round', 'hash', 'idle']],
+    ],
+  },
+  ping: {
+    label: 'Ping',
+    main: 3,
+    fields: [
+      ['ping.period', t`Expect a ping every`, 'text', '1d'],
+      ['ping.schedule', t`Or by cron text`],
+      ['ping.grace', t`Down after a further`, 'text', '1h'],
+      ['ping.uuid', 'UUID'],
+    ],
+  },
   approval: {
     label: t`Approval`,
     main: 3,

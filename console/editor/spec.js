@@ -34,8 +34,8 @@ export const valueAt = (spec, path) => path.reduce((value, name) => value?.[name
  */
 export function withValue(spec, [name, ...rest], value) {
   const copy = { ...(isMapping(spec) && spec), [name]: rest.length ? withValue(spec?.[name], rest, value) : value };
-  if (copy[name] === undefined || (rest.length && name !== 'approval' && !Object.keys(copy[name]).length))
-    delete copy[name];
+  const mayBeEmpty = ['approval', 'ping'].includes(name);
+  if (copy[name] === undefined || (rest.length && !mayBeEmpty && !Object.keys(copy[name]).length)) delete copy[name];
   return copy;
 }
 

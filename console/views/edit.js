@@ -51,7 +51,7 @@ function form(draft, change, check) {
    * What was typed for the other kinds of task.
    * @type {Mapping}
    */
-  const aside = { approval: {} };
+  const aside = { approval: {}, ping: {} };
   let kind = 'shell';
   const pick = (/** @type {string} */ other) => {
     aside[kind] = draft.spec[kind];

@@ -48,6 +48,19 @@ class Cluster:
         self.add_flags(member, *flags)
         self.testnet("start", member)
 
+    def pid_of(self, member):
+        return int((self.folder / member / "pid").read_text())
+
+    def worker_token(self, app):
+        return self.ask("POST", "tokens", {"name": app, "role": "worker", "app": app})["token"]
+
+    def rota(self, *words, text=None):
+        """What the command line prints."""
+        environment = os.environ | {"ROTA_URL": self.url, "ROTA_TOKEN": self.token}
+        done = subprocess.run([ROOT / "bin/rota", *words], env=environment, input=text, text=True, capture_output=True)
+        assert done.returncode == 0, f"rota {words}: {done.stdout}{done.stderr}"
+        return done.stdout
+
     def ask(self, method, path, body=None, **query):
         answer = self.session.request(method, f"{self.url}/v1/{path}", json=body, params=query, headers={"If-Match": "*"})
         assert answer.ok, f"{method} {path}: {answer.text[:500]}"

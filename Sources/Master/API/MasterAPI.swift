@@ -1,5 +1,6 @@
 // The whole route table of a master, and what every answer carries.
 
+internal import Compat
 internal import SignIn
 internal import JobList
 internal import Membership
@@ -47,12 +48,11 @@ enum MasterAPI {
     }
 
     static func router(_ master: MasterParts) -> Router {
-        let limiter = RateLimiter(master.api)
         let guarded = routes(master).map(\.namingNumbersAsWritten).map { route in
             guard route.access != .open else { return route }
             var guarded = route
             guarded.answer = { call async throws(Problem) in
-                try limiter.admit(call, route.access)
+                try master.limiter.admit(call, route.access)
                 return try await IdempotencyKeys(master: master).answer(call, by: route.answer)
             }
             return guarded
@@ -72,6 +72,7 @@ enum MasterAPI {
             return response
         }
         router.trustedProxies = master.api.trustedProxies
+        router.foreign = master.compat.answer
         return router
     }
 }

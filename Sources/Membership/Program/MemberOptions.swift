@@ -38,6 +38,11 @@ package struct MemberOptions: Sendable {
                 "The key all members share (rota-master key generate), or another's file keys",
                 from: .files
             ),
+            .repeated(
+                "compat",
+                "NAME",
+                "Also serve xxl-job, xcron, dkron or ping"
+            ),
             .text(
                 "log-level",
                 "LEVEL",
@@ -99,6 +104,14 @@ package struct MemberOptions: Sendable {
         }
         settings.advertise = try invocation.text("advertise").map(Self.advertised)
         settings.tls = try TLSSettings(invocation)
+        for word in invocation.texts("compat").flatMap({ $0.split(separator: ",") }) {
+            guard let name = CompatName(rawValue: String(word.trimmed)) else {
+                throw MemberError(
+                    "--compat is \(String(word).quoted). Write xxl-job, xcron, dkron or ping"
+                )
+            }
+            settings.compat.insert(name)
+        }
         self.settings = settings
         logLevel = invocation.text("log-level").flatMap(DaemonLog.Level.init(word:)) ?? .info
     }

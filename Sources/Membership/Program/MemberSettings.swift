@@ -2,6 +2,12 @@
 
 package import Vocabulary
 
+/// An endpoint that speaks another scheduler's protocol.
+package enum CompatName: String, CaseIterable, Sendable {
+    case xxlJob = "xxl-job"
+    case xcron, dkron, ping
+}
+
 /// The settings that every member has.
 package struct MemberSettings: Sendable {
     package var name: NodeName
@@ -21,6 +27,8 @@ package struct MemberSettings: Sendable {
     package var advertise: String?
     /// `nil`: it serves plain HTTP.
     package var tls: TLSSettings?
+    /// The protocols of other schedulers that it serves.
+    package var compat: Set<CompatName> = []
 
     package init(name: NodeName, dataFolder: String, storeURL: String, keyRing: KeyRing) {
         self.name = name

@@ -86,6 +86,34 @@ package struct AppRegistry: Sendable {
         }
     }
 
+    /// The numbers by which XXL-JOB's scripts name the apps of `tenant`; a number never changes.
+    ///
+    /// An app of `wanted` that has none yet gets the one that it names, or else the least free one.
+    package func numbers(
+        of wanted: [String: Int?],
+        in tenant: String
+    ) async throws(Problem) -> [String: Int] {
+        let key = "executor-groups/\(tenant)"
+        return try await Ledger.retrying { () async throws(Problem) in
+            let former = try await ledger.value(key)
+            var numbers = (former?.object ?? [:]).compactMapValues { $0.integer.map { Int($0) } }
+            let new = wanted.filter { numbers[$0.key] == nil }.sorted {
+                ($0.value ?? .max, $0.key) < ($1.value ?? .max, $1.key)
+            }
+            guard !new.isEmpty else { return numbers }
+            var taken = Set(numbers.values)
+            for (app, number) in new {
+                numbers[app] = ([number ?? 1] + (1...taken.count + 1)).first {
+                    taken.insert($0).inserted
+                }
+            }
+            try await ledger.post(
+                LedgerWrite.replace(key, former, by: .object(numbers.mapValues { .of($0) }))
+            )
+            return numbers
+        }
+    }
+
     /// `jobs` with the executors that may run them; a job is left out if the store does not tell.
     package func completing(_ jobs: [UID: JobDefinition]) async -> [UID: JobDefinition] {
         var (jobs, found) = (jobs, [AppName: [Executor]?]())

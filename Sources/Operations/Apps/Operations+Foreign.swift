@@ -3,62 +3,70 @@
 internal import Documents
 internal import LockLease
 internal import Manifests
-internal import Sealing
 package import Vocabulary
 
 extension Operations {
-    /// Makes or replaces a job together with its pause, and remembers the document that it came as.
+    /// Makes or replaces a job together with its pause, in one commit.
     ///
-    /// Fields of the spec that the client has never written stay as they are.
+    /// - Parameters:
+    ///   - name: The job.
+    ///   - value: Its spec.
+    ///   - fields: Those of a present job's spec that `value` replaces; its others stay. `nil`:
+    ///     there must be no such job.
+    ///   - isPaused: `nil`: as it is.
+    ///   - original: The document that it came as, for ``originals(of:)``.
+    ///   - caller: Who edits it.
+    /// - Returns: The job as it is then.
+    /// - Throws: As ``addJob(_:_:as:_:)``.
     package func adopt(
         _ name: String,
         _ value: Value,
-        isPaused: Bool,
-        original: Value,
-        isNew: Bool = false,
+        replacing fields: Set<String>? = nil,
+        isPaused: Bool? = nil,
+        original: Value? = nil,
         as caller: Caller
-    ) async throws(Problem) -> ObjectRecord {
+    ) async throws(Problem) -> (record: ObjectRecord, job: Job) {
         try caller.demand(.editJob)
         try ObjectName.check(name)
-        return try await rebased(isNew ? .absent : .anything) { () async throws(Problem) in
-            let key = caller.job(name)
-            let present = isNew ? nil : try await editor.current(key)
-            var merged = try await editor.tenant(key.tenant).completing(value, replacing: present)
-            if let present,
-                let written = try await Ledger(store).value(Self.originKey(key))?.texts("fields")
-            {
-                let others = JobDocument.encodeSpec(try Editor.decode(present).spec).object?.filter
-                { !written.contains($0.key) }
-                merged = merged.with(others ?? [:]).with(value.object ?? [:])
-            }
-            let (spec, moment) = (
-                try await editor.spec(merged, tenant: key.tenant), await clock.moment()
-            )
-            var job =
-                present.map { Editor.job($0, replacedBy: spec, at: moment) }
-                ?? Job(spec: spec, pause: isPaused ? Pause(reason: "disabled", since: moment) : nil)
-            if isPaused != (job.pause(at: moment) != nil) {
-                job =
-                    isPaused ? job.paused(reason: "disabled", at: moment) : job.resumed(at: moment)
-            }
-            let origin: Value = [
-                "document": original, "spec": JobDocument.encodeSpec(spec),
-                "fields": .of((value.object ?? [:]).keys.sorted()),
-            ]
-            let edit = Editor.put(
-                job,
-                as: key,
-                expecting: present.map { .version($0.version) } ?? .absent
-            )
-            _ = try await Ledger.retrying { () async throws(Problem) in
-                try await editor.change(
-                    [edit],
+        let key = caller.job(name)
+        return try await Ledger.retrying { () async throws(Problem) in
+            try await rebased(fields == nil ? .absent : .anything) { () async throws(Problem) in
+                let present = fields == nil ? nil : try await editor.current(key)
+                let former = try present.map(Editor.decode).flatMap {
+                    JobDocument.encodeSpec($0.spec).object
+                }
+                let merged = Value.object(
+                    (former ?? [:]).filter { fields?.contains($0.key) == false }
+                ).with(value.object ?? [:])
+                let spec = try await editor.spec(
+                    try await editor.tenant(key.tenant).completing(merged, replacing: present),
+                    tenant: key.tenant
+                )
+                let moment = await clock.moment()
+                var job =
+                    present.map { Editor.job($0, replacedBy: spec, at: moment) } ?? Job(spec: spec)
+                if let isPaused, isPaused != (job.pause(at: moment) != nil) {
+                    job =
+                        isPaused
+                        ? job.paused(reason: "disabled", at: moment) : job.resumed(at: moment)
+                }
+                let origin = original.map {
+                    JSON.bytes(["document": $0, "spec": JobDocument.encodeSpec(spec)])
+                }
+                _ = try await editor.change(
+                    [
+                        Editor.put(
+                            job,
+                            as: key,
+                            expecting: present.map { .version($0.version) } ?? .absent
+                        )
+                    ],
                     as: caller,
                     .once,
-                    posting: [.put(Self.originKey(key), JSON.bytes(origin))]
+                    posting: origin.map { [.put(Self.originKey(key), $0)] } ?? []
                 )
+                return (try await editor.record(key), job)
             }
-            return try await editor.record(key)
         }
     }
 

@@ -26,7 +26,7 @@ package struct Caller: Equatable, Sendable {
     /// What stands as the author of his changes.
     package var name: String { source.name }
 
-    func may(_ permission: Permission) -> Bool {
+    package func may(_ permission: Permission) -> Bool {
         (permission.isOfCluster ? clusterRole : role).map { $0 >= permission.role } ?? false
     }
 

@@ -1,0 +1,61 @@
+// The commands that take over the jobs of other schedulers.
+
+internal import CommandTable
+
+extension RotaTable {
+    static let imports: [Command] = [
+        importing(
+            "systemd",
+            "systemd timers",
+            "A .timer beside its .service, a folder of them, or what systemctl cat prints",
+            "systemctl cat backup.timer backup.service"
+        ),
+        importing(
+            "kubernetes",
+            "Kubernetes CronJobs",
+            "Their YAML or JSON",
+            "kubectl get cronjobs -A -o yaml"
+        ),
+        importing(
+            "dkron",
+            "the jobs of Dkron",
+            "What GET /v1/jobs answers",
+            "curl -s dkron:8080/v1/jobs"
+        ),
+        importing(
+            "cronicle",
+            "the events of Cronicle",
+            "Its export, or what get_schedule answers",
+            "bin/control.sh export"
+        ),
+        importing(
+            "xxl-job",
+            "the jobs of XXL-JOB",
+            "What /jobinfo/pageList and /jobgroup/pageList answer",
+            "cat groups.json jobs.json",
+            more: [.repeated("app", "[GROUP=]APP", "The app of a group's executors, or of all")]
+        ),
+    ]
+
+    private static func importing(
+        _ kind: String,
+        _ what: String,
+        _ file: String,
+        _ source: String,
+        more: [Option] = []
+    ) -> Command {
+        Command(
+            "job import \(kind)",
+            "Take over \(what)",
+            details: "Says of each field where it goes, or why it is left out. If it cannot "
+                + "import a job, it imports the others and exits with 1.",
+            arguments: [Argument("FILE", file, count: .optional, from: .files)],
+            options: [
+                .flag("plan", "Only show what would be imported; asks no cluster"),
+                .text("tz", "ZONE", "The zone of schedules that name none"),
+                .text("prefix", "TEXT", "Begin all names with this, as in old/"), onNode, onTag,
+            ] + more + [confirmed],
+            examples: [Example("\(source) | rota job import \(kind) --plan", "Look first.")]
+        )
+    }
+}

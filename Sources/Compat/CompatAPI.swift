@@ -1,0 +1,80 @@
+// The way into the endpoints that speak other schedulers' protocols.
+
+package import HTTPService
+internal import LockLease
+package import MemberAPI
+package import Membership
+package import Operations
+internal import Vocabulary
+
+/// Serves `/compat/NAME/…` and `/ping/…` at any member; `docs/compat.md` describes them.
+package struct CompatAPI: Sendable {
+    private let member: CompatMember
+    private let endpoints: [CompatName: any Endpoint]
+
+    /// - Parameters:
+    ///   - settings: Which endpoints are switched on, and the member's name.
+    ///   - services: Its store, list and gossip.
+    ///   - operations: What the endpoints ask.
+    ///   - client: For calls to other members.
+    ///   - admit: Refuses a caller who asks too often.
+    package init(
+        _ settings: MemberSettings,
+        _ services: MemberServices,
+        _ operations: Operations,
+        client: MemberClient,
+        admit: @escaping @Sendable (Call) throws(Problem) -> Void = { _ in }
+    ) {
+        let member = CompatMember(
+            name: settings.name,
+            services: services,
+            operations: operations,
+            client: client,
+            authorizer: Authorizer(
+                replica: services.replica,
+                keys: services.keys.keys,
+                store: services.store
+            ),
+            admit: admit
+        )
+        let all: [CompatName: any Endpoint] = [
+            .xxlJob: XXLJobEndpoint(member: member), .xcron: XcronEndpoint(member: member),
+            .dkron: DkronEndpoint(member: member), .ping: PingEndpoint(member: member),
+        ]
+        (self.member, endpoints) = (member, all.filter { settings.compat.contains($0.key) })
+    }
+
+    /// `nil` if the request is for none of these endpoints, be it on or off.
+    package func answer(_ request: HTTPRequest) async -> HTTPResponse? {
+        guard request.path.hasPrefix("/compat/") || request.path.hasPrefix("/ping/") else {
+            return nil
+        }
+        var path = request.path.split(separator: "/")[...]
+        if path.first == "compat" { path.removeFirst() }
+        guard let name = path.popFirst().flatMap({ CompatName(rawValue: String($0)) }) else {
+            let names = CompatName.allCases.map(\.rawValue).joined(separator: ", ")
+            return Problem(.notFound, "There is no such endpoint.", hint: "Write one of \(names)")
+                .response
+        }
+        guard let endpoint = endpoints[name] else {
+            let hint = "Start \(member.name) with --compat \(name.rawValue)"
+            return Problem(.notFound, "This endpoint is off.", hint: hint).response
+        }
+        let key = path.first?.hasPrefix("rota_") == true ? path.popFirst().map(String.init) : nil
+        do throws(Problem) {
+            return try await endpoint.answer(
+                ForeignCall(request: request, path: path.map(PercentCoding.decode), key: key)
+            )
+        } catch { return endpoint.refusal(error) }
+    }
+
+    /// Gives a failed run to each job whose pings have stopped, until it is cancelled.
+    package func watchPings() async {
+        guard endpoints[.ping] != nil else { return }
+        var place: String?
+        // A store that is away is asked again a moment later.
+        while (try? await Task.sleep(for: .milliseconds(place == nil ? 1_000 : 20))) != nil {
+            place = try? await member.operations.findSilentJobs(after: place)
+        }
+    }
+}

@@ -1,0 +1,129 @@
+// What all compatible endpoints have.
+
+internal import Documents
+internal import HTTPService
+internal import LockLease
+internal import Manifests
+internal import MemberAPI
+internal import Membership
+internal import Operations
+internal import Vocabulary
+
+/// One foreign protocol.
+protocol Endpoint: Sendable {
+    func answer(_ call: ForeignCall) async throws(Problem) -> HTTPResponse
+
+    /// `problem` in the form that its clients understand.
+    func refusal(_ problem: Problem) -> HTTPResponse
+}
+
+/// A request to an endpoint.
+struct ForeignCall: Sendable {
+    let request: HTTPRequest
+    /// The client's own path, behind the endpoint's name and the key.
+    let path: [String]
+    /// The token in the address.
+    var key: String?
+
+    func document() throws(Problem) -> Value {
+        do throws(DocumentError) { return try JSON.parse(request.body) } catch {
+            throw Problem(.badRequest, "The body is not JSON: \(error)")
+        }
+    }
+
+    /// Without the key, which must not come back in an answer.
+    var unknown: Problem {
+        let shown = String(path.joined(separator: "/").prefix(100)).plain
+        return Problem(.notFound, "There is no \(request.method) /\(shown) here.")
+    }
+}
+
+/// The member that serves the endpoints.
+struct CompatMember: Sendable {
+    let name: NodeName
+    let services: MemberServices
+    let operations: Operations
+    let client: MemberClient
+    let authorizer: Authorizer
+    let admit: @Sendable (Call) throws(Problem) -> Void
+
+    /// Who makes `call`, by its key or its bearer token; he acts in his token's tenant.
+    func caller(of call: ForeignCall) async throws(Problem) -> Caller {
+        guard let header = call.key.map({ "Bearer " + $0 }) ?? call.request.header("authorization")
+        else {
+            throw Problem(
+                .notSignedIn,
+                "The address has no key.",
+                hint: "Write /compat/NAME/KEY/…, with the key from: rota token create"
+            )
+        }
+        let peer = call.request.peer
+        let principal = try await authorizer.principal(
+            of: HTTPRequest(
+                method: "GET",
+                path: "/",
+                headers: [("authorization", header)],
+                peer: peer
+            )
+        )
+        try admit(
+            Call(request: call.request, principal: principal, tenant: principal.home, captures: [:])
+        )
+        return principal.caller(in: principal.home, from: peer, at: name)
+    }
+
+    /// The same for calls that can see every job of the tenant.
+    func reader(of call: ForeignCall) async throws(Problem) -> Caller {
+        let caller = try await caller(of: call)
+        guard caller.role >= .reader, caller.app == nil else {
+            throw Problem(
+                .notAllowed,
+                "This token is for one app, and the call is about the whole tenant.",
+                hint: "rota token create NAME --role editor"
+            )
+        }
+        return caller
+    }
+
+    /// The newest runs that fit `filter`.
+    func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
+        do throws(StoreError) { return try await services.store.runs(filter) } catch {
+            throw Problem(error)
+        }
+    }
+
+    func runs(of job: UID, limit: Int) async throws(Problem) -> [RunRecord] {
+        var filter = RunFilter()
+        (filter.job, filter.limit) = (job, limit)
+        return try await runs(filter)
+    }
+
+    func openRuns(in tenant: String) async throws(Problem) -> [RunRecord] {
+        var (filter, found) = (RunFilter(), [RunRecord]())
+        (filter.tenant, filter.states, filter.limit) = (tenant, [.open], 1_000)
+        repeat {
+            let page = try await runs(filter)
+            found += page
+            filter.before = page.count == filter.limit ? page.last?.id : nil
+        } while filter.before != nil
+        return found
+    }
+}
+
+extension Problem {
+    /// All of it in one text, for protocols that have no more.
+    var sentence: String {
+        let places = faults.filter { !detail.contains($0.detail) }.map {
+            "\($0.pointer): \($0.detail)"
+        }
+        return ([detail] + places + [hint]).filter { !$0.isEmpty }.joined(separator: " ")
+    }
+}
+
+extension HTTPResponse {
+    static func text(_ text: String, status: Int) -> Self {
+        var response = Self.text(text)
+        response.status = status
+        return response
+    }
+}

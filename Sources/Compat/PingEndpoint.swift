@@ -1,0 +1,93 @@
+// The pings of Healthchecks.
+
+internal import HTTPService
+internal import Manifests
+internal import MemberAPI
+internal import Operations
+internal import Vocabulary
+
+/// `/ping/UUID` and `/ping/KEY/SLUG`, each with `/start`, `/fail`, `/log` or an exit code behind.
+///
+/// - SeeAlso: Healthchecks 4.3, "Pinging API".
+struct PingEndpoint: Endpoint {
+    let member: CompatMember
+
+    private static let notFound = Problem(.notFound, "not found")
+    private static let malformed = Problem(.badRequest, "invalid url format")
+
+    func answer(_ call: ForeignCall) async throws(Problem) -> HTTPResponse {
+        guard ["GET", "HEAD", "POST", "PUT"].contains(call.request.method) else {
+            throw Problem(.method, "method not allowed")
+        }
+        guard let name = call.path.first, call.path.count <= 2 else { throw Self.malformed }
+        let signal = try Self.signal(call.path.dropFirst().first)
+        let id = call.request.parameter("rid")
+        guard let digits = id.map(PingTask.digits) ?? "" else {
+            throw Problem(.badRequest, "invalid uuid format")
+        }
+        let (job, caller, isNew) =
+            try await (call.key == nil ? job(uuid: name, call) : job(slug: name, call))
+        let body = String(decoding: call.request.body.prefix(PingState.textBytes), as: UTF8.self)
+        try await member.operations.ping(job, signal, id: digits, body: body, as: caller)
+        var response = HTTPResponse.text(isNew ? "Created" : "OK", status: isNew ? 201 : 200)
+        response.headers.append(("Ping-Body-Limit", "\(PingState.textBytes)"))
+        return response
+    }
+
+    func refusal(_ problem: Problem) -> HTTPResponse {
+        .text(problem.sentence, status: problem.kind.status)
+    }
+
+    private static func signal(_ word: String?) throws(Problem) -> PingState.Signal {
+        switch word {
+        case nil: return .success
+        case "start": return .start
+        case "log": return .log
+        case "fail": return .failure("it has told of a failure")
+        case let word?:
+            guard let code = UInt8(word) else { throw malformed }
+            return code == 0 ? .success : .failure("it has told of exit code \(code)")
+        }
+    }
+
+    /// Whoever knows the UUID may ping.
+    private func job(
+        uuid: String,
+        _ call: ForeignCall
+    ) async throws(Problem) -> (ObjectRecord, Caller, Bool) {
+        guard let digits = PingTask.digits(of: uuid),
+            let job = try await member.operations.pingedJob(digits)
+        else { throw Self.notFound }
+        return (job, Caller(name: "ping", tenant: job.key.tenant, role: .operator), false)
+    }
+
+    private func job(
+        slug: String,
+        _ call: ForeignCall
+    ) async throws(Problem) -> (ObjectRecord, Caller, Bool) {
+        guard ObjectKey.isValid(name: slug) else { throw Self.malformed }
+        let caller: Caller
+        do { caller = try await member.caller(of: call) } catch {
+            throw error.kind == .notSignedIn ? Self.notFound : error
+        }
+        guard caller.role > .reader else {
+            throw Problem(.notAllowed, "the key needs the role operator")
+        }
+        guard TokenScope.app(caller.app, reaches: slug) else { throw Self.notFound }
+        let key = ObjectKey(tenant: caller.tenant, kind: .job, name: slug)
+        if call.request.parameter("create") == "1",
+            try await member.operations.editor.current(key) == nil
+        {
+            do {
+                return (
+                    try await member.operations.addJob(slug, ["ping": [:]], as: caller).record,
+                    caller, true
+                )
+            } catch { if error.kind != .nameTaken { throw error } }
+        }
+        guard let job = try await member.operations.editor.current(key),
+            case .ping? = (try? JobDocument.decodeBody(job.body))?.spec.task
+        else { throw Self.notFound }
+        return (job, caller, false)
+    }
+}

@@ -1,0 +1,96 @@
+// What XXL-JOB's executors call at their admin.
+
+internal import Gossip
+internal import HTTPClient
+internal import HTTPService
+internal import Manifests
+internal import MemberAPI
+internal import Membership
+internal import Operations
+internal import Vocabulary
+
+/// The registry and callbacks below `/api`; everything else is ``XXLJobForms``.
+///
+/// - SeeAlso: XXL-JOB 2.2 to 3.4, "RESTful API".
+struct XXLJobEndpoint: Endpoint {
+    let member: CompatMember
+
+    func answer(_ call: ForeignCall) async throws(Problem) -> HTTPResponse {
+        guard call.path.first == "api" else {
+            return try await XXLJobForms(member: member).answer(call)
+        }
+        var call = call
+        let token = call.request.header("xxl-job-access-token")
+        call.key = call.key ?? token
+        let caller = try await member.caller(of: call)
+        switch (call.request.method, call.path.dropFirst()) {
+        case ("POST", ["registry"]):
+            try await register(try call.document(), token: token ?? "", caller)
+        case ("POST", ["registryRemove"]):
+            try await register(try call.document(), token: nil, caller)
+        case ("POST", ["callback"]): try await end(try call.document(), caller)
+        case _: throw call.unknown
+        }
+        return Self.reply()
+    }
+
+    func refusal(_ problem: Problem) -> HTTPResponse {
+        .json(["code": 500, "msg": .string(problem.sentence)])
+    }
+
+    /// What was asked for is `content` up to 3.2, and `data` since.
+    static func reply(_ content: Value = .null) -> HTTPResponse {
+        .json(["code": 200, "msg": .null, "content": content, "data": content])
+    }
+
+    private func register(_ body: Value, token: String?, _ caller: Caller) async throws(Problem) {
+        let (app, address) = (body.text("registryKey"), body.text("registryValue"))
+        guard AppName.isValid(app) else { throw .field("registryKey", "write \(AppName.form)") }
+        guard address.hasPrefix("http://") || address.hasPrefix("https://"),
+            address.utf8.count <= 255,
+            address.utf8.allSatisfy({ (0x21...0x7E).contains($0) && !",?#".utf8.contains($0) })
+        else { throw .field("registryValue", "write an address such as http://10.0.0.5:9999/") }
+        guard token?.utf8.count ?? 0 <= 255 else {
+            throw .field("XXL-JOB-ACCESS-TOKEN", "write at most 255 bytes")
+        }
+        try await member.operations.apps.register(address, token: token, of: app, as: caller)
+    }
+
+    /// Hands each end to the node of its run; one that came before, or too late, is done with.
+    private func end(_ body: Value, _ caller: Caller) async throws(Problem) {
+        guard let items = body.array ?? body["callbackList"]?.array else {
+            throw Problem(.badRequest, "The body is no list of callbacks.")
+        }
+        let runs = Dictionary(
+            try await member.openRuns(in: caller.tenant).map { (ExecutorTask.logID(of: $0.id), $0) }
+        ) { $1 }
+        var unreached: NodeName?
+        for item in items {
+            guard let run = item["logId"]?.integer.flatMap({ runs[$0] }) else { continue }
+            // The job may be deleted by now, and its run still open.
+            let job = try await member.operations.editor.current(run.name).flatMap {
+                try? JobDocument.decodeBody($0.body)
+            }
+            try caller.demandWork(of: job?.spec.task.app ?? caller.app ?? "")
+            let outcome: Value = [
+                "succeeded": .bool(item["handleCode"] ?? item["executeResult"]?["code"] == 200),
+                "message": .string(
+                    item["handleMsg"]?.string ?? item.text(at: "executeResult.msg") ?? ""
+                ),
+            ]
+            guard let node = member.services.gossip.members.first(where: { $0.name == run.node }),
+                (try? await member.client.send(
+                    "POST",
+                    "/v1/member/runs/\(run.id)/end",
+                    to: node.httpAddress,
+                    body: outcome,
+                    within: .seconds(2)
+                ))?.status == 200
+            else {
+                unreached = run.node
+                continue
+            }
+        }
+        if let unreached { throw Problem(.nodeDown, "\(unreached) does not answer; call again.") }
+    }
+}

@@ -1,0 +1,158 @@
+// The three calls of xcron.
+
+internal import Documents
+internal import HTTPService
+internal import Imports
+internal import MemberAPI
+internal import Operations
+internal import Platform
+internal import Sealing
+internal import Synchronization
+internal import Vocabulary
+
+/// `createTask`, `deleteTask` and `queryTask`; a task is the job `xcron/ID`.
+///
+/// - SeeAlso: xcron's `README_CN.md`, section 5.
+final class XcronEndpoint: Endpoint {
+    /// A task that ran once can be asked about for so long.
+    private static let keeping = Duration.seconds(7 * 86_400)
+
+    private let member: CompatMember
+    /// When each tenant was last rid of older ones.
+    private let swept = Mutex<[String: MonotonicInstant]>([:])
+
+    init(member: CompatMember) { self.member = member }
+
+    func answer(_ call: ForeignCall) async throws(Problem) -> HTTPResponse {
+        let caller = try await member.reader(of: call)
+        switch (call.request.method, call.path.joined(separator: "/")) {
+        case ("POST", "xcron/createTask"):
+            return Self.reply(["data": ["task_id": .string(try await create(call, caller))]])
+        case ("POST", "xcron/deleteTask"):
+            try await member.operations.removeAdopted(
+                try await task(call, caller).record,
+                as: caller
+            )
+            return Self.reply([:])
+        case (_, "xcron/queryTask"): return Self.reply(["data": try await query(call, caller)])
+        case _: throw call.unknown
+        }
+    }
+
+    /// xcron answers 200 whatever happens; it has no tokens, so those are refused by status too.
+    func refusal(_ problem: Problem) -> HTTPResponse {
+        var response = Self.reply([
+            "code": problem.extra["code"] ?? 1004, "message": .string(problem.sentence),
+        ])
+        if [.notSignedIn, .notAllowed, .rateLimited].contains(problem.kind) {
+            response.status = problem.kind.status
+        }
+        return response
+    }
+
+    private static func reply(_ members: [String: Value]) -> HTTPResponse {
+        var bytes = SecureRandom.bytes(16)
+        (bytes[6], bytes[8]) = (bytes[6] & 0x0F | 0x40, bytes[8] & 0x3F | 0x80)
+        let uuid = bytes.enumerated().map { index, byte in
+            ([4, 6, 8, 10].contains(index) ? "-" : "") + (byte < 16 ? "0" : "")
+                + String(byte, radix: 16)
+        }
+        return .json((["uuid": .string(uuid.joined()), "code": 0] as Value).with(members))
+    }
+
+    private static func wrong(_ code: Int, _ detail: String) -> Problem {
+        Problem(.badRequest, detail, extra: ["code": .of(code)])
+    }
+
+    private static func body(of call: ForeignCall) throws(Problem) -> Value {
+        guard let body = try? call.document(), body.object != nil else {
+            throw wrong(1000, "The body is no JSON mapping.")
+        }
+        return body
+    }
+
+    private func create(_ call: ForeignCall, _ caller: Caller) async throws(Problem) -> String {
+        let body = try Self.body(of: call)
+        guard body["type"] == 1 || body["type"] == 2 else {
+            throw Self.wrong(1020, "type is not 1 or 2.")
+        }
+        // xcron's manual and its code disagree on which type is which, so the format decides.
+        var schedule = body["format"]?.scalar ?? ""
+        if schedule.utf8.count == 10, let seconds = UInt64(schedule) {
+            guard Instant(unixSeconds: Int64(seconds)) > SystemClock.wall else {
+                throw Self.wrong(1002, "format is \(schedule), which is past.")
+            }
+            schedule = "@at \(schedule)"
+        } else if schedule.split(separator: " ").count != 5 {
+            throw Self.wrong(
+                1001,
+                "format is neither ten digits of Unix time nor five fields of a crontab."
+            )
+        }
+        guard let url = body.text(at: "callback.url"), !url.isEmpty else {
+            throw Self.wrong(1003, "callback.url is missing.")
+        }
+        let sent = body["callback"]?["body"].flatMap { $0 == .null ? nil : $0 } ?? [:]
+        let spec: Value = [
+            "schedule": .string(schedule), "timeout": "2s", "overlap": "allow",
+            "retries": ["limit": 2, "backoff": "1s"],
+            "http": [
+                "url": .verbatim(url), "method": "POST",
+                "headers": ["Content-Type": "application/json"],
+                "body": .verbatim(String(decoding: JSON.bytes(sent), as: UTF8.self)),
+            ],
+        ]
+        let id = String(100_000_000_000_000_000 + SecureRandom.seed() % 900_000_000_000_000_000)
+        do {
+            _ = try await member.operations.adopt("xcron/" + id, spec, original: body, as: caller)
+        } catch { throw error.kind == .scheduleInvalid ? Self.wrong(1001, error.sentence) : error }
+        sweep(as: caller)
+        return id
+    }
+
+    private func task(
+        _ call: ForeignCall,
+        _ caller: Caller
+    ) async throws(Problem) -> (record: ObjectRecord, job: Job) {
+        let given = call.request.parameter("task_id")
+        let id = if let given { given } else { try Self.body(of: call).text(at: "task_id") ?? "" }
+        guard UInt64(id) != nil else { throw Problem(.notFound, "task_id is no id of a task.") }
+        return try await member.operations.editor.job("xcron/" + id, tenant: caller.tenant)
+    }
+
+    private func query(_ call: ForeignCall, _ caller: Caller) async throws(Problem) -> Value {
+        let record = try await task(call, caller).record
+        let original = try await member.operations.originals(of: [record.key])[0]?.document ?? [:]
+        return [
+            "task_id": .string(String(record.key.name.trimmingPrefix("xcron/"))),
+            "create_time": .string("\(record.createdAt.unixMilliseconds / 1_000)"),
+            "type": original["type"] ?? 1, "format": .of(original["format"]?.scalar),
+            "callback": original["callback"] ?? [:],
+            "run_count": .of(
+                try await member.runs(of: record.uid, limit: 1_000).count { $0.key.attempt == 1 }
+            ),
+        ]
+    }
+
+    /// Once an hour, and beside the request.
+    private func sweep(as caller: Caller) {
+        let now = SystemClock.monotonic
+        let isDue = swept.withLock { times in
+            if let last = times[caller.tenant], last.duration(to: now) < .seconds(3_600) {
+                return false
+            }
+            times[caller.tenant] = now
+            return true
+        }
+        guard isDue else { return }
+        let bound = SystemClock.wall.advanced(by: .zero - Self.keeping).unixMilliseconds / 1_000
+        Task { [operations = member.operations] in
+            let over = try await operations.jobs(in: caller.tenant) { spec in
+                spec.schedule.flatMap { Int64($0.trimmingPrefix("@at ")) } ?? .max < bound
+            }
+            for (record, _) in over where record.key.name.hasPrefix("xcron/") {
+                try await operations.removeAdopted(record, as: caller)
+            }
+        }
+    }
+}

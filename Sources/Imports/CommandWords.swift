@@ -1,0 +1,53 @@
+// Command lines that no shell has read.
+
+internal import Vocabulary
+
+enum CommandWords {
+    /// The words of `line`, by blanks, quotes and backslashes.
+    static func split(_ line: String) throws(Untranslatable) -> [String] {
+        var (words, word, quote, isEscaped) = ([String](), String?.none, Character?.none, false)
+        for character in line {
+            if exchange(&isEscaped, with: false) {
+                // Within quotes a backslash before anything else is kept.
+                let isKept = quote != nil && !"\\\"'".contains(character)
+                word = (word ?? "") + (isKept ? "\\" : "") + String(character)
+            } else if character == "\\", quote != "'" {
+                isEscaped = true
+            } else if character == quote {
+                quote = nil
+            } else if quote == nil, character == "\"" || character == "'" {
+                (quote, word) = (character, word ?? "")
+            } else if quote == nil, character.isWhitespace {
+                if let done = word.take() { words.append(done) }
+            } else {
+                word = (word ?? "") + String(character)
+            }
+        }
+        guard quote == nil, !isEscaped else { throw Untranslatable("a quote is not closed") }
+        return words + (word.map { [$0] } ?? [])
+    }
+
+    /// `words` as `shell.argv`, which names its program by a whole path.
+    static func argv(_ words: [String]) throws(Untranslatable) -> Value {
+        guard let program = words.first else { throw Untranslatable("it names no program") }
+        return .of(program.hasPrefix("/") ? words : ["/usr/bin/env"] + words)
+    }
+
+    /// Entries such as `LEVEL=3` or `Accept: text/plain`, by name.
+    static func mapping(
+        _ entries: some Sequence<some StringProtocol>,
+        by separator: Character
+    ) throws(Untranslatable) -> [String: String] {
+        var mapping: [String: String] = [:]
+        for entry in entries.map({ String($0) }) where !entry.trimmed.isEmpty {
+            guard let place = entry.firstIndex(of: separator) else {
+                throw Untranslatable(.string(entry), write: "NAME\(separator)VALUE")
+            }
+            let value = entry[place...].dropFirst()
+            mapping[String(entry[..<place].trimmed)] = String(
+                separator == ":" ? value.trimmed : value
+            )
+        }
+        return mapping
+    }
+}

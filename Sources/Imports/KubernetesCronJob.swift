@@ -1,0 +1,108 @@
+// CronJobs of Kubernetes.
+
+internal import Vocabulary
+
+/// The container's command becomes a task on a node, without its image.
+///
+/// - SeeAlso: Kubernetes API reference, batch/v1 CronJob.
+enum KubernetesCronJob {
+    private static let job = "spec.jobTemplate.spec."
+    private static let pod = job + "template.spec."
+    private static let container = pod + "containers.0."
+
+    static func translate(_ source: Value) -> ImportedJob {
+        let space = source.text(at: "metadata.namespace") ?? "default"
+        let title =
+            (space == "default" ? "" : space + "/") + (source.text(at: "metadata.name") ?? "")
+        var it = Translation(source, title: title, name: ImportedJob.name(like: title))
+        guard source["kind"] == "CronJob" else {
+            it.refuse("kind", "this is \(source.text("kind").quoted); only a CronJob is a job")
+            return it.job
+        }
+        it.leave(["apiVersion", "kind"], "it only says that this is a CronJob")
+        it.credit("metadata.name", to: "name")
+        it.credit("metadata.namespace", to: "name")
+        it.take(labels: "metadata.labels")
+        let records = [
+            "uid", "resourceVersion", "generation", "creationTimestamp", "managedFields",
+        ]
+        it.leave(records.map { "metadata." + $0 } + ["status"], Translation.state)
+        it.take("spec.schedule", as: "schedule")
+        it.take("spec.timeZone", as: "time_zone")
+        it.set("overlap", "allow")
+        it.take(
+            "spec.concurrencyPolicy",
+            as: "overlap",
+            from: ["Allow": "allow", "Forbid": "forbid", "Replace": "replace"]
+        )
+        it.take(seconds: "spec.startingDeadlineSeconds", as: "start_deadline")
+        it.pause(if: it["spec.suspend"] == true, by: "spec.suspend")
+        it.leave(
+            ["spec.successfulJobsHistoryLimit", "spec.failedJobsHistoryLimit"],
+            "Rota keeps more runs; keep.runs says how many"
+        )
+        readJob(&it)
+        readContainer(&it)
+        return it.finished()
+    }
+
+    private static func readJob(_ it: inout Translation) {
+        if it[job + "backoffLimit"] == nil { it.set("retries.limit", 6) }
+        it.take(retries: job + "backoffLimit")
+        it.take(seconds: job + "activeDeadlineSeconds", as: "timeout")
+        it.credit(job + "completionMode", to: "shards")
+        it.take(job + "completions", as: "shards") { value throws(Untranslatable) in
+            try value.whole(in: 1...Sharding.limit) == 1 ? .null : value
+        }
+        it.leave([job + "parallelism"], "all parts start at once; a pool limits them")
+        it.credit(pod + "restartPolicy", to: "retries.limit")
+        it.take(seconds: pod + "terminationGracePeriodSeconds", as: "kill_grace")
+        it.take(pod + "nodeSelector", as: "where.tags")
+        it.leave(
+            [pod + "volumes", container + "volumeMounts"],
+            "the node needs these files itself"
+        )
+        for path in [pod + "initContainers", pod + "containers.1"] where it[path] != nil {
+            it.refuse(path, "a job has one task; make a job of each container, with after")
+        }
+    }
+
+    private static func readContainer(_ it: inout Translation) {
+        it.leave([container + "name"], "the job's name is enough")
+        it.leave(
+            [container + "image", container + "imagePullPolicy", pod + "imagePullSecrets"],
+            "the command runs on the node itself, which needs its programs"
+        )
+        it.take(container + "workingDir", as: "shell.directory")
+        it.leave([container + "resources"], "write shell.limits")
+        it.leave([container + "envFrom"], "put these into secrets or shell.environment")
+        var environment: [String: String] = [:]
+        func expanded(_ value: Value?) -> String {
+            environment.reduce(value?.scalar ?? "") { $0.replacing("$(\($1.key))", with: $1.value) }
+        }
+        for (index, entry) in (it[container + "env"]?.array ?? []).enumerated() {
+            if entry["valueFrom"] == nil {
+                environment[entry.text("name")] = expanded(entry["value"])
+                it.credit(container + "env.\(index)", to: "shell.environment")
+            } else {
+                it.leave([container + "env.\(index)"], "put \(entry.text("name")) into secrets")
+            }
+        }
+        if !environment.isEmpty {
+            it.set("shell.environment", .object(environment.mapValues(Value.string)))
+        }
+        guard it[container + "command"] != nil else {
+            return it.refuse(container + "command", "only the image knows what runs; write it here")
+        }
+        let arguments = it[container + "args"]?.array ?? []
+        // An indexed Job tells its pods their index from 0, and Rota its parts from 1.
+        let index = #"JOB_COMPLETION_INDEX=$((${ROTA_SHARD%/*} - 1)) exec "$@""#
+        let prelude = it[job + "completionMode"] == "Indexed" ? ["/bin/sh", "-c", index, "sh"] : []
+        it.credit(container + "args", to: "shell.argv")
+        it.take(container + "command", as: "shell.argv") { command throws(Untranslatable) in
+            try CommandWords.argv(
+                prelude + ((command.array ?? [command]) + arguments).map(expanded)
+            )
+        }
+    }
+}

@@ -1,0 +1,146 @@
+// Reads a foreign job field by field, and keeps the account.
+
+package import Vocabulary
+
+/// Builds an ``ImportedJob``; a field that no rule has touched is named at the end.
+struct Translation {
+    static let unknown = "Rota has nothing like it"
+    static let state = "it is state or history, not a setting"
+    static let alerts = "alerts go by policies: rota policy add"
+
+    private let source: Value
+    private(set) var job: ImportedJob
+
+    init(_ source: Value, title: String, name: String) {
+        (self.source, job) = (source, ImportedJob(title: title, name: name))
+    }
+
+    /// What stands at a path such as `containers.0.image`, unless that is null or empty.
+    subscript(path: String) -> Value? {
+        let found = path.split(separator: ".").reduce(Optional(source)) { value, step in
+            value?[String(step)] ?? UInt16(step).flatMap { value?.array?.dropFirst(Int($0)).first }
+        }
+        return found.flatMap { $0.isBlank ? nil : $0 }
+    }
+
+    /// Sets a field of the spec, such as `shell.directory`.
+    mutating func set(_ target: String, _ value: Value) {
+        job.spec = job.spec.setting(target.split(separator: ".")[...], to: value)
+    }
+
+    /// Records that the field, if it is there, is part of `target`.
+    mutating func credit(_ path: String, to target: String) {
+        if self[path] != nil { job.fields[path] = .taken(target) }
+    }
+
+    /// Takes a field over; where `convert` answers null, Rota's default says the same.
+    mutating func take(
+        _ path: String,
+        as target: String,
+        _ convert: (Value) throws(Untranslatable) -> Value = { $0.scalar.map(Value.string) ?? $0 }
+    ) {
+        guard let value = self[path] else { return }
+        do {
+            let converted = try convert(value)
+            if converted != .null { set(target, converted) }
+            job.fields[path] = .taken(target)
+        } catch { refuse(path, error.reason) }
+    }
+
+    mutating func take(_ path: String, as target: String, from words: [String: Value]) {
+        take(path, as: target) { value throws(Untranslatable) in
+            guard let word = words[value.scalar ?? ""] else {
+                throw Untranslatable(value, write: words.keys.sorted().joined(separator: ", "))
+            }
+            return word
+        }
+    }
+
+    /// Takes a number of seconds; zero is none.
+    mutating func take(seconds path: String, as target: String) {
+        take(path, as: target) { value throws(Untranslatable) in
+            let count = try value.whole(in: 0...366 * 86_400)
+            return count == 0 ? .null : .string(DurationText.format(.seconds(count)))
+        }
+    }
+
+    mutating func take(retries path: String) {
+        take(path, as: "retries.limit") { value throws(Untranslatable) in
+            let count = try value.whole(in: 0...Int(Int32.max))
+            return count == 0 ? .null : .of(min(100, count))
+        }
+    }
+
+    /// Takes a mapping as labels of the form `KEY=VALUE`.
+    mutating func take(labels path: String) {
+        take(path, as: "labels") { value in
+            .of((value.object ?? [:]).map { "\($0)=\($1.scalar ?? "")" }.sorted())
+        }
+    }
+
+    mutating func pause(if isPaused: Bool, by path: String) {
+        job.isPaused = isPaused
+        credit(path, to: "pause")
+    }
+
+    mutating func leave(_ paths: [String], _ reason: String) {
+        for path in paths where self[path] != nil { job.fields[path] = .left(reason) }
+    }
+
+    mutating func refuse(_ path: String, _ reason: String) { job.fields[path] = .refused(reason) }
+
+    /// The job, with every other field named as one that Rota lacks.
+    func finished() -> ImportedJob {
+        var job = job
+        func visit(_ value: Value, _ path: String) {
+            guard !value.isBlank, job.fields[path] == nil else { return }
+            let prefix = path.isEmpty ? "" : path + "."
+            guard path.isEmpty || self.job.fields.keys.contains(where: { $0.hasPrefix(prefix) })
+            else { return job.fields[path] = .left(Self.unknown) }
+            for (name, member) in value.object ?? [:] { visit(member, prefix + name) }
+            for (index, item) in (value.array ?? []).enumerated() {
+                visit(item, "\(prefix)\(index)")
+            }
+        }
+        visit(source, "")
+        return job
+    }
+}
+
+/// Why a value has no equal in Rota.
+struct Untranslatable: Error {
+    let reason: String
+
+    init(_ reason: String) { self.reason = reason }
+
+    init(_ value: Value, write form: String) {
+        let shown = value.scalar.map { String($0.prefix(60)).quoted } ?? value.kindInWords
+        reason = "this is \(shown); write \(form)"
+    }
+}
+
+extension Value {
+    fileprivate var isBlank: Bool { [.null, "", [], [:]].contains(self) }
+
+    /// A text, number or switch as text: forms and exports do not agree on which it is.
+    package var scalar: String? { string ?? integer.map(String.init) ?? bool.map(String.init) }
+
+    var isOn: Bool { ["1", "true", "yes", "on"].contains(scalar?.lowercased()) }
+
+    func whole(in range: ClosedRange<Int>) throws(Untranslatable) -> Int {
+        guard let number = scalar.flatMap({ Int($0) }), range.contains(number) else {
+            throw Untranslatable(self, write: "\(range.lowerBound) to \(range.upperBound)")
+        }
+        return number
+    }
+
+    /// A text for a field that is a template, in which nothing is to be filled in.
+    package static func verbatim(_ text: String) -> Self {
+        .string(text.replacing("{{", with: "{{open}}"))
+    }
+
+    func setting(_ path: ArraySlice<Substring>, to value: Value) -> Value {
+        guard let name = path.first.map(String.init) else { return value }
+        return with([name: (self[name] ?? [:]).setting(path.dropFirst(), to: value)])
+    }
+}

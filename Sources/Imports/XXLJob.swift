@@ -1,0 +1,205 @@
+// Jobs of XXL-JOB.
+
+package import Vocabulary
+
+/// Translates XXL-JOB's jobs, for imports and for its web API.
+///
+/// - SeeAlso: XXL-JOB 2.3 to 3.4, the table `xxl_job_info`.
+package enum XXLJob {
+    /// The fields of a spec that a form of the web API decides.
+    package static let specFields: Set = [
+        "description", "owner", "schedule", "executor", "overlap", "misfire", "retries", "timeout",
+        "shards",
+    ]
+    /// A label of this beginning keeps the number of an imported job's group, for scripts.
+    package static let groupLabel = "xxl-job-group="
+
+    private static let picks: [String: Value] = [
+        "FIRST": "first", "FAILOVER": "first", "LAST": "last", "ROUND": "round", "RANDOM": "round",
+        "LEAST_FREQUENTLY_USED": "round", "LEAST_RECENTLY_USED": "round", "CONSISTENT_HASH": "hash",
+        "BUSYOVER": "idle",
+    ]
+    private static let overlaps: [String: Value] = [
+        "SERIAL_EXECUTION": "queue", "DISCARD_LATER": "forbid", "COVER_EARLY": "replace",
+    ]
+
+    /// The jobs among `rows`; rows of groups, and `apps` by group or `*`, name their apps.
+    static func translate(_ rows: [Value], apps: [String: String]) -> [ImportedJob] {
+        let rows = rows.map(camelCased)
+        let groups = rows.filter { $0["jobGroup"] == nil && $0["executorHandler"] == nil }
+            .compactMap { row in app(in: row).map { (row.text(at: "id") ?? "", $0) } }
+        let apps = Dictionary(groups) { $1 }.merging(apps) { $1 }
+        let sources = rows.filter { $0["jobGroup"] != nil || $0["executorHandler"] != nil }
+        var jobs = sources.map { row in
+            let group = row.text(at: "jobGroup") ?? ""
+            var job = translate(row, app: apps[group] ?? app(in: row) ?? apps["*"])
+            job.spec = job.spec.with(["labels": [.string(groupLabel + group)]])
+            return job
+        }
+        for (parent, row) in sources.enumerated() {
+            let ids = (row.text(at: "childJobId") ?? "").split(separator: ",").map(\.trimmed)
+            let left = ids.filter { id in
+                // A child that is due by itself, or has another parent, would now wait for them.
+                guard let child = sources.firstIndex(where: { $0.text(at: "id") == String(id) }),
+                    jobs[child].spec["after"] == nil,
+                    jobs[child].isPaused || jobs[child].spec["schedule"] == nil
+                else { return true }
+                jobs[child].follow(.string(jobs[parent].name), ignoring: "scheduleConf")
+                return false
+            }
+            guard !ids.isEmpty else { continue }
+            jobs[parent].fields["childJobId"] =
+                left.isEmpty
+                ? .taken("after, of the child")
+                : .left("\(left.joined(separator: ", ")): missing, or started in other ways too")
+        }
+        return jobs
+    }
+
+    /// One job without its children.
+    package static func translate(_ source: Value, app: String?) -> ImportedJob {
+        let (id, handler) = (source.text(at: "id") ?? "", source.text("executorHandler"))
+        let name = [ImportedJob.name(like: handler.lowercased()), id].filter { !$0.isEmpty }
+        var it = Translation(source, title: "\(id) \(handler)", name: name.joined(separator: "-"))
+        it.take("id", as: "executor.id") { id throws(Untranslatable) in
+            .of(try id.whole(in: 1...Int(Int32.max)))
+        }
+        let group = source.text(at: "jobGroup") ?? ""
+        it.set("executor.app", .string(app ?? "group-\(group)"))
+        for path in ["jobGroup", "appname", "appName"] { it.credit(path, to: "executor.app") }
+        if app == nil { it.leave(["jobGroup"], "its app is unknown; write --app \(group)=APPNAME") }
+        it.take("jobDesc", as: "description")
+        it.take("author", as: "owner")
+        it.take("executorHandler", as: "executor.handler")
+        it.take("executorParam", as: "executor.param")
+        readSchedule(&it)
+        it.pause(if: it["triggerStatus"]?.scalar == "0", by: "triggerStatus")
+        it.set("misfire", "skip")
+        it.take(
+            "misfireStrategy",
+            as: "misfire",
+            from: ["DO_NOTHING": "skip", "FIRE_ONCE_NOW": "latest"]
+        )
+        it.set("overlap", "queue")
+        it.take("executorBlockStrategy", as: "overlap", from: overlaps)
+        if it["executorRouteStrategy"] == "SHARDING_BROADCAST" {
+            it.take("executorRouteStrategy", as: "shards") { _ in "executors" }
+        } else {
+            it.take("executorRouteStrategy", as: "executor.pick", from: picks)
+        }
+        it.take(seconds: "executorTimeout", as: "timeout")
+        it.take(retries: "executorFailRetryCount")
+        it.leave(["alarmEmail"], Translation.alerts)
+        it.credit("glueType", to: "executor")
+        if it["glueType"] ?? "BEAN" != "BEAN" {
+            it.refuse("glueType", "Rota sends no code to executors; write a handler or a shell job")
+        } else if handler.isEmpty {
+            it.refuse("executorHandler", "this is missing")
+        }
+        it.leave(["glueSource", "glueRemark", "glueUpdatetime"], "only glue jobs use it")
+        it.leave(
+            ["addTime", "updateTime", "triggerLastTime", "triggerNextTime"],
+            Translation.state
+        )
+        return it.finished()
+    }
+
+    private static func readSchedule(_ it: inout Translation) {
+        it.credit("scheduleType", to: "schedule")
+        let path = it["jobCron"] == nil ? "scheduleConf" : "jobCron"
+        switch it["scheduleType"]?.scalar ?? (it[path] == nil ? "NONE" : "CRON") {
+        case "NONE": it.leave([path], "the job has no schedule")
+        case _ where it[path] == nil: it.refuse(path, "this is missing")
+        case "CRON":
+            it.take(path, as: "schedule") { text throws(Untranslatable) in
+                .string(try schedule(ofQuartz: text.scalar ?? ""))
+            }
+        case "FIX_RATE":
+            it.take(path, as: "schedule") { rate throws(Untranslatable) in
+                .string("@every \(try rate.whole(in: 1...366 * 86_400))s")
+            }
+        case let other:
+            it.refuse("scheduleType", "this is \(other.quoted); write NONE, CRON or FIX_RATE")
+        }
+    }
+
+    /// Quartz counts weekdays from Sunday as 1; their names mean the same here and there.
+    static func schedule(ofQuartz text: String) throws(Untranslatable) -> String {
+        var fields = text.split(separator: " ").map(String.init)
+        guard (6...7).contains(fields.count) else {
+            throw Untranslatable(.string(text), write: "six or seven fields, seconds first")
+        }
+        let names = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"]
+        var (days, former) = ("", Character(","))
+        for character in fields[5].uppercased() == "L" ? "7" : fields[5] {
+            if let day = character.wholeNumberValue, former == "," || former == "-" {
+                guard (1...7).contains(day) else {
+                    throw Untranslatable(.string(fields[5]), write: "weekdays from 1 to 7")
+                }
+                days += names[day - 1]
+            } else {
+                days.append(character)
+            }
+            former = character
+        }
+        // An open step ends with Saturday there, and with Sunday here.
+        fields[5] = days.split(separator: ",").map { entry in
+            let parts = entry.split(separator: "/")
+            let isOpen = parts.count == 2 && names.contains(parts[0].uppercased())
+            return isOpen ? "\(parts[0])-SAT/\(parts[1])" : String(entry)
+        }.joined(separator: ",")
+        return fields.joined(separator: " ")
+    }
+
+    /// A job with an executor task, as the admin lists it; `spec` as the list writes it.
+    package static func document(_ spec: Value, id: Int, group: Int, isPaused: Bool) -> Value {
+        let (task, schedule) = (spec["executor"] ?? [:], spec.text("schedule"))
+        let rate =
+            schedule.hasPrefix("@every ") ? DurationText.parse(String(schedule.dropFirst(7))) : nil
+        let routes = [
+            "last": "LAST", "round": "ROUND", "hash": "CONSISTENT_HASH", "idle": "BUSYOVER",
+        ]
+        return [
+            "id": .of(id), "jobGroup": .of(group), "jobDesc": .string(spec.text("description")),
+            "author": .string(spec.text("owner")), "alarmEmail": "",
+            "scheduleType": schedule.isEmpty ? "NONE" : rate == nil ? "CRON" : "FIX_RATE",
+            "scheduleConf": .string(rate.map { "\($0.components.seconds)" } ?? schedule),
+            "misfireStrategy": spec["misfire"] == "skip" ? "DO_NOTHING" : "FIRE_ONCE_NOW",
+            "executorRouteStrategy": .string(
+                spec["shards"] == nil ? routes[task.text("pick")] ?? "FIRST" : "SHARDING_BROADCAST"
+            ),
+            "executorHandler": .string(task.text("handler")),
+            "executorParam": .string(task.text("param")),
+            "executorBlockStrategy": .string(
+                overlaps.first { $1 == spec["overlap"] ?? "forbid" }?.key ?? "SERIAL_EXECUTION"
+            ),
+            "executorTimeout": .integer(spec.duration("timeout")?.components.seconds ?? 0),
+            "executorFailRetryCount": spec["retries"]?["limit"] ?? spec["retries"] ?? 0,
+            "glueType": "BEAN", "childJobId": "", "triggerStatus": isPaused ? 0 : 1,
+        ]
+    }
+
+    private static func app(in row: Value) -> String? { (row["appname"] ?? row["appName"])?.string }
+
+    /// The database's columns are the API's fields with underscores.
+    private static func camelCased(_ row: Value) -> Value {
+        let members = (row.object ?? [:]).map { name, value in
+            let words = name.split(separator: "_")
+            let rest = words.dropFirst().map { $0.prefix(1).uppercased() + $0.dropFirst() }
+            let field = String(words.first ?? "") + rest.joined()
+            return (field == "childJobid" ? "childJobId" : field, value)
+        }
+        return .object(Dictionary(members) { $1 })
+    }
+}
+
+extension ImportedJob {
+    /// Makes it a job that only `parent` starts; a pause had only switched its schedule off.
+    mutating func follow(_ parent: Value, ignoring path: String) {
+        if spec["schedule"] != nil {
+            fields[path] = .left("it was off; another job starts this one")
+        }
+        spec = .object((spec.object ?? [:]).filter { $0.key != "schedule" }).with(["after": parent])
+        isPaused = false
+    }
+}

@@ -1,0 +1,211 @@
+import Documents
+import Foundation
+import HTTPService
+import Synchronization
+import TestSupport
+import Testing
+import Vocabulary
+
+@Suite(.tags(.integration), .timeLimit(.minutes(3))) struct `A node that speaks other protocols` {
+    /// Stands for an application or an executor: it says yes, and keeps what it was sent.
+    private final class Listener: Sendable {
+        let heard = Mutex<[(path: String, body: Value, token: String?)]>([])
+
+        func serve() throws -> HTTPServer {
+            try HTTPServer(settings: HTTPServerSettings()) { request in
+                let body = (try? JSON.parse(request.body)) ?? .null
+                self.heard.withLock {
+                    $0.append((request.path, body, request.header("xxl-job-access-token")))
+                }
+                return HTTPResponse(status: 200, body: .bytes(Array(#"{"code": 200}"#.utf8)))
+            }
+        }
+
+        func bodies(_ path: String) -> [Value] {
+            heard.withLock { $0.filter { $0.path == path }.map(\.body) }
+        }
+    }
+
+    private func with(
+        _ name: String,
+        _ test: (TestCluster, _ key: String) async throws -> Void
+    ) async throws {
+        let cluster = try await TestCluster(nodes: 1, nodeOptions: ["--compat", name])
+        defer { cluster.end() }
+        try await test(cluster, cluster.read("token").trimmingCharacters(in: .newlines))
+    }
+
+    private func json(
+        _ cluster: TestCluster,
+        _ line: String,
+        _ body: String = ""
+    ) async throws -> Value {
+        try JSON.parse(Array(await cluster.ask(line, body).text.utf8))
+    }
+
+    @Test func `takes, runs, shows and deletes the tasks of xcron`() async throws {
+        try await with("xcron") { cluster, key in
+            let (app, base) = (Listener(), "/compat/xcron/\(key)/xcron")
+            let server = try app.serve()
+            defer { server.stop() }
+            func create(_ format: String, type: Int = 1) async throws -> Value {
+                let callback =
+                    #"{"url": "http://127.0.0.1:\#(server.port)/hook", "body": {"a": "{{job}}"}}"#
+                return try await json(
+                    cluster,
+                    "POST \(base)/createTask",
+                    #"{"type": \#(type), "format": "\#(format)", "callback": \#(callback)}"#
+                )
+            }
+            let id = try #require(
+                await create("\(Int(Date().timeIntervalSince1970) + 5)").text(at: "data.task_id")
+            )
+            await eventually("it is called") { app.bodies("/hook") == [["a": "{{job}}"]] }
+            #expect(
+                try await json(cluster, "GET \(base)/queryTask?task_id=\(id)")["data"]?["run_count"]
+                    == 1
+            )
+            #expect(
+                try await json(cluster, "POST \(base)/deleteTask", #"{"task_id": "\#(id)"}"#)[
+                    "code"
+                ] == 0
+            )
+            #expect(try await json(cluster, "POST \(base)/createTask", "{")["code"] == 1000)
+            for (format, code) in [("123", 1001), ("61 * * * *", 1001), ("1581823751", 1002)] {
+                #expect(try await create(format).count("code") == code)
+            }
+            #expect(try await create("* * * * *", type: 3)["code"] == 1020)
+            #expect(try cluster.items(of: "job list").isEmpty)
+            #expect(try await cluster.ask("POST /compat/xcron/xcron/createTask").status == 401)
+            #expect(
+                try await cluster.ask("GET /compat/dkron/\(key)/v1").text.contains("--compat dkron")
+            )
+            #expect(!cluster.read("n1.log").contains(key))
+        }
+    }
+
+    @Test func `gives Dkron's jobs back as they were sent, with what Rota has changed`()
+        async throws
+    {
+        try await with("dkron") { cluster, key in
+            let jobs = "/compat/dkron/\(key)/v1/jobs"
+            let sent = """
+                {"name": "tidy", "schedule": "@every 90m", "metadata": {"a": "b"},
+                 "processors": {"log": {}}, "executor": "shell",
+                 "executor_config": {"command": "echo  'a b'", "shell": "false"}}
+                """
+            #expect(try await cluster.ask("POST \(jobs)", sent).status == 201)
+            let (document, back) = (
+                try JSON.parse(Array(sent.utf8)), try await json(cluster, "GET \(jobs)/tidy")
+            )
+            #expect(back.with(document.object ?? [:]) == back)
+            try cluster.output(of: "job set tidy schedule=@daily kill_grace=3s")
+            #expect(
+                try await json(cluster, "GET \(jobs)?metadata%5Ba%5D=b").text(at: "0.schedule")
+                    == "@daily"
+            )
+            #expect(try await cluster.ask("POST \(jobs)?runoncreate", sent).status == 201)
+            #expect(try cluster.output(of: "job show tidy -o yaml").contains("kill_grace: 3s"))
+            try await eventually("it has run") {
+                try await json(cluster, "GET \(jobs)/tidy/executions").text(at: "0.output")
+                    == "a b\n"
+            }
+            #expect(try await json(cluster, "POST \(jobs)/tidy/toggle")["disabled"] == true)
+            #expect(
+                try await cluster.ask("POST \(jobs)", #"{"name": "b", "executor": "kafka"}"#).status
+                    == 400
+            )
+            let reader = try cluster.output(of: "token create looker").trimmingCharacters(
+                in: .newlines
+            )
+            try await eventually("a reader may not delete") {
+                try await cluster.ask("DELETE /compat/dkron/\(reader)/v1/jobs/tidy").status == 403
+            }
+            #expect(try await cluster.ask("DELETE \(jobs)/tidy").status == 200)
+            #expect(try await cluster.ask("GET \(jobs)/tidy").status == 404)
+        }
+    }
+
+    @Test func `makes runs of pings, and an incident of their absence`() async throws {
+        try await with("ping") { cluster, key in
+            #expect(try await cluster.ask("GET /ping/\(key)/backup") == (404, "not found"))
+            #expect(try await cluster.ask("GET /ping/\(key)/backup?create=1") == (201, "Created"))
+            #expect(try await cluster.ask("POST /ping/\(key)/backup/3", "disk full") == (200, "OK"))
+            #expect(
+                try await cluster.ask("GET /ping/\(key)/backup/256") == (400, "invalid url format")
+            )
+            try await eventually("both are runs") {
+                try cluster.states(of: "backup") == ["failed", "succeeded"]
+            }
+            try await eventually("its text") {
+                try cluster.output(of: "run logs backup").contains("disk full")
+            }
+            let uuid = UUID().uuidString.lowercased()
+            try cluster.output(
+                of: "apply -f -",
+                input: "{name: beat, spec: {ping: {uuid: \(uuid), period: 1s, grace: 1s}}}"
+            )
+            #expect(try await cluster.ask("HEAD /ping/\(uuid)").status == 200)
+            try await eventually("it is down") {
+                try cluster.states(of: "beat") == ["failed", "succeeded"]
+            }
+            try await eventually("an incident", within: .seconds(60)) {
+                try cluster.output(of: "incident list").contains("beat")
+            }
+        }
+    }
+
+    @Test func `is the admin of XXL-JOB's executors and scripts`() async throws {
+        try await with("xxl-job") { cluster, key in
+            let (executor, base) = (Listener(), "POST /compat/xxl-job/\(key)")
+            let server = try executor.serve()
+            defer { server.stop() }
+            let registry =
+                #"{"registryKey": "Shop", "registryValue": "http://127.0.0.1:\#(server.port)/"}"#
+            #expect(
+                try await json(cluster, "POST /compat/xxl-job/api/registry", registry)["code"]
+                    == 500
+            )
+            #expect(try await json(cluster, "\(base)/api/registry", registry)["code"] == 200)
+            #expect(
+                try await json(cluster, "\(base)/jobgroup/pageList").text(at: "data.0.id") == "1"
+            )
+            let form =
+                "jobGroup=1&executorHandler=demo&scheduleType=CRON&scheduleConf=0+0+1+%3F+*+2"
+            let id = try await json(cluster, "\(base)/jobinfo/add", form).text("content")
+            #expect(
+                try await json(cluster, "\(base)/jobinfo/update", form + "&jobDesc=a+b&id=\(id)")[
+                    "code"
+                ] == 200
+            )
+            let row = try await json(cluster, "\(base)/jobinfo/pageList", "offset=0")["data"]?
+                .items("data").first
+            #expect(
+                row?["scheduleConf"] == "0 0 1 ? * MON" && row?["triggerStatus"] == 0
+                    && row?["jobDesc"] == "a b"
+            )
+            #expect(
+                try await json(cluster, "\(base)/jobinfo/trigger", "id=\(id)&executorParam=x")[
+                    "code"
+                ] == 200
+            )
+            await eventually("it is sent") {
+                executor.bodies("/run").map { $0["executorParams"] } == ["x"]
+            }
+            let log = try #require(executor.bodies("/run").first?.text(at: "logId"))
+            for code in [500, 200] {
+                let end = #"[{"logId": \#(log), "handleCode": \#(code), "handleMsg": "no"}]"#
+                #expect(try await json(cluster, "\(base)/api/callback", end)["code"] == 200)
+            }
+            try await eventually("the first end counts") {
+                try cluster.states(of: "demo-\(id)") == ["failed"]
+            }
+            // Rota's own token never reaches an executor that has not sent it.
+            #expect(executor.heard.withLock { $0.allSatisfy { $0.token == nil } })
+            #expect(
+                try await json(cluster, "\(base)/jobinfo/delete", "ids%5B%5D=\(id)")["code"] == 200
+            )
+            #expect(try cluster.items(of: "job list").isEmpty)
+        }
+    }
+}

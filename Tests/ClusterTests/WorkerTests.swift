@@ -1,0 +1,120 @@
+import Foundation
+import RotaWorker
+import Synchronization
+import TestSupport
+import Testing
+
+@Suite(.tags(.integration), .timeLimit(.minutes(3))) struct `Workers of a cluster` {
+    private func connection(
+        _ cluster: TestCluster,
+        _ nodes: String...
+    ) throws -> (url: String, token: String) {
+        let token = try cluster.output(of: "token create --role worker --app billing")
+        return (nodes.compactMap { cluster.members[$0]?.http }.joined(separator: ","), token)
+    }
+
+    @Test func `in Swift declare jobs, run them, are killed and drained, and outlive a node`()
+        async throws
+    {
+        let cluster = try await TestCluster(nodes: 2, term: "20s")
+        defer { cluster.end() }
+        let mayEnd = Mutex(false)
+        let starts = Mutex(0)
+        let worker = Worker("billing", build: 417) {
+            On("close") { (month: String, run: Run) in
+                run.logger.info("closing \(month)")
+                if run.attempt == 1 { throw Failed("not yet", retry: .seconds(0)) }
+            }.due("@yearly", payload: "November", retries: 1)
+            On("never") { _ in throw Failed("no", retry: .never) }.due("@yearly", retries: 3)
+            On("long") { _ in
+                starts.withLock { $0 += 1 }
+                while !mayEnd.withLock(\.self) { try await pace() }
+            }.due("@yearly")
+        }
+        let (url, token) = try connection(cluster, "n1", "n2")
+        let working = Task {
+            try await worker.run(
+                at: Connection(url: url, token: token),
+                grace: .zero,
+                stoppingOn: []
+            )
+        }
+        defer { working.cancel() }
+        try await eventually("its jobs are there") { try cluster.items(of: "job list").count == 3 }
+        #expect(try cluster.document(of: "job run close --wait")["attempt"] as? Int == 2)
+        try await eventually("its log") {
+            try cluster.output(of: "run logs close").contains("closing November")
+        }
+        #expect(try cluster.rota("job", "run", "never", "--wait").code == 6)
+        #expect(try cluster.states(of: "never") == ["failed"])
+
+        try cluster.output(of: "job run long")
+        await eventually("it has begun") { starts.withLock(\.self) == 1 }
+        let run = try #require(cluster.items(of: "run list --job long").first?["id"] as? String)
+        try cluster.output(of: "kill \(run) --wait --yes")
+        #expect(try cluster.states(of: "long") == ["killed"])
+
+        try cluster.output(of: "job run long")
+        await eventually("it has begun again") { starts.withLock(\.self) == 2 }
+        cluster.crash("n1")
+        try await cluster.start("n1")
+        let host = ProcessInfo.processInfo.hostName
+        try await eventually("it is known") { try cluster.items(of: "worker list").count == 1 }
+        try cluster.output(of: "worker drain \(host)")
+        mayEnd.withLock { $0 = true }
+        try await eventually("it ends") {
+            try cluster.states(of: "long") == ["succeeded", "killed"]
+        }
+        try await eventually("why") {
+            try cluster.output(of: "why long").contains("has no worker of billing")
+        }
+        try cluster.output(of: "worker undrain \(host)")
+        try cluster.output(of: "job run long --wait")
+        #expect(starts.withLock(\.self) == 3)
+    }
+
+    @Test func `in Python run the example, and leave on SIGTERM`() async throws {
+        let cluster = try await TestCluster(nodes: 1)
+        defer { cluster.end() }
+        let root = URL(filePath: #filePath).appending(path: "../../..").standardized.path
+        let (url, token) = try connection(cluster, "n1")
+        let process = Process()
+        process.executableURL = URL(filePath: "/usr/bin/python3")
+        process.arguments = ["-B", root + "/examples/billing.py"]
+        process.environment = [
+            "ROTA_URL": url, "ROTA_TOKEN": token, "PYTHONPATH": root + "/clients/python",
+        ]
+        try process.run()
+        defer { if process.isRunning { kill(process.processIdentifier, SIGKILL) } }
+        try await eventually("its job is there") { try cluster.items(of: "job list").count == 1 }
+        try cluster.output(of: "job run close-month --wait")
+        try await eventually("its log") {
+            try cluster.output(of: "run logs close-month").contains("closing last")
+        }
+        process.terminate()
+        try await requireEventually { !process.isRunning }
+        #expect(process.terminationStatus == 0)
+        #expect(try cluster.items(of: "worker list").isEmpty)
+    }
+
+    @Test func `have a token that does nothing else`() async throws {
+        let cluster = try await TestCluster(nodes: 1)
+        defer { cluster.end() }
+        let token = try connection(cluster).token.trimmingCharacters(in: .newlines)
+        func poll(_ app: String, at member: String = "n1") async throws -> Int {
+            let body = #"{"app": "\#(app)", "worker": "w", "handlers": [], "wait_ms": 0}"#
+            return try await cluster.ask("POST /v1/work:poll", at: member, body, token: token)
+                .status
+        }
+        try await eventually("the token is known") { try await poll("billing") == 200 }
+        #expect(try await poll("shop") == 403)
+        #expect(try await poll("a b") == 422)
+        #expect(try await poll("billing", at: "m1") == 404)
+        for path in ["/v1/jobs", "/v1/runs", "/v1/workers", "/v1/events", "/metrics"] {
+            #expect(
+                try await cluster.ask("GET \(path)", at: "m1", token: token).status == 403,
+                "\(path)"
+            )
+        }
+    }
+}

@@ -1,0 +1,62 @@
+import CronEval
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+@Suite struct `Work that reports by pings` {
+    private var state = PingState(nil)
+
+    @discardableResult
+    private mutating func hear(
+        _ signal: PingState.Signal,
+        _ hours: Int,
+        id: String = "",
+        _ body: String = ""
+    ) -> [String: String]? {
+        defer { state = PingState(state.value) }
+        return state.hear(
+            signal,
+            id: id,
+            body: body,
+            at: Instant(unixSeconds: Int64(hours) * 3_600)
+        )
+    }
+
+    /// By default a ping is due every day, with an hour of grace.
+    private func isDown(_ hours: Double, pausedUntil end: Int64? = nil) -> Bool {
+        let pause = end.map {
+            Pause(reason: "", since: .epoch, until: Instant(unixSeconds: $0 * 3_600))
+        }
+        let job = Job(spec: JobSpec(task: .ping(PingTask())), pause: pause)
+        return state.silence(
+            PingTask(),
+            of: job,
+            zones: ZoneCatalog { _ in nil },
+            at: Instant(unixSeconds: Int64(hours * 3_600))
+        ) != nil
+    }
+
+    @Test mutating func `is down after period and grace, once, and never before its first ping`() {
+        #expect(!isDown(999))
+        hear(.success, 1)
+        #expect(!isDown(26) && isDown(26.1))
+        #expect(!isDown(55, pausedUntil: 30) && isDown(55.1, pausedUntil: 30))
+        hear(.failure("down"), 27)
+        #expect(!isDown(999))
+    }
+
+    @Test mutating func `is down if a start has no end of its own within the grace`() {
+        hear(.start, 1, id: "a")
+        hear(.success, 1, id: "b")
+        #expect(isDown(2.1))
+        hear(.success, 1, id: "a")
+        #expect(!isDown(2.1))
+    }
+
+    @Test mutating func `has one run for a repeated end, with what was logged before it`() {
+        #expect(hear(.log, 1, "half") == nil)
+        #expect(hear(.success, 1, id: "a", "done")?[PingTask.textInput] == "half\ndone\n")
+        #expect(hear(.success, 1, id: "a", "done") == nil)
+    }
+}

@@ -1,0 +1,38 @@
+import Scheduler
+import Testing
+import Vocabulary
+
+@Suite struct `A scheduler with jobs of workers` {
+    private static let app = AppName("billing", in: "t")
+
+    private func node(jobs: [String]) -> Transcript {
+        var node = Transcript.node()
+        var me = Candidate(name: NodeName("node-0"))
+        me.tags = [Self.app.tag: "1"]
+        _ = node.at(0, .members([me]))
+        let task = TaskSpec.worker(WorkerTask(app: "billing", handler: "close"))
+        _ = node.at(1, .put(jobs.map { Transcript.entry($0) { $0.spec.task = task } }))
+        return node
+    }
+
+    private func slots(_ free: Int, _ handler: String = "close") -> SchedulerEvent {
+        .workers([WorkerSlots(app: Self.app, build: 1, handlers: [handler], free: free)])
+    }
+
+    @Test func `claims only when a worker with the handler has a free slot`() {
+        var node = node(jobs: ["job"])
+        #expect(!node.at(10, .deadlineReached).contains("claim"))
+        #expect(!node.at(11, slots(4, "mail")).contains("claim"))
+        #expect(node.at(12, slots(1)).hasPrefix("claim c1: job 1→10 +10"))
+    }
+
+    @Test func `gives no slot to two runs, neither while it claims nor when it has won`() {
+        var node = node(jobs: ["a", "b"])
+        _ = node.at(2, slots(1))
+        _ = node.at(10, .deadlineReached)
+        #expect(node.plan("c1")?.items.count == 1)
+        #expect(!node.at(10.01, slots(1)).contains("claim"))
+        #expect(!node.at(10.02, won: "c1").contains("claim"))
+        #expect(node.at(10.5, slots(1)).contains("claim c2"))
+    }
+}

@@ -1,0 +1,82 @@
+import Testing
+import Vocabulary
+import Workers
+
+@Suite struct `The offers of a node` {
+    private var machine = OfferMachine()
+
+    private mutating func add(_ run: String, build: Int = 0) throws {
+        var task = WorkerTask(app: "billing", handler: "close")
+        task.build = build
+        machine.add(
+            RunID(run),
+            try #require(WorkerNeed(of: .worker(task), in: "acme")),
+            .string(run),
+            at: at(0)
+        )
+    }
+
+    private mutating func step(_ seconds: Double) -> [OfferMachine.Action] {
+        machine.expire(at: at(seconds))
+        return machine.step(at: at(seconds))
+    }
+
+    @Test mutating func `go to those who have the handler, the build and a free slot`() throws {
+        machine.open(try poll("other", free: 9, build: 2, handler: "mail"), as: 1, at: at(0))
+        machine.open(try poll("old", free: 9), as: 2, at: at(0))
+        machine.open(try poll("new", free: 2, build: 2), as: 3, at: at(0))
+        for run in ["A", "B", "C"] { try add(run, build: 2) }
+        #expect(step(0) == [.answer(poll: 3, offers: ["A", "B"])])
+        #expect(step(1) == [.giveBack(RunID("C"))])
+    }
+
+    @Test mutating func `go to another worker after 5 s, and the first is too late`() throws {
+        let first = try poll("a", free: 2)
+        machine.open(first, as: 1, at: at(0))
+        machine.open(try poll("b"), as: 2, at: at(0))
+        try add("R")
+        #expect(step(0) == [.answer(poll: 1, offers: ["R"])])
+        machine.open(first, as: 3, at: at(1))
+        #expect(step(4.9) == [])
+        #expect(step(5) == [.answer(poll: 2, offers: ["R"])])
+        #expect(machine.isTooLate(first.worker, for: RunID("R")))
+    }
+
+    @Test mutating func `end for a worker that leaves, whose poll is answered`() throws {
+        machine.open(try poll("a", build: 0), as: 1, at: at(0))
+        machine.hear(try report("a", "running", leaving: true), at: at(1))
+        machine.open(try poll("a", build: 0), as: 2, at: at(1))
+        #expect(step(1) == [.answer(poll: 1, offers: []), .answer(poll: 2, offers: [])])
+        #expect(machine.builds == [:])
+    }
+
+    @Test mutating func `pass over a drained host, and only that`() throws {
+        machine.drained = ["acme": ["web3"]]
+        machine.open(try poll("web3/1/x", free: 9, build: 9), as: 1, at: at(0))
+        machine.open(try poll("web30/1/x"), as: 2, at: at(0))
+        try add("R")
+        #expect(step(0) == [.answer(poll: 2, offers: ["R"])])
+        #expect(machine.builds == [billing: 1])
+    }
+
+    @Test mutating func `forget a worker that has not polled for 30 s`() throws {
+        machine.open(try poll("a"), as: 1, at: at(0))
+        #expect(step(25) == [.answer(poll: 1, offers: [])])
+        #expect(step(54) == [] && !machine.isIdle)
+        #expect(step(55) == [] && machine.isIdle)
+    }
+
+    @Test func `are told by tags that fit into gossip, the node's own first`() {
+        var tags = AppTags()
+        tags.update(
+            Dictionary(
+                uniqueKeysWithValues: (0..<50).map { (AppName("a\($0)", in: "default"), 1) }
+            ),
+            at: .epoch
+        )
+        let told = tags.gossiped(with: ["zone": "b"])
+        #expect(told.count == 32 && told["zone"] == "b")
+        tags.update([:], at: .epoch)
+        #expect(tags.all["gone.a7"] == "1970-01-01T00:00:00Z" && tags.all["app.a7"] == nil)
+    }
+}

@@ -1,0 +1,71 @@
+import Testing
+import Vocabulary
+import Workers
+
+@Suite struct `The lease of a run in a worker` {
+    private var lease = WorkerLease(app: billing, fence: Fence(42), at: at(0))
+
+    @discardableResult
+    private mutating func hear(_ report: WorkReport, _ seconds: Double = 1) -> WorkerLease.Outcome {
+        lease.hear(report.items[0], from: report.worker, at: at(seconds))
+    }
+
+    @Test mutating func `says go to the first who asks, again if he repeats it, and to no other`()
+        throws
+    {
+        #expect(hear(try report("a", "started")).answer == ["go": true])
+        #expect(hear(try report("a", "started")).answer == ["go": true])
+        #expect(hear(try report("b", "started")).answer == WorkAnswer.refusal)
+        #expect(hear(try report("b", "succeeded")).end == nil)
+    }
+
+    @Test mutating func `refuses another fence, another tenant, and an end without a start`() throws
+    {
+        #expect(hear(try report("a", "started", ["fence": 41])).answer == WorkAnswer.refusal)
+        #expect(hear(try report("a", "started", tenant: "other")).answer == WorkAnswer.refusal)
+        #expect(hear(try report("a", "succeeded")).end == nil)
+        #expect(lease.expiry.state == .returned)
+    }
+
+    @Test mutating func `is lost after 30 s of silence, and takes no end then`() throws {
+        hear(try report("a", "started"), 1)
+        #expect(hear(try report("a", "running"), 30.9).answer == ["go": true])
+        #expect(hear(try report("a", "succeeded"), 61).end == nil)
+        #expect(lease.expiry.state == .lost)
+    }
+
+    @Test mutating func `takes each byte of the log once`() throws {
+        #expect(hear(try report("a", "started", ["text": "é\n"])).output == Array("é\n".utf8))
+        #expect(hear(try report("a", "running", ["text": "é\nb\n"])).output == Array("b\n".utf8))
+        #expect(hear(try report("a", "running", ["at": 3, "text": "b\n"])).output == [])
+    }
+
+    @Test mutating func `passes a kill on, and lets nobody start after it`() throws {
+        var unstarted = self
+        hear(try report("a", "started"))
+        lease.cancel(because: "killed by li", grace: .seconds(2))
+        #expect(
+            hear(try report("a", "running")).answer == [
+                "go": true, "cancel": "killed by li", "grace_ms": 2_000,
+            ]
+        )
+        unstarted.lease.cancel(because: "killed by li", grace: .zero)
+        #expect(unstarted.hear(try report("a", "started")).answer == WorkAnswer.refusal)
+    }
+
+    @Test mutating func `lets a failure choose its retry`() throws {
+        hear(try report("a", "started"))
+        let end = hear(try report("a", "failed", ["why": "no\u{1B}t so", "retry_ms": -1])).end
+        #expect(end?.state == .failed && end?.retry == .milliseconds(-1))
+        #expect(end?.reason.contains("\u{1B}") == false)
+    }
+
+    @Test(
+        arguments: [["state": "done"], ["fence": -1], ["at": "0"], ["run": ""], ["retry_ms": -2]]
+            as [[String: Value]]
+    )
+    func `is never told of a malformed report`(fault: [String: Value]) {
+        let problem = #expect(throws: Problem.self) { try report("a", "failed", fault) }
+        #expect(problem?.faults.first?.pointer == "#/runs/0/" + fault.keys.joined())
+    }
+}

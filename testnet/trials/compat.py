@@ -1,0 +1,160 @@
+"""The compatible endpoints with other people's clients: pyxxl, fastapi-xxljob, dkron, django-dkron and curl."""
+
+import json
+import re
+import subprocess
+import sys
+import time
+from pathlib import Path
+
+import requests
+
+from cluster import ROOT, Cluster, check, eventually, free_port
+
+
+def runs(cluster, job, state, count=1):
+    return eventually(lambda: (found := list(cluster.all("runs", job=job, state=state))) and len(found) >= count and found, 60)
+
+
+def log(cluster, run):
+    return cluster.rota("run", "logs", run["id"])
+
+
+def xxl_job(cluster, processes):
+    for kind, app, member in ("pyxxl", "shop", "m2"), ("pyxxl", "shop", "m2"), ("fastapi", "api", "n1"):
+        admin = f"{cluster.url_of(member)}/compat/xxl-job/{cluster.worker_token(app)}"
+        words = [sys.executable, Path(__file__).with_name("foreign_executors.py"), kind, admin, str(free_port())]
+        with open(cluster.folder / "executors.log", "a") as output:
+            processes.append(subprocess.Popen(words, cwd=cluster.folder, stdout=output, stderr=output))
+    check("three executors have registered", eventually(lambda: len(list(cluster.all("workers"))) == 3, 60))
+    row = {"jobGroup": 2, "executorHandler": "nap", "executorParam": "0", "scheduleType": "NONE", "triggerStatus": 1}
+    rows = [
+        row | {"id": 1, "scheduleType": "CRON", "scheduleConf": "0/2 * * * * ?"},
+        row | {"id": 2},
+        row | {"id": 3, "executorRouteStrategy": "SHARDING_BROADCAST"},
+        row | {"id": 4, "jobGroup": 5, "executorHandler": "greet", "executorParam": "li"},
+        row | {"id": 5, "executorHandler": "missing"},
+    ]
+    cluster.rota("job", "import", "xxl-job", "--app", "2=shop", "--app", "5=api", text=json.dumps({"data": rows}))
+    first = runs(cluster, "nap-1", "succeeded")[0]
+    check("pyxxl runs an imported job by its schedule, with its log", "part 0 of 1" in log(cluster, first))
+
+    script, admin = requests.Session(), f"{cluster.url_of('n1')}/compat/xxl-job"
+
+    def send(path, **form):
+        answer = script.post(f"{admin}/{path}", data=form).json()
+        assert answer.get("code", 200) == 200, answer
+        return answer
+
+    send("login", userName="admin", password=cluster.token)
+    send("jobinfo/stop", id=1)
+    check("a script signs in, and finds its old ids", [r["id"] for r in send("jobinfo/pageList", jobGroup=2)["data"]] == [5, 3, 2, 1])
+    send("jobinfo/trigger", id=2, executorParam="600")
+    run = runs(cluster, "nap-2", "running")[0]
+    eventually(lambda: "part 0" in log(cluster, run))
+    cluster.rota("kill", run["id"], "--wait", "--yes")
+    check("a kill reaches pyxxl", runs(cluster, "nap-2", "killed"))
+    send("jobinfo/trigger", id=3)
+    parts = sorted(re.search(r"part (\d) of 2 at (\d+)", log(cluster, run)).groups() for run in runs(cluster, "nap-3", "succeeded", 2))
+    check("a broadcast has one part at each executor", [p[0] for p in parts] == ["0", "1"] and parts[0][1] != parts[1][1])
+    send("jobinfo/trigger", id=4)
+    check("fastapi-xxljob runs a job", runs(cluster, "greet-4", "succeeded"))
+    send("jobinfo/trigger", id=5)
+    check("an unknown handler fails with the executor's words", "missing" in runs(cluster, "missing-5", "failed")[0]["reason"])
+
+    cluster.testnet("kill", "m2")
+    send("jobinfo/trigger", id=2, executorParam="0")
+    eventually(lambda: "Connection error" in (cluster.folder / "executors.log").read_text())
+    run = runs(cluster, "nap-2", "running")[0]
+    eventually(lambda: "part 0" in log(cluster, run))
+    cluster.testnet("start", "m2")
+    check("a run starts while the admin is gone, and ends when it is back", runs(cluster, "nap-2", "succeeded")[0]["id"] == run["id"])
+
+
+def curl(*words):
+    return subprocess.check_output(["curl", "-sS", "-m", "10", "--retry", "5", *words], text=True)
+
+
+def xcron(cluster):
+    base = f"{cluster.url_of('n1')}/compat/xcron/{cluster.token}/xcron"
+    callback = {"url": f"{cluster.url}/healthz", "body": {"params": [1, 2], "data": "10.10.10", "count": 1}}
+    task = {"type": 1, "format": str(int(time.time()) + 3600), "callback": callback}
+    made = json.loads(curl("-H", "content-type: application/json", "-d", json.dumps(task), f"{base}/createTask"))
+    print(" ", made)
+    is_like = re.fullmatch(r"[0-9a-f-]{36} 0 \d{18}", f"{made['uuid']} {made['code']} {made['data']['task_id']}")
+    check("createTask answers uuid, code and task_id", is_like and len(made) == 3)
+    found = json.loads(curl("-X", "GET", "-d", json.dumps(made["data"]), f"{base}/queryTask"))["data"]
+    check("queryTask answers the task", found.pop("create_time").isdigit() and found == task | made["data"] | {"run_count": 0})
+    gone = json.loads(curl("-d", json.dumps(made["data"]), f"{base}/deleteTask"))
+    check("deleteTask answers uuid and code", gone.pop("uuid") and gone == {"code": 0})
+
+
+def pings(cluster):
+    url = f"{cluster.url}/ping/{cluster.token}/dump"
+    check("curl makes a check, and pings it", [curl(f"{url}/start?create=1"), curl("-d", "40 rows", f"{url}/0")] == ["Created", "OK"])
+    check("the ping is a run with its text", "40 rows" in log(cluster, runs(cluster, "dump", "succeeded")[0]))
+
+
+def django_dkron(cluster, url):
+    import django
+    from django.conf import settings
+    from django.core.management import call_command
+
+    database = {"default": {"ENGINE": "django.db.backends.sqlite3", "NAME": ":memory:"}}
+    apps = ["django.contrib.contenttypes", "django.contrib.auth", "notifications", "dkron"]
+    settings.configure(INSTALLED_APPS=apps, DATABASES=database, DKRON_URL=url, DKRON_PATH="/dkron/")
+    django.setup()
+    call_command("migrate", verbosity=0)
+    from dkron import models, utils
+
+    models.Job.objects.create(name="first", schedule="@every 2s", command="echo first")
+    second = models.Job.objects.create(name="second", schedule="@parent first", command="echo $ROTA_JOB", use_shell=True)
+    check("django-dkron syncs its jobs", list(utils.resync_jobs()) == [("first", "u", None), ("second", "u", None)])
+    check("its child runs after its parent", runs(cluster, "second", "succeeded"))
+    second.delete()
+    check("it deletes what it has dropped", list(utils.resync_jobs()) == [("first", "u", None), ("second", "d", None)])
+
+
+def dkron(cluster, url):
+    # It has the module name of django-dkron, and pins libraries that no longer run.
+    folder = ROOT / ".build/trials/dkron-client"
+    if not folder.exists():
+        subprocess.run([sys.executable, "-m", "pip", "install", "--quiet", "--no-deps", "--target", folder, "dkron==0.0.5"], check=True)
+    sys.path.insert(0, str(folder / "dkron"))
+    from api import Dkron
+
+    client = Dkron([url])
+    job = {"name": "tidy", "schedule": "@manually", "executor": "shell", "executor_config": {"command": "echo tidy"}}
+    check("dkron applies a job, and gets it back", client.apply_job(job).items() >= job.items() and client.get_job("tidy")["id"] == "tidy")
+    client.run_job("tidy")
+    check("it runs it", eventually(lambda: [(e["success"], e["output"]) for e in client.get_executions("tidy")] == [(True, "tidy\n")]))
+    check("it sees members and a leader", len(client.get_members()) == 4 and client.get_leader()["Name"])
+    client.delete_job("tidy")
+    check("it deletes it", "tidy" not in [job["name"] for job in client.get_jobs()])
+
+
+def imports(cluster):
+    files = [path for path in sorted((ROOT / "examples/imports").glob("*/*")) if path.suffix != ".service"]
+    environment = {"ROTA_URL": cluster.url, "ROTA_TOKEN": cluster.token}
+    for path in files * 2:
+        words = [ROOT / "bin/rota", "job", "import", path.parent.name, path, "--prefix", "old/"]
+        done = subprocess.run(words, env=environment, text=True, capture_output=True)
+        assert done.returncode == ("refused:" in done.stdout) and "✓" in done.stdout, done.stdout + done.stderr
+    jobs = list(cluster.all("jobs", q="old/"))
+    check(f"{len(files)} exports give {len(jobs)} jobs; a second import changes none", {job["version"] for job in jobs} == {1})
+
+
+with Cluster(*sys.argv[1:2], nodes=2, masters=2) as cluster:
+    for member in "m1", "m2", "n1":
+        cluster.restart(member, "--compat", "xxl-job,xcron,dkron,ping")
+    processes = []
+    try:
+        xxl_job(cluster, processes)
+    finally:
+        for process in processes:
+            process.kill()
+    xcron(cluster)
+    pings(cluster)
+    for client in django_dkron, dkron:
+        client(cluster, f"{cluster.url_of('n1')}/compat/dkron/{cluster.token}")
+    imports(cluster)

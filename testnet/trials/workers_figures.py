@@ -1,0 +1,68 @@
+"""How soon a job starts in a worker, beside a shell task; and how many offers one node makes in a second."""
+
+import http.client
+import json
+import sys
+import threading
+import time
+from statistics import median
+
+from cluster import ROOT, Cluster, eventually
+
+sys.path.insert(0, str(ROOT / "clients/python"))
+from rota_worker import Worker  # noqa: E402
+
+COUNT = 20_000
+
+
+def lag(cluster):
+    """They are due by turns, a second apart, and note the time as the first thing they do."""
+    worker, moments, stamps = Worker("lag"), [], cluster.folder / "stamps"
+    worker.on("stamp")(lambda run: moments.append(time.time()))
+    threading.Thread(target=worker.run, args=[cluster.url_of("n1"), cluster.worker_token("lag")], daemon=True).start()
+    first = int(time.time()) + 3
+    shell = {"argv": ["/bin/bash", "-c", f"echo $EPOCHREALTIME >>{stamps}"]}
+    tasks = [{"worker": {"app": "lag", "handler": "stamp"}}, {"shell": shell}]
+    cluster.add({f"lag{n}": tasks[n % 2] | {"schedule": f"@at {first + n}"} for n in range(60)})
+    eventually(lambda: stamps.exists() and len(stamps.read_text().split()) == 30, 90)
+    worker.stop()
+    ours, theirs = (median(float(moment) % 1 * 1000 for moment in found) for found in (moments, stamps.read_text().split()))
+    print(f"BENCH worker-start-lag {ours:.1f} {theirs:.1f} ms {theirs / ours:.2f}")
+
+
+def offers(cluster):
+    """Four workers without handlers take whole polls, start them in one report, and end them in the next."""
+    token, offered, ended = cluster.worker_token("many"), [], []
+
+    def work(name):
+        connection = http.client.HTTPConnection(cluster.url_of("n1").removeprefix("http://"))
+
+        def post(verb, **body):
+            text = json.dumps({"app": "many", "worker": name} | body).encode()
+            connection.request("POST", f"/v1/work:{verb}", text, {"Authorization": f"Bearer {token}"})
+            return json.load(connection.getresponse())["runs"]
+
+        while len(ended) < COUNT:
+            runs = post("poll", handlers=["none"], free=1000, wait_ms=1000)
+            offered.extend([time.time()] * len(runs))
+            for state in "started", "succeeded":
+                words = post("report", runs=[{"run": run["run"], "fence": run["fence"], "state": state} for run in runs])
+            ended.extend([time.time()] * sum("taken" in word for word in words.values()))
+
+    due = int(time.time()) + 12
+    cluster.add({f"many{n}": {"schedule": f"@at {due}", "worker": {"app": "many", "handler": "none"}} for n in range(COUNT)})
+    assert time.time() < due, "the jobs came too late"
+    threads = [threading.Thread(target=work, args=[f"w{n}"], daemon=True) for n in range(4)]
+    for thread in threads:
+        thread.start()
+    for thread in threads:
+        thread.join(120)
+    rate = len(offered) / (max(offered) - due)
+    print(f"{len(ended)} of {len(offered)} offers were claimed, started and ended in {max(ended) - due:.1f} s")
+    print(f"BENCH worker-offers {rate:.0f} 10000 offers/s {rate / 10_000:.2f}")
+
+
+with Cluster(*sys.argv[1:2]) as cluster:
+    cluster.restart("n1", "--slots", 10_000)
+    lag(cluster)
+    offers(cluster)
