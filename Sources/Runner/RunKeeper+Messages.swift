@@ -13,11 +13,11 @@ extension RunKeeper {
 
     /// The runs that wait for their messages.
     var messageOrders: [MessageOrder] {
-        runs.values.compactMap { ($0.task as? MessageExecutor)?.waiting }
+        runs.values.compactMap { ($0.task as? MessageRun)?.waiting }
     }
 
     /// The node says what has become of the messages of `run`.
     func settle(_ run: RunID, _ outcome: CallbackOutcome) {
-        (runs[run]?.task as? MessageExecutor)?.settle(outcome)
+        (runs[run]?.task as? MessageRun)?.settle(outcome)
     }
 }

@@ -15,7 +15,7 @@ extension RunKeeper {
         let values = TaskVariables.values(for: order, secrets: secrets)
         switch order.spec.task {
         case .shell(let task):
-            return try ShellExecutor(
+            return try ShellRun(
                 TaskVariables.giving(values, to: task, of: order.spec),
                 for: order,
                 at: host,
@@ -24,7 +24,7 @@ extension RunKeeper {
                 receive: receive
             )
         case .http(let task):
-            return HTTPExecutor(
+            return HTTPRun(
                 task,
                 for: order,
                 values: values,
@@ -35,7 +35,7 @@ extension RunKeeper {
                 receive: receive
             )
         case .message(let task):
-            return MessageExecutor(
+            return MessageRun(
                 task,
                 for: order,
                 values: values,
@@ -55,7 +55,7 @@ extension RunKeeper {
             note("waits for a person: rota run approve \(run), or refuse", in: run)
             return ApprovalWait(loop: loop, receive: receive)
         case .sql(let task):
-            return SQLExecutor(
+            return SQLRun(
                 task,
                 for: order,
                 values: values,

@@ -302,7 +302,7 @@ package actor RunKeeper {
             task.settle(outcome)
             return true
         }
-        let task = runs[run]?.task as? HTTPExecutor
+        let task = runs[run]?.task as? HTTPRun
         return task?.callback(token: token, outcome: outcome) ?? false
     }
 

@@ -216,7 +216,7 @@ extension HTTPRunnerTests {
 private final class HTTPTrial: Sendable {
     let loop = EventLoop(name: "trial")
     let order: RunOrder
-    let runner: HTTPExecutor
+    let runner: HTTPRun
     private let log: EventLog
 
     init(
@@ -229,7 +229,7 @@ private final class HTTPTrial: Sendable {
         self.order = order
         let log = EventLog()
         self.log = log
-        runner = HTTPExecutor(
+        runner = HTTPRun(
             task,
             for: order,
             values: TaskVariables.values(for: order, secrets: secrets),

@@ -6,7 +6,7 @@ internal import Synchronization
 internal import Vocabulary
 
 /// A command under way in a session of its own, and in a cgroup of its own where there are any.
-final class ShellExecutor: RunningTask {
+final class ShellRun: RunningTask {
     private let child: ChildProcess
     private let cgroup: CgroupFolder?
     private let cgroups: CgroupRoot?

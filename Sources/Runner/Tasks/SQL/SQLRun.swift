@@ -10,7 +10,7 @@ internal import Vocabulary
 ///
 /// TERM cancels it, and what it did is rolled back; KILL gives it up, whether or not the driver has
 /// noticed: its thread may hang until the driver lets it go, but nobody waits for that.
-final class SQLExecutor: RunningTask, SQLWatch {
+final class SQLRun: RunningTask, SQLWatch {
     private struct State {
         var canceller: Canceller?
         var isEnding = false
@@ -176,7 +176,7 @@ final class SQLExecutor: RunningTask, SQLWatch {
 
 // MARK: What its thread says
 
-extension SQLExecutor {
+extension SQLRun {
     func check() throws(SQLFailure) {
         if state.withLock({ $0.isEnding }) { throw SQLFailure("it was ended before it was done") }
     }

@@ -16,9 +16,9 @@ package struct MessageOrder: Equatable, Sendable {
 }
 
 /// Keeps its run open until the node says what has become of its messages.
-final class MessageExecutor: RunningTask {
+final class MessageRun: RunningTask {
     private struct State {
-        var query: SQLExecutor?
+        var query: SQLRun?
         var order: MessageOrder?
         var isOver = false
     }
@@ -53,7 +53,7 @@ final class MessageExecutor: RunningTask {
             loop.call(post)
             return
         }
-        let query = SQLExecutor(
+        let query = SQLRun(
             statement,
             for: order,
             values: values,

@@ -21,7 +21,7 @@ extension HTTPClient: HTTPSending {}
 ///
 /// TERM cancels it; KILL gives it up, whether or not the client has noticed. Of work elsewhere TERM
 /// tells the server that does it, if that has said where to.
-final class HTTPExecutor: RunningTask {
+final class HTTPRun: RunningTask {
     private struct State {
         var request: Task<Void, Never>?
         var status: Int?
@@ -150,7 +150,7 @@ final class HTTPExecutor: RunningTask {
 
 // MARK: The request
 
-extension HTTPExecutor {
+extension HTTPRun {
     /// Makes one request after the other; answers how the task ended, or `nil` if it goes on.
     private func perform(_ first: HTTPPlan) async -> RunMachine.Ending? {
         var plan = first
@@ -259,7 +259,7 @@ extension HTTPExecutor {
 
 // MARK: The end
 
-extension HTTPExecutor {
+extension HTTPRun {
     private func ending(by outcome: CallbackOutcome) -> RunMachine.Ending {
         let tail = outcome.message.isEmpty ? "" : ": \(outcome.message)"
         return .judged(
