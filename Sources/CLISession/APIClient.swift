@@ -81,12 +81,14 @@ package final class APIClient: Sendable {
         return (object, revision ?? object["rev"]?.string)
     }
 
-    /// Text or another body as it is.
+    /// Text or another body as it is; `type` is a media type that is preferred to JSON.
     package func text(
         _ path: String,
-        _ query: [(String, String)] = []
+        _ query: [(String, String)] = [],
+        preferring type: String? = nil
     ) async throws(Failure) -> [UInt8] {
-        try await request("GET", path, query).body
+        let headers = type.map { [(name: "Accept", value: "\($0), application/json;q=0.9")] } ?? []
+        return try await request("GET", path, query, headers: headers).body
     }
 
     /// A feed, handed over as it comes; `nil` if it was cut, or ended by `deadline`, and may be
@@ -195,7 +197,9 @@ package final class APIClient: Sendable {
         _ timeout: Duration?
     ) throws(Failure) -> APICall {
         var headers = headers
-        headers.append(("Accept", "application/json, application/problem+json, */*;q=0.5"))
+        if !headers.contains(where: { $0.name == "Accept" }) {
+            headers.append(("Accept", "application/json, application/problem+json, */*;q=0.5"))
+        }
         headers.append(("User-Agent", "rota/\(rotaVersion)"))
         if let token = try settings.token.get() {
             headers.append(("Authorization", "Bearer \(token)"))

@@ -6,6 +6,8 @@ package import Vocabulary
 extension LogPage {
     /// How much of a log is read at once by who goes through all of it.
     package static let readingBytes = 65_536
+    /// The same for who takes stretches as they are.
+    package static let copyingBytes = 1 << 20
 }
 
 extension LogLine {

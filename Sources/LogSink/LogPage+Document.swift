@@ -10,6 +10,7 @@ package import Vocabulary
 extension LogPage {
     /// The page as a document; text that is no UTF-8 goes as hexadecimal digits.
     package var value: Value {
+        let lines = lines
         let last = lines.last.flatMap { offset, line in
             line.isOpen && offset + Int64(line.size) == end ? line : nil
         }
@@ -88,6 +89,8 @@ extension LogPage {
                 ?? value["x"]?.string.flatMap(bytes(ofHexadecimal:))
         else { return nil }
         let last = value["z"]?.integer.flatMap { UInt8(exactly: $0) }
+        // A newline within a line would move all that follows.
+        guard !text.contains(LogLine.newline), last != LogLine.newline else { return nil }
         let line = LogLine(
             stream: stream,
             at: Instant(unixMilliseconds: time),

@@ -11,10 +11,17 @@ extension LogPage {
         guard isSound else { return nil }
         var pieces: [(start: Int64, batch: LogBatch)] = []
         var reached: Int64 = 0
-        for (offset, line) in lines {
-            if offset > reached || pieces.isEmpty { pieces.append((offset, LogBatch())) }
-            pieces[pieces.count - 1].batch.append(line)
-            reached = offset + Int64(line.size)
+        for stretch in stretches {
+            if stretch.offset > reached || pieces.isEmpty {
+                pieces.append((stretch.offset, LogBatch()))
+            }
+            pieces[pieces.count - 1].batch.append(
+                stretch.text,
+                in: stretch.text.indices,
+                from: stretch.stream,
+                at: stretch.at
+            )
+            reached = stretch.end
         }
         return pieces
     }
@@ -23,12 +30,10 @@ extension LogPage {
     /// one that can be reckoned with.
     var isSound: Bool {
         var reached: Int64 = 0
-        for (offset, line) in lines {
-            guard offset >= reached, offset <= Self.lastOffset else { return false }
-            // A newline within a line would move all that follows.
-            guard !line.text.contains(LogLine.newline) else { return false }
-            guard Self.times.contains(line.at.unixMilliseconds) else { return false }
-            reached = offset + Int64(line.size)
+        for stretch in stretches {
+            guard stretch.offset >= reached, stretch.offset <= Self.lastOffset else { return false }
+            guard Self.times.contains(stretch.at.unixMilliseconds) else { return false }
+            reached = stretch.end
         }
         guard 0 <= missing.lowerBound, missing.isEmpty || missing.upperBound <= end else {
             return false

@@ -12,14 +12,14 @@ struct LogPageBuilder {
     private let missing: Range<Int64>
     private let isComplete: Bool
     private var size = 0
-    private var lines: [(offset: Int64, line: LogLine)] = []
+    private var stretches: [LogPage.Stretch] = []
     private var next: Int64
 
     init(from offset: Int64, limit: Int, end: Int64, missing: Range<Int64>, isComplete: Bool) {
         let wanted = min(max(0, offset), end)
         start = missing.contains(wanted) ? missing.upperBound : wanted
         next = start
-        self.limit = limit
+        self.limit = max(0, limit)
         self.end = end
         self.missing = missing
         self.isComplete = isComplete
@@ -27,24 +27,37 @@ struct LogPageBuilder {
 
     /// Takes the lines of `chunk` that are wanted; answers whether there is room for more.
     mutating func add(_ chunk: LogChunk) -> Bool {
-        let batch = chunk.batch
+        let text = chunk.batch.text
         var place = 0
-        for stretch in batch.stretches {
-            let end = place + stretch.size
-            // What lies before the page is not even looked at line by line.
-            if chunk.start + Int64(end) <= start { place = end }
-            while place < end {
-                let range = place..<batch.endOfLine(in: place..<end)
-                place = range.upperBound
-                guard chunk.start + Int64(place) > start else { continue }
-                // A chunk may have grown since its row was read.
-                guard chunk.start + Int64(place) <= self.end else { return false }
-                guard lines.isEmpty || size + range.count <= limit else { return false }
-                let offset = chunk.start + Int64(range.lowerBound)
-                lines.append((offset, batch.line(in: range, of: stretch)))
-                size += range.count
-                next = chunk.start + Int64(place)
+        for stretch in chunk.batch.stretches {
+            let range = place..<place + stretch.size
+            place = range.upperBound
+            guard chunk.start + Int64(place) > start else { continue }
+            let before = range.prefix(Int(max(0, start - chunk.start - Int64(range.lowerBound))))
+            let first =
+                text.lastIndex(of: LogLine.newline, in: before).map { $0 + 1 } ?? range.lowerBound
+            // The first line is taken whatever its size.
+            let least = size == 0 ? chunk.batch.endOfLine(in: first..<place) - first : 0
+            // A chunk may have grown since its row was read.
+            let room = min(max(least, limit - size), Int(max(0, end - chunk.start - Int64(first))))
+            let last =
+                room >= place - first
+                ? place
+                : text.lastIndex(of: LogLine.newline, in: first..<first + room).map { $0 + 1 }
+                    ?? first
+            if last > first {
+                stretches.append(
+                    .init(
+                        offset: chunk.start + Int64(first),
+                        stream: stretch.stream,
+                        at: stretch.at,
+                        text: Array(text[first..<last])
+                    )
+                )
+                size += last - first
+                next = chunk.start + Int64(last)
             }
+            guard last == place else { return false }
         }
         return size < limit
     }
@@ -53,7 +66,7 @@ struct LogPageBuilder {
         // Right before what is missing there is nothing to wait for: reading goes on behind it.
         let next = missing.contains(next) ? missing.upperBound : next
         return LogPage(
-            lines: lines,
+            stretches: stretches,
             next: next,
             end: end,
             isComplete: isComplete,

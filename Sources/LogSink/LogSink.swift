@@ -155,39 +155,6 @@ package struct LogLine: Equatable, Sendable {
     package var printed: [UInt8] { isOpen ? text : text + [Self.newline] }
 }
 
-/// A stretch of a log.
-package struct LogPage: Equatable, Sendable {
-    /// Lines with the offset each starts at.
-    package let lines: [(offset: Int64, line: LogLine)]
-    /// Where to read on.
-    package let next: Int64
-    /// The offset after everything printed so far.
-    package let end: Int64
-    package let isComplete: Bool
-    /// Bytes in the middle that the limit dropped: `[from, until)`; empty if none.
-    package let missing: Range<Int64>
-
-    package init(
-        lines: [(offset: Int64, line: LogLine)],
-        next: Int64,
-        end: Int64,
-        isComplete: Bool,
-        missing: Range<Int64>
-    ) {
-        self.lines = lines
-        self.next = next
-        self.end = end
-        self.isComplete = isComplete
-        self.missing = missing
-    }
-
-    package static func == (lhs: Self, rhs: Self) -> Bool {
-        lhs.next == rhs.next && lhs.end == rhs.end && lhs.isComplete == rhs.isComplete
-            && lhs.missing == rhs.missing
-            && lhs.lines.elementsEqual(rhs.lines) { $0.offset == $1.offset && $0.line == $1.line }
-    }
-}
-
 /// Which logs stay.
 package struct LogRetention: Equatable, Sendable {
     /// Logs closed longer ago than this go, also where their job would keep them longer.

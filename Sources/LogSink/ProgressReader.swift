@@ -116,9 +116,12 @@ package struct ProgressReader: Equatable, Sendable {
         for stretch in batch.stretches {
             let end = start + stretch.size
             while start < end, stretch.stream != .note {
-                let newline = text.firstIndex(of: LogLine.newline, in: start..<end)
-                if text[start] == colon, start + 1 < end, text[start + 1] == colon {
-                    body(Array(text[start..<(newline ?? end)]))
+                // Lines without a colon are passed over in one search.
+                guard let place = text.firstIndex(of: colon, in: start..<end) else { break }
+                let newline = text.firstIndex(of: LogLine.newline, in: place..<end)
+                let isFirst = place == start || text[place - 1] == LogLine.newline
+                if isFirst, place + 1 < end, text[place + 1] == colon {
+                    body(Array(text[place..<(newline ?? end)]))
                 }
                 start = newline.map { $0 + 1 } ?? end
             }

@@ -102,12 +102,33 @@ final class LogWriter: Sendable {
         }
     }
 
+    /// Whether it prints the task's bytes as they are, and so need not look at each line.
+    var takesStretches: Bool {
+        form == .output && !isSeen && !session.invocation.flag("timestamps")
+            && !session.invocation.flag("lines")
+    }
+
+    func take(_ page: LogAnswer) {
+        var values: [Value] = []
+        for (value, bytes) in page.parts {
+            guard !bytes.isEmpty else {
+                values.append(value)
+                continue
+            }
+            take(values: exchange(&values, with: []))
+            session.world.terminal.write(Array(bytes), to: .output)
+            state.withLock { $0.isLineOpen = bytes.last != 0x0A }
+        }
+        take(values: values)
+    }
+
     /// Takes lines of `application/x-ndjson`, and prints what comes of them together; what is none
     /// of the API's is passed over.
-    func take(_ lines: [[UInt8]]) {
+    func take(_ lines: [[UInt8]]) { take(values: lines.compactMap(Wire.value)) }
+
+    private func take(values: [Value]) {
         var texts: [[UInt8]] = []
-        for line in lines {
-            guard let value = Wire.value(line), value.object != nil else { continue }
+        for value in values where value.object != nil {
             if value["o"] == nil, !texts.isEmpty {
                 // What is said of the log comes behind the lines before it.
                 print(texts)
@@ -163,11 +184,6 @@ final class LogWriter: Sendable {
             }
             return nil
         }
-    }
-
-    /// Forgets the last foot, so that a page without one is noticed.
-    func expectFoot() {
-        state.withLock { $0.foot = nil }
     }
 
     /// How many lines are held back.

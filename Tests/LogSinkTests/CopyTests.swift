@@ -45,7 +45,8 @@ import Vocabulary
         #expect(page([(4, "a"), (5, "b")], next: 7, end: 7).pieces == nil)
         #expect(page([(9, "a"), (4, "b")], next: 12, end: 12).pieces == nil)
         #expect(page([(-1, "a")], next: 1, end: 1).pieces == nil)
-        #expect(page([(0, "a\nb")], next: 4, end: 4).pieces == nil)
+        let line: Value = ["o": 0, "t": 0, "s": "out", "l": "a\nb"]
+        #expect(LogPage(["lines": [line], "next": 4, "end": 4, "complete": false]) == nil)
         #expect(page([(0, "abc")], next: 2, end: 9).pieces == nil)
         #expect(page([(0, "abc")], next: 9, end: 4).pieces == nil)
         #expect(page([], next: .max, end: .max).pieces == nil)

@@ -38,6 +38,31 @@ import Vocabulary
         try await sink.close(run)
     }
 
+    @Test func `stretches are the printed bytes behind a line that counts them`() async throws {
+        let lines: [(LogStream, [UInt8])] = [
+            (.out, [0x61]), (.out, [0x62]), (.note, [0x63]), (.err, [0x64]),
+        ]
+        try await print(lines.map { LogLine(stream: $0, at: .epoch, text: $1) })
+        let time = #""t":"1970-01-01T00:00:00Z""#
+        #expect(
+            try await text(.stretches) == """
+                {"n":4,"o":0,"s":"out",\(time)}
+                a
+                b
+                {"l":"c","o":4,"s":"note",\(time)}
+                {"n":2,"o":6,"s":"err",\(time)}
+                d
+                {"complete":true,"end":8,"next":8}
+
+                """
+        )
+        #expect(
+            try await text(.stretches, streams: .err, limit: 4).hasPrefix(
+                #"{"complete":true,"end":8,"next":4}"#
+            )
+        )
+    }
+
     @Test func `one stream comes without the other and without notes`() async throws {
         try await print(
             (0..<10_000).map { number in

@@ -60,6 +60,24 @@ import Vocabulary
         )
     }
 
+    @Test func `stretches are printed as they are, and one that is cut is not taken for the end`()
+        async
+    {
+        let body = """
+            {"o":0,"s":"out","n":9}
+            {"n":1}
+            x{"o":9,"s":"note","l":""}
+            {"o":10,"s":"note","l":"killed"}
+            {"next":17,"end":17}
+
+            """
+        let whole = FakeWorld(answer: { _ in Canned.json(body) })
+        #expect(await whole.rota("run", "logs", id) == .done)
+        #expect(whole.output == "{\"n\":1}\nx\n-- killed\n")
+        let cut = FakeWorld(answer: { _ in Canned.json(String(body.prefix(28))) })
+        #expect(await cut.rota("run", "logs", id) == .unreachable)
+    }
+
     @Test func `the time for waiting ends a stream that stays open`() async {
         let none = Trouble(calls: 0..<0) { () throws(APITransportError) in throw .cut("never") }
         let fake = following(none, run: "running", chunks: [[Self.line(0, "one"), "HANG"]])

@@ -38,7 +38,7 @@ extension Race {
         let bytes = 80_000_000
         try await with(nodes: 1, slots: 4) { cluster in
             var first: [Double] = []
-            var all = 0.0
+            var whole: [Double] = []
             for (name, command) in [
                 ("short", "\(tools)/ticker 1 0"), ("long", "\(tools)/printer \(bytes)"),
             ] {
@@ -52,7 +52,7 @@ extension Race {
                     let reading = try await reader(of: record.id, in: cluster).read()
                     let seen = reading.chunks.first.map { begin.duration(to: $0.at).inSeconds }
                     times.append((seen ?? .nan) * 1_000)
-                    all = begin.duration(to: SystemClock.monotonic).inSeconds
+                    whole.append(begin.duration(to: SystemClock.monotonic).inSeconds)
                     guard name == "short" || reading.byteCount == bytes else {
                         let seen = reading.byteCount
                         throw RaceFailure("\(seen) bytes of \(bytes): \(reading.complaint)")
@@ -60,7 +60,12 @@ extension Race {
                 }
                 first.append(Samples(times).median)
             }
-            say("# a million lines: \(rounded(all)) s, \(rounded(Double(bytes) / 1e6 / all)) MB/s")
+            rate(
+                "log-print",
+                Double(bytes) / 1e6 / Samples(Array(whole.suffix(5))).median,
+                200,
+                "MB/s"
+            )
             bench("log-first-line", first[1], first[0], "ms")
         }
     }

@@ -17,13 +17,20 @@ package enum LogFormat: Sendable {
     case lines
     /// The same objects as server-sent events, with the offset as `id`.
     case events
+    /// As `lines`, but lines that the task printed together have one object, which says `"n":size`
+    /// in place of `"l"` and is followed by so many bytes. `limit` counts both streams.
+    case stretches
+
+    private static let stretchesType = "application/vnd.rota.log"
 
     /// The form that an `Accept` header asks for; plain text for whoever has no wish.
     package init(accept: String?) {
         let accept = accept ?? ""
         self =
             accept.contains("text/event-stream")
-            ? .events : accept.contains("json") ? .lines : .plain
+            ? .events
+            : accept.contains(Self.stretchesType)
+                ? .stretches : accept.contains("json") ? .lines : .plain
     }
 
     package var contentType: String {
@@ -31,6 +38,7 @@ package enum LogFormat: Sendable {
         case .plain: "text/plain; charset=utf-8"
         case .lines: "application/x-ndjson"
         case .events: "text/event-stream"
+        case .stretches: Self.stretchesType
         }
     }
 }
@@ -103,7 +111,7 @@ package actor LogBody: HTTPBodyStream {
             guard rest > 0 else { return end() }
             let page = try await page()
             let start = offset
-            let bytes = encode(page, from: start)
+            let bytes = format == .stretches ? copy(page) : encode(page, from: start)
             last = page
             if !bytes.isEmpty { return bytes }
             if rest == 0 { return end() }
@@ -128,6 +136,9 @@ package actor LogBody: HTTPBodyStream {
     }
 
     private func page() async throws(LogError) -> LogPage {
+        if format == .stretches {
+            return try await reader.read(run, from: offset, limit: min(rest, LogPage.copyingBytes))
+        }
         // Of a page that is looked through for some lines, the others do not count.
         let limit = streams == .both ? min(rest, LogPage.readingBytes) : LogPage.readingBytes
         return try await reader.read(run, from: offset, limit: limit)
@@ -136,6 +147,30 @@ package actor LogBody: HTTPBodyStream {
     private func isQuiet() async -> Bool {
         guard let page = try? await reader.read(run, from: offset, limit: 1) else { return false }
         return page.end == offset && !page.isComplete
+    }
+
+    /// The stretches of `page` that are wanted; goes on behind them.
+    private func copy(_ page: LogPage) -> [UInt8] {
+        var bytes: [UInt8] = []
+        bytes.reserveCapacity(page.stretches.reduce(0) { $0 + $1.text.count + 100 })
+        for stretch in page.stretches {
+            rest = max(0, rest - stretch.text.count)
+            guard streams.includes(stretch.stream) else { continue }
+            if stretch.stream == .note {
+                for (offset, line) in stretch.lines {
+                    bytes += JSON.bytes(value(offset, line)) + [0x0A]
+                }
+            } else {
+                bytes += JSON.bytes([
+                    "o": .integer(stretch.offset), "t": .of(stretch.at),
+                    "s": .string(stretch.stream.rawValue), "n": .of(stretch.text.count),
+                ])
+                bytes.append(LogLine.newline)
+                bytes += stretch.text
+            }
+        }
+        offset = page.next
+        return bytes
     }
 
     /// The lines of `page` that are wanted, as many as there is room for; goes on behind them.
@@ -158,7 +193,7 @@ package actor LogBody: HTTPBodyStream {
             case .plain:
                 bytes += line.text
                 if !line.isOpen { bytes.append(LogLine.newline) }
-            case .lines:
+            case .lines, .stretches:
                 bytes += JSON.bytes(value(offset, line))
                 bytes.append(LogLine.newline)
             case .events:
@@ -203,7 +238,7 @@ package actor LogBody: HTTPBodyStream {
         }
         switch format {
         case .plain: return nil
-        case .lines: return JSON.bytes(.object(members)) + [0x0A]
+        case .lines, .stretches: return JSON.bytes(.object(members)) + [0x0A]
         case .events:
             return Array("event: end\nid: \(offset)\ndata: ".utf8) + JSON.bytes(.object(members))
                 + [0x0A, 0x0A]

@@ -56,15 +56,22 @@ struct RemoteLog: LogReader {
         limit: Int,
         patience: Duration
     ) async throws(LogError) -> LogPage {
-        let query = "log?offset=\(offset)&limit=\(min(limit, 65_536))"
-        let value: Value
+        // A node of release 0.1.0 passes over `packed`, and answers a document.
+        let query =
+            "log?offset=\(offset)&limit=\(min(limit, LogPage.readingBytes))"
+            + "&packed=\(min(limit, LogPage.copyingBytes))"
+        let answer: HTTPAnswer
         do throws(LogError) {
-            value = try await self.value(of: run, query, patience)
+            answer = try await self.answer(of: run, query, patience)
         } catch .noSuchLog(let run) {
             guard await isAwaited() else { throw .noSuchLog(run) }
             return LogPage(lines: [], next: 0, end: 0, isComplete: false, missing: 0..<0)
         }
-        guard let page = LogPage(value), Self.isAnswer(page, from: offset) else {
+        let isPacked = answer.headers.contains { $0.value == LogPage.packedType }
+        let page =
+            isPacked
+            ? LogPage(packed: answer.body) : (try? JSON.parse(answer.body)).flatMap(LogPage.init)
+        guard let page, Self.isAnswer(page, from: offset) else {
             throw .unavailable("\(address) answered no page of a log")
         }
         return page
@@ -137,12 +144,24 @@ struct RemoteLog: LogReader {
         _ query: String,
         _ patience: Duration
     ) async throws(LogError) -> Value {
-        let answer = try await ask(run, query, patience)
-        guard answer.status != 404 else { throw .noSuchLog(run) }
-        guard answer.status == 200, let value = try? JSON.parse(answer.body) else {
-            throw .unavailable("\(address) answered HTTP \(answer.status)")
+        let body = try await answer(of: run, query, patience).body
+        guard let value = try? JSON.parse(body) else {
+            throw .unavailable("\(address) answered no JSON")
         }
         return value
+    }
+
+    private func answer(
+        of run: RunID,
+        _ query: String,
+        _ patience: Duration
+    ) async throws(LogError) -> HTTPAnswer {
+        let answer = try await ask(run, query, patience)
+        guard answer.status != 404 else { throw .noSuchLog(run) }
+        guard answer.status == 200 else {
+            throw .unavailable("\(address) answered HTTP \(answer.status)")
+        }
+        return answer
     }
 
     private func ask(

@@ -134,6 +134,8 @@ struct NodeAPI: Sendable {
     }
 
     /// One page of a log; with `wait`, once there is more than `offset` or the log is complete.
+    ///
+    /// `packed` takes the place of `limit`, and asks for the form that release 0.1.0 lacks.
     private func log(_ call: Call, _ logs: any LogReader) async throws(Problem) -> HTTPResponse {
         let run = RunID(call.capture("id"))
         let offset = Int64(try call.number("offset", default: 0, in: 0...Int.max))
@@ -143,8 +145,15 @@ struct NodeAPI: Sendable {
         if wait > 0 {
             await logs.wait(for: run, beyond: offset, timeout: .milliseconds(wait))
         }
+        let packed = try call.number("packed", default: -1, in: 0...LogPage.copyingBytes)
         do throws(LogError) {
-            return .json(try await logs.read(run, from: offset, limit: limit).value)
+            let page = try await logs.read(run, from: offset, limit: packed < 0 ? limit : packed)
+            guard packed >= 0 else { return .json(page.value) }
+            return HTTPResponse(
+                status: 200,
+                headers: [("Content-Type", LogPage.packedType)],
+                body: .bytes(page.packed)
+            )
         } catch {
             throw Problem(error)
         }

@@ -1,0 +1,62 @@
+// A page of a log on the wire, at the cost of a copy rather than of a document for each line.
+
+internal import Documents
+internal import Platform
+internal import Vocabulary
+
+/// One line of JSON says where the log stands and what each stretch is; all their text follows it.
+extension LogPage {
+    package static let packedType = "application/vnd.rota.log-page"
+
+    package var packed: [UInt8] {
+        let heads = stretches.map { stretch -> Value in
+            [
+                .integer(stretch.offset), .string(stretch.stream.rawValue),
+                .integer(stretch.at.unixMilliseconds), .of(stretch.text.count),
+            ]
+        }
+        var bytes = JSON.bytes([
+            "stretches": .array(heads), "next": .integer(next), "end": .integer(end),
+            "complete": .bool(isComplete), "from": .integer(missing.lowerBound),
+            "until": .integer(missing.upperBound),
+        ])
+        bytes.reserveCapacity(stretches.reduce(bytes.count + 1) { $0 + $1.text.count })
+        bytes.append(LogLine.newline)
+        for stretch in stretches { bytes += stretch.text }
+        return bytes
+    }
+
+    /// Reads what ``packed`` wrote, or `nil` for anything else, and for a page that no log has.
+    package init?(packed bytes: [UInt8]) {
+        guard let newline = bytes.firstIndex(of: LogLine.newline, in: bytes.indices),
+            let head = try? JSON.parse(Array(bytes[..<newline]), limit: newline),
+            let next = head["next"]?.integer, let end = head["end"]?.integer,
+            let from = head["from"]?.integer, let until = head["until"]?.integer, from <= until
+        else { return nil }
+        var (stretches, place) = ([Stretch](), newline + 1)
+        for item in head.items("stretches") {
+            guard let fields = item.array, fields.count == 4, let offset = fields[0].integer,
+                let stream = fields[1].string.flatMap(LogStream.init), let time = fields[2].integer,
+                let size = fields[3].integer.map({ Int($0) }), size > 0, size <= bytes.count - place
+            else { return nil }
+            let text = Array(bytes[place..<place + size])
+            stretches.append(
+                Stretch(
+                    offset: offset,
+                    stream: stream,
+                    at: Instant(unixMilliseconds: time),
+                    text: text
+                )
+            )
+            place += size
+        }
+        self.init(
+            stretches: stretches,
+            next: next,
+            end: end,
+            isComplete: head["complete"] == true,
+            missing: from..<until
+        )
+        guard isSound, place == bytes.count else { return nil }
+    }
+}

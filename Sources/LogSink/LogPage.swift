@@ -1,0 +1,73 @@
+// A part of a log, as readers get it.
+
+internal import Platform
+package import Vocabulary
+
+/// Consecutive lines of a log, and where the log stands.
+package struct LogPage: Equatable, Sendable {
+    /// Lines that came from one stream at one time, as the bytes that were printed.
+    package struct Stretch: Equatable, Sendable {
+        package let offset: Int64
+        package let stream: LogStream
+        package let at: Instant
+        /// Only the last line may lack its newline.
+        package let text: [UInt8]
+
+        package var end: Int64 { offset + Int64(text.count) }
+
+        /// Its lines, with the offset each starts at.
+        package var lines: [(offset: Int64, line: LogLine)] {
+            var (lines, place) = ([(offset: Int64, line: LogLine)](), 0)
+            while place < text.count {
+                let newline = text.firstIndex(of: LogLine.newline, in: place..<text.count)
+                let bytes = Array(text[place..<(newline ?? text.count)])
+                let line = LogLine(stream: stream, at: at, text: bytes, isOpen: newline == nil)
+                lines.append((offset &+ Int64(place), line))
+                place += line.size
+            }
+            return lines
+        }
+    }
+
+    package let stretches: [Stretch]
+    /// Where to read on.
+    package let next: Int64
+    /// The offset after everything printed so far.
+    package let end: Int64
+    package let isComplete: Bool
+    /// Bytes in the middle that the limit dropped: `[from, until)`; empty if none.
+    package let missing: Range<Int64>
+
+    /// Lines with the offset each starts at.
+    ///
+    /// - Complexity: An array for each line, at each call.
+    package var lines: [(offset: Int64, line: LogLine)] { stretches.flatMap(\.lines) }
+
+    /// Pages are equal if their lines are, however these are grouped.
+    package static func == (lhs: Self, rhs: Self) -> Bool {
+        lhs.next == rhs.next && lhs.end == rhs.end && lhs.isComplete == rhs.isComplete
+            && lhs.missing == rhs.missing
+            && lhs.lines.elementsEqual(rhs.lines) { $0.offset == $1.offset && $0.line == $1.line }
+    }
+}
+
+extension LogPage {
+    /// A page of lines, none of which has a newline within it.
+    package init(
+        lines: [(offset: Int64, line: LogLine)],
+        next: Int64,
+        end: Int64,
+        isComplete: Bool,
+        missing: Range<Int64>
+    ) {
+        self.init(
+            stretches: lines.map {
+                Stretch(offset: $0, stream: $1.stream, at: $1.at, text: $1.printed)
+            },
+            next: next,
+            end: end,
+            isComplete: isComplete,
+            missing: missing
+        )
+    }
+}

@@ -1,0 +1,30 @@
+// One page of a log, as a member has answered it.
+
+internal import CLISession
+internal import Platform
+internal import Vocabulary
+
+/// Objects, one a line; one that has a size in `n` is followed by so many printed bytes.
+struct LogAnswer: Sendable {
+    private(set) var parts: [(value: Value, bytes: ArraySlice<UInt8>)] = []
+
+    init(_ body: [UInt8]) {
+        var place = 0
+        while place < body.count {
+            let end = body.firstIndex(of: 0x0A, in: place..<body.count) ?? body.count
+            let value = Wire.value(Array(body[place..<end])) ?? .null
+            let (start, size) = (min(end + 1, body.count), value.count("n") ?? 0)
+            guard (0...body.count - start).contains(size) else { return }
+            parts.append((value, body[start..<start + size]))
+            place = start + size
+        }
+    }
+
+    /// Where to read on, and where the log ends; `nil` if the answer was cut.
+    var foot: (next: Int64, end: Int64)? {
+        guard let last = parts.last(where: { $0.value["next"] != nil })?.value,
+            let next = last["next"]?.integer, let end = last["end"]?.integer
+        else { return nil }
+        return (next, end)
+    }
+}
