@@ -270,12 +270,17 @@ extension RotaTable {
             options: [
                 .repeated("job", "JOB", "Only this job's runs", from: .names(of: "job")),
                 .repeated("state", "STATE", "Only runs in this state", from: .choices(runStates)),
+                .flag("failed", "The same as --state failed,timed-out,lost"),
                 .repeated("node", "NODE", "Only runs on this node", from: .names(of: "node")),
+                .duration("since", "DURATION", "Only runs due within this time before now"),
                 .text("from", "TIME", "Only runs due from this time or date on"),
                 .text("to", "TIME", "Only runs due up to this time, or before this date"), limit,
             ],
             examples: [
-                Example("rota run list --state failed -n 5", "The last five failures."),
+                Example(
+                    "rota run list --failed --since 1d",
+                    "What has gone wrong since yesterday."
+                ),
                 Example("rota run list --state failed,lost --job etl", "Filters add up."),
                 Example("rota run list --state waiting", "Starts that nobody has begun yet."),
             ]

@@ -14,7 +14,6 @@ package struct JobSummary: Sendable {
     package let description: String
     package let labels: [String]
     package let pool: String?
-    package let hasParts: Bool
     package let calendars: [String]
     /// The nodes that it is bound to.
     package let nodes: [NodeName]
@@ -29,7 +28,6 @@ package struct JobSummary: Sendable {
         labels = job?.spec.labels.map { $0.lowercased() } ?? []
         calendars = job?.spec.rules.calendar?.names ?? []
         pool = job?.spec.flow.pool
-        hasParts = job?.spec.flow.shards != nil
         nodes = job?.spec.selector.nodes ?? []
     }
 }

@@ -22,9 +22,12 @@ package actor UpcomingJobs {
     private var unreadable: [String: Set<String>] = [:]
     /// By tenant and name.
     private var summaries: [String: [String: JobSummary]] = [:]
+    /// The names of each tenant's jobs that have parts.
+    private var divided: [String: Set<String>] = [:]
     private var cursor: FeedCursor?
     private var isListed = false
     private var isReading = false
+    private var isCompleting = false
     /// How often time zones have got other rules.
     private var renewals = 0
 
@@ -68,6 +71,35 @@ package actor UpcomingJobs {
             )
         }
         return summaries.filter { isWanted($0.key) }.map(\.value)
+    }
+
+    /// The jobs of `tenant` that have parts, as far as the index comes within a second.
+    ///
+    /// If that is not all, the index is completed in the background.
+    package func divided(
+        of tenant: String,
+        at now: Instant
+    ) async -> (jobs: [String: JobSummary], isComplete: Bool) {
+        let isComplete = isCompleting ? false : await advance(at: now, for: .seconds(1))
+        if !isComplete, !exchange(&isCompleting, with: true) {
+            Task {
+                // Between two slices other askers have their turn.
+                while await !advance(at: now, for: .milliseconds(200)), cursor != nil {
+                    try? await Task.sleep(for: .milliseconds(10))
+                }
+                isCompleting = false
+            }
+        }
+        let jobs = (divided[tenant] ?? []).compactMap { summaries[tenant]?[$0] }
+        return (Dictionary(uniqueKeysWithValues: jobs.map { ($0.key.name, $0) }), isComplete)
+    }
+
+    private func advance(at now: Instant, for time: Duration) async -> Bool {
+        await update(
+            renewing: { _ in false },
+            at: now,
+            until: SystemClock.monotonic.advanced(by: time)
+        )
     }
 
     /// One asker at a time brings the index up to date; answers whether it is.
@@ -120,7 +152,7 @@ package actor UpcomingJobs {
             } catch {
                 // The copy was mended, restored or is too far ahead: read it anew.
                 self.cursor = nil
-                (tables, unreadable, summaries) = ([:], [:], [:])
+                (tables, unreadable, summaries, divided) = ([:], [:], [:], [:])
                 isListed = false
                 return false
             }
@@ -152,6 +184,11 @@ package actor UpcomingJobs {
             return
         }
         unreadable[record.key.tenant]?.remove(record.key.name)
+        if job.spec.flow.shards == nil {
+            divided[record.key.tenant]?.remove(record.key.name)
+        } else {
+            divided[record.key.tenant, default: []].insert(record.key.name)
+        }
         let known = renewals
         let schedule = await schedules.schedule(of: record, job)
         // Meanwhile the rules may have become others.
@@ -173,6 +210,7 @@ package actor UpcomingJobs {
         if record.key.kind == .job {
             tables[record.key.tenant]?.remove(record.key.name)
             summaries[record.key.tenant]?[record.key.name] = nil
+            divided[record.key.tenant]?.remove(record.key.name)
             unreadable[record.key.tenant]?.remove(record.key.name)
         } else {
             tables[record.key.tenant]?.doubtCalendars()

@@ -12,7 +12,8 @@ enum RunReading {
         guard !given.texts("state").contains(WaitingStarts.word) else {
             return try await WaitingStarts.list(session)
         }
-        let states = given.texts("state").joined(separator: ",")
+        let troubles = given.flag("failed") ? RunState.troubles.map(\.rawValue).sorted() : []
+        let states = (given.texts("state") + troubles).joined(separator: ",")
         var trimming: Set<String> = []
         var found = try await Filters(given, [("job", "job"), ("node", "node")]).items(
             at: "/v1/runs",
@@ -50,6 +51,14 @@ enum RunReading {
     /// The stretch of time in which the runs were due.
     private static func stretch(_ session: Session) throws(Failure) -> [(String, String)] {
         var query: [(String, String)] = []
+        if let age = session.invocation.duration("since") {
+            guard !session.invocation.flag("from") else {
+                throw .usage("--since and --from exclude each other. Give one of them")
+            }
+            query.append(
+                ("from", max(.epoch, session.times.now.advanced(by: .zero - age)).description)
+            )
+        }
         for name in ["from", "to"] {
             let bound = try ScheduleQuestions.bound(name, session.times, session)
             if let bound { query.append((name, bound.description)) }

@@ -259,6 +259,16 @@ import Vocabulary
         try expectGolden(fake.transcript, named: "kill.txt")
     }
 
+    @Test func `--failed and --since stand for states and a time`() async {
+        let fake = FakeWorld(answer: { _ in Canned.json(Canned.list([])) })
+        #expect(await fake.rota(line: "run list --failed --since 1d") == .done)
+        let url = fake.state.withLock { $0.calls.first?.url }
+        #expect(
+            url?.contains("state=failed%2Clost%2Ctimed-out&from=2026-11-19T12%3A00%3A00Z") == true
+        )
+        #expect(await fake.rota(line: "run list --since 1d --from 2026-01-01") == .usage)
+    }
+
     @Test func `runs are listed and shown`() async throws {
         let fake = script([
             "GET /v1/runs?": [

@@ -14,7 +14,7 @@ extension SQLiteLeaseStore {
             let file = try file()
             let jobs = try file.rows(
                 Self.lastFailure,
-                [.text(last), .text(tenant), .integer(Self.jobsAtOnce)]
+                [.text(last), .integer(Self.jobsAtOnce), .text(tenant)]
             ) { (uid: $0.text(0), failure: $0.optionalText(1)) }
             for id in jobs.compactMap(\.failure) {
                 if let run = try file.storedRun(RunID(id)) { found.append(run.record) }
@@ -26,14 +26,21 @@ extension SQLiteLeaseStore {
         return found.sorted { $0.id > $1.id }
     }
 
-    /// Jobs by uid, each with its newest ended run if that failed; one step in `run_closed` a job.
-    private static let lastFailure: String = {
-        let states = RunState.troubles.map { "'\($0.rawValue)'" }.sorted().joined(separator: ",")
-        return """
-            SELECT uid, (
-                SELECT CASE WHEN state IN (\(states)) THEN id END FROM run
-                WHERE run.uid=cursor.uid AND state<>'open' ORDER BY id DESC LIMIT 1)
-            FROM cursor WHERE uid>? AND tenant=? AND deleted_at IS NULL ORDER BY uid LIMIT ?
-            """
-    }()
+    /// The jobs that have any run in trouble, by uid, each with its newest ended run if that is one
+    /// and the job is the tenant's; three steps in indexes for each of them, and none for others.
+    private static let lastFailure = """
+        WITH RECURSIVE troubled(job, number) AS (
+            SELECT ?1, 0
+            UNION ALL
+            SELECT (
+                SELECT uid FROM run INDEXED BY run_job_trouble
+                WHERE \(StoreSchema.isTrouble) AND uid>job ORDER BY uid LIMIT 1), number + 1
+            FROM troubled WHERE job IS NOT NULL AND number<?2)
+        SELECT job, (
+            SELECT (
+                SELECT CASE WHEN \(StoreSchema.isTrouble) THEN id END FROM run
+                WHERE uid=job AND state<>'open' ORDER BY id DESC LIMIT 1)
+            FROM cursor WHERE uid=job AND tenant=?3 AND deleted_at IS NULL)
+        FROM troubled WHERE number>0 AND job IS NOT NULL ORDER BY number
+        """
 }

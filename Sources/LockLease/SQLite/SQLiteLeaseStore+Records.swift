@@ -9,7 +9,7 @@ extension SQLiteLeaseStore {
     }
 
     package func runs(_ filter: RunFilter) throws(StoreError) -> [RunRecord] {
-        var conditions = ["1"]
+        var conditions: [String] = []
         var values: [SQLValue] = []
         func require(_ condition: String, _ value: SQLValue?) {
             guard let value else { return }
@@ -28,15 +28,30 @@ extension SQLiteLeaseStore {
             conditions.append("state IN (\(marks))")
             values += filter.states.map { .text($0.rawValue) }
         }
-        // The index of open runs is far shorter than all records.
-        if filter.states == [.open], filter.job == nil {
-            conditions.append("id IN (SELECT id FROM run WHERE state='open')")
+        let (file, limit) = (try file(), bounded(filter.limit))
+        let found = try file.read { () throws(StoreError) in
+            try Self.indexes(for: filter).map { index, part throws(StoreError) in
+                try file.storedRuns(
+                    by: index,
+                    where: (conditions + [part]).joined(separator: " AND ")
+                        + " ORDER BY id DESC LIMIT ?",
+                    values + [.integer(limit)]
+                )
+            }
         }
-        let condition = conditions.joined(separator: " AND ")
-        return try file().storedRuns(
-            where: "\(condition) ORDER BY id DESC LIMIT ?",
-            values + [.integer(bounded(filter.limit))]
-        ).map(\.record)
+        return Array(found.joined().map(\.record).sorted { $0.id > $1.id }.prefix(limit))
+    }
+
+    /// The indexes that hold all runs of `filter` and few others, each with its own condition.
+    private static func indexes(for filter: RunFilter) -> [(name: String?, condition: String)] {
+        let open = (name: Optional("run_open"), condition: "state='open'")
+        if filter.states == [.open] { return [open] }
+        if !filter.states.isEmpty, filter.states.isSubset(of: RunState.troubles) {
+            return [(filter.job == nil ? "run_trouble" : "run_job_trouble", StoreSchema.isTrouble)]
+        }
+        // SQLite would sort all of a job's runs; a stretch of instants it finds well by itself.
+        guard filter.job != nil, filter.from == nil else { return [(nil, "1")] }
+        return [open, ("run_closed", "state<>'open'")]
     }
 
     package func recentRuns(of jobs: [UID], count: Int) throws(StoreError) -> RecentRuns {

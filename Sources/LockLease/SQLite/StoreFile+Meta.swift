@@ -136,11 +136,13 @@ extension StoreFile {
 
     /// Runs of one query, all of which must make sense.
     func storedRuns(
+        by index: String? = nil,
         where condition: String,
         _ values: [SQLValue]
     ) throws(StoreError) -> [StoredRun] {
-        try all(
-            rows("SELECT \(StoredRun.columns) FROM run WHERE \(condition)", values) {
+        let table = index.map { "run INDEXED BY \($0)" } ?? "run"
+        return try all(
+            rows("SELECT \(StoredRun.columns) FROM \(table) WHERE \(condition)", values) {
                 StoredRun(row: $0)
             },
             what: "a run"

@@ -20,14 +20,20 @@ enum StoreSchema {
 
     /// What a file may lack that an older release has made, and which that one does not mind.
     ///
-    /// Closed runs by job: upkeep finds those that go without reading those that stay.
+    /// Closed runs by job: upkeep finds those that go without reading those that stay. Runs in
+    /// trouble, by time and by job: they are few, and are looked for most.
     static let additions = """
         CREATE INDEX IF NOT EXISTS run_closed ON run(uid, id, finished_at, state)
             WHERE state<>'open';
+        CREATE INDEX IF NOT EXISTS run_trouble ON run(id) WHERE \(isTrouble);
+        CREATE INDEX IF NOT EXISTS run_job_trouble ON run(uid, id) WHERE \(isTrouble);
         CREATE TABLE IF NOT EXISTS ledger(key TEXT PRIMARY KEY, value BLOB NOT NULL)
             STRICT, WITHOUT ROWID;
         \(events)
         """
+
+    /// SQLite uses a partial index only for a query that has its condition word for word.
+    static let isTrouble = "state IN ('failed','lost','timed-out')"
 
     /// What each commit has made of runs.
     ///

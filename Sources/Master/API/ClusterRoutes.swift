@@ -105,7 +105,8 @@ struct ClusterRoutes: Sendable {
         var open = RunFilter()
         open.tenant = call.tenant
         let running = try await master.openRuns(open)
-        let failures = try await failures(in: call.tenant)
+        let divided = await master.upcoming.divided(of: call.tenant, at: master.clock.now)
+        let failures = try await failures(in: call.tenant, divided: [divided.jobs])
         let attention = try await Attention(master, tenant: call.tenant, running: running)
         return .json([
             "tenant": .string(call.tenant), "revision": .string(head.revision.description),
@@ -116,17 +117,23 @@ struct ClusterRoutes: Sendable {
             "masters": .integer(
                 Int64(members.count { $0.role == .master && $0.state == .alive })
             ),
-            "attention": .array(attention.items + failures.map(Attention.item(of:))),
+            "attention": .array(
+                attention.items + failures.map(Attention.item(of:))
+                    + (divided.isComplete ? [] : [unread])
+            ),
         ])
     }
 
+    private var unread: Value {
+        let words = "\(master.settings.name) is still reading the list; more may need you"
+        return Attention.item(.member, "", words, "rota status")
+    }
+
     /// With the jobs whose newest part has gone well, and another has not.
-    private func failures(in tenant: String) async throws(Problem) -> [RunRecord] {
-        let divided = try await master.upcoming.summaries(
-            of: tenant,
-            withNext: false,
-            at: master.clock.now
-        ).map { $0.filter(\.value.hasParts) }
+    private func failures(
+        in tenant: String,
+        divided: [[String: JobSummary]]
+    ) async throws(Problem) -> [RunRecord] {
         let last = try await master.lastRuns(of: divided)
         let hidden = divided.flatMap(\.values).compactMap { last[$0.uid] ?? nil }.filter {
             $0.id != $0.newest && RunState.troubles.contains($0.state)
