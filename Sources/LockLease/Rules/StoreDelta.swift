@@ -117,7 +117,8 @@ struct Changes<Key: Hashable & Comparable, Value: Equatable>: Equatable {
             let (value, old) = (part(whole), before[key].map(part))
             if value != old { changed.append(Entry(key: key, value: value, isNew: old == nil)) }
         }
-        put = changed.indices.sorted { changed[$0].key < changed[$1].key }.map { changed[$0] }
+        let keys = changed.map { $0.key }
+        put = keys.indices.sorted { keys[$0] < keys[$1] }.map { changed[$0] }
         // A call that only adds, which is nearly every one, need not look for what is gone.
         let old = put.count { !$0.isNew }
         removed =
