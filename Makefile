@@ -1,5 +1,5 @@
 # Every target is one line; what it runs can be typed by hand.
-.PHONY: build test check lint tidy tsan release install deb images test-containers verify-api test-sso bench-tenants bench-api test-console bench-console soak-console pictures soak-chains bench-chains test-messages bench-messages test-workers soak-workers bench-workers soak test-upgrade soak-sleep soak-store bench-store bench-gossip bench-list bench-race bench-takeover bench-runs soak-runner test-systemd bench-scheduler prove-cron verify-cron bench-cron sim sim-cluster bench-sim fuzz up down clean packages
+.PHONY: build test check lint tidy tsan release install deb images test-containers verify-api test-sso bench-tenants bench-api test-console bench-console soak-console pictures soak-chains bench-chains test-messages bench-messages test-workers soak-workers bench-workers soak test-upgrade soak-sleep soak-store bench bench-growth bench-store bench-gossip bench-list bench-race bench-takeover bench-runs soak-runner test-systemd bench-scheduler prove-cron verify-cron bench-cron sim sim-cluster bench-sim fuzz up down clean packages
 
 packages: ; @./testnet/packages
 build: packages ; swift build
@@ -51,6 +51,10 @@ test-upgrade: packages ; ./testnet/test --filter 'updated in the middle'
 soak-sleep: packages ; ROTA_SLEEP_SECONDS=$${ROTA_SLEEP_SECONDS:-600} ./testnet/test --filter 'Verdicts/.*slept'
 # Ten minutes of racing processes and of faults on each store; an account of every start, claim and instant.
 soak-store: packages ; ./Benchmarks/store/race soak sqlite postgres etcd
+# The table of Benchmarks/README.md; Benchmarks/table PART measures one part of it.
+bench: packages ; ./Benchmarks/table
+# A million jobs, ten million kept runs and two hundred nodes, each beside a tenth of that.
+bench-growth: packages ; ./testnet/trials/run growth && ./Benchmarks/run/race growth
 # Claims beside the bare store, in the same run.
 bench-store: packages ; ./Benchmarks/store/race bench sqlite postgres etcd
 # Fifty of our members and fifty of serf's by turns; ROTA_GOSSIP_LONG=1 takes longer and repeats more.

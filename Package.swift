@@ -217,6 +217,11 @@ let package = Package(
         program("rota-node", on: ["PeerNode"]),
         program("rota-master", on: ["Master"]),
         program("rota", on: ["RotaCLI"]),
+        .target(
+            name: "Programs",
+            dependencies: ["PeerNode", "Master", "RotaCLI"],
+            path: "packaging/Programs"
+        ),
 
         // Other people's cron evaluators as judges of ours, and the race against them.
         .target(

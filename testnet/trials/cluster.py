@@ -34,9 +34,9 @@ class Cluster:
     def url_of(self, member):
         return "http://127.0.0.1:" + (self.folder / member / "port").read_text().strip()
 
-    def testnet(self, script, *words):
+    def testnet(self, script, *words, may_fail=False):
         environment = os.environ | {"ROTA_TESTNET": str(self.folder), "ROTA_PROGRAMS": str(ROOT / "bin")}
-        subprocess.run([ROOT / "testnet" / script, *map(str, words)], env=environment, check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([ROOT / "testnet" / script, *map(str, words)], env=environment, check=not may_fail, stdout=subprocess.DEVNULL)
 
     def add_flags(self, member, *flags):
         with open(self.folder / member / "command", "a") as command:
@@ -54,11 +54,11 @@ class Cluster:
     def worker_token(self, app):
         return self.ask("POST", "tokens", {"name": app, "role": "worker", "app": app})["token"]
 
-    def rota(self, *words, text=None):
+    def rota(self, *words, text=None, codes=(0,)):
         """What the command line prints."""
         environment = os.environ | {"ROTA_URL": self.url, "ROTA_TOKEN": self.token}
         done = subprocess.run([ROOT / "bin/rota", *words], env=environment, input=text, text=True, capture_output=True)
-        assert done.returncode == 0, f"rota {words}: {done.stdout}{done.stderr}"
+        assert done.returncode in codes, f"rota {words}: {done.stdout}{done.stderr}"
         return done.stdout
 
     def ask(self, method, path, body=None, **query):
@@ -74,11 +74,11 @@ class Cluster:
             yield from page["items"]
             cursor = page["next"]
 
-    def add(self, jobs, tenant="default"):
-        """Applies specs by their names, in portions that every store takes."""
+    def add(self, jobs, tenant="default", portion=500):
+        """Applies specs by their names, by default in portions that every store takes."""
         items = [{"name": name, "spec": spec} for name, spec in jobs.items()]
-        for start in range(0, len(items), 500):
-            self.ask("POST", "apply", {"items": items[start : start + 500]}, tenant=tenant)
+        for start in range(0, len(items), portion):
+            self.ask("POST", "apply", {"items": items[start : start + portion]}, tenant=tenant)
 
 
 def eventually(condition, seconds=30):

@@ -35,6 +35,9 @@ struct HerdSimulation {
 
     private static let begin = Instant(unixSeconds: 1_000_000_000)
     private static let slots = 64
+    private static let trust = SchedulerEvent.trusted(
+        until: MonotonicInstant(sinceBoot: .seconds(1_000_000))
+    )
 
     private(set) var starts = 0
     private(set) var doubles = 0
@@ -42,6 +45,21 @@ struct HerdSimulation {
     private(set) var items = 0
     private(set) var reads = 0
     private(set) var worstLateness: Int64 = 0
+
+    /// Claims and reads, by the second in which they were made.
+    private(set) var calls: [Int64: Int] = [:]
+    /// When each job was first started after the outage.
+    private(set) var resumed: [UID: Int64] = [:]
+    /// While the store answers nothing, in milliseconds; nodes trust their sessions for 6 s of it.
+    var outage: Range<Int64> = 0..<0 {
+        didSet {
+            for index in nodes.indices {
+                let (end, back) = (outage.lowerBound + 6_000, outage.upperBound)
+                send(to: index, in: end...end, .event(.trusted(until: nil)))
+                send(to: index, in: back...back + 2_000, .event(Self.trust))
+            }
+        }
+    }
 
     private var nodes: [Node] = []
     private var cursors: [UID: Instant] = [:]
@@ -81,7 +99,7 @@ struct HerdSimulation {
         for index in 0..<count {
             handle(.members(names.map { Candidate(name: $0) }), on: index)
             handle(.slots(free: Self.slots), on: index)
-            handle(.trusted(until: MonotonicInstant(sinceBoot: .seconds(1_000_000))), on: index)
+            handle(Self.trust, on: index)
             handle(.put(entries), on: index)
         }
     }
@@ -144,6 +162,10 @@ struct HerdSimulation {
     }
 
     private mutating func claim(_ id: RequestID, _ items: [ClaimItem], by index: Int) {
+        calls[now / 1_000, default: 0] += 1
+        guard !outage.contains(now) else {
+            return send(to: index, in: 1...10, .event(.claimRefused(id)))
+        }
         claims += 1
         self.items += items.count
         let outcomes = items.map { item -> ClaimOutcome in
@@ -163,11 +185,16 @@ struct HerdSimulation {
         if started.insert(key).inserted { starts += 1 } else { doubles += 1 }
         let due = Self.begin.duration(to: run.instant).milliseconds
         worstLateness = max(worstLateness, now - due)
+        if now >= outage.upperBound, resumed[job] == nil { resumed[job] = now }
         send(to: index, in: 10...400, .ended)
         return Grant(run: run.run, key: key, cause: run.cause, fence: Fence(fence), digest: .zero)
     }
 
     private mutating func read(_ uids: [UID], by index: Int) {
+        calls[now / 1_000, default: 0] += 1
+        guard !outage.contains(now) else {
+            return send(to: index, in: 1...10, .event(.cursorsUnavailable(uids)))
+        }
         reads += 1
         let found = uids.reduce(into: [UID: Instant]()) { $0[$1] = cursors[$1] }
         send(to: index, in: 1...10, .event(.cursors(found)))

@@ -46,6 +46,24 @@ extension Race {
         return figures
     }
 
+    /// Two hundred schedulers and twenty, each with a job every second, whose store is away for ten
+    /// minutes: how soon all jobs run again, and what the store is asked in its worst second.
+    func raceOutage() async throws {
+        var (seconds, calls) = ([Double](), [Double]())
+        for count in [200, 20] {
+            var herd = HerdSimulation(nodes: count, jobs: count, seed: 1)
+            herd.outage = 10_000..<610_000
+            herd.run(seconds: 640)
+            guard herd.doubles == 0, herd.resumed.count == count else {
+                throw RaceFailure("\(herd.doubles) runs doubled, \(herd.resumed.count) jobs run")
+            }
+            seconds.append(Double((herd.resumed.values.max() ?? 0) - 610_000) / 1_000)
+            calls.append(Double(herd.calls.filter { $0.key >= 610 }.values.max() ?? 0))
+        }
+        bench("growth-outage-resumed", seconds[0], seconds[1], "s")
+        bench("growth-outage-calls", calls[0], calls[1], "calls/s")
+    }
+
     /// Two hundred schedulers over a model of the store.
     func raceHerd() async throws {
         var herd = HerdSimulation(nodes: 200, jobs: 200, seed: 1)

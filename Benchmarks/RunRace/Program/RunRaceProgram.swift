@@ -5,7 +5,8 @@ internal import Platform
 /// The program that lets whole clusters run jobs and says how punctually they did.
 package enum RunRaceProgram {
     private static let usage = """
-        run-race bench|takeover|runs --tools FOLDER --node PROGRAM --folder FOLDER [--only NAME]
+        run-race bench|takeover|runs|growth --tools FOLDER --node PROGRAM --folder FOLDER
+        --only NAME holds one race. These are their names:
         bench: writes, herd, lag, burst; runs: capture, follow, first, short;
         takeover: unclaimed, claimed.
         Benchmarks/run/race builds all that is needed.
@@ -41,6 +42,7 @@ package enum RunRaceProgram {
                 ("first", race.raceFirstLine), ("short", race.raceShort),
             ]
         case "takeover": lines = [("unclaimed", race.raceDeadFirst), ("claimed", race.raceLost)]
+        case "growth": lines = [("outage", race.raceOutage)]
         case _: return refuse()
         }
         for line in lines where only == nil || only == line.name { try await line.hold() }

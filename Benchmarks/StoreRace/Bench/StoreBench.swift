@@ -10,6 +10,10 @@ internal import Vocabulary
 struct StoreBench {
     private static let laps = 3
 
+    /// The program of another build, which takes its turn beside ours.
+    private let other = ProcessInfo.processInfo.environment["ROTA_OTHER_BUILD"].map {
+        $0 + "/store-race"
+    }
     private let kind: StoreKind
     private let lap: Duration
 
@@ -32,6 +36,13 @@ struct StoreBench {
                     claims/s \(Self.ratio(race.ours, race.bare))
                     """
                 )
+                if let former = race.former {
+                    let name = "claims-\(word)-\(kind.rawValue)-\(processes)-former"
+                    let ratio = Self.ratio(race.ours, former)
+                    say(
+                        "BENCH \(name) \(race.ours) \(former) claims/s \(ratio)"
+                    )
+                }
                 renewals.append(race.renewal)
                 syncs.append(race.sync)
             }
@@ -46,8 +57,8 @@ struct StoreBench {
     private func race(
         _ size: Int,
         _ processes: Int
-    ) async throws -> (ours: Double, bare: Double, renewal: Double, sync: Double) {
-        var (ours, bare): ([Double], [Double]) = ([], [])
+    ) async throws -> (ours: Double, bare: Double, former: Double?, renewal: Double, sync: Double) {
+        var (ours, bare, former): ([Double], [Double], [Double]) = ([], [], [])
         var (renewals, syncs): ([Double], [Double]) = ([], [])
         for _ in 0..<Self.laps {
             // Each lap has a store of its own, so that none inherits the size of another's.
@@ -60,6 +71,14 @@ struct StoreBench {
                 ours.append(figures.map { $0[0] }.reduce(0, +))
                 renewals.append(figures.map { $0[4] }.max() ?? 0)
             }
+            if let other {
+                try await inStore { url, _ in
+                    let figures = try await run(processes) {
+                        [other] + claimant($0, url, size, $1).dropFirst()
+                    }
+                    former.append(figures.map { $0[0] }.reduce(0, +))
+                }
+            }
             try await inStore { url, folder in
                 // The tables are the store's own, so that both write the same rows.
                 _ = try await openStore(url).identify()
@@ -68,7 +87,10 @@ struct StoreBench {
                 bare.append(figures.map { $0[0] }.reduce(0, +))
             }
         }
-        return (Self.median(ours), Self.median(bare), renewals.max() ?? 0, syncs.max() ?? 0)
+        return (
+            Self.median(ours), Self.median(bare), other.map { _ in Self.median(former) },
+            renewals.max() ?? 0, syncs.max() ?? 0
+        )
     }
 
     private func inStore(_ work: (String, String) async throws -> Void) async throws {
@@ -115,7 +137,7 @@ struct StoreBench {
         _ processes: Int,
         _ words: (Int, Int64) -> [String]
     ) async throws -> [[Double]] {
-        let begin = SystemClock.monotonic.sinceBoot.milliseconds + 3_000
+        let begin = SystemClock.monotonic.sinceBoot.milliseconds + 1_500
         let children = try (0..<processes).map { try FigureProcess(words($0, begin)) }
         return try children.map { try $0.figures() }
     }

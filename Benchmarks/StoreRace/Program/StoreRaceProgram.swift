@@ -34,7 +34,7 @@ package enum StoreRaceProgram {
             let kinds = words.plain.compactMap(StoreKind.init(rawValue:))
             guard !kinds.isEmpty, kinds.count == words.plain.count else { return nil }
             for kind in kinds {
-                try await StoreBench(kind, lap: .seconds(words.number("seconds") ?? 5)).run()
+                try await StoreBench(kind, lap: .seconds(words.number("seconds") ?? 3)).run()
             }
         case "racer": try await Racer(words).run()
         case "claimant": try await Claimant(words).run()
