@@ -45,8 +45,6 @@ package final class ChildProcess: Sendable {
     private struct State {
         var pipes: [ChildStream: Int32]
         var pidfd: Int32?
-        /// Pipes that were found full, and made larger.
-        var widened: Set<ChildStream> = []
         var isPaused = false
         var hasExited = false
         var isReleased = false
@@ -199,10 +197,6 @@ package final class ChildProcess: Sendable {
             count = max(0, result)
         }
         if failure == EAGAIN || failure == EINTR { return failure == EINTR }
-        // A child that fills its pipe then waits less often. If the system refuses, it stays so.
-        if bytes.count == 65_536, state.withLock({ $0.widened.insert(stream).inserted }) {
-            _ = clinux_resize_pipe(pipe, 1 << 19)
-        }
         let isLeft = state.withLock(\.isLeft)
         if bytes.isEmpty {
             if close(stream), !isLeft { receive(.closed(stream)) }

@@ -59,9 +59,8 @@ struct OutputBacklog: Sendable {
         defer {
             let size = head.size
             self = OutputBacklog(limit: limit)
-            // Who prints much goes on doing so: better to make room once than in steps. Room of one
-            // size is also used again, where other sizes would cost fresh pages.
-            if size >= Self.pieceLimit { head.reserve(max(size, limit / 2)) }
+            // Who prints much goes on doing so: better to make room once than in steps.
+            if size >= Self.pieceLimit { head.reserve(size + Self.pieceLimit) }
         }
         guard !tail.isEmpty else { return head }
         var batch = head

@@ -28,9 +28,6 @@ static inline int clinux_pidfd_signal(int pidfd, int signal) {
 /// `pipe2(2)` with `O_CLOEXEC`.
 int clinux_pipe(int ends[2]);
 
-/// `fcntl(2)` with `F_SETPIPE_SZ`.
-int clinux_resize_pipe(int pipe, int bytes);
-
 /// `memfd_create(2)` with `MFD_CLOEXEC`.
 int clinux_memory_file(const char *name);
 

@@ -22,8 +22,6 @@ package actor Completions {
 
     private static let batchLimit = 200
     private static let pause = Duration.milliseconds(5)
-    /// Between two commits while runs end all the time, so that starts get the processor.
-    private static let busyPause = Duration.milliseconds(50)
 
     private let loop: EventLoop
     private let store: any LeaseStore
@@ -83,11 +81,6 @@ package actor Completions {
             do throws(StoreError) {
                 try await deliver()
                 failures = 0
-                if (1..<Self.batchLimit).contains(waiting.count), !isStopping,
-                    !waiting.contains(where: \.isAwaited)
-                {
-                    try? await Task.sleep(for: Self.busyPause)
-                }
             } catch {
                 failures += 1
                 log.warning("finish.delayed", ["waiting": "\(waiting.count)", "error": "\(error)"])
