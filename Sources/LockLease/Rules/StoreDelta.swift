@@ -110,15 +110,19 @@ struct Changes<Key: Hashable & Comparable, Value: Equatable>: Equatable {
             (put, removed) = ([], [])
             return
         }
-        // Each key is hashed once, and only places are sorted: keys are long texts, values large.
-        var changed: [Entry] = []
+        // Each key is hashed once, and each value copied once: keys are long texts, values large.
+        var changed: [(key: Key, place: [Key: Whole].Index, isNew: Bool)] = []
         changed.reserveCapacity(after.count)
-        for (key, whole) in after {
-            let (value, old) = (part(whole), before[key].map(part))
-            if value != old { changed.append(Entry(key: key, value: value, isNew: old == nil)) }
+        for place in after.indices {
+            let key = after.keys[place]
+            let old = before.index(forKey: key)
+            if let old, part(before.values[old]) == part(after.values[place]) { continue }
+            changed.append((key, place, old == nil))
         }
-        let keys = changed.map { $0.key }
-        put = keys.indices.sorted { keys[$0] < keys[$1] }.map { changed[$0] }
+        changed.sort { $0.key < $1.key }
+        put = changed.map {
+            Entry(key: $0.key, value: part(after.values[$0.place]), isNew: $0.isNew)
+        }
         // A call that only adds, which is nearly every one, need not look for what is gone.
         let old = put.count { !$0.isNew }
         removed =

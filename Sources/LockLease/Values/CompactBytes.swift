@@ -8,6 +8,9 @@ internal import Vocabulary
 struct CompactWriter {
     private(set) var bytes: [UInt8] = []
 
+    /// With room for a run, which is what most of them write.
+    init() { bytes.reserveCapacity(224) }
+
     /// Small numbers of either sign take one byte (zigzag, then LEB128 as in protobuf).
     mutating func put(_ number: Int64) {
         put(UInt64(bitPattern: (number << 1) ^ (number >> 63)))
