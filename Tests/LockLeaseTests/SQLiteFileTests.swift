@@ -159,7 +159,7 @@ import Vocabulary
         #expect(found == [[3, 1]])
     }
 
-    @Test func `is refused if it is damaged`() async throws {
+    @Test func `is refused if it is damaged, or found so later if it is large`() async throws {
         let store = try SQLiteLeaseStore(path: path)
         try await fill(store, objects: 300)
         await store.shutDown()
@@ -175,6 +175,11 @@ import Vocabulary
         try file.close()
         let error = #expect(throws: StoreError.self) { try SQLiteLeaseStore(path: path) }
         guard case .corrupt = error else { throw Missing(what: "corrupt in \(error as Any)") }
+        var settings = SQLiteStoreSettings()
+        settings.checkedBytes = 4_096
+        let large = try SQLiteLeaseStore(path: path, settings: settings)
+        let later = await #expect(throws: StoreError.self) { try await large.examine() }
+        guard case .corrupt = later else { throw Missing(what: "corrupt in \(later as Any)") }
     }
 
     @Test func `that is full loses nothing and takes nothing by halves`() async throws {

@@ -33,7 +33,8 @@ def write_runs(cluster, jobs):
             'n1', 1, iif(n % 100000 = 7, 'failed', 'succeeded'), at, at + 40, 'code', n % 100000 = 7 FROM ({source})""")
 
     for day in range(10):
-        insert(f"SELECT uid, name, rowid + {day * jobs} AS n, {now - (10 - day) * DAY} + rowid * {DAY} / {jobs} / 1000 * 1000 AS at FROM job")
+        due = f"{now - (10 - day) * DAY} + rowid * {DAY} / {jobs} / 1000 * 1000"
+        insert(f"SELECT uid, name, rowid + {day * jobs} AS n, {due} AS at FROM job")
     seconds = jobs * 2592 // 1000
     insert(f"""WITH RECURSIVE s(i) AS (SELECT 0 UNION ALL SELECT i + 1 FROM s WHERE i < {seconds - 1})
         SELECT uid, name, {20 * jobs} + i AS n, {now} - ({seconds} - i) * 1000 AS at FROM s, object WHERE name = 'second'""")
@@ -64,9 +65,10 @@ def measure(jobs):
         # Threads of a killed process may hold the file for a moment longer.
         eventually(lambda: f":{(cluster.folder / 'store.db').stat().st_ino} " not in Path("/proc/locks").read_text())
         write_runs(cluster, jobs)
-        cluster.testnet("start", "m1")
+        cluster.testnet("start", "m1", may_fail=True)
         cluster.testnet("start", "n1", may_fail=True)
-        eventually(lambda: cluster.session.get(f"{cluster.url_of('n1')}/readyz").ok, 300)
+        for member in "m1", "n1":
+            eventually(lambda: cluster.session.get(f"{cluster.url_of(member)}/readyz").ok, 300)
         cluster.rota("job", "run", "job0", "--wait")
         lines = {
             "status": "status",

@@ -18,6 +18,9 @@ package struct SQLiteStoreSettings: Sendable {
     package var requestMemory = Duration.seconds(900)
     /// Size of the write-ahead log, in bytes, beyond which it is copied into the file.
     package var checkpointBytes: Int64 = 16 << 20
+    /// A larger file is looked through for damage after it is opened, not before: a node that
+    /// starts again must be back before its trust ends.
+    package var checkedBytes: Int64 = 64 << 20
     /// The most pages of 4 KiB the file may have; `nil`: what the disk holds.
     package var pageLimit: Int?
     /// This boot's name; sessions of another boot are gone, unless either name is empty.

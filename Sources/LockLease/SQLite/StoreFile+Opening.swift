@@ -25,7 +25,10 @@ extension StoreFile {
             try file.makeIfNew(settings)
             try file.migrate()
         }
-        try file.checkPages()
+        let size = "SELECT page_count * page_size FROM pragma_page_count, pragma_page_size"
+        if try file.first(size, row: { $0.integer(0) }) ?? 0 <= settings.checkedBytes {
+            try file.checkPages()
+        }
         return file
     }
 

@@ -11,7 +11,7 @@ actor UpkeepLane {
     private let path: String
     private let settings: SQLiteStoreSettings
     private let loop: EventLoop
-    private var checkedAt = SystemClock.monotonic
+    private var checkedAt: MonotonicInstant?
 
     /// The file has just been checked, by whoever opened it.
     init(path: String, settings: SQLiteStoreSettings) {
@@ -31,7 +31,7 @@ actor UpkeepLane {
     /// Looks through the whole file, unless that was done within the last day.
     func checkDaily() throws(StoreError) {
         let now = SystemClock.monotonic
-        guard checkedAt.duration(to: now) >= Self.checkInterval else { return }
+        if let checkedAt, checkedAt.duration(to: now) < Self.checkInterval { return }
         try StoreFile.join(path: path, settings: settings).checkPages()
         checkedAt = now
     }
