@@ -145,6 +145,7 @@ import Vocabulary
                 of: "apply -f -",
                 input: "{name: beat, spec: {ping: {uuid: \(uuid), period: 1s, grace: 1s}}}"
             )
+            #expect(try cluster.output(of: "job list").contains("expects pings: every 1s"))
             #expect(try await cluster.ask("HEAD /ping/\(uuid)").status == 200)
             try await eventually("it is down") {
                 try cluster.states(of: "beat") == ["failed", "succeeded"]

@@ -42,6 +42,10 @@ enum Views {
         in language: Language = .english
     ) -> String {
         if job.spec.isFollower { return "after \(job.spec.flow.afterWords)" }
+        if case .ping(let task) = job.spec.task {
+            return "expects pings: "
+                + (task.schedule ?? "every \(DurationText.format(task.period))")
+        }
         guard job.spec.schedule != nil else { return "only by hand" }
         let use = job.spec.rules.calendar
         guard let schedule else {
