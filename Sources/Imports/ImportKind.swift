@@ -31,6 +31,7 @@ package enum ImportKind: String, CaseIterable, Sendable {
     ///   - wishes: What applies to all of them.
     ///   - zones: By which schedules are checked.
     ///   - sibling: Reads another file of the same folder.
+    /// - Returns: The jobs in the order of the export.
     /// - Throws: That `text` is neither JSON nor YAML, where it has to be.
     package func jobs(
         in text: String,

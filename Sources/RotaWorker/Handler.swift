@@ -7,6 +7,7 @@ public typealias On = Handler
 
 /// A function that jobs call by its name; a kill or a timeout cancels its task.
 public struct Handler: Sendable {
+    /// What a job writes as `worker.handler`.
     public let name: String
     let body: @Sendable (Run) async throws -> Void
     var jobs: [@Sendable () throws -> JSON] = []
@@ -71,19 +72,28 @@ public struct Handler: Sendable {
 /// Collects handlers, also from `if` and `for`.
 @resultBuilder
 public enum HandlerBuilder {
+    /// One handler.
     public static func buildExpression(_ handler: Handler) -> [Handler] { [handler] }
+    /// A list that was made elsewhere.
     public static func buildExpression(_ handlers: [Handler]) -> [Handler] { handlers }
+    /// All statements of a block.
     public static func buildBlock(_ parts: [Handler]...) -> [Handler] { buildArray(parts) }
+    /// All rounds of a `for`.
     public static func buildArray(_ parts: [[Handler]]) -> [Handler] { parts.flatMap(\.self) }
+    /// An `if` without `else`.
     public static func buildOptional(_ part: [Handler]?) -> [Handler] { part ?? [] }
+    /// The branch of an `if`.
     public static func buildEither(first part: [Handler]) -> [Handler] { part }
+    /// The branch of its `else`.
     public static func buildEither(second part: [Handler]) -> [Handler] { part }
 }
 
 /// Thrown by a handler that has nothing to do; it is no failure.
 public struct Skip: Error, Equatable {
+    /// Shown with the run; 1,000 bytes are kept.
     public let reason: String
 
+    /// Ends the run as `skipped`.
     public init(_ reason: String = "") { self.reason = reason }
 }
 
@@ -93,7 +103,9 @@ public struct Failed: Error, Equatable {
     public struct Retry: Equatable, Sendable {
         let milliseconds: Int
 
+        /// No attempt follows, whatever the job allows.
         public static let never = Self(milliseconds: -1)
+        /// The same as ``after(_:)``, in whole seconds.
         public static func seconds(_ count: Int) -> Self { .after(.seconds(count)) }
         /// At most a week.
         public static func after(_ delay: Duration) -> Self {
@@ -101,10 +113,12 @@ public struct Failed: Error, Equatable {
         }
     }
 
+    /// Shown with the run; 1,000 bytes are kept.
     public let reason: String
     /// `nil`: by the job's backoff.
     public let retry: Retry?
 
+    /// Ends the run as `failed`.
     public init(_ reason: String, retry: Retry? = nil) {
         (self.reason, self.retry) = (reason, retry)
     }

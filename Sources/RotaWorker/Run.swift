@@ -9,8 +9,11 @@ public final class Run: Sendable {
     public struct Logger: Sendable {
         let run: Run
 
+        /// Adds `text` as it is.
         public func info(_ text: String) { run.log(text) }
+        /// Adds `text` behind `warning: `.
         public func warning(_ text: String) { run.log("warning: " + text) }
+        /// Adds `text` behind `error: `; it does not fail the run.
         public func error(_ text: String) { run.log("error: " + text) }
     }
 
@@ -29,7 +32,9 @@ public final class Run: Sendable {
 
     init(_ offer: Offer) { self.offer = offer }
 
+    /// As `rota run show` takes it.
     public var id: String { offer.run }
+    /// The job's name.
     public var job: String { offer.job }
     /// When it was due.
     public var instant: Date { JSON.date(offer.instant) ?? .distantPast }
@@ -44,6 +49,7 @@ public final class Run: Sendable {
     public var fence: Int64 { offer.fence }
     /// The same for all attempts at this instant and part: an idempotency key.
     public var key: String { offer.key }
+    /// For code that wants levels; ``log(_:)`` does the same without.
     public var logger: Logger { Logger(run: self) }
     /// What was logged and not sent yet; after ``Worker/test(_:_:)`` that is everything.
     public var output: String { state.withLock { String(decoding: $0.pending, as: UTF8.self) } }

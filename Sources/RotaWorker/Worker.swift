@@ -111,6 +111,7 @@ public struct Worker: Sendable {
 
 /// Why a worker cannot work, and what to do.
 public struct WorkerError: Error, Equatable, CustomStringConvertible {
+    /// One sentence for the person who starts the worker.
     public let description: String
 
     init(_ description: String) { self.description = description }

@@ -32,8 +32,9 @@ enum StoreSchema {
         \(events)
         """
 
-    /// SQLite uses a partial index only for a query that has its condition word for word. For
-    /// `IN` it would build a table at every write of a run.
+    /// SQLite uses a partial index only for a query that has its condition word for word.
+    ///
+    /// For `IN` it would build a table at every write of a run.
     static let isTrouble = "(state='failed' OR state='lost' OR state='timed-out')"
 
     /// What each commit has made of runs.

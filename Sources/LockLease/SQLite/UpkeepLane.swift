@@ -13,7 +13,6 @@ actor UpkeepLane {
     private let loop: EventLoop
     private var checkedAt: MonotonicInstant?
 
-    /// The file has just been checked, by whoever opened it.
     init(path: String, settings: SQLiteStoreSettings) {
         self.path = path
         self.settings = settings
