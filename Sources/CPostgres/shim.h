@@ -21,11 +21,18 @@ int cpostgres_wait(struct cpostgres_question *list[], int count, const struct ti
 int cpostgres_status(struct cpostgres_question *question) __asm__("gai_error");
 int cpostgres_cancel(struct cpostgres_question *question) __asm__("gai_cancel");
 
+// There only under ThreadSanitizer, which crashes in the thread that glibc starts for a question.
+extern void __tsan_init(void) __attribute__((weak));
+
 /// The addresses of a host, for `freeaddrinfo`; 0 if they could not be had within `milliseconds`.
 ///
 /// libpq would ask the name server itself, and wait for it as long as that takes. A question that can
 /// be neither answered nor taken back in time is left to end by itself, with what it needs.
 static inline struct addrinfo *cpostgres_addresses(const char *name, int milliseconds) {
+  if (__tsan_init) {
+    struct addrinfo stream = {.ai_socktype = SOCK_STREAM}, *found = 0;
+    return getaddrinfo(name, 0, &stream, &found) == 0 ? found : 0;
+  }
   struct cpostgres_question *question = calloc(1, sizeof *question);
   struct addrinfo *hints = calloc(1, sizeof *hints);
   char *copy = strdup(name);
