@@ -76,7 +76,7 @@ private func claim(
     as name: String
 ) async throws -> [Duration] {
     let session = try await store.openSession(Bench.node(name), term: .seconds(10))
-    var random = SystemRandomNumberGenerator()
+    var random = SeededGenerator(seed: .random(in: 0...UInt64.max))
     var times: [Duration] = []
     var at = jobs[0].createdAt
     for call in 0..<calls {

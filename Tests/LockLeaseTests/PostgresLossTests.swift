@@ -150,7 +150,7 @@ import Vocabulary
         let jobs = [try await bench.put("a"), try await bench.put("b")]
         bench.clock.advance(by: .seconds(3_600))
         let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
-        var random = SystemRandomNumberGenerator()
+        var random = SeededGenerator(seed: .random(in: 0...UInt64.max))
         var won = 0
         for round in 0..<60 {
             let items = [try await bench.next(jobs[0]), try await bench.next(jobs[1])]

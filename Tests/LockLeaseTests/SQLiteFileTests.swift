@@ -168,7 +168,9 @@ import Vocabulary
             try Connection(path: path).execute("PRAGMA wal_checkpoint(TRUNCATE)")
         }
         let file = try FileHandle(forUpdating: URL(filePath: path))
-        for page: UInt64 in 20..<40 {
+        // The last pages hold objects, which opening does not read.
+        let pages = try file.seekToEnd() / 4_096
+        for page in pages - 10..<pages {
             try file.seek(toOffset: page * 4_096)
             try file.write(contentsOf: Data(repeating: 0xA5, count: 4_096))
         }

@@ -27,7 +27,7 @@ struct TestRuns {
         try await requireEventually {
             try await yard.store.identify().clock.map { instants[count - 1] <= $0 } ?? true
         }
-        var chance = SystemRandomNumberGenerator()
+        var chance = SeededGenerator(seed: .random(in: 0...UInt64.max))
         let item = ClaimItem(
             job: uid,
             revision: try #require(Revision(job["rev"]?.string ?? "")),

@@ -54,7 +54,7 @@ final class Workshop: Sendable {
         let node = NodeIdentity(name: NodeName("n1"), bootID: "b", processID: 1, address: "")
         let session = try await store.openSession(node, term: .seconds(60))
         let job = try #require(await store.object(trigger.name))
-        var chance = SystemRandomNumberGenerator()
+        var chance = SeededGenerator(seed: .random(in: 0...UInt64.max))
         let run = RunID.make(at: Self.start, using: &chance)
         let item = ClaimItem(
             job: job.uid,
