@@ -140,6 +140,11 @@ import Vocabulary
             try await eventually("its text") {
                 try cluster.output(of: "run logs backup").contains("disk full")
             }
+            // Incidents are kept once there is a channel.
+            try cluster.output(
+                of: "apply -f -",
+                input: "{kind: channel, name: mail, spec: {type: sendmail}}"
+            )
             let uuid = UUID().uuidString.lowercased()
             try cluster.output(
                 of: "apply -f -",
