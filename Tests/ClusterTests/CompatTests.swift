@@ -140,11 +140,17 @@ import Vocabulary
             try await eventually("its text") {
                 try cluster.output(of: "run logs backup").contains("disk full")
             }
-            // Incidents are kept once there is a channel.
-            try cluster.output(
-                of: "apply -f -",
-                input: "{kind: channel, name: mail, spec: {type: sendmail}}"
-            )
+            // Only what a policy asks for is an incident.
+            let nowhere = (cluster.members["n1"]?.http ?? "") + "/hook"
+            let rules = """
+                - {kind: channel, name: ops, spec: {type: slack, url: "\(nowhere)"}}
+                - kind: policy
+                  name: ops
+                  spec: {when: [failed, late], late_by: 1s, channel: ops}
+                - {name: slow, spec: {ping: {period: 1s}}}
+                """
+            try cluster.output(of: "apply -f -", input: rules)
+            try await cluster.ask("GET /ping/\(key)/slow")
             let uuid = UUID().uuidString.lowercased()
             try cluster.output(
                 of: "apply -f -",
@@ -155,8 +161,9 @@ import Vocabulary
             try await eventually("it is down") {
                 try cluster.states(of: "beat") == ["failed", "succeeded"]
             }
-            try await eventually("an incident", within: .seconds(60)) {
-                try cluster.output(of: "incident list").contains("beat")
+            try await eventually("both incidents", within: .seconds(60)) {
+                let incidents = try cluster.output(of: "incident list")
+                return incidents.contains(/failed +beat/) && incidents.contains(/late +slow/)
             }
         }
     }
