@@ -117,19 +117,29 @@ enum LogReading {
         _ writer: LogWriter,
         _ session: Session
     ) async throws(Failure) {
+        func fetch(from offset: Int64, limit: Int) -> Task<Result<[UInt8], Failure>, Never> {
+            Task {
+                do throws(Failure) {
+                    return .success(
+                        try await session.api.text(
+                            RunReading.path(id) + "/log",
+                            [("offset", "\(offset)"), ("limit", "\(limit)")] + writer.streamQuery,
+                            preferring: writer.takesStretches ? "application/vnd.rota.log" : nil
+                        )
+                    )
+                } catch { return .failure(error) }
+            }
+        }
         var offset = start
-        var limit = firstPageBytes
-        while true {
-            let page = LogAnswer(
-                try await session.api.text(
-                    RunReading.path(id) + "/log",
-                    [("offset", "\(offset)"), ("limit", "\(limit)")] + writer.streamQuery,
-                    preferring: writer.takesStretches ? "application/vnd.rota.log" : nil
-                )
-            )
-            limit = pageBytes
+        var coming = Optional(fetch(from: start, limit: firstPageBytes))
+        while let page = try await coming.take()?.value.map(LogAnswer.init).get() {
+            // The next page is on its way while this one is printed.
+            if let foot = page.foot, foot.next > offset, foot.next < foot.end {
+                offset = foot.next
+                coming = fetch(from: offset, limit: pageBytes)
+            }
             writer.take(page)
-            guard let foot = page.foot else {
+            guard page.foot != nil else {
                 throw Failure(
                     .unreachable,
                     "The log of run \(id) was cut at byte \(offset) or behind it",
@@ -137,8 +147,6 @@ enum LogReading {
                     next: "ask again"
                 )
             }
-            guard foot.next > offset, foot.next < foot.end else { return }
-            offset = foot.next
         }
     }
 }
