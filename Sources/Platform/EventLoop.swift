@@ -41,7 +41,8 @@ package final class EventLoop: SerialExecutor, Sendable {
     private let epoll: Int32
     private let wakeup: Int32
     private let alarm: Int32
-    private let thread = Mutex<pthread_t?>(nil)
+    /// `nil` once the thread has ended; `isJoined` says that somebody waits for that.
+    private let thread = Mutex<(id: pthread_t, isJoined: Bool)?>(nil)
 
     /// - Parameter name: The thread's name; the kernel keeps 15 bytes of it.
     package init(name: String) {
@@ -83,7 +84,7 @@ package final class EventLoop: SerialExecutor, Sendable {
 
     /// Whether the caller runs on this loop's thread.
     package var isCurrent: Bool {
-        thread.withLock { $0.map { pthread_equal($0, pthread_self()) != 0 } } ?? false
+        thread.withLock { $0.map { pthread_equal($0.id, pthread_self()) != 0 } } ?? false
     }
 
     /// Calls `callback` on the loop's thread, after what is queued already.
@@ -128,14 +129,20 @@ package final class EventLoop: SerialExecutor, Sendable {
     }
 
     /// Runs what is queued, then ends the thread; jobs enqueued later never run.
+    ///
+    /// The first caller on another thread waits for the end.
     package func stop() {
         state.withLock {
             $0.isStopping = true
             $0.isAsleep = false
         }
         wake(if: true)
-        guard let thread = thread.withLock({ $0 }), !isCurrent else { return }
-        pthread_join(thread, nil)
+        guard !isCurrent else { return }
+        let running: pthread_t? = thread.withLock { thread in
+            defer { thread?.isJoined = true }
+            return thread?.isJoined == false ? thread?.id : nil
+        }
+        if let running { pthread_join(running, nil) }
     }
 
     private func wake(if isNeeded: Bool) {
@@ -156,11 +163,15 @@ package final class EventLoop: SerialExecutor, Sendable {
             context.toOpaque()
         )
         precondition(code == 0, "pthread_create failed with \(code)")
-        thread.withLock { $0 = started }
+        thread.withLock { $0 = (started, false) }
     }
 
     private func run() {
-        thread.withLock { $0 = pthread_self() }
+        thread.withLock { $0 = $0 ?? (pthread_self(), false) }
+        defer {
+            // A thread that nobody joins would keep its stack for ever.
+            if thread.withLock({ $0.take()?.isJoined }) == false { pthread_detach(pthread_self()) }
+        }
         unsafe clinux_name_thread(name)
         var ready = unsafe [epoll_event](repeating: epoll_event(), count: 64)
         var alarmDue: MonotonicInstant?

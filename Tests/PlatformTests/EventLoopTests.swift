@@ -9,6 +9,23 @@ import Vocabulary
 /// waits for a later one, descriptors that starve while calls keep coming.
 @Suite struct `A loop` {
     @Test(.timeLimit(.minutes(1)))
+    func `that stops itself gives its stack back`() async {
+        // A thread is named by the address of its stack, which only a thread that is gone frees.
+        var threads: Set<pthread_t> = []
+        for _ in 0..<200 {
+            let loop = EventLoop(name: "test")
+            let thread = await withCheckedContinuation { continuation in
+                loop.call {
+                    loop.stop()
+                    continuation.resume(returning: pthread_self())
+                }
+            }
+            threads.insert(thread)
+        }
+        #expect(threads.count < 200)
+    }
+
+    @Test(.timeLimit(.minutes(1)))
     func `sleeps through nothing, however many threads call while it falls asleep`() async {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
