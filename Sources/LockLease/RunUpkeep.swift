@@ -12,9 +12,8 @@ struct RunUpkeep {
     static let slice = 2_000
     /// How many jobs are looked at in one go, between which others get on.
     static let step = 100
-    /// How many runs that did not succeed stay beyond `keep.runs`: a job of every minute has
-    /// forgotten its last failure after two hours otherwise.
-    static let keptFailures = 20
+    /// How many runs of one job are read or removed in one go.
+    static let page = 500
     /// How far back the first look goes.
     private static let first = Duration.seconds(3_600)
 

@@ -1,3 +1,5 @@
+import SQLite
+import TestSupport
 import Testing
 import Vocabulary
 
@@ -24,6 +26,66 @@ import Vocabulary
         }
         #expect(seen.count == jobs.count)
         #expect(upkeep.last.isEmpty, "the next turn begins with the first job")
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `a long past is trimmed across pages`(_ backEnd: BackEnd) async throws {
+        let (bench, job) = try await past(of: 2 * RunUpkeep.page + 100, keeping: 600, in: backEnd)
+        _ = try await bench.store.prune(StoreRetention())
+        #expect(try await seconds(of: job, in: bench) == Array((501...1_100).reversed()))
+    }
+
+    @Test func `other calls get on while a long past is trimmed`() async throws {
+        let (bench, job) = try await past(of: 12 * RunUpkeep.page, keeping: 1, in: .sqlite)
+        async let pruned = bench.store.prune(StoreRetention())
+        var counts: Set<Int> = []
+        while !counts.contains(1) { counts.insert(try await seconds(of: job, in: bench).count) }
+        #expect(try await pruned == 12 * RunUpkeep.page - 1)
+        #expect(counts.count > 2, "it was seen only before and after")
+    }
+
+    @Test func `the jobs that have run are found without reading old runs`() async throws {
+        let folder = try TemporaryFolder()
+        await (try SQLiteLeaseStore(path: folder.path + "/store.db")).shutDown()
+        let plan = try Connection(path: folder.path + "/store.db")
+            .query("EXPLAIN QUERY PLAN " + SQLiteLeaseStore.activeJobs, [.text("")]) { $0.text(3) }
+        #expect(plan.first == "SEARCH run USING PRIMARY KEY (id>?)")
+    }
+
+    /// A job that has run in each of `count` seconds.
+    private func past(
+        of count: Int,
+        keeping keep: Int,
+        in backEnd: BackEnd
+    ) async throws -> (Bench, UID) {
+        let bench = try Bench(backEnd)
+        let job = try await bench.put(gate: Bench.gate(keep: keep))
+        let runs = (1...count).map { second in
+            var run = RunRecord(
+                id: RunID(bench.fresh("run-")),
+                key: RunKey(job: job.uid, instant: Bench.at(Int64(second))),
+                name: job.key,
+                cause: .schedule,
+                fence: Fence(Int64(second)),
+                revision: job.revision,
+                node: NodeName("a"),
+                session: SessionID(1),
+                state: .succeeded,
+                claimedAt: Bench.start
+            )
+            run.finishedAt = Bench.start
+            return RunEvent.ended(run)
+        }
+        try await bench.store.restore(past: runs)
+        return (bench, job.uid)
+    }
+
+    private func seconds(of job: UID, in bench: Bench) async throws -> [Int] {
+        var filter = RunFilter()
+        (filter.job, filter.limit) = (job, 10_000)
+        return try await bench.store.runs(filter).map {
+            Int($0.key.instant.unixSeconds - Bench.start.unixSeconds)
+        }
     }
 
     @Test func `runs are new since the last look`() {

@@ -81,17 +81,18 @@ extension PostgresLeaseStore {
                         ORDER BY id DESC) AS own_place
                 FROM closed_run WHERE closed_run.uid=cursor.uid) AS run
             WHERE cursor.uid=ANY($2) AND (finished_at<$1-keep_ms OR place>keep_runs
-                AND (is_good OR own_place>least(keep_runs, \(RunUpkeep.keptFailures))))
+                AND (is_good OR own_place>least(keep_runs, \(RunTrim.keptFailures))))
             """
         var count = 0
         for jobs in runUpkeep.advance(over: slice, active: active) {
             let ids = try link.read(sql, [.instant(now), .texts(Array(jobs))])
                 .all("a run") { $0.text() }
-            for start in stride(from: 0, to: ids.count, by: 1_000) {
-                let some = Array(ids[start..<min(start + 1_000, ids.count)])
+            for start in stride(from: 0, to: ids.count, by: RunUpkeep.page) {
+                let some = Array(ids[start..<min(start + RunUpkeep.page, ids.count)])
                 count += try sweep([
                     Step("DELETE FROM closed_run WHERE id=ANY($1)", [.texts(some)])
                 ])
+                await Task.yield()
             }
             await Task.yield()
         }

@@ -115,14 +115,9 @@ extension StoreModel {
         var removed = 0
         for (uid, records) in Dictionary(grouping: closed, by: \.key.job) {
             guard let keep = jobs[uid]?.cursor.gate.keep else { continue }
-            let oldest = now.advanced(by: .zero - keep.age)
-            var failures = 0
-            for (place, run) in records.sorted(by: { $0.id > $1.id }).enumerated() {
-                if !run.state.wentWell { failures += 1 }
-                let isLateFailure =
-                    !run.state.wentWell && failures <= min(RunUpkeep.keptFailures, keep.runs)
-                let isOld = run.finishedAt.map { $0 < oldest } == true
-                guard isOld || place >= keep.runs && !isLateFailure else { continue }
+            var trim = RunTrim(keeping: keep.runs, for: keep.age, at: now)
+            for run in records.sorted(by: { $0.id > $1.id })
+            where trim.drops(finishedAt: run.finishedAt ?? now, isFailure: !run.state.wentWell) {
                 runs[run.id] = nil
                 removed += 1
             }

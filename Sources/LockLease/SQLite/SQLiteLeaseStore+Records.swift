@@ -119,61 +119,73 @@ extension SQLiteLeaseStore {
 }
 
 extension SQLiteLeaseStore {
-    /// Removes closed runs beyond what their job keeps.
-    ///
-    /// Takes a fraction of a millisecond at a time, between which claims get on.
+    /// Without the plus, SQLite reads all kept runs in the order of their jobs.
+    static let activeJobs = "SELECT DISTINCT +uid FROM run WHERE id>=?"
+
+    /// Removes closed runs beyond what their job keeps, a page at a time, between which claims get
+    /// on.
     private func pruneRuns(at now: Instant) async throws(StoreError) -> Int {
         let since = runUpkeep.begin(at: now)
         let active = try file().rows(
-            "SELECT DISTINCT uid FROM run WHERE id>=?",
+            Self.activeJobs,
             [.text(RunID.first(at: since))]
         ) { $0.text(0) }
         let slice = try file().rows(
             "SELECT uid FROM cursor WHERE uid>? ORDER BY uid LIMIT \(RunUpkeep.slice)",
             [.text(runUpkeep.last)]
         ) { $0.text(0) }
-        var count = 0
-        for jobs in runUpkeep.advance(over: slice, active: active) {
-            count += try file().pruneRuns(of: jobs, at: now)
-            await Task.yield()
+        var (count, read) = (0, 0)
+        var surplus: [String] = []
+        for job in runUpkeep.advance(over: slice, active: active).joined() {
+            guard var trim = try file().trim(of: job, at: now) else { continue }
+            var last: String?
+            repeat {
+                let page = try file().closedRuns(of: job, before: last)
+                for run in page where trim.drops(finishedAt: run.end, isFailure: run.isFailure) {
+                    surplus.append(run.id)
+                }
+                last = page.count < RunUpkeep.page ? nil : page.last?.id
+                read += page.count + 1
+                guard read >= RunUpkeep.page else { continue }
+                read = 0
+                if surplus.count >= RunUpkeep.page {
+                    count += try file().remove(runs: exchange(&surplus, with: []))
+                }
+                await Task.yield()
+            } while last != nil
         }
-        return count
+        return try count + file().remove(runs: surplus)
     }
 }
 
 extension StoreFile {
-    fileprivate func pruneRuns(
-        of jobs: ArraySlice<String>,
-        at now: Instant
-    ) throws(StoreError) -> Int {
-        var ids: [String] = []
-        for job in jobs {
-            ids += try rows(
-                """
-                SELECT id FROM (SELECT id, finished_at,
-                    state IN ('succeeded', 'skipped') AS is_good,
-                    row_number() OVER (ORDER BY id DESC) AS place, row_number() OVER (
-                        PARTITION BY state IN ('succeeded', 'skipped')
-                        ORDER BY id DESC) AS own_place
-                    FROM run WHERE uid=?1 AND state<>'open'),
-                (SELECT keep_runs, keep_ms FROM cursor WHERE uid=?1)
-                WHERE finished_at<?2-keep_ms OR place>keep_runs
-                AND (is_good OR own_place>min(keep_runs, \(RunUpkeep.keptFailures)))
-                """,
-                [.text(job), .instant(now)]
-            ) { $0.text(0) }
+    fileprivate func trim(of job: String, at now: Instant) throws(StoreError) -> RunTrim? {
+        try first("SELECT keep_runs, keep_ms FROM cursor WHERE uid=?", [.text(job)]) {
+            RunTrim(keeping: Int($0.integer(0)), for: .milliseconds($0.integer(1)), at: now)
         }
-        var count = 0
-        for start in stride(from: 0, to: ids.count, by: 500) {
-            count += try write { () throws(StoreError) in
-                var count = 0
-                for id in ids[start..<min(start + 500, ids.count)] {
-                    count += try run("DELETE FROM run WHERE id=? AND state<>'open'", [.text(id)])
-                }
-                return count
-            }
+    }
+
+    /// One page, the newest first.
+    fileprivate func closedRuns(
+        of job: String,
+        before id: String?
+    ) throws(StoreError) -> [(id: String, end: Instant, isFailure: Bool)] {
+        try rows(
+            """
+            SELECT id, finished_at, state<>'succeeded' AND state<>'skipped' FROM run
+            INDEXED BY run_closed WHERE uid=? AND id<? AND state<>'open' ORDER BY id DESC LIMIT ?
+            """,
+            [.text(job), .text(id ?? "\u{10FFFF}"), .integer(RunUpkeep.page)]
+        ) { ($0.text(0), Instant(unixMilliseconds: $0.integer(1)), $0.integer(2) != 0) }
+    }
+
+    fileprivate func remove(runs ids: [String]) throws(StoreError) -> Int {
+        guard !ids.isEmpty else { return 0 }
+        return try write { () throws(StoreError) in
+            var count = 0
+            for id in ids { count += try run("DELETE FROM run WHERE id=?", [.text(id)]) }
+            return count
         }
-        return count
     }
 
     /// Sessions that ended long ago and left nothing open; they stay that way.

@@ -52,7 +52,7 @@ extension EtcdLeaseStore {
         at now: Instant
     ) async throws(StoreError) -> Int {
         var removed = 0
-        var current: (job: UID, place: Int, failures: Int)?
+        var current: (job: UID, trim: RunTrim)?
         try await pages(under: keys.closed, size: 1_000) { entries throws(StoreError) in
             var operations: [KeyOperation] = []
             for entry in entries {
@@ -61,17 +61,15 @@ extension EtcdLeaseStore {
                     return (uid, try keys.runID(id))
                 }
                 let (_, mark) = try closedRun(entry)
-                let before = current?.job == uid ? current : nil
-                let place = before.map { $0.place + 1 } ?? 0
-                let failures = (before?.failures ?? 0) + (mark.isFailure ? 1 : 0)
-                current = (uid, place, failures)
                 guard let keep = jobs[uid]?.gate?.gate.keep else { continue }
-                let oldest = now.advanced(by: .zero - keep.age)
-                let isLateFailure =
-                    mark.isFailure && failures <= min(RunUpkeep.keptFailures, keep.runs)
-                guard mark.finishedAt < oldest || place >= keep.runs && !isLateFailure else {
-                    continue
+                if current?.job != uid {
+                    current = (uid, RunTrim(keeping: keep.runs, for: keep.age, at: now))
                 }
+                let goes = current?.trim.drops(
+                    finishedAt: mark.finishedAt,
+                    isFailure: mark.isFailure
+                )
+                guard goes == true else { continue }
                 operations += [.delete(entry.key), .delete(keys.run(id))]
                 removed += 1
             }
