@@ -64,6 +64,34 @@ import Vocabulary
         #expect(events == [.skipped(job.uid, job.key, skip), .ended(lost)])
     }
 
+    @Test(arguments: BackEnd.allCases, [3, 20])
+    func `tell of what a claim of many jobs has won, and not of what it has lost`(
+        _ backEnd: BackEnd,
+        count: Int
+    ) async throws {
+        let bench = try Bench(backEnd)
+        let (mine, theirs) = (try await bench.session("a"), try await bench.session("b"))
+        let jobs = try await makeJobs(count, in: bench.store)
+        bench.advance(to: 120)
+        // After this the claimant believes to know all cursors.
+        let first = jobs.map { bench.item($0, runs: [60]) }
+        _ = try await bench.store.claim(mine, id: bench.request(), items: first)
+        let taken = bench.item(jobs[1], from: 60, runs: [120])
+        _ = try await bench.other.claim(theirs, id: bench.request(), items: [taken])
+        let start = try await bench.store.eventHead()
+        let second = jobs.map { bench.item($0, from: 60, runs: [120]) }
+        var outcomes = try await bench.store.claim(mine, id: bench.request(), items: second)
+        #expect(outcomes.remove(at: 1) == .taken(cursor: Bench.at(120)))
+        var won: [RunEvent] = []
+        for outcome in outcomes {
+            won.append(.claimed(try #require(try await bench.store.run(outcome.grant().run))))
+        }
+        // The event has the run as it was then.
+        try await bench.finish(mine, outcomes[0].grant())
+        let told = try await bench.other.events(after: start, limit: 10)?.first?.events ?? []
+        #expect(told.count == won.count && won.allSatisfy(told.contains))
+    }
+
     @Test(arguments: BackEnd.allCases)
     func `end for followers of a history that somebody has accepted`(
         _ backEnd: BackEnd

@@ -153,6 +153,10 @@ extension EtcdLeaseStore {
             return attempt.settle(decided) { _ in true }
         }
         beat += EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 8)
+        if form != .flat, let now = model.events.last?.at {
+            let claims = ClaimsValue(replacingEventsOf: &jobs, at: now)
+            beat.append(.put(keys.claimEvents, claims.bytes))
+        }
         form.fill(&transaction, with: jobs, beat) { slice.isLost($0, keys) }
         let answer = try await send(transaction)
         guard answer.isSuccess else {

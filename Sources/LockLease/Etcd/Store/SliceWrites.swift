@@ -12,6 +12,8 @@ struct JobWrite {
     /// Its open runs that were written, and its runs that were closed.
     var opened: [StoredRun] = []
     var closed: [RunID] = []
+    /// What became of its runs, as the last of its operations tells it.
+    var events: [RunEvent] = []
 
     /// As a transaction inside of one that leaves room for `width` more.
     func nested(width: Int) -> KeyOperation {
@@ -47,6 +49,7 @@ extension EtcdSlice {
             if !part.value.events.isEmpty {
                 let value = EventsValue(at: now, events: part.value.events)
                 write.operations.append(.put(keys.events(place), value.bytes))
+                write.events = part.value.events
             }
             return write
         }

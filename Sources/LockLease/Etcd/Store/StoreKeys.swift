@@ -114,6 +114,8 @@ struct StoreKeys: Sendable {
     var events: EtcdKey { key("e/") }
     /// One of the keys that a transaction writes its events to: one for each job that it touches.
     func events(_ place: Int) -> EtcdKey { key("e/", hex(UInt64(place))) }
+    /// Names the runs that a claim of several jobs has tried to open.
+    var claimEvents: EtcdKey { key("e/claims") }
 
     // MARK: Sessions and requests
 
