@@ -2,10 +2,8 @@
 
 internal import Gossip
 internal import LockLease
-internal import Manifests
 internal import Platform
 internal import SQLite
-internal import Sealing
 internal import Vocabulary
 
 /// Loads chunks into a file of its own, on a thread of its own.
@@ -58,29 +56,23 @@ actor FreshCopy: ListInstallation {
 
     func progress() -> InstallProgress { done }
 
-    func add(_ chunk: SnapshotChunk) throws(ReplicaError) {
+    func add(_ checked: CheckedChunk) throws(ReplicaError) {
         guard file == nil else { throw .refused("the list was complete already") }
-        var next = done
-        var rows: [(row: RawRow, bucket: Int)] = []
-        rows.reserveCapacity(chunk.count)
-        var last: ObjectKey?
-        try chunk.forEachRow { row, key throws(ReplicaError) in
-            if rows.isEmpty, let before = done.lastKey, key <= before {
-                throw .refused("\(key) comes twice in a list")
-            }
-            rows.append((row, BucketSums.bucket(of: row, in: chunk.rows)))
-            last = key
+        if let key = checked.firstKey, let before = done.lastKey, key <= before {
+            throw .refused("\(key) comes twice in a list")
         }
-        try next.took(chunk, lastKey: last)
+        var next = done
+        try next.took(checked.chunk, lastKey: checked.lastKey)
+        let bytes = checked.chunk.rows
         do throws(SQLiteError) {
             let connection = try open()
             let insert = try connection.prepare(Self.insertion)
-            for (row, bucket) in rows {
-                try insert.run { row.bind(&$0, from: chunk.rows) }
-                guard !row.isDeleted else { continue }
-                try enter(row, chunk.rows, connection)
+            for row in checked.rows {
+                try insert.run { row.fields.bind(&$0, from: bytes) }
+                guard !row.fields.isDeleted else { continue }
+                try enter(row, bytes, connection)
                 live += 1
-                sums[bucket].add(Hashing.digest(chunk.rows[row.head]))
+                sums[row.bucket].add(row.digest)
             }
             done = next
             if done.isListed { try index(connection) }
@@ -128,6 +120,7 @@ actor FreshCopy: ListInstallation {
             PRAGMA locking_mode=EXCLUSIVE;
             PRAGMA cache_size=-16384;
             PRAGMA temp_store=FILE;
+            PRAGMA threads=1;
             """
         )
         try connection.execute(ReplicaSchema.tables)
@@ -138,23 +131,20 @@ actor FreshCopy: ListInstallation {
 
     /// Makes the columns of the row that was inserted last.
     private func enter(
-        _ row: RawRow,
+        _ row: CheckedChunk.Row,
         _ bytes: [UInt8],
         _ connection: Connection
     ) throws(SQLiteError) {
-        guard bytes[row.kind].elementsEqual(Self.jobKind) else { return }
+        guard bytes[row.fields.kind].elementsEqual(Self.jobKind) else { return }
         let number = connection.lastInsertedRow
-        let tenant = String(decoding: bytes[row.tenant], as: UTF8.self)
         var outline: Int64?
-        if let cut = OutlineForm.bytes(of: bytes[row.body], in: tenant) {
-            outline = try outlines.acquire(cut, in: connection)
-        }
+        if let cut = row.outline { outline = try outlines.acquire(cut, in: connection) }
         try connection.writeEntry(
             number,
-            uid: UID(String(decoding: bytes[row.uid], as: UTF8.self)),
+            uid: UID(String(decoding: bytes[row.fields.uid], as: UTF8.self)),
             outline: outline,
-            revision: row.revision,
-            created: row.created
+            revision: row.fields.revision,
+            created: row.fields.created
         )
     }
 

@@ -14,16 +14,16 @@ struct OutlineCounts {
 
     /// The number of an outline for one more user.
     mutating func acquire(
-        _ bytes: [UInt8],
+        _ outline: CutOutline,
         in connection: Connection
     ) throws(SQLiteError) -> Int64 {
-        let digest = Hashing.digest(bytes)
+        let digest = outline.digest
         if let known = numbers[digest] {
             numbers[digest] = (known.number, known.users + 1)
             return known.number
         }
         if numbers.count >= Self.limit { try write(to: connection) }
-        let number = try connection.addOutline(bytes, digest)
+        let number = try connection.addOutline(outline.bytes, digest)
         numbers[digest] = (number, 1)
         return number
     }
@@ -111,8 +111,8 @@ extension Connection {
             let row = objects.row
             guard let revision = row.revision(at: 3) else { continue }
             var outline: Int64?
-            if let bytes = OutlineForm.bytes(of: row.blob(6)[...], in: row.text(1)) {
-                outline = try counts.acquire(bytes, in: self)
+            if let cut = CutOutline(of: row.blob(6)[...], in: row.text(1)) {
+                outline = try counts.acquire(cut, in: self)
             }
             try writeEntry(
                 row.integer(0),

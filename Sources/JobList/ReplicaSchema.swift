@@ -35,6 +35,8 @@ enum ReplicaSchema {
           deleted INTEGER NOT NULL, body BLOB NOT NULL, digest BLOB NOT NULL,
           created INTEGER NOT NULL, updated INTEGER NOT NULL, author TEXT NOT NULL
         );
+        CREATE UNIQUE INDEX object_key ON object(tenant, kind, name);
+        CREATE INDEX object_gone ON object(epoch, sequence) WHERE deleted = 1;
         CREATE TABLE log(
           number INTEGER PRIMARY KEY,
           epoch INTEGER NOT NULL, sequence INTEGER NOT NULL, digest BLOB NOT NULL,
@@ -61,13 +63,11 @@ enum ReplicaSchema {
         \(columns)
         """
 
-    /// Apart from the tables, because sorting a million keys once takes a fifth of the time that
+    /// Those whose keys come in no order: sorting a million once takes a fifth of the time that
     /// putting each into its place does.
     static let indexes = [
-        "CREATE UNIQUE INDEX object_key ON object(tenant, kind, name)",
         "CREATE INDEX object_uid ON object(uid)",
         "CREATE INDEX object_changed ON object(epoch, sequence)",
-        "CREATE INDEX object_gone ON object(epoch, sequence) WHERE deleted = 1",
         "CREATE UNIQUE INDEX log_revision ON log(epoch, sequence)",
     ]
 }

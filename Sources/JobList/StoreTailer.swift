@@ -118,14 +118,7 @@ package actor StoreTailer {
             reading: while true {
                 switch await installation.progress().next {
                 case .finished: break reading
-                case .chunk(let key, _):
-                    let (records, position) = try await store.snapshot(
-                        after: key,
-                        limit: settings.recordsPerPage
-                    )
-                    try await installation.add(
-                        SnapshotChunk(records, at: position, isLast: records.isEmpty)
-                    )
+                case .chunk(let key, _): try await copyRows(after: key, into: installation)
                 case .changes(let revision):
                     // Compacted in the middle of a read: what was read is of no use any more.
                     guard let batches = try await changes(after: revision), !batches.isEmpty else {
@@ -139,6 +132,25 @@ package actor StoreTailer {
             throw error
         }
         return try await list.finishInstallation()
+    }
+
+    /// While one page is written, the next is checked and a third is read.
+    private func copyRows(
+        after key: ObjectKey?,
+        into installation: any ListInstallation
+    ) async throws {
+        let (store, limit) = (store, settings.recordsPerPage)
+        var page = try await store.snapshot(after: key, limit: limit)
+        var ready: CheckedChunk?
+        while let last = page.records.last?.key {
+            async let next = store.snapshot(after: last, limit: limit)
+            let (records, position) = page
+            async let checked = CheckedChunk(SnapshotChunk(records, at: position, isLast: false))
+            if let ready { try await installation.add(ready) }
+            (ready, page) = try await (checked, next)
+        }
+        if let ready { try await installation.add(ready) }
+        try await installation.add(SnapshotChunk([], at: page.position, isLast: true))
     }
 
     /// What the store says of `keys` now; `nil` for what it does not have.

@@ -79,30 +79,40 @@ package enum ListColumns {
         _ take: (JobPage) async -> Void
     ) async throws(ReplicaError) -> (read: Int, unreadable: Int) {
         var numbering = OutlineNumbering()
-        var next: Int64? = 0
         var counts = (read: 0, unreadable: 0)
         var isFirst = true
-        while let start = next {
-            let rows = try await replica.entries(
-                from: start,
-                limit: limit,
-                known: numbering.known
-            )
-            next = rows.next
+        var next = try await entries(of: replica, from: 0, limit: limit, known: []).get()
+        while let rows = next {
             var page = JobPage(
                 outlines: [],
                 rows: [],
                 others: try await others(rows.others, in: replica),
                 total: rows.total,
                 isFirst: isFirst,
-                isLast: next == nil
+                isLast: rows.next == nil
             )
             counts.unreadable += numbering.take(rows, into: &page)
             counts.read += page.rows.count + page.others.count
+            // The next page is read while the scheduler takes this one.
+            let known = numbering.known
+            async let coming = entries(of: replica, from: rows.next, limit: limit, known: known)
             await take(page)
+            next = try await coming.get()
             isFirst = false
         }
         return counts
+    }
+
+    private static func entries(
+        of replica: Replica,
+        from start: Int64?,
+        limit: Int,
+        known: Set<Int64>
+    ) async -> Result<EntryPage?, ReplicaError> {
+        guard let start else { return .success(nil) }
+        do throws(ReplicaError) {
+            return .success(try await replica.entries(from: start, limit: limit, known: known))
+        } catch { return .failure(error) }
     }
 
     private static func others(

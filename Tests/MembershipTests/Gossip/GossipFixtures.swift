@@ -183,9 +183,9 @@ actor MemoryInstallation: ListInstallation {
 
     func progress() -> InstallProgress { done }
 
-    func add(_ chunk: SnapshotChunk) throws(ReplicaError) {
-        let rows = try chunk.records()
-        try done.took(chunk, lastKey: rows.last?.key)
+    func add(_ checked: CheckedChunk) throws(ReplicaError) {
+        let rows = try checked.chunk.records()
+        try done.took(checked.chunk, lastKey: checked.lastKey)
         for row in rows { records[row.key] = row }
     }
 
