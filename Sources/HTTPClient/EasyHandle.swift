@@ -17,6 +17,8 @@ struct EasyHandle: ~Copyable {
         unsafe headers = Self.list(call)
         unsafe mailText = call.mail == nil ? nil : fmemopen(nil, call.body.count + 1, "w+")
         set(CURLOPT_NOSIGNAL, 1)
+        // By itself curl reads 16 KB a call.
+        set(CURLOPT_BUFFERSIZE, 128 << 10)
         set(CURLOPT_URL, call.url)
         set(CURLOPT_PROTOCOLS_STR, "http,https")
         set(CURLOPT_REDIR_PROTOCOLS_STR, "http,https")

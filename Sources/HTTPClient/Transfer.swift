@@ -161,6 +161,10 @@ final class Transfer {
             sendHead()
             unsafe receive(.chunk([UInt8](bytes)))
         } else {
+            // In few steps, since each copies it all; memory costs only once it is written.
+            if received > max(body.capacity, 65_536) {
+                body.reserveCapacity(received + min(15 * received, max(received, 16 << 20)))
+            }
             unsafe body.append(contentsOf: bytes)
         }
         return true

@@ -60,6 +60,8 @@ package struct CgroupFolder: Equatable, Sendable {
 
     /// Removes it with the groups below; one that is not empty stays.
     package func remove() {
+        // Hardly any has groups below it, and looking for them lists fifty files.
+        guard unsafe rmdir(path) != 0 else { return }
         for folder in folders.reversed() { unsafe rmdir(folder) }
     }
 

@@ -132,11 +132,12 @@ package final class Socket: Sendable {
 
     /// At most `limit` bytes of what has arrived.
     package func read(atMost limit: Int) -> Reading {
-        var buffer = [UInt8](repeating: 0, count: limit)
-        let count = unsafe Glibc.recv(descriptor, &buffer, limit, 0)
-        if count > 0 { return .bytes(Array(buffer.prefix(count))) }
-        if count == 0 { return .end }
-        return errno == EAGAIN || errno == EINTR ? .nothing : .failed(errno)
+        unsafe withUnsafeTemporaryAllocation(of: UInt8.self, capacity: limit) { buffer in
+            let count = unsafe Glibc.recv(descriptor, buffer.baseAddress, limit, 0)
+            if count > 0 { return unsafe .bytes(Array(buffer.prefix(count))) }
+            if count == 0 { return .end }
+            return errno == EAGAIN || errno == EINTR ? .nothing : .failed(errno)
+        }
     }
 
     /// How many of `bytes` the kernel took, 0 if none fit now; `nil` if the connection broke.

@@ -7,8 +7,13 @@ internal import Vocabulary
 /// Objects, one a line; one that has a size in `n` is followed by so many printed bytes.
 struct LogAnswer: Sendable {
     private(set) var parts: [(value: Value, bytes: ArraySlice<UInt8>)] = []
+    private let size: Int
+
+    /// Whether most of it is what the run printed, rather than words about that.
+    var isDense: Bool { 2 * parts.reduce(0) { $0 + $1.bytes.count } > size }
 
     init(_ body: [UInt8]) {
+        size = body.count
         var place = 0
         while place < body.count {
             let end = body.firstIndex(of: 0x0A, in: place..<body.count) ?? body.count

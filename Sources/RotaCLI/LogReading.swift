@@ -136,7 +136,7 @@ enum LogReading {
             // The next page is on its way while this one is printed.
             if let foot = page.foot, foot.next > offset, foot.next < foot.end {
                 offset = foot.next
-                coming = fetch(from: offset, limit: pageBytes)
+                coming = fetch(from: offset, limit: page.isDense ? 4 * pageBytes : pageBytes)
             }
             writer.take(page)
             guard page.foot != nil else {

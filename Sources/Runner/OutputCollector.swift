@@ -13,8 +13,8 @@ package import Vocabulary
 /// split, so none is to be seen in two halves.
 package struct OutputCollector: Sendable {
     package static let lineLimit = 65_536
-    /// From so many bytes on a batch need not wait for more.
-    package static let batchLimit = 65_536
+    /// From so many bytes on a batch need not wait for more; each costs two wake-ups.
+    package static let batchLimit = 196_608
     /// The most that waits, and how much does unless somebody says otherwise.
     package static let pendingLimit = 1 << 20
 

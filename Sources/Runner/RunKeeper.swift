@@ -11,7 +11,7 @@ internal import Workers
 /// Everything happens on one loop; a thousand runs cost no thread each. A report comes when every
 /// process of the run's session has ended (or would not end after KILL), so it may be passed on as
 /// proof; it is noted on the disk first, and kept until ``recorded(_:)``. Output reaches the sink
-/// within 50 ms or 64 KB; a task that prints faster than the sink takes is held up by its pipe.
+/// within 50 ms or 192 KB; a task that prints faster than the sink takes is held up by its pipe.
 ///
 /// Runs start and go on only for as long as the session that claimed them is trusted. Nobody has
 /// to be there for that to end: trust runs out by itself.

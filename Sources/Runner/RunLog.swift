@@ -84,7 +84,7 @@ struct RunLog {
     }
 
     /// Whether the reader should stop until the sink has caught up.
-    var isFull: Bool { !isFailing && collector.pendingBytes >= 4 * OutputCollector.batchLimit }
+    var isFull: Bool { !isFailing && collector.pendingBytes >= 2 * OutputCollector.batchLimit }
     /// Whether it may go on; a sink that fails costs output, and does not hold up a run.
     var hasRoom: Bool { isFailing || collector.pendingBytes <= OutputCollector.batchLimit }
     var isFailing: Bool { failures > 0 }

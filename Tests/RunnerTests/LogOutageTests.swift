@@ -249,7 +249,7 @@ struct LogOutageTests {
         throws
     {
         try begin("first")
-        for _ in 0..<30 { print(String(repeating: "x", count: 9_999)) }
+        for _ in 0..<40 { print(String(repeating: "x", count: 9_999)) }
         #expect(log.isFull && !log.hasRoom)
         let work = try next()
         log.failed(work, away, at: now, .epoch)
