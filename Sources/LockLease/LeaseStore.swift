@@ -315,17 +315,25 @@ extension LeaseStore {
     /// For a store whose health is somebody else's business.
     package func examine() async throws(StoreError) -> [String] { [] }
 
-    /// Asks again and again, the more often the shorter `limit` is; for a store that cannot tell
-    /// when something moves.
+    /// For a store that cannot tell when something moves.
     package func pulse(
         after seen: StorePulse,
         within limit: Duration
+    ) async throws(StoreError) -> StorePulse {
+        try await poll(after: seen, within: limit) { try? await Task.sleep(for: $0) }
+    }
+
+    /// Asks again and again, the more often the shorter `limit` is.
+    func poll(
+        after seen: StorePulse,
+        within limit: Duration,
+        sleep: (Duration) async -> Void
     ) async throws(StoreError) -> StorePulse {
         let interval = max(.milliseconds(5), min(.milliseconds(200), limit / 5))
         var left = limit
         var pulse = try await pulse()
         while pulse == seen, left > .zero, !Task.isCancelled {
-            try? await Task.sleep(for: min(left, interval))
+            await sleep(min(left, interval))
             left -= interval
             pulse = try await self.pulse()
         }

@@ -26,7 +26,7 @@ extension NodeParts {
             current: { await sessions.current },
             unknown: { await dispatcher.unknown(among: $0, within: .seconds(30)) },
             // Behind what the runner has told: the true end of a run goes first.
-            finish: { newsQueue.tell(.dispatcher(.finish($0))) },
+            finish: { newsQueue.post(.dispatcher(.finish($0))) },
             log: log
         )
     }

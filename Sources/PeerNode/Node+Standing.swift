@@ -25,9 +25,11 @@ extension NodeParts {
             await tellMissingZones(&missingZones)
             compare(members, &zoneData)
             lookAtDisk()
-            await tellStanding()
-            await enter(members)
-            try? await Task.sleep(for: Self.interval)
+            await loop.run {
+                await tellStanding()
+                await enter(members)
+                await loop.sleep(for: Self.interval)
+            }
         }
     }
 

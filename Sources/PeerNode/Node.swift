@@ -159,21 +159,16 @@ extension NodeParts {
         await withDiscardingTaskGroup { group in
             group.addTask { await triggerErrand.run { await fetchTriggers() } }
             group.addTask { await noteErrand.run { await noteSession($0) } }
-            defer {
-                triggerErrand.end()
-                noteErrand.end()
-            }
-            for await item in newsQueue.news {
-                if case .dispatcher(.refresh) = item {
-                    group.addTask { _ = await tailer.catchUp() }
-                } else {
-                    await carry(item)
-                }
-            }
+            group.addTask { await listErrand.run { _ = await tailer.catchUp() } }
+            // Most of those who listen live on the loop.
+            await loop.run { for await item in newsQueue { await carry(item) } }
+            triggerErrand.end()
+            noteErrand.end()
+            listErrand.end()
         }
     }
 
-    private func carry(_ news: NewsQueue.News) async {
+    private func carry(_ news: NodeNews) async {
         switch news {
         case .gossip(let news): await carry(news)
         case .apps:
@@ -219,8 +214,9 @@ extension NodeParts {
         case .triggered:
             triggerErrand.wish(())
             await gossip.send(.triggers, to: nil)
-        // Neither waits its turn among the news.
-        case .start, .refresh: break
+        case .refresh: listErrand.wish(())
+        // It does not wait its turn among the news.
+        case .start: break
         }
     }
 

@@ -25,9 +25,9 @@ extension NodeParts {
     ) async throws -> NodeParts {
         let address = server.address
         let loop = EventLoop(name: "rota-node")
-        let newsQueue = NewsQueue()
+        let newsQueue = Mailbox<NodeNews>()
         let services = try await MemberServices.open(plan(settings, address: address), log: log) {
-            newsQueue.tell(.gossip($0))
+            newsQueue.post(.gossip($0))
         }
         let (store, gossip) = (services.store, services.gossip)
         services.replica.observe { [weak gossip] in gossip?.listMoved(to: $0) }
@@ -41,7 +41,7 @@ extension NodeParts {
             loop: loop,
             store: store,
             log: log,
-            triggered: { newsQueue.tell(.dispatcher(.triggered)) },
+            triggered: { newsQueue.post(.dispatcher(.triggered)) },
             recorded: { run in runner.assumeIsolated { $0.recorded(run) } }
         )
         let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
@@ -51,10 +51,10 @@ extension NodeParts {
             clock: EditClock(gossip, of: settings.member.name)
         )
         let broker = WorkerBroker(loop: loop, runner: runner, registry: operations.apps) {
-            newsQueue.tell(.apps)
+            newsQueue.post(.apps)
         }
         let dispatcher = dispatcher(settings, services, operations, loop, log) { news in
-            guard case .start(let order) = news else { return newsQueue.tell(.dispatcher(news)) }
+            guard case .start(let order) = news else { return newsQueue.post(.dispatcher(news)) }
             // All live on this loop: a start waits for nothing else.
             runner.assumeIsolated { $0.start(order) }
             broker.assumeIsolated { $0.offer(order) }
@@ -88,7 +88,7 @@ extension NodeParts {
         _ settings: NodeSettings,
         _ address: String,
         _ loop: EventLoop,
-        _ newsQueue: NewsQueue,
+        _ newsQueue: Mailbox<NodeNews>,
         _ log: DaemonLog
     ) -> RunnerLink {
         var runner = RunnerSettings(
@@ -106,7 +106,7 @@ extension NodeParts {
                 guard settings.startsRunner else { return nil }
                 return try DetachedProcess(arguments: arguments, on: loop, ended: ended)
             },
-            tell: { newsQueue.tell(.runner($0)) }
+            tell: { newsQueue.post(.runner($0)) }
         )
     }
 
@@ -115,7 +115,7 @@ extension NodeParts {
         _ address: String,
         _ loop: EventLoop,
         _ store: any LeaseStore,
-        _ newsQueue: NewsQueue,
+        _ newsQueue: Mailbox<NodeNews>,
         _ log: DaemonLog
     ) -> SessionKeeper {
         SessionKeeper(
@@ -129,7 +129,7 @@ extension NodeParts {
             ),
             settings: settings.session,
             log: log,
-            tell: { newsQueue.tell(.session($0)) }
+            tell: { newsQueue.post(.session($0)) }
         )
     }
 

@@ -33,7 +33,7 @@ struct NodeParts: Sendable {
     let zones: ZoneCatalog
     let sessions: SessionKeeper
     let counters: RunCounters
-    let newsQueue: NewsQueue
+    let newsQueue: Mailbox<NodeNews>
     let client: MemberClient
     let broker: WorkerBroker
     let operations: Operations
@@ -44,6 +44,7 @@ struct NodeParts: Sendable {
     let noted = SavedSession()
     let triggerErrand = Errand<Void>()
     let noteErrand = Errand<SessionID>()
+    let listErrand = Errand<Void>()
 
     var store: any LeaseStore { services.store }
     var replica: Replica { services.replica }
@@ -102,32 +103,15 @@ final class RunCounters: Sendable {
     }
 }
 
-/// Carries news from a part to parts that are made after it, in the order they came.
+/// What a part tells parts that are made after it.
 ///
-/// Gossip, runs and sessions each tell their news from a thread of their own and are made before
-/// those who listen; the queue is the one place where that knot is tied.
-final class NewsQueue: Sendable {
-    enum News: Sendable {
-        case gossip(GossipNews)
-        case session(SessionKeeper.News)
-        case runner(RunnerLink.News)
-        case dispatcher(Dispatcher.News)
-        /// Other apps have workers here now.
-        case apps
-    }
-
-    let news: AsyncStream<News>
-    private let queue: AsyncStream<News>.Continuation
-
-    init() {
-        (news, queue) = AsyncStream.makeStream(of: News.self)
-    }
-
-    func tell(_ item: News) {
-        queue.yield(item)
-    }
-
-    func close() {
-        queue.finish()
-    }
+/// Gossip, runs and sessions are made before those who listen to them; the mailbox of this news is
+/// the one place where that knot is tied.
+enum NodeNews: Sendable {
+    case gossip(GossipNews)
+    case session(SessionKeeper.News)
+    case runner(RunnerLink.News)
+    case dispatcher(Dispatcher.News)
+    /// Other apps have workers here now.
+    case apps
 }

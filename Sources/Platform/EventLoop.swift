@@ -157,7 +157,7 @@ package final class EventLoop: SerialExecutor, Sendable {
             nil,
             { context in
                 guard let context = unsafe context else { return nil }
-                unsafe Unmanaged<EventLoop>.fromOpaque(context).takeRetainedValue().run()
+                unsafe Unmanaged<EventLoop>.fromOpaque(context).takeRetainedValue().turn()
                 return nil
             },
             context.toOpaque()
@@ -166,7 +166,7 @@ package final class EventLoop: SerialExecutor, Sendable {
         thread.withLock { $0 = (started, false) }
     }
 
-    private func run() {
+    private func turn() {
         thread.withLock { $0 = $0 ?? (pthread_self(), false) }
         defer {
             // A thread that nobody joins would keep its stack for ever.

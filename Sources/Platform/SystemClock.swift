@@ -16,6 +16,11 @@ package enum SystemClock {
         Instant(unixMilliseconds: read(CLOCK_REALTIME).milliseconds)
     }
 
+    /// How long it is until the wall clock shows `instant`, to the nanosecond; below zero: past.
+    package static func time(until instant: Instant) -> Duration {
+        .milliseconds(instant.unixMilliseconds) - read(CLOCK_REALTIME)
+    }
+
     private static func read(_ clock: clockid_t) -> Duration {
         var time = timespec()
         let code = unsafe clock_gettime(clock, &time)

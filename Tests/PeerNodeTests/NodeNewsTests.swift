@@ -61,15 +61,15 @@ import Vocabulary
 
     private func trust(_ parts: NodeParts, for time: Duration) {
         let until = SystemClock.monotonic.advanced(by: time)
-        parts.newsQueue.tell(.session(.trusted(session, until: until)))
+        parts.newsQueue.post(.session(.trusted(session, until: until)))
     }
 
     @Test func `trust passes triggers that the store is slow to tell of`() async throws {
         try await carrying { parts in
-            let triggers = NewsQueue.News.gossip(.signal(.triggers, from: NodeName("n2")))
-            parts.newsQueue.tell(triggers)
+            let triggers = NodeNews.gossip(.signal(.triggers, from: NodeName("n2")))
+            parts.newsQueue.post(triggers)
             try await requireEventually { store.asked == 1 }
-            for _ in 0..<2 { parts.newsQueue.tell(triggers) }
+            for _ in 0..<2 { parts.newsQueue.post(triggers) }
             trust(parts, for: .seconds(3_600))
             try await requireEventually { await parts.dispatcher.isTrusted }
             store.gate.open()

@@ -9,6 +9,18 @@ import Vocabulary
 /// waits for a later one, descriptors that starve while calls keep coming.
 @Suite struct `A loop` {
     @Test(.timeLimit(.minutes(1)))
+    func `lets a task sleep until its time has come, or it is cancelled`() async {
+        let loop = EventLoop(name: "test")
+        defer { loop.stop() }
+        let begin = SystemClock.monotonic
+        await loop.sleep(for: .milliseconds(20))
+        #expect(begin.duration(to: SystemClock.monotonic) >= .milliseconds(20))
+        let sleeper = Task { await loop.sleep(for: .seconds(3_600)) }
+        sleeper.cancel()
+        await sleeper.value
+    }
+
+    @Test(.timeLimit(.minutes(1)))
     func `that stops itself gives its stack back`() async {
         // A thread is named by the address of its stack, which only a thread that is gone frees.
         var threads: Set<pthread_t> = []

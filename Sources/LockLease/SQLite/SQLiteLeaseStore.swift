@@ -70,6 +70,13 @@ package actor SQLiteLeaseStore: LeaseStore {
         return StorePulse(head: meta.head, triggers: meta.triggers, kills: meta.kills)
     }
 
+    package func pulse(
+        after seen: StorePulse,
+        within limit: Duration
+    ) async throws(StoreError) -> StorePulse {
+        try await poll(after: seen, within: limit) { await loop.sleep(for: $0) }
+    }
+
     // MARK: What has a thread of its own
 
     package func renew(_ session: SessionID) async throws(StoreError) -> Renewal {

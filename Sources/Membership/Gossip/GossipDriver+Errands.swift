@@ -43,7 +43,7 @@ extension GossipDriver {
         let have = machine.position.revision
         guard position.revision > have else { return }
         guard hasStarted, let new = list.recent(after: have, limit: Self.passedOnCount + 1) else {
-            errands.yield(.passOn(position))
+            errands.post(.passOn(position))
             return
         }
         passOn(new, to: position)

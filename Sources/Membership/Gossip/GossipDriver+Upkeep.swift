@@ -39,7 +39,7 @@ extension GossipDriver {
     }
 
     private func startUpkeep() {
-        errands.yield(.tend)
+        errands.post(.tend)
     }
 
     /// Fetches from the store what no member could give.

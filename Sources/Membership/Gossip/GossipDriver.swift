@@ -99,8 +99,7 @@ package actor GossipDriver {
     let streamLoop: EventLoop
     let shelf: Shelf
     let addressCache: AddressCache
-    let errands: AsyncStream<Errand>.Continuation
-    private let errandStream: AsyncStream<Errand>
+    let errands = Mailbox<Errand>()
     let loop: EventLoop
     private var datagrams: Socket?
     private var listener: Socket?
@@ -186,7 +185,6 @@ package actor GossipDriver {
         shelf = Shelf()
         addressCache = AddressCache(own: address)
         seal = PacketSeal(keys: keys)
-        (errandStream, errands) = AsyncStream.makeStream()
         machine = GossipMachine(
             me: me,
             contacts: contacts.map { PeerAddress($0) },
@@ -230,7 +228,7 @@ package actor GossipDriver {
         let (shelf, errands) = (shelf, errands)
         streamLoop.watch(listener.descriptor) {
             while let socket = listener.accept() {
-                if shelf.beginServing() { errands.yield(.serve(socket)) }
+                if shelf.beginServing() { errands.post(.serve(socket)) }
             }
         }
         handle(.start)
@@ -307,7 +305,7 @@ package actor GossipDriver {
         if let listener { streamLoop.unwatch(listener.descriptor) }
         datagrams = nil
         listener = nil
-        errands.finish()
+        errands.close()
         await streamService.closeAll()
         running?.cancel()
         await running?.value
@@ -338,7 +336,7 @@ package actor GossipDriver {
         case .send(let frames, let address): send(frames, to: address)
         case .exchange(let number, let request, let address):
             guard shelf.beginAsking() else { return failLater(number) }
-            errands.yield(.exchange(number, request, with: address))
+            errands.post(.exchange(number, request, with: address))
         case .answer(let request, let reply): answers[request] = reply
         case .apply(let batches):
             if let last = batches.last { shelf.expect(last.position.revision) }
@@ -346,8 +344,8 @@ package actor GossipDriver {
         case .supply(let revision, let addresses): supply(after: revision, to: addresses)
         case .install(let number, let address, let above):
             guard shelf.beginAsking() else { return failLater(number) }
-            errands.yield(.install(number, from: address, above: above))
-        case .askStore: errands.yield(.catchUp)
+            errands.post(.install(number, from: address, above: above))
+        case .askStore: errands.post(.catchUp)
         case .deliver(let signal, let name): onChange(.signal(signal, from: name))
         // The list tells of it, whoever brought it there.
         case .advanced: break
@@ -357,7 +355,7 @@ package actor GossipDriver {
             shelf.show(members)
             onChange(.members(members))
             planSave()
-        case .adoptBootEpoch(let epoch): errands.yield(.keepBootEpoch(epoch))
+        case .adoptBootEpoch(let epoch): errands.post(.keepBootEpoch(epoch))
         case .note(let note): write(note)
         case .left:
             for farewell in farewells { farewell.resume() }
@@ -433,7 +431,7 @@ package actor GossipDriver {
         let others = machine.members.filter { $0.isPresent && $0.name != settings.name }
         // A peer that is cut off keeps the addresses it may need to find back.
         guard !others.isEmpty else { return }
-        errands.yield(.keepMembers(others.map(\.address.text)))
+        errands.post(.keepMembers(others.map(\.address.text)))
     }
 
     // Datagrams.
@@ -559,8 +557,8 @@ package actor GossipDriver {
         listen()
         planUpkeep()
         await withDiscardingTaskGroup { group in
-            for await errand in errandStream {
-                group.addTask { await self.perform(errand) }
+            for await errand in errands {
+                group.addImmediateTask { await self.perform(errand) }
             }
         }
     }

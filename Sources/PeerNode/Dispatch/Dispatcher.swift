@@ -39,8 +39,7 @@ package actor Dispatcher: ListHolder {
     private var machine: DispatchMachine
     private var nextWake: Instant?
     private var claims = ClaimCounts()
-    private let work: AsyncStream<Work>
-    private let queue: AsyncStream<Work>.Continuation
+    private let work = Mailbox<Work>()
 
     /// `definitions` says what jobs are, those that can be read right now; `tell` is called on the
     /// loop, in order, and must not block.
@@ -58,7 +57,6 @@ package actor Dispatcher: ListHolder {
         self.log = log
         self.definitions = definitions
         self.tell = tell
-        (work, queue) = AsyncStream.makeStream(of: Work.self)
     }
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -68,10 +66,9 @@ package actor Dispatcher: ListHolder {
     /// Races until the surrounding task is cancelled.
     package func run() async {
         handle(.began)
-        let stream = work
         await withDiscardingTaskGroup { group in
-            for await item in stream {
-                group.addTask { await self.perform(item) }
+            for await item in work {
+                group.addImmediateTask { await self.perform(item) }
             }
         }
     }
@@ -210,8 +207,8 @@ package actor Dispatcher: ListHolder {
     private func perform(_ actions: [DispatchMachine.Action]) {
         for action in actions {
             switch action {
-            case .define(let id, let uids): queue.yield(.define(id, uids))
-            case .claim(let id, let items, let session): queue.yield(.claim(id, items, session))
+            case .define(let id, let uids): work.post(.define(id, uids))
+            case .claim(let id, let items, let session): work.post(.claim(id, items, session))
             case .start(let order): start(order)
             case .refuse(let grant, let why):
                 log.warning("run.not-started", ["run": grant.run.text, "reason": why.rawValue])
@@ -226,8 +223,8 @@ package actor Dispatcher: ListHolder {
                         )
                     )
                 )
-            case .readCursors(let uids): queue.yield(.readCursors(uids))
-            case .readLastNodes(let uids): queue.yield(.readLastNodes(uids))
+            case .readCursors(let uids): work.post(.readCursors(uids))
+            case .readLastNodes(let uids): work.post(.readLastNodes(uids))
             case .settle(let notes): tell(.settle(notes))
             case .pass(let notes): tell(.pass(notes))
             case .place(let lastNodes): tell(.place(lastNodes))
@@ -240,10 +237,10 @@ package actor Dispatcher: ListHolder {
     /// Wall time is turned into elapsed time late and in short steps: the wall clock may be set.
     private func wake(at instant: Instant) {
         let wall = SystemClock.wall
-        let delay = min(max(.zero, wall.duration(to: instant)), .seconds(1))
-        let due = wall.advanced(by: delay)
+        let due = min(max(wall, instant), wall.advanced(by: .seconds(1)))
         if let nextWake, nextWake <= due, nextWake > wall { return }
         nextWake = due
+        let delay = min(SystemClock.time(until: due), .seconds(1))
         loop.call(at: SystemClock.monotonic.advanced(by: delay)) { [weak self] in
             self?.assumeIsolated { dispatcher in
                 dispatcher.nextWake = nil

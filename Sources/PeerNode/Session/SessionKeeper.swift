@@ -33,8 +33,7 @@ package actor SessionKeeper {
     private let tell: @Sendable (News) -> Void
     private var machine: SessionMachine
     private var session: SessionID?
-    private let work: AsyncStream<Work>
-    private let queue: AsyncStream<Work>.Continuation
+    private let work = Mailbox<Work>()
 
     package init(
         loop: EventLoop,
@@ -51,7 +50,6 @@ package actor SessionKeeper {
         self.log = log
         self.tell = tell
         machine = SessionMachine(settings: settings)
-        (work, queue) = AsyncStream.makeStream(of: Work.self)
     }
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -62,10 +60,9 @@ package actor SessionKeeper {
     /// cancelled.
     package func run(resuming former: SessionID? = nil) async {
         handle(former.map { .resume($0) } ?? .start)
-        let stream = work
         await withDiscardingTaskGroup { group in
-            for await item in stream {
-                group.addTask { await self.perform(item) }
+            for await item in work {
+                group.addImmediateTask { await self.perform(item) }
             }
         }
     }
@@ -80,7 +77,7 @@ package actor SessionKeeper {
 
     /// Ends the session in good order; no claim may be under way.
     package func close() async {
-        queue.finish()
+        work.close()
         guard let session else { return }
         do {
             try await store.closeSession(session)
@@ -92,12 +89,12 @@ package actor SessionKeeper {
     private func handle(_ event: SessionMachine.Event) {
         for action in machine.handle(event, at: SystemClock.monotonic) {
             switch action {
-            case .open: queue.yield(.open)
-            case .resume(let session): queue.yield(.resume(session))
-            case .renew(let session): queue.yield(.renew(session))
-            case .observe: queue.yield(.observe)
-            case .expire(let session, let beat): queue.yield(.expire(session, beat))
-            case .takeOver(let session): queue.yield(.takeOver(session))
+            case .open: work.post(.open)
+            case .resume(let session): work.post(.resume(session))
+            case .renew(let session): work.post(.renew(session))
+            case .observe: work.post(.observe)
+            case .expire(let session, let beat): work.post(.expire(session, beat))
+            case .takeOver(let session): work.post(.takeOver(session))
             case .trust(let session, let until):
                 if session != self.session { logChange(to: session) }
                 self.session = session

@@ -1,0 +1,35 @@
+// Tasks that stay on a loop's thread.
+
+internal import Vocabulary
+
+extension EventLoop {
+    /// Does `work` on this loop's thread, so that it reaches the loop's actors without a wake-up.
+    ///
+    /// Its child tasks run on the cooperative pool.
+    package func run(_ work: @Sendable () async -> Void) async {
+        await Guest(loop: self).run(work)
+    }
+
+    /// Waits for `duration`, or until the task is cancelled.
+    ///
+    /// For a task on this loop it wakes no other thread; `Task.sleep` wakes three or more.
+    package func sleep(for duration: Duration) async {
+        let alarm = Mailbox<Never>()
+        call(at: SystemClock.monotonic.advanced(by: duration)) { alarm.close() }
+        _ = await alarm.makeAsyncIterator().next(isolation: #isolation)
+    }
+}
+
+private actor Guest {
+    private let loop: EventLoop
+
+    init(loop: EventLoop) {
+        self.loop = loop
+    }
+
+    nonisolated var unownedExecutor: UnownedSerialExecutor {
+        unsafe loop.asUnownedSerialExecutor()
+    }
+
+    func run(_ work: @Sendable () async -> Void) async { await work() }
+}

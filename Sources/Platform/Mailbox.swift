@@ -1,0 +1,67 @@
+// A queue whose reader stays on its own thread.
+
+internal import Synchronization
+
+/// Takes items from any thread, and hands them to one reader in order.
+///
+/// An `AsyncStream` takes its reader to the cooperative pool and back for every item, which wakes
+/// several threads. This one wakes only the reader's, and none if the item comes from that thread.
+/// It has no bound. Reading ends once it is closed and empty; cancelling the reader closes it.
+package final class Mailbox<Item: Sendable>: AsyncSequence, Sendable {
+    private struct State {
+        var items: ArraySlice<Item> = []
+        var reader: CheckedContinuation<Item?, Never>?
+        var isClosed = false
+    }
+
+    private let state = Mutex(State())
+
+    package init() {}
+
+    /// Adds `item`, unless the mailbox is closed.
+    package func post(_ item: Item) {
+        let reader = state.withLock { state in
+            if state.reader == nil, !state.isClosed { state.items.append(item) }
+            return state.reader.take()
+        }
+        reader?.resume(returning: item)
+    }
+
+    package func close() {
+        let reader = state.withLock { state in
+            state.isClosed = true
+            return state.reader.take()
+        }
+        reader?.resume(returning: nil)
+    }
+
+    package func makeAsyncIterator() -> Reader { Reader(mailbox: self) }
+
+    package struct Reader: AsyncIteratorProtocol {
+        fileprivate let mailbox: Mailbox
+
+        package func next(isolation: isolated (any Actor)?) async -> Item? {
+            await withTaskCancellationHandler {
+                // Only a closure that names the actor runs on it.
+                _ = isolation
+                return await withCheckedContinuation { mailbox.hand(to: $0) }
+            } onCancel: {
+                mailbox.close()
+            }
+        }
+    }
+
+    private func hand(to reader: CheckedContinuation<Item?, Never>) {
+        let answer: Item?? = state.withLock { state in
+            precondition(state.reader == nil, "a mailbox has one reader")
+            guard !state.items.isEmpty || state.isClosed else {
+                state.reader = reader
+                return nil
+            }
+            // A slice holds on to what was taken from it.
+            defer { if state.items.isEmpty { state.items = [] } }
+            return .some(state.items.popFirst())
+        }
+        if let answer { reader.resume(returning: answer) }
+    }
+}

@@ -1,0 +1,49 @@
+import Platform
+import Synchronization
+import Testing
+
+@Suite(.timeLimit(.minutes(1))) struct `A mailbox` {
+    @Test func `hands over what each thread has posted, in order and once`() async {
+        let mailbox = Mailbox<(writer: Int, number: Int)>()
+        async let read = mailbox.reduce(into: [Int: [Int]]()) {
+            $0[$1.writer, default: []].append($1.number)
+        }
+        await withDiscardingTaskGroup { group in
+            for writer in 0..<3 {
+                group.addTask { for number in 0..<5_000 { mailbox.post((writer, number)) } }
+            }
+        }
+        mailbox.close()
+        mailbox.post((0, -1))
+        let all = Array(0..<5_000)
+        #expect(await read == [0: all, 1: all, 2: all])
+    }
+
+    @Test func `lets a reader go that is cancelled`() async {
+        let mailbox = Mailbox<Int>()
+        let reader = Task { await mailbox.reduce(0, +) }
+        mailbox.post(7)
+        reader.cancel()
+        #expect(await reader.value == 7)
+    }
+
+    @Test func `is read on a loop without leaving it`() async {
+        let loop = EventLoop(name: "test")
+        defer { loop.stop() }
+        let mailbox = Mailbox<Int>()
+        let turns = Atomic(0)
+        for number in 0..<100 { mailbox.post(number) }
+        mailbox.close()
+        let seen = Mutex<Set<Int>>([])
+        await loop.run {
+            // This call has its turn as soon as the reader leaves the loop.
+            loop.call { turns.add(1, ordering: .relaxed) }
+            for await _ in mailbox {
+                seen.withLock {
+                    _ = $0.insert(loop.isCurrent ? turns.load(ordering: .relaxed) : -1)
+                }
+            }
+        }
+        #expect(seen.withLock { $0 } == [0])
+    }
+}
