@@ -52,7 +52,7 @@ extension Race {
                     let reading = try await reader(of: record.id, in: cluster).read()
                     let seen = reading.chunks.first.map { begin.duration(to: $0.at).inSeconds }
                     times.append((seen ?? .nan) * 1_000)
-                    whole.append(begin.duration(to: SystemClock.monotonic).inSeconds)
+                    whole.append(begin.duration(to: reading.chunks.last?.at ?? begin).inSeconds)
                     guard name == "short" || reading.byteCount == bytes else {
                         let seen = reading.byteCount
                         throw RaceFailure("\(seen) bytes of \(bytes): \(reading.complaint)")

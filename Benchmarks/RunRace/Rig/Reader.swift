@@ -17,11 +17,11 @@ struct Reader {
     }
 
     struct Reading {
+        /// Beyond the first megabyte without their bytes: keeping them would slow the reader.
         fileprivate(set) var chunks: [Chunk] = []
         fileprivate(set) var complaint = ""
+        fileprivate(set) var byteCount = 0
         fileprivate var isOver = false
-
-        var byteCount: Int { chunks.reduce(0) { $0 + $1.bytes.count } }
     }
 
     /// Runs it to its end.
@@ -61,12 +61,16 @@ private final class HeardReading: Sendable {
     func take(_ event: ChildEvent) {
         switch event {
         case .output(.out, let bytes):
+            let count = reading.withLock { $0.byteCount }
             let chunk = Reader.Chunk(
-                bytes: bytes,
+                bytes: count < 1 << 20 ? bytes : [],
                 at: SystemClock.monotonic,
                 wall: SystemClock.wall.unixMilliseconds
             )
-            reading.withLock { $0.chunks.append(chunk) }
+            reading.withLock { reading in
+                reading.chunks.append(chunk)
+                reading.byteCount += bytes.count
+            }
         case .output(.err, let bytes):
             reading.withLock { $0.complaint += String(decoding: bytes, as: UTF8.self) }
         case .closed:

@@ -62,15 +62,12 @@ struct StoreBench {
         var (renewals, syncs): ([Double], [Double]) = ([], [])
         for _ in 0..<Self.laps {
             // Each lap has a store of its own, so that none inherits the size of another's.
-            try await inStore { url, folder in
-                let probe = Task { try await DiskProbe.longestSync(in: folder) }
-                defer { probe.cancel() }
+            let sync = try await inStore { url, _ in
                 let figures = try await run(processes) { claimant($0, url, size, $1) }
-                probe.cancel()
-                syncs.append(try await probe.value)
                 ours.append(figures.map { $0[0] }.reduce(0, +))
                 renewals.append(figures.map { $0[4] }.max() ?? 0)
             }
+            syncs.append(sync)
             if let other {
                 try await inStore { url, _ in
                     let figures = try await run(processes) {
@@ -93,19 +90,26 @@ struct StoreBench {
         )
     }
 
-    private func inStore(_ work: (String, String) async throws -> Void) async throws {
+    /// Answers the disk's longest sync meanwhile; every racer shares the disk with that probe.
+    @discardableResult
+    private func inStore(_ work: (String, String) async throws -> Void) async throws -> Double {
         let folder = try RaceFolder("bench-\(kind.rawValue)")
         let server = PrivateStore(kind: kind, folder: folder.path)
         let url = try server.start()
+        defer { folder.remove() }
+        let probe = Task { [path = folder.path] in try await DiskProbe.longestSync(in: path) }
+        defer { probe.cancel() }
+        let sync: Double
         do {
             try await work(url, folder.path)
+            probe.cancel()
+            sync = try await probe.value
         } catch {
             try? server.stop()
-            folder.remove()
             throw error
         }
         try server.stop()
-        folder.remove()
+        return sync
     }
 
     private func claimant(
