@@ -44,12 +44,16 @@ import Vocabulary
         #expect(counts.count > 2, "it was seen only before and after")
     }
 
-    @Test func `the jobs that have run are found without reading old runs`() async throws {
+    @Test(arguments: [
+        SQLiteLeaseStore.activeJobs, "DELETE FROM cursor WHERE deleted_at<? AND open=0",
+        "DELETE FROM object WHERE deleted=1 AND updated_at<?", "DELETE FROM skip WHERE at<?",
+    ])
+    func `upkeep finds its rows without reading all others`(sql: String) async throws {
         let folder = try TemporaryFolder()
         await (try SQLiteLeaseStore(path: folder.path + "/store.db")).shutDown()
         let plan = try Connection(path: folder.path + "/store.db")
-            .query("EXPLAIN QUERY PLAN " + SQLiteLeaseStore.activeJobs, [.text("")]) { $0.text(3) }
-        #expect(plan.first == "SEARCH run USING PRIMARY KEY (id>?)")
+            .query("EXPLAIN QUERY PLAN " + sql, [.integer(0)]) { $0.text(3) }
+        #expect(plan.first?.hasPrefix("SEARCH") == true, "\(plan)")
     }
 
     /// A job that has run in each of `count` seconds.

@@ -21,12 +21,17 @@ enum StoreSchema {
     /// What a file may lack that an older release has made, and which that one does not mind.
     ///
     /// Closed runs by job: upkeep finds those that go without reading those that stay. Runs in
-    /// trouble, by time and by job: they are few, and are looked for most.
+    /// trouble, by time and by job: they are few, and are looked for most. What is deleted or old:
+    /// upkeep finds it while no claim can be written, so it must not read the rest.
     static let additions = """
         CREATE INDEX IF NOT EXISTS run_closed ON run(uid, id, finished_at, state)
             WHERE state<>'open';
         CREATE INDEX IF NOT EXISTS run_trouble ON run(id) WHERE \(isTrouble);
         CREATE INDEX IF NOT EXISTS run_job_trouble ON run(uid, id) WHERE \(isTrouble);
+        CREATE INDEX IF NOT EXISTS cursor_deleted ON cursor(deleted_at)
+            WHERE deleted_at IS NOT NULL;
+        CREATE INDEX IF NOT EXISTS object_deleted ON object(updated_at) WHERE deleted=1;
+        CREATE INDEX IF NOT EXISTS skip_age ON skip(at);
         CREATE TABLE IF NOT EXISTS ledger(key TEXT PRIMARY KEY, value BLOB NOT NULL)
             STRICT, WITHOUT ROWID;
         \(events)
