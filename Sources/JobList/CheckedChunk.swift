@@ -3,7 +3,7 @@
 package import Gossip
 internal import Manifests
 internal import Sealing
-package import Vocabulary
+internal import Vocabulary
 
 /// A chunk whose rows agree with their digests, with what a copy derives from each.
 ///
@@ -21,7 +21,7 @@ package struct CheckedChunk: Sendable {
     package let chunk: SnapshotChunk
     private(set) var rows: [Row] = []
     private(set) var firstKey: ObjectKey?
-    package private(set) var lastKey: ObjectKey?
+    private(set) var lastKey: ObjectKey?
 
     /// - Throws: ``ReplicaError/refused(_:)`` for a chunk that contradicts its digests.
     package init(_ chunk: SnapshotChunk) throws(ReplicaError) {

@@ -56,6 +56,8 @@ actor FreshCopy: ListInstallation {
 
     func progress() -> InstallProgress { done }
 
+    func add(_ chunk: SnapshotChunk) throws(ReplicaError) { try add(CheckedChunk(chunk)) }
+
     func add(_ checked: CheckedChunk) throws(ReplicaError) {
         guard file == nil else { throw .refused("the list was complete already") }
         if let key = checked.firstKey, let before = done.lastKey, key <= before {

@@ -73,21 +73,16 @@ package protocol ListInstallation: Sendable {
     func progress() async -> InstallProgress
     /// Takes the chunk that ``InstallProgress/next`` asks for.
     ///
-    /// - Throws: ``ReplicaError/refused(_:)`` for a chunk that comes out of order; what was taken
-    ///   before stays.
+    /// - Throws: ``ReplicaError/refused(_:)`` for a chunk that contradicts its digests or comes out
+    ///   of order; what was taken before stays.
+    func add(_ chunk: SnapshotChunk) async throws(ReplicaError)
+    /// The same of a chunk that was checked while the one before it was taken.
     func add(_ checked: CheckedChunk) async throws(ReplicaError)
     /// Takes changes after what has been reached.
     ///
     /// - Throws: ``ReplicaError/refused(_:)`` if they do not follow: this history has to be begun
     ///   again with ``ReplicatedList/dropInstallation()``.
     func amend(_ batches: [ChangeBatch]) async throws(ReplicaError)
-}
-
-extension ListInstallation {
-    /// Checks the chunk, and takes it.
-    package func add(_ chunk: SnapshotChunk) async throws(ReplicaError) {
-        try await add(CheckedChunk(chunk))
-    }
 }
 
 extension SnapshotChunk {

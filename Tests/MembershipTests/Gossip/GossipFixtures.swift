@@ -183,11 +183,13 @@ actor MemoryInstallation: ListInstallation {
 
     func progress() -> InstallProgress { done }
 
-    func add(_ checked: CheckedChunk) throws(ReplicaError) {
-        let rows = try checked.chunk.records()
-        try done.took(checked.chunk, lastKey: checked.lastKey)
+    func add(_ chunk: SnapshotChunk) throws(ReplicaError) {
+        let rows = try chunk.records()
+        try done.took(chunk, lastKey: rows.last?.key)
         for row in rows { records[row.key] = row }
     }
+
+    func add(_ checked: CheckedChunk) throws(ReplicaError) { try add(checked.chunk) }
 
     func amend(_ batches: [ChangeBatch]) {
         for batch in batches {
