@@ -6,7 +6,8 @@ build: packages ; swift build
 test: packages ; ./testnet/test
 lint: ; ./testnet/lint
 tidy: ; swift test --filter TidyTests
-tsan: packages ; TSAN_OPTIONS="suppressions=$(CURDIR)/testnet/tsan.supp" swift test --no-parallel --sanitize thread --build-path .build-tsan --skip ClusterTests --skip TidyTests
+# Modules that only compute start no thread, and would take most of the time.
+tsan: packages ; TSAN_OPTIONS="suppressions=$(CURDIR)/testnet/tsan.supp" swift test --no-parallel --sanitize thread --build-path .build-tsan --skip '^(Cluster|ClusterSimulator|CronEval|CronJudge|Crontab|Gossip|Imports|Manifests|Scheduler|Tidy|Vocabulary|Workers)Tests'
 release: packages ; ./testnet/build
 # Into /usr/local, or PREFIX=FOLDER.
 install: release ; ./packaging/install

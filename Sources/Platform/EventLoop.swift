@@ -132,16 +132,18 @@ package final class EventLoop: SerialExecutor, Sendable {
     ///
     /// The first caller on another thread waits for the end.
     package func stop() {
+        // Before the thread can end, or it would not be waited for.
+        let running: pthread_t? = thread.withLock { thread in
+            guard let (id, isJoined) = thread, !isJoined, pthread_equal(id, pthread_self()) == 0
+            else { return nil }
+            thread?.isJoined = true
+            return id
+        }
         state.withLock {
             $0.isStopping = true
             $0.isAsleep = false
         }
         wake(if: true)
-        guard !isCurrent else { return }
-        let running: pthread_t? = thread.withLock { thread in
-            defer { thread?.isJoined = true }
-            return thread?.isJoined == false ? thread?.id : nil
-        }
         if let running { pthread_join(running, nil) }
     }
 

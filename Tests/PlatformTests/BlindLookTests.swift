@@ -27,6 +27,7 @@ import Testing
             let watch = Watch()
             let child = try ChildProcess.spawn(.shell("exit 0"), on: loop) { watch.add($0) }
             try await requireEventually { watch.result.exit == .code(0) }
+            try #require(child.isTreeGone())
             try withoutDescriptors { try #require(!child.isTreeGone()) }
             try #require(child.isTreeGone())
             child.release()

@@ -184,6 +184,10 @@ private final class SlowBody: HTTPBodyStream {
 
 /// Lines of 64 bytes, 64 KiB at a time.
 private final class HugeBody: HTTPBodyStream {
+    private static let chunk = Array(
+        String(repeating: String(repeating: "x", count: 63) + "\n", count: 1_024).utf8
+    )
+
     private let left: Atomic<Int>
 
     init(chunks: Int) {
@@ -192,8 +196,7 @@ private final class HugeBody: HTTPBodyStream {
 
     func next() async -> [UInt8]? {
         guard left.subtract(1, ordering: .relaxed).newValue >= 0 else { return nil }
-        let line = [UInt8](repeating: 0x78, count: 63) + [0x0A]
-        return Array(repeatElement(line, count: 1_024).joined())
+        return Self.chunk
     }
 
     func cancel() {}
