@@ -107,8 +107,7 @@ extension StoreFile {
             try loadTriggers(where: "uid=? AND cause='queued' LIMIT 1", uid, into: &model)
         case .replace:
             try loadTriggers(where: "uid=? AND cause='replacement'", uid, into: &model)
-            guard job.open > 0 else { return }
-            try loadRuns(where: "uid=? AND state='open'", uid, into: &model)
+            try loadOpenRuns(of: job, into: &model)
         }
     }
 }

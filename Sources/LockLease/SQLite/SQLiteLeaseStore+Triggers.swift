@@ -136,10 +136,7 @@ extension StoreFile {
         try loadTriggers(where: "uid=? AND instant>=?", later, into: &model)
         switch job.gate.overlap {
         case .queue, .allow: break
-        case .forbid, .replace:
-            guard job.open > 0 else { return }
-            let uid: [SQLValue] = [.text(job.uid.text)]
-            try loadRuns(where: "uid=? AND state='open'", uid, into: &model)
+        case .forbid, .replace: try loadOpenRuns(of: job, into: &model)
         }
     }
 }

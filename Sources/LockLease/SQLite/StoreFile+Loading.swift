@@ -45,6 +45,16 @@ extension StoreFile {
         for run in try storedRuns(where: condition, values) { model.add(run) }
     }
 
+    /// Looks from the newest back until it has them all: a job may keep millions of closed ones.
+    func loadOpenRuns(of job: JobCursor, into model: inout StoreModel) throws(StoreError) {
+        guard job.open > 0 else { return }
+        try loadRuns(
+            where: "uid=? AND state='open' ORDER BY instant DESC LIMIT ?",
+            [.text(job.uid.text), .integer(job.open)],
+            into: &model
+        )
+    }
+
     func loadTriggers(
         where condition: String,
         _ values: [SQLValue],
