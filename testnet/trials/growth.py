@@ -60,7 +60,7 @@ def measure(jobs):
     with Cluster() as cluster:
         cluster.testnet("kill", "n1")
         spec = {"schedule": "0 0 29 2 *", "shell": "true"}
-        cluster.add({f"job{n}": spec for n in range(jobs)} | {"second": spec | {"keep": {"runs": 100_000}}}, portion=5000)
+        cluster.add({f"job{n}": spec for n in range(jobs)} | {"second": spec | {"keep": {"runs": 100_000}}, "last": spec}, portion=5000)
         cluster.testnet("kill", "m1")
         # Threads of a killed process may hold the file for a moment longer.
         eventually(lambda: f":{(cluster.folder / 'store.db').stat().st_ino} " not in Path("/proc/locks").read_text())
@@ -69,7 +69,8 @@ def measure(jobs):
         cluster.testnet("start", "n1", may_fail=True)
         for member in "m1", "n1":
             eventually(lambda: cluster.session.get(f"{cluster.url_of(member)}/readyz").ok, 300)
-        cluster.rota("job", "run", "job0", "--wait")
+        # The node was away while the jobs were made, and this one comes last.
+        print(f"# {jobs} jobs: the node has caught up after {claim(cluster, 'last') / 1000:.0f} s")
         lines = {
             "status": "status",
             "job-list": "job list --limit 50",
