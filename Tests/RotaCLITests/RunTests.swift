@@ -234,7 +234,10 @@ import Vocabulary
         await fake.rota("run", "logs", id, "--stderr", "-q")
         await fake.rota("run", "logs", "none")
         await fake.rota("run", "logs", "01JD8ZQ4V0000000000000000B")
-        try expectGolden(fake.transcript, named: "run-logs.txt")
+        // A page is asked for while the one before is printed, so the two have no order.
+        let lines = fake.transcript.split(separator: "\n", omittingEmptySubsequences: false)
+        let apart = lines.filter { $0.hasPrefix(">>") } + lines.filter { !$0.hasPrefix(">>") }
+        try expectGolden(apart.joined(separator: "\n"), named: "run-logs.txt")
     }
 
     @Test func `a kill is asked for, ordered and proven`() async throws {
