@@ -34,20 +34,6 @@ struct CompactWriter {
         bytes += data
     }
 
-    /// What `body` writes, as data: behind its length, without an array of its own.
-    mutating func put(data body: (inout Self) -> Void) {
-        let start = bytes.count
-        bytes.append(0)
-        body(&self)
-        var rest = bytes.count - start - 1
-        var place = start
-        while rest >= 0x80 {
-            bytes.insert(UInt8(truncatingIfNeeded: rest) | 0x80, at: place)
-            (rest, place) = (rest >> 7, place + 1)
-        }
-        bytes[place] = UInt8(rest)
-    }
-
     mutating func put(_ text: String) {
         put(UInt64(text.utf8.count))
         bytes += text.utf8

@@ -8,19 +8,19 @@ extension [RunEvent] {
     var bytes: [UInt8] {
         var writer = CompactWriter()
         for event in self {
+            var body = CompactWriter()
+            switch event {
+            case .claimed(let run), .ended(let run):
+                body.put(run.id.text)
+                body.put(StoredRun(record: run, lineage: Lineage()).bytes)
+            case .skipped(let uid, let job, let range):
+                body.put(uid.text)
+                body.put(job: job)
+                body.put(range.through)
+                body.put(StoredSkip(range: range, at: .epoch).bytes)
+            }
             writer.put(event.kind)
-            writer.put(data: { body in
-                switch event {
-                case .claimed(let run), .ended(let run):
-                    body.put(run.id.text)
-                    body.put(data: StoredRun(record: run, lineage: Lineage()).write)
-                case .skipped(let uid, let job, let range):
-                    body.put(uid.text)
-                    body.put(job: job)
-                    body.put(range.through)
-                    body.put(StoredSkip(range: range, at: .epoch).bytes)
-                }
-            })
+            writer.put(body.bytes)
         }
         return writer.bytes
     }

@@ -77,11 +77,6 @@ extension CompactReader {
 extension StoredRun {
     var bytes: [UInt8] {
         var writer = CompactWriter()
-        write(to: &writer)
-        return writer.bytes
-    }
-
-    func write(to writer: inout CompactWriter) {
         writer.put(record.key)
         writer.put(job: record.name)
         writer.put(record.cause)
@@ -109,6 +104,7 @@ extension StoredRun {
         writer.put(record.reason)
         writer.put(record.kill) { $0.put($1) }
         writer.put(retry?.rawValue) { $0.put($1) }
+        return writer.bytes
     }
 
     init(_ id: RunID, _ bytes: [UInt8]) throws(UnreadableValue) {
