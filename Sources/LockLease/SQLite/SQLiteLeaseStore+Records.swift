@@ -183,7 +183,9 @@ extension StoreFile {
         guard !ids.isEmpty else { return 0 }
         return try write { () throws(StoreError) in
             var count = 0
-            for id in ids { count += try run("DELETE FROM run WHERE id=?", [.text(id)]) }
+            for id in ids {
+                count += try run("DELETE FROM run WHERE id=? AND state<>'open'", [.text(id)])
+            }
             return count
         }
     }
