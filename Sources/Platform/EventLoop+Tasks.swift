@@ -7,7 +7,7 @@ extension EventLoop {
     ///
     /// Its child tasks run on the cooperative pool.
     package func run(_ work: @Sendable () async -> Void) async {
-        await Guest(loop: self).run(work)
+        await LoopActor(loop: self).run(work)
     }
 
     /// Waits for `duration`, or until the task is cancelled.
@@ -20,7 +20,7 @@ extension EventLoop {
     }
 }
 
-private actor Guest {
+private actor LoopActor {
     private let loop: EventLoop
 
     init(loop: EventLoop) {

@@ -159,7 +159,8 @@ package final class EventLoop: SerialExecutor, Sendable {
             nil,
             { context in
                 guard let context = unsafe context else { return nil }
-                unsafe Unmanaged<EventLoop>.fromOpaque(context).takeRetainedValue().turn()
+                unsafe Unmanaged<EventLoop>.fromOpaque(context).takeRetainedValue()
+                    .runUntilStopped()
                 return nil
             },
             context.toOpaque()
@@ -168,7 +169,7 @@ package final class EventLoop: SerialExecutor, Sendable {
         thread.withLock { $0 = (started, false) }
     }
 
-    private func turn() {
+    private func runUntilStopped() {
         thread.withLock { $0 = $0 ?? (pthread_self(), false) }
         defer {
             // A thread that nobody joins would keep its stack for ever.
