@@ -174,6 +174,9 @@ import Vocabulary
                 if warnings.isEmpty { warnings = try await store.examine() }
             } catch StoreError.full(let why) {
                 error = why
+            } catch StoreError.unknown(let why) where why.contains("database space exceeded") {
+                // etcd may carry out the write that fills it, and refuse only the next.
+                #expect(try await store.object(Bench.key("job-\(number)")) != nil)
             }
         }
         #expect(error.contains("database space exceeded"))
