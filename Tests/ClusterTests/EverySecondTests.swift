@@ -50,6 +50,11 @@ import Testing
             cluster.signal(name, SIGCONT)
             if cluster.members[name]?.process?.isRunning != true { try await cluster.start(name) }
         }
+        // What nobody has claimed when the job is paused gets no verdict until it is resumed.
+        let mended = ISO8601DateFormatter().string(from: Date())
+        await eventually("runs start again", within: .seconds(60)) {
+            Self.starts(cluster.read("evidence")).contains { $0.instant >= mended }
+        }
         await eventually("the store is back") {
             (try? cluster.rota("job", "pause", "tick", "--reason", "end of the test"))?.code == 0
         }
