@@ -173,6 +173,13 @@ package struct WhyReport: Equatable, Sendable {
             lines.append("not run   the job was paused then; it is skipped for good on resume")
             return
         }
+        if facts.job.isPaused(at: facts.now) {
+            verdict = .paused
+            lines.append("not run   no node had claimed it when the job was paused")
+            lines.append("          on resume it is run or missed, by start_deadline and misfire")
+            mends.append("rota job resume \(facts.name)")
+            return
+        }
         verdict = .pending
         let age = facts.at.duration(to: facts.now)
         lines.append("pending   due \(DurationText.format(age)) ago and not claimed yet")

@@ -50,7 +50,7 @@ import Testing
             cluster.signal(name, SIGCONT)
             if cluster.members[name]?.process?.isRunning != true { try await cluster.start(name) }
         }
-        // What nobody has claimed when the job is paused gets no verdict until it is resumed.
+        // What nobody has claimed when the job is paused is not decided until it is resumed.
         let mended = ISO8601DateFormatter().string(from: Date())
         await eventually("runs start again", within: .seconds(60)) {
             Self.starts(cluster.read("evidence")).contains { $0.instant >= mended }

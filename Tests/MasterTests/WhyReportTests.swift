@@ -255,6 +255,21 @@ import Vocabulary
         ]
     }
 
+    @Test func `blames the pause, and no node, for an instant that was left over when it began`() {
+        func report(until: Instant?) -> WhyReport {
+            WhyReport(
+                facts {
+                    $0.cursor = at(9)
+                    $0.job.pause = Pause(reason: "", since: at(12), until: until)
+                }
+            )
+        }
+        #expect(report(until: nil).verdict == .paused)
+        #expect(report(until: nil).mends == ["rota job resume etl/orders"])
+        #expect(report(until: at(30)).verdict == .paused)
+        #expect(report(until: at(15)).verdict == .pending)
+    }
+
     @Test func `blames no limit for a record that it would have kept`() {
         func verdict(_ newer: Int?) -> WhyVerdict {
             WhyReport(facts { $0.newerRuns = newer }).verdict
