@@ -64,7 +64,7 @@ struct CommandLineReader {
             command = found
         } else if !table.isGroup(next) {
             let known = table.words(after: path).map(\.word)
-            throw .usage(fault(.unknownCommand(word, nearest: word.nearest(among: known))))
+            throw .usage(fault(.unknownCommand(word, known: known)))
         }
         path = next
     }

@@ -6,7 +6,7 @@ internal import Vocabulary
 package struct UsageError: Error, Equatable, Sendable {
     package enum Problem: Equatable, Sendable {
         case commandMissing([String])
-        case unknownCommand(String, nearest: String?)
+        case unknownCommand(String, known: [String])
         case unknownOption(String, nearest: String?)
         case valueMissing(option: String, value: String)
         case valueUnexpected(option: String, value: String)
@@ -45,8 +45,10 @@ extension UsageError: CustomStringConvertible {
         switch problem {
         case .commandMissing(let choices):
             "which command? One of \(choices.joined(separator: ", "))"
-        case .unknownCommand(let word, let nearest):
-            "there is no command \(word.quoted)" + Self.question(nearest)
+        case .unknownCommand(let word, let known):
+            "there is no command \(word.quoted)"
+                + (word.nearest(among: known).map(Self.question)
+                    ?? ". Write one of \(known.joined(separator: ", "))")
         case .unknownOption(let option, let nearest):
             "there is no option \(option.showingTheInvisible)" + Self.question(nearest)
         case .valueMissing(let option, let value):
