@@ -70,13 +70,16 @@ package final class Statement {
             case .integer(let number): unsafe sqlite3_bind_int64(handle, index, number)
             case .real(let number): unsafe sqlite3_bind_double(handle, index, number)
             case .text(let text):
-                unsafe sqlite3_bind_text(
-                    handle,
-                    index,
-                    text,
-                    Int32(text.utf8.count),
-                    csqlite_transient()
-                )
+                // Passed as an argument, a short text would be copied to the heap first.
+                unsafe text.withCString {
+                    unsafe sqlite3_bind_text(
+                        handle,
+                        index,
+                        $0,
+                        Int32(text.utf8.count),
+                        csqlite_transient()
+                    )
+                }
             case .blob(let bytes):
                 // A nil pointer would bind NULL, so an empty blob is said as such.
                 if bytes.isEmpty {
