@@ -26,7 +26,7 @@ def write_runs(cluster, jobs):
     store.create_function("ulid", 2, lambda at, number: base32(at >> 10, 8) + base32(at & 1023, 2) + f"{number:016}")
     indexes = store.execute("SELECT name, sql FROM sqlite_master WHERE tbl_name = 'run' AND type = 'index' AND sql NOT NULL").fetchall()
     store.executescript("PRAGMA journal_mode = OFF; PRAGMA cache_size = -2000000;" + "".join(f"DROP INDEX {name};" for name, _ in indexes))
-    store.execute("CREATE TEMP TABLE job AS SELECT uid, name FROM object WHERE kind = 'job' AND name <> 'second'")
+    store.execute("CREATE TEMP TABLE job AS SELECT uid, name FROM object WHERE kind = 'job' AND name LIKE 'job%'")
 
     def insert(source):
         store.execute(f"""INSERT INTO run({FIELDS}) SELECT ulid(at, n), uid, at, 1, 1, 1, 'default', name, 'schedule', '', 0, 0, 0, n, 1, 1,
