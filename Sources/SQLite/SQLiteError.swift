@@ -32,7 +32,13 @@ extension SQLiteError {
 
 extension SQLiteError: CustomStringConvertible {
     package var description: String {
-        let work = sql.isEmpty ? "opening the database" : "running `\(sql)`"
+        let work = sql.isEmpty ? "opening the database" : "running `\(start)`"
         return "SQLite error \(code) while \(work): \(message)"
+    }
+
+    /// Enough of the SQL to know it by; it may be a script of many lines.
+    private var start: String {
+        let line = sql.split(whereSeparator: \.isWhitespace).joined(separator: " ")
+        return line.count > 60 ? line.prefix(60) + "…" : line
     }
 }

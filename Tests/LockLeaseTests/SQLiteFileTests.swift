@@ -159,6 +159,24 @@ import Vocabulary
         #expect(found == [[3, 1]])
     }
 
+    @Test func `without room for this release's tables says so in a line, and opens later`()
+        async throws
+    {
+        let store = try SQLiteLeaseStore(path: path)
+        try await fill(store, objects: 1)
+        await store.shutDown()
+        try Connection(path: path).execute("DROP INDEX run_closed; DROP TABLE event; VACUUM")
+        var settings = SQLiteStoreSettings()
+        settings.pageLimit = 1
+        let error = #expect(throws: StoreError.self) {
+            try SQLiteLeaseStore(path: path, settings: settings)
+        }
+        guard case .full(let words) = error else { throw Missing(what: "full in \(error as Any)") }
+        #expect(words.count < 160 && !words.contains("\n"), "\(words)")
+        let again = try SQLiteLeaseStore(path: path)
+        #expect(try await again.snapshot(after: nil, limit: 9).records.count == 1)
+    }
+
     @Test func `is refused if it is damaged, or found so later if it is large`() async throws {
         let store = try SQLiteLeaseStore(path: path)
         try await fill(store, objects: 300)
