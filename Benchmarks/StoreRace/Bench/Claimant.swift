@@ -43,8 +43,8 @@ struct Claimant {
             rate, claims.percentile(50), claims.percentile(99), renewed.percentile(50),
             renewed.percentile(99),
         ]
+        // The session stays open: to end its thousands of runs would hold up the other claimants.
         say(figures.map { "\($0)" }.joined(separator: " "))
-        try await store.closeSession(session)
     }
 
     private var identity: NodeIdentity {

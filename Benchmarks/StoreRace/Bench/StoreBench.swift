@@ -8,17 +8,17 @@ internal import Vocabulary
 
 /// Ours and the bare loop alternate, several laps each; the medians count.
 struct StoreBench {
-    private static let laps = 3
-
     /// The program of another build, which takes its turn beside ours.
     private let other = ProcessInfo.processInfo.environment["ROTA_OTHER_BUILD"].map {
         $0 + "/store-race"
     }
     private let kind: StoreKind
+    private let laps: Int
     private let lap: Duration
 
-    init(_ kind: StoreKind, lap: Duration) {
+    init(_ kind: StoreKind, laps: Int, of lap: Duration) {
         self.kind = kind
+        self.laps = max(1, laps)
         self.lap = lap
     }
 
@@ -60,7 +60,7 @@ struct StoreBench {
     ) async throws -> (ours: Double, bare: Double, former: Double?, renewal: Double, sync: Double) {
         var (ours, bare, former): ([Double], [Double], [Double]) = ([], [], [])
         var (renewals, syncs): ([Double], [Double]) = ([], [])
-        for _ in 0..<Self.laps {
+        for _ in 0..<laps {
             // Each lap has a store of its own, so that none inherits the size of another's.
             let sync = try await inStore { url, _ in
                 let figures = try await run(processes) { claimant($0, url, size, $1) }

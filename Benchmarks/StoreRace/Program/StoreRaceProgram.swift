@@ -5,8 +5,8 @@ internal import RaceWords
 /// The program that races processes for claims: under faults, or for speed.
 package enum StoreRaceProgram {
     private static let usage = """
-        store-race soak STORE [--seconds N] [--seed N]   race under faults; account for all of it
-        store-race bench STORE... [--seconds N]          race for speed, beside the bare store
+        store-race soak STORE [--seconds N] [--seed N]      race under faults; account for all
+        store-race bench STORE... [--seconds N] [--laps N]  race for speed, beside the bare store
         STORE is sqlite, postgres or etcd. The other commands are for the program's own children:
         store-race racer OPTION...     claims, starts and finishes until it is killed
         store-race claimant OPTION...  claims as fast as it can and prints figures
@@ -34,7 +34,8 @@ package enum StoreRaceProgram {
             let kinds = words.plain.compactMap(StoreKind.init(rawValue:))
             guard !kinds.isEmpty, kinds.count == words.plain.count else { return nil }
             for kind in kinds {
-                try await StoreBench(kind, lap: .seconds(words.number("seconds") ?? 3)).run()
+                let lap = Duration.seconds(words.number("seconds") ?? 3)
+                try await StoreBench(kind, laps: words.number("laps") ?? 3, of: lap).run()
             }
         case "racer": try await Racer(words).run()
         case "claimant": try await Claimant(words).run()
