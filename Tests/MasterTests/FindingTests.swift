@@ -9,7 +9,7 @@ import Vocabulary
     private func node(
         _ name: String,
         _ state: MemberState = .alive,
-        release: String = "0.2.0"
+        release: String = rotaVersion
     ) -> Member {
         Member(
             name: NodeName(name),
