@@ -8,11 +8,18 @@
 
     worker.run()
 
-docs/workers.md is the manual, and docs/worker-protocol.md says what is spoken here.
+A handler may also be `async def`. docs/workers.md is the manual, and docs/worker-protocol.md says what is spoken here.
 """
 
+from __future__ import annotations
+
+import asyncio
+import contextlib
 import http.client
+import inspect
 import json
+import math
+import multiprocessing
 import os
 import signal
 import socket
@@ -23,10 +30,19 @@ import time
 import traceback
 import urllib.parse
 import uuid
+from collections.abc import Awaitable, Callable, Iterator
+from typing import Any, Literal, NoReturn, TypeVar
 
 BACKLOG_BYTES = 4 << 20
 # JSON may take six bytes for one, and a report has at most 1 MiB.
 REPORT_BYTES = 120_000
+REPORT_SECONDS = 3
+# The watch looks every 50 ms. If it comes this late, the other threads have not run either.
+STALL_SECONDS = 0.25
+
+_STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
+_Object = dict[str, Any]
+_Handler = TypeVar("_Handler", bound=Callable[["Run"], object])
 
 
 class Skip(Exception):
@@ -36,7 +52,7 @@ class Skip(Exception):
 class Failed(Exception):
     """Raised by a handler that chooses its next attempt: `retry` seconds from now, or False for never."""
 
-    def __init__(self, reason, retry=None):
+    def __init__(self, reason: object, retry: float | Literal[False] | None = None) -> None:
         super().__init__(reason)
         self.retry_ms = None if retry is None else -1 if retry is False else int(retry * 1000)
 
@@ -48,17 +64,17 @@ class Cancelled(BaseException):
 class Refused(Exception):
     """A node has refused the token or a request; the message says what to do."""
 
-    def __init__(self, message, status=0):
+    def __init__(self, message: str, status: int = 0) -> None:
         super().__init__(message)
         self.status = status
 
 
-def _now():
+def _now() -> float:
     # Unlike time.monotonic, this clock goes on while the machine is suspended, as a lease does.
     return time.clock_gettime(getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC))
 
 
-def _line(text):
+def _line(text: object) -> str:
     return " ".join(str(text).splitlines())
 
 
@@ -67,108 +83,258 @@ class Run:
 
     `fence` grows with each attempt: store it with an effect, and refuse lower ones. `key` is the same for all attempts.
     `shard` is (index from 1, count). `cancelled` is an Event that a kill, a timeout or a lost lease sets.
+    In a forked child it is only a copy: it hears of no cancellation, and what it is told goes to stderr.
     """
 
-    def __init__(self, offer):
-        self.id, self.job, self.instant, self.attempt = offer["run"], offer["job"], offer["instant"], offer["attempt"]
-        self.fence, self.key, self.payload = offer["fence"], offer["key"], offer.get("payload")
+    def __init__(self, offer: _Object) -> None:
+        self.id: str = offer["run"]
+        self.job: str = offer["job"]
+        self.instant: str = offer["instant"]
+        self.attempt: int = offer["attempt"]
+        self.fence: int = offer["fence"]
+        self.key: str = offer["key"]
+        self.payload: Any = offer.get("payload")
         self.shard = tuple(map(int, offer["shard"].split("/")))
-        self.cancelled, self.results = threading.Event(), {}
-        self._offer, self._lock = offer, threading.Lock()
-        self._unsent, self._offset, self._is_dropping = bytearray(), 0, False
-        self._has_begun, self._is_disowned, self._end = False, False, None
-        self._lease_end, self._grace_end = 0, None
+        self.cancelled = threading.Event()
+        self.results: dict[str, str] = {}
+        self._offer = offer
+        self._lock = threading.Lock()
+        self._unsent = bytearray()
+        self._offset = 0
+        self._is_dropping = False
+        self._has_begun = False
+        self._is_disowned = False
+        self._is_copy = False
+        # Whether the latest report has failed, or its answer has left this run out.
+        self._is_unanswered = False
+        self._end: _Object | None = None
+        self._lease_end = math.inf
+        self._grace_end = math.inf
+        self._task: asyncio.Task[Any] | None = None
 
     @property
-    def output(self):
+    def output(self) -> str:
         """What was logged and not sent yet; after `Worker.test` that is everything."""
         return self._unsent.decode()
 
-    def log(self, line):
+    def log(self, line: object) -> None:
         """Adds a line to the log; it never waits, and drops lines while 4 MiB are unsent."""
         data = f"{line}\n".encode(errors="replace")
         with self._lock:
             is_full = len(self._unsent) + len(data) > BACKLOG_BYTES
-            self._unsent += data if not is_full else b"" if self._is_dropping else "… lines were dropped here\n".encode()
+            if not is_full:
+                self._append(data)
+            elif not self._is_dropping:
+                self._append("… lines were dropped here\n".encode())
             self._is_dropping = is_full
 
-    def progress(self, percent, text=""):
+    def progress(self, percent: float, text: object = "") -> None:
         """Tells how far it is, from 0 to 100."""
         self.log(f"::progress {min(100, max(0, int(percent)))} {_line(text)}")
 
-    def set(self, name, value):
+    def set(self, name: str, value: object) -> None:
         """Sets a result for people and for later jobs; a run has at most 64, of 1 KiB each."""
         with self._lock:
             self.results[name] = _line(value)
-            self._unsent += f"::set {_line(name)}={_line(value)}\n".encode(errors="replace")
+            self._append(f"::set {_line(name)}={_line(value)}\n".encode(errors="replace"))
 
-    def check(self):
-        """Raises Cancelled if the run is to stop. A thread cannot be killed, so call this now and then."""
-        self.sleep(0)
+    def check(self) -> None:
+        """Raises Cancelled if the run is to stop. A thread cannot be killed, so call this now and then.
 
-    def sleep(self, seconds):
-        """Waits, and raises Cancelled as soon as the run is to stop."""
-        if self.cancelled.wait(seconds):
+        If the process has stood still beyond the run's lease, this waits until a node has said whether the run is still ours.
+        """
+        self._wait_for_lease()
+        if self.cancelled.is_set():
             raise Cancelled
 
-    def _cancel(self, grace=5):
-        self._grace_end = self._grace_end or _now() + grace
-        self.cancelled.set()
+    def sleep(self, seconds: float) -> None:
+        """Waits, and raises Cancelled as soon as the run is to stop. An async handler awaits `asyncio.sleep` instead."""
+        if seconds > 0 and isinstance(threading.current_thread(), _LoopThread) and not self._is_copy:
+            raise RuntimeError("run.sleep would hold up every async handler; write: await asyncio.sleep(seconds)")
+        self.cancelled.wait(seconds)
+        self.check()
+
+    def _append(self, data: bytes) -> None:
+        if self._is_copy:
+            os.write(2, data)
+        else:
+            self._unsent += data
+
+    def _wait_for_lease(self) -> None:
+        while self._is_in_doubt():
+            time.sleep(0.01)
+
+    def _is_in_doubt(self) -> bool:
+        # Under the lock, a cancellation is seen only once it is also on its way to the task.
+        with self._lock:
+            return self._lease_end < _now() and not self._end and not self.cancelled.is_set()
+
+    def _cancel(self, grace: float = 5) -> None:
+        if self._grace_end < math.inf:
+            return  # A second cancellation would interrupt an async handler's cleanup.
+        self._grace_end = _now() + grace
+        with self._lock:
+            self.cancelled.set()
+            if self._task:
+                self._task.get_loop().call_soon_threadsafe(self._task.cancel)
+
+    def _give_up(self, cause: str) -> None:
+        """Cancels for a cause that the node cannot know, and so writes it into the log."""
+        if not self.cancelled.is_set():
+            self.log(f"rota worker: giving this run up: {cause}")
+        self._cancel()
+
+    def _become_copy(self) -> None:
+        # A thread that held one of these locks at the fork is not here to release it.
+        self._lock = threading.Lock()
+        self.cancelled = threading.Event()
+        self._lease_end = math.inf
+        self._is_copy = True
+
+
+@contextlib.contextmanager
+def _ending_forked_child(run: Run) -> Iterator[None]:
+    """Ends a child of `os.fork` that comes out of the handler, as the end of a script would, before it can act as the worker."""
+    try:
+        yield
+    except BaseException as error:
+        if not run._is_copy:
+            raise
+        if isinstance(error, SystemExit) and (error.code is None or isinstance(error.code, int)):
+            _exit(error.code or 0)
+        traceback.print_exc()
+        _exit(1)
+    if run._is_copy:
+        _exit(0)
+
+
+def _exit(status: int) -> NoReturn:
+    try:
+        sys.stdout.flush()
+        sys.stderr.flush()
+    finally:
+        os._exit(status)
+
+
+class _LoopThread(threading.Thread):
+    """The one event loop of a worker's async handlers, so that they can share clients, pools and locks."""
+
+    def __init__(self) -> None:
+        super().__init__(name="rota-async", daemon=True)
+        self.loop = asyncio.new_event_loop()
+        self.start()
+
+    def run(self) -> None:
+        asyncio.set_event_loop(self.loop)
+        while not self.loop.is_closed():
+            # A task that raises one of these stops the loop, and whoever awaits that task gets the exception too.
+            with contextlib.suppress(SystemExit, KeyboardInterrupt):
+                self.loop.run_forever()
+
+    def wait_for(self, awaitable: Awaitable[object], run: Run) -> object:
+        """Awaits in a task that the run's cancellation cancels; returns or raises once that task has ended."""
+        outcome, error = asyncio.run_coroutine_threadsafe(self._await(awaitable, run), self.loop).result()
+        if isinstance(error, asyncio.CancelledError) and run.cancelled.is_set():
+            raise Cancelled
+        if error is not None:
+            raise error
+        return outcome
+
+    @staticmethod
+    async def _await(awaitable: Awaitable[object], run: Run) -> tuple[object, BaseException | None]:
+        with run._lock:
+            run._task = asyncio.current_task()
+            if run._task and run.cancelled.is_set():
+                run._task.get_loop().call_soon(run._task.cancel)
+        try:
+            with _ending_forked_child(run):
+                return await awaitable, None
+        except BaseException as error:
+            return None, error
 
 
 class Worker:
     """The handlers of one app. `build` grows with each release, and `slots` says how many handlers run at once."""
 
-    def __init__(self, app, build=0, slots=4):
-        name = f"{socket.gethostname()}/{os.getpid()}/{uuid.uuid4().hex[:8]}"
-        self._identity, self._slots = {"app": app, "build": build, "worker": name}, slots
-        self._handlers, self._jobs, self._open = {}, [], {}
-        self._changed, self._news, self._is_known = threading.Condition(), threading.Event(), threading.Event()
-        self._left_at, self._failure, self._complaint, self._node = None, None, None, 0
-        self._local, self._is_over = threading.local(), False
+    def __init__(self, app: str, build: int = 0, slots: int = 4) -> None:
+        self._app = app
+        self._build = build
+        self._slots = slots
+        self._handlers: dict[str, Callable[[Run], object]] = {}
+        self._jobs: list[_Object] = []
+        self._reset()
 
-    def on(self, name, due=None, zone=None, payload=None, job=None, **spec):
-        """Decorates a handler. With `due` it also declares a job; `spec` takes other fields, such as retries=3."""
+    def _reset(self) -> None:
+        """Sets up all that belongs to one process."""
+        self._open: dict[str, Run] = {}
+        self._changed = threading.Condition()
+        self._news = threading.Event()
+        self._is_known = threading.Event()
+        self._left_at: float | None = None
+        self._failure: Exception | None = None
+        self._complaint = ""
+        self._node = 0
+        # By thread: where the connection leads, and when it was last used.
+        self._connections: dict[int, tuple[http.client.HTTPConnection, urllib.parse.SplitResult, float]] = {}
+        self._loop_thread: _LoopThread | None = None
+        self._is_over = False
 
-        def register(handler):
+    def on(
+        self, name: str, due: str | None = None, zone: str | None = None, payload: object = None, job: str | None = None, **spec: object
+    ) -> Callable[[_Handler], _Handler]:
+        """Decorates a handler. With `due` it also declares a job; `spec` takes other fields, such as retries=3.
+
+        Each run calls the handler in a thread of its own. What an `async def` handler hands back, or any other awaitable, is awaited.
+        """
+
+        def register(handler: _Handler) -> _Handler:
             if self._handlers.setdefault(name, handler) is not handler:
                 raise ValueError(f"two handlers are called {name}; rename one")
             if due:
-                fields = {"schedule": due, "worker": {"handler": name, "payload": payload}} | ({"time_zone": zone} if zone else {})
+                fields: _Object = {"schedule": due, "worker": {"handler": name, "payload": payload}}
+                if zone:
+                    fields["time_zone"] = zone
                 self._jobs.append({"name": job or name, "spec": spec | fields})
             return handler
 
         return register
 
-    def test(self, name, payload=None):
-        """Calls one handler here and now, without a node, and returns its Run."""
-        offer = {"run": "test", "job": name, "instant": "1970-01-01T00:00:00Z", "attempt": 1, "fence": 1, "key": "test", "shard": "1/1"}
-        run = Run(offer | {"payload": json.loads(json.dumps(payload))})
-        self._handlers[name](run)
+    def test(self, name: str, payload: object = None) -> Run:
+        """Calls one handler now, without a node, and returns its Run when it has ended. Raises what the handler raises."""
+        offer: _Object = {"run": "test", "job": name, "instant": "1970-01-01T00:00:00Z", "attempt": 1, "fence": 1, "key": "test"}
+        run = Run(offer | {"shard": "1/1", "payload": json.loads(json.dumps(payload))})
+        self._call(name, run)
         return run
 
-    def stop(self, *_):
+    def stop(self, *_: object) -> None:
         """Takes no more runs, and lets `run` return when its handlers have ended."""
         self._left_at = self._left_at or _now()
 
-    def run(self, url=None, token=None, grace=20):
+    def run(self, url: str | None = None, token: str | None = None, grace: float = 20) -> None:
         """Works until SIGTERM, SIGINT or `stop`; handlers then have `grace` seconds, are cancelled, and get 5 more.
 
         By default it reads ROTA_URL (nodes, with commas between), ROTA_TOKEN or ROTA_TOKEN_FILE, and ROTA_AUTHORITY_FILE.
         It waits for nodes that are away. Raises Refused for a wrong token or a wrong declaration.
         """
-        self._urls = [urllib.parse.urlsplit(u.strip()) for u in (url or os.environ.get("ROTA_URL", "http://127.0.0.1:8471")).split(",")]
-        self._token = (token or os.environ.get("ROTA_TOKEN", "")).strip()
+        # A child that multiprocessing spawns imports the main module again, and must not become a second worker by that.
+        if getattr(multiprocessing.current_process(), "_inheriting", False):
+            return
+        urls = url if url else os.environ.get("ROTA_URL", "http://127.0.0.1:8471")
+        self._urls = [urllib.parse.urlsplit(u.strip()) for u in urls.split(",")]
+        self._token = (token if token else os.environ.get("ROTA_TOKEN", "")).strip()
         if not self._token and "ROTA_TOKEN_FILE" in os.environ:
             with open(os.environ["ROTA_TOKEN_FILE"], encoding="utf-8-sig") as file:
                 self._token = file.read().strip()
         if not self._token or not all(u.scheme in ("http", "https") and u.hostname for u in self._urls):
-            app = self._identity["app"]
-            raise Refused(f"set ROTA_URL to http://NODE:8471, and ROTA_TOKEN: rota token create --role worker --app {app}")
+            raise Refused(f"set ROTA_URL to http://NODE:8471, and ROTA_TOKEN: rota token create --role worker --app {self._app}")
+        # Named only now, since a server may fork several workers off one Worker.
+        name = f"{socket.gethostname()}/{os.getpid()}/{uuid.uuid4().hex[:8]}"
+        self._identity: _Object = {"app": self._app, "build": self._build, "worker": name}
+        self._prepare_forks()
         if threading.current_thread() is threading.main_thread():
-            for number in signal.SIGTERM, signal.SIGINT:
+            for number in _STOP_SIGNALS:
                 signal.signal(number, self.stop)
-                signal.pthread_sigmask(signal.SIG_UNBLOCK, [number])  # A parent's mask is inherited.
+            signal.pthread_sigmask(signal.SIG_UNBLOCK, _STOP_SIGNALS)  # A parent's mask is inherited.
         self._began = _now()
         for step in self._poll, self._report, self._declare:
             threading.Thread(target=self._repeat, args=[step], daemon=True).start()
@@ -177,25 +343,73 @@ class Worker:
         if self._failure:
             raise self._failure
 
-    def _watch(self, grace):
+    def _prepare_forks(self) -> None:
+        """Has every forked child start as an ordinary process."""
+        saved = threading.local()
+
+        # Python forgets a signal that reaches a child before its hooks have run, so these wait until then.
+        def block_signals() -> None:
+            saved.mask = signal.pthread_sigmask(signal.SIG_BLOCK, _STOP_SIGNALS)
+
+        def restore_mask() -> None:
+            signal.pthread_sigmask(signal.SIG_SETMASK, saved.mask)
+
+        os.register_at_fork(after_in_child=self._detach)
+        os.register_at_fork(before=block_signals, after_in_parent=restore_mask, after_in_child=restore_mask)
+
+    def _detach(self) -> None:
+        """In a forked child, lets go of the parent's signal handlers, runs and connections."""
+        if signal.getsignal(signal.SIGTERM) == self.stop:
+            signal.signal(signal.SIGTERM, signal.SIG_DFL)
+        if signal.getsignal(signal.SIGINT) == self.stop:
+            signal.signal(signal.SIGINT, signal.default_int_handler)
+        for run in self._open.values():
+            run._become_copy()
+        # A poll that stayed open here would draw offers after the worker's death. `close` would wait for its reader, who is gone.
+        for connection, _, _ in self._connections.values():
+            if connection.sock and connection.sock.fileno() >= 0:
+                os.close(connection.sock.detach())
+        self._reset()
+
+    def _watch(self, grace: float) -> None:
         """Cancels handlers whose time is up, whatever the requests are waiting for."""
+        looked_at = _now()
+        woke_at = -math.inf
         while not self._left_at or _now() < self._left_at + grace + 5:
             time.sleep(0.05)
             with self._changed:
+                now = _now()
+                if looked_at + STALL_SECONDS < now:
+                    woke_at = now
+                if looked_at + REPORT_SECONDS < now and self._open:
+                    self._say(f"no report for {now - looked_at:.0f} s: the process was stopped, or a call kept the interpreter's lock")
+                looked_at = now
                 for run in self._open.values():
-                    if run._has_begun and not run._end:
-                        if run._lease_end < _now() or self._left_at and self._left_at + grace < _now():
-                            run._cancel()
-                        if run._offer.get("deaf") == "exit" and run._grace_end and run._grace_end < _now():
-                            self._say(f"run {run.id} ignores its cancellation; the process ends")
-                            os._exit(70)
+                    if not run._has_begun or run._end:
+                        continue
+                    if run._lease_end < now:
+                        self._on_lapsed_lease(run, awake_seconds=now - woke_at)
+                    if self._left_at and self._left_at + grace < now:
+                        run._give_up(f"the worker was told to stop, and has waited {grace:g} s for the handler")
+                    if run._offer.get("deaf") == "exit" and run._grace_end < now:
+                        self._say(f"run {run.id} ignores its cancellation; the process ends")
+                        os._exit(70)
                 if self._left_at:
                     self._news.set()
                     # Half a second lets the node hear of the leave, and answer the open poll.
-                    if not self._open and self._left_at + 0.5 < _now():
+                    if not self._open and self._left_at + 0.5 < now:
                         return
 
-    def _repeat(self, step):
+    def _on_lapsed_lease(self, run: Run, awake_seconds: float) -> None:
+        """Gives the run up, unless this process has stood still and could not ask: then the node may well have kept the run."""
+        if run._is_unanswered or awake_seconds > REPORT_SECONDS:
+            run._give_up("no node has renewed its lease in time")
+        elif not run.cancelled.is_set():
+            self._news.set()
+            if run._task:
+                run._task.get_loop().call_soon_threadsafe(run._wait_for_lease)
+
+    def _repeat(self, step: Callable[[], None]) -> None:
         has_worked = False
         while not self._is_over:
             node = self._node
@@ -209,35 +423,43 @@ class Worker:
                     self._failure = self._failure or error
                     return self.stop()
                 self._say(f"{error}; trying again")
-                self._local.connection = None
+                self._connections.pop(threading.get_ident(), None)
                 if step != self._declare and self._node == node:
                     self._node += 1
                 time.sleep(5 if step == self._declare else 0.3)
                 self._news.set()
 
-    def _post(self, path, body, timeout):
+    def _post(self, path: str, body: _Object, timeout: float) -> _Object:
         url = self._urls[self._node % len(self._urls)]
-        if not getattr(self._local, "connection", None) or self._local.url != url or self._local.used + 10 < _now():
-            self._local.url, self._local.connection = url, http.client.HTTPConnection(url.netloc, timeout=timeout)
-            if url.scheme == "https":
-                context = ssl.create_default_context(cafile=os.environ.get("ROTA_AUTHORITY_FILE"))
-                self._local.connection = http.client.HTTPSConnection(url.netloc, timeout=timeout, context=context)
+        thread = threading.get_ident()
+        connection, used_url, used_at = self._connections.get(thread, (None, None, 0.0))
+        if not connection or used_url != url or used_at + 10 < _now():
+            connection = self._connect(url, timeout)
+            self._connections[thread] = (connection, url, _now())
         headers = {"Authorization": f"Bearer {self._token}", "Content-Type": "application/json"}
-        self._local.connection.request("POST", f"{url.path.rstrip('/')}/v1/{path}", json.dumps(body).encode(), headers)
-        response = self._local.connection.getresponse()
-        answer, self._local.used = json.load(response), _now()
+        connection.request("POST", f"{url.path.rstrip('/')}/v1/{path}", json.dumps(body).encode(), headers)
+        response = connection.getresponse()
+        answer: _Object = json.load(response)
+        self._connections[thread] = (connection, url, _now())
         if response.status != 200:
             raise Refused(f"{answer.get('detail')} {answer.get('hint', '')}".strip(), response.status)
         return answer
 
-    def _declare(self):
+    @staticmethod
+    def _connect(url: urllib.parse.SplitResult, timeout: float) -> http.client.HTTPConnection:
+        if url.scheme == "http":
+            return http.client.HTTPConnection(url.netloc, timeout=timeout)
+        context = ssl.create_default_context(cafile=os.environ.get("ROTA_AUTHORITY_FILE"))
+        return http.client.HTTPSConnection(url.netloc, timeout=timeout, context=context)
+
+    def _declare(self) -> None:
         self._is_known.wait()
         if not self._left_at:
             self._post(f"apply?from={self._identity['app']}&build={self._identity['build']}", {"items": self._jobs}, 30)
         # Again and again: after a rollback this build is the greatest once more.
         time.sleep(60)
 
-    def _poll(self):
+    def _poll(self) -> None:
         with self._changed:
             self._changed.wait_for(lambda: len(self._open) < self._slots and not self._left_at)
             wish = {"handlers": list(self._handlers), "free": self._slots - len(self._open), "wait_ms": 25_000}
@@ -251,9 +473,11 @@ class Worker:
         elif _now() < sent_at + 1:
             time.sleep(0.3)  # A node that stops answers at once.
 
-    def _report(self):
+    def _report(self) -> None:
         self._news.clear()
-        items, sent, room = [], [], REPORT_BYTES
+        items = []
+        sent = []
+        room = REPORT_BYTES
         with self._changed:
             # Who has least to say comes first, so that no talker holds up the others.
             for run in sorted((run for run in self._open.values() if not run._is_disowned), key=lambda run: len(run._unsent)):
@@ -265,12 +489,18 @@ class Worker:
                 sent.append((run, size, is_all))
                 room -= size + len(state.get("why", "").encode())
         sent_at = _now()
-        answer = self._post("work:report", self._identity | {"leaving": bool(self._left_at), "runs": items}, 3)
+        words: _Object = {}
+        try:
+            answer = self._post("work:report", self._identity | {"leaving": bool(self._left_at), "runs": items}, REPORT_SECONDS)
+            words = answer["runs"]
+        finally:
+            for run, _, _ in sent:
+                run._is_unanswered = run.id not in words
         self._is_known.set()
         pause = answer["beat_ms"] / 1000
         with self._changed:
             for run, size, is_all in sent:
-                if word := answer["runs"].get(run.id):
+                if word := words.get(run.id):
                     with run._lock:
                         del run._unsent[:size]
                         run._offset += size
@@ -279,36 +509,43 @@ class Worker:
             self._changed.notify_all()
         self._news.wait(pause)
 
-    def _obey(self, run, word, lease_end):
-        run._lease_end = lease_end
+    def _obey(self, run: Run, word: _Object, lease_end: float) -> None:
         if not word["go"]:
             run._is_disowned = True
             if run._end or not run._has_begun:
                 self._open.pop(run.id, None)
             else:
+                self._say(f"run {run.id} is no longer ours, and is cancelled; `rota run show {run.id}` says why")
                 run._cancel()
         elif "cancel" in word:
             run._cancel(word.get("grace_ms", 5000) / 1000)
             if not run._has_begun:
                 run._end = {"state": "cancelled"}
                 self._news.set()
-        elif not run._has_begun and not run._end and _now() < lease_end:
+        # Only after the cancellation: a handler that waits for its lease goes on from here.
+        run._lease_end = lease_end
+        if word["go"] and not run._has_begun and not run._end and _now() < lease_end:
             run._has_begun = True
             threading.Thread(target=self._perform, args=[run], daemon=True).start()
 
-    def _perform(self, run):
-        end, why = {"state": "succeeded"}, ""
+    def _perform(self, run: Run) -> None:
+        end: _Object = {"state": "succeeded"}
+        why = ""
         try:
-            self._handlers[run._offer["handler"]](run)
+            with _ending_forked_child(run):
+                self._call(run._offer["handler"], run)
         except Cancelled:
             end = {"state": "cancelled"}
         except Skip as skip:
-            end, why = {"state": "skipped"}, str(skip)
+            end = {"state": "skipped"}
+            why = str(skip)
         except Failed as failed:
-            end, why = {"state": "failed", "retry_ms": failed.retry_ms}, str(failed)
+            end = {"state": "failed", "retry_ms": failed.retry_ms}
+            why = str(failed)
         except BaseException as error:
             run.log(traceback.format_exc().rstrip())
-            end, why = {"state": "failed"}, f"{type(error).__name__}: {error}"
+            end = {"state": "failed"}
+            why = f"{type(error).__name__}: {error}"
         with self._changed:
             run._end = end | {"why": why.encode(errors="replace")[:1000].decode(errors="ignore")}
             if run._is_disowned:
@@ -316,7 +553,17 @@ class Worker:
                 self._changed.notify_all()
         self._news.set()
 
-    def _say(self, text):
+    def _call(self, name: str, run: Run) -> None:
+        """Returns only when the handler's work is done: calling a coroutine function or a generator runs none of it."""
+        outcome = self._handlers[name](run)
+        while inspect.isawaitable(outcome):
+            with self._changed:
+                self._loop_thread = self._loop_thread or _LoopThread()
+            outcome = self._loop_thread.wait_for(outcome, run)
+        if inspect.isgenerator(outcome) or inspect.isasyncgen(outcome):
+            raise TypeError(f"the handler {name} hands back a generator, which nobody runs; remove its yield, or loop over it")
+
+    def _say(self, text: str) -> None:
         if text != self._complaint:
             self._complaint = text
             print(f"rota worker: {text}", file=sys.stderr, flush=True)
