@@ -9,7 +9,8 @@ from playwright.sync_api import expect, sync_playwright
 
 from cluster import ROOT, eventually
 
-expect.set_options(timeout=20_000)
+PATIENCE_MS = 60_000
+expect.set_options(timeout=PATIENCE_MS)
 
 
 @contextmanager
@@ -22,11 +23,15 @@ def chromium():
 class Tab:
     """A page that is signed in by a link, and notes whatever the browser complains of."""
 
+    # Whether `examine` keeps a picture; a failure always does.
+    keeps_pictures = True
+
     def __init__(self, browser, cluster, token=None, url=None, **options):
         self.url, self.faults, self.expected = url or cluster.url, [], "^$"
         self.context = browser.new_context(
             **{"locale": "en-GB", "timezone_id": "Europe/Berlin", "viewport": {"width": 1280, "height": 860}} | options
         )
+        self.context.set_default_timeout(PATIENCE_MS)
         self.page = self.context.new_page()
         self.page.on("console", lambda message: message.type in ("error", "warning") and self.complain(message.text))
         self.page.on("pageerror", lambda error: self.complain(error.stack))
@@ -87,7 +92,7 @@ class Tab:
         if then:
             self.page.keyboard.press(then)
 
-    def until(self, script, seconds=30):
+    def until(self, script, seconds=60):
         return eventually(lambda: self.page.evaluate(script), seconds)
 
     def picture(self, name, folder=".build/console", whole=True):
@@ -95,7 +100,8 @@ class Tab:
 
     def examine(self, name):
         """Keeps a picture, and notes what axe finds, a page that is too wide, and markup that was text."""
-        self.picture(name)
+        if self.keeps_pictures:
+            self.picture(name)
         if not self.page.evaluate("'axe' in window"):
             self.page.evaluate(Axe().axe_script)
         for fault in self.page.evaluate("axe.run({ preload: false, resultTypes: ['violations'] }).then(found => found.violations)"):

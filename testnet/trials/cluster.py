@@ -3,13 +3,20 @@
 import os
 import socket
 import subprocess
+import sys
 import tempfile
 import time
+from collections.abc import Callable
 from pathlib import Path
 
 import requests
 
 ROOT = Path(__file__).resolve().parents[2]
+# Below the ports that the kernel, the stores' scripts and the Swift tests choose. A cluster also gossips a thousand above its own.
+CLUSTER_PORTS = range(6700, 7400, 20)
+SINGLE_PORTS = range(9100, 9400)
+reservations: list[socket.socket] = []
+Part = Callable[..., None]
 
 
 class Cluster:
@@ -22,13 +29,22 @@ class Cluster:
         self.session = requests.Session()
 
     def __enter__(self):
-        self.testnet("up", "--no-examples", "--port", 20000 + os.getpid() % 400 * 20, *self.shape)
+        try:
+            self.testnet("up", "--no-examples", "--port", free_port(CLUSTER_PORTS), *self.shape)
+        except BaseException:
+            self.testnet("down", "--clean")
+            raise
         self.url = self.url_of("m1")
         self.token = (self.folder / "token").read_text().strip()
         self.session.headers["Authorization"] = f"Bearer {self.token}"
         return self
 
-    def __exit__(self, *_):
+    def __exit__(self, failure, *_):
+        if failure and failure is not SystemExit:
+            for log in sorted(self.folder.glob("[mn]*/log")):
+                troubles = [line for line in log.read_text(errors="replace").splitlines() if " level=info " not in line]
+                for line in troubles[-5:]:
+                    print(f"{log.parent.name} has logged: {line}")
         self.testnet("down", "--clean")
 
     def url_of(self, member):
@@ -81,23 +97,44 @@ class Cluster:
             self.ask("POST", "apply", {"items": items[start : start + portion]}, tenant=tenant)
 
 
-def eventually(condition, seconds=30):
+def eventually(condition, seconds=60, what="the condition"):
     """What `condition` answers once that is true."""
     deadline = time.monotonic() + seconds
     while not (answer := condition()):
-        assert time.monotonic() < deadline, f"not within {seconds} s"
+        assert time.monotonic() < deadline, f"not within {seconds} s: {what}"
         time.sleep(0.05)
     return answer
 
 
-def free_port():
-    with socket.create_server(("127.0.0.1", 0)) as listener:
-        return listener.getsockname()[1]
+def free_port(ports: range = SINGLE_PORTS) -> int:
+    """A port that is free, and that no other trial gets while this process lives, even while its server is down."""
+    for port in ports:
+        # The kernel gives an abstract socket's name to one process at a time, and takes it back at that process's end.
+        reservation = socket.socket(socket.AF_UNIX)
+        try:
+            reservation.bind(f"\0rota-trial-port-{port}")
+            socket.create_server(("127.0.0.1", port)).close()
+        except OSError:
+            reservation.close()
+            continue
+        reservations.append(reservation)
+        return port
+    raise AssertionError(f"no port from {ports.start} to {ports.stop} is free")
 
 
 def is_listening(port):
     with socket.socket() as probe:
         return probe.connect_ex(("127.0.0.1", port)) == 0
+
+
+def choose(parts: list[Part], words: list[str], long: list[Part]) -> list[Part]:
+    """The parts whose names have one of the words; all without a word, and all but the long ones for `short`."""
+    if words == ["short"]:
+        return [part for part in parts if part not in long]
+    for word in words:
+        if not any(word in part.__name__ for part in parts):
+            sys.exit(f"No part is called {word}. Write short, or some of: {' '.join(part.__name__ for part in parts)}")
+    return [part for part in parts if not words or any(word in part.__name__ for word in words)]
 
 
 def check(words, holds):

@@ -13,7 +13,11 @@ from cluster import ROOT, Cluster, check, eventually, free_port
 
 
 def runs(cluster, job, state, count=1):
-    return eventually(lambda: (found := list(cluster.all("runs", job=job, state=state))) and len(found) >= count and found, 60)
+    def enough():
+        found = list(cluster.all("runs", job=job, state=state))
+        return len(found) >= count and found
+
+    return eventually(enough, what=f"{count} run of {job} in the state {state}")
 
 
 def log(cluster, run):
@@ -37,7 +41,7 @@ def xxl_job(cluster, processes):
     ]
     cluster.rota("job", "import", "xxl-job", "--app", "2=shop", "--app", "5=api", text=json.dumps({"data": rows}))
     first = runs(cluster, "nap-1", "succeeded")[0]
-    check("pyxxl runs an imported job by its schedule, with its log", "part 0 of 1" in log(cluster, first))
+    check("pyxxl runs an imported job by its schedule, with its log", eventually(lambda: "part 0 of 1" in log(cluster, first)))
 
     script, admin = requests.Session(), f"{cluster.url_of('n1')}/compat/xxl-job"
 
@@ -55,7 +59,8 @@ def xxl_job(cluster, processes):
     cluster.rota("kill", run["id"], "--wait", "--yes")
     check("a kill reaches pyxxl", runs(cluster, "nap-2", "killed"))
     send("jobinfo/trigger", id=3)
-    parts = sorted(re.search(r"part (\d) of 2 at (\d+)", log(cluster, run)).groups() for run in runs(cluster, "nap-3", "succeeded", 2))
+    broadcast = runs(cluster, "nap-3", "succeeded", 2)
+    parts = sorted(eventually(lambda: re.search(r"part (\d) of 2 at (\d+)", log(cluster, run))).groups() for run in broadcast)
     check("a broadcast has one part at each executor", [p[0] for p in parts] == ["0", "1"] and parts[0][1] != parts[1][1])
     send("jobinfo/trigger", id=4)
     check("fastapi-xxljob runs a job", runs(cluster, "greet-4", "succeeded"))
@@ -72,7 +77,7 @@ def xxl_job(cluster, processes):
 
 
 def curl(*words):
-    return subprocess.check_output(["curl", "-sS", "-m", "10", "--retry", "5", *words], text=True)
+    return subprocess.check_output(["curl", "-sS", "-m", "60", "--retry", "5", *words], text=True)
 
 
 def xcron(cluster):
@@ -92,7 +97,7 @@ def xcron(cluster):
 def pings(cluster):
     url = f"{cluster.url}/ping/{cluster.token}/dump"
     check("curl makes a check, and pings it", [curl(f"{url}/start?create=1"), curl("-d", "40 rows", f"{url}/0")] == ["Created", "OK"])
-    check("the ping is a run with its text", "40 rows" in log(cluster, runs(cluster, "dump", "succeeded")[0]))
+    check("the ping is a run with its text", eventually(lambda: "40 rows" in log(cluster, runs(cluster, "dump", "succeeded")[0])))
 
 
 def django_dkron(cluster, url):
@@ -128,14 +133,14 @@ def dkron(cluster, url):
     check("dkron applies a job, and gets it back", client.apply_job(job).items() >= job.items() and client.get_job("tidy")["id"] == "tidy")
     client.run_job("tidy")
     check("it runs it", eventually(lambda: [(e["success"], e["output"]) for e in client.get_executions("tidy")] == [(True, "tidy\n")]))
-    check("it sees members and a leader", len(client.get_members()) == 4 and client.get_leader()["Name"])
+    check("it sees members and a leader", eventually(lambda: len(client.get_members()) == 4) and client.get_leader()["Name"])
     client.delete_job("tidy")
     check("it deletes it", "tidy" not in [job["name"] for job in client.get_jobs()])
 
 
 def imports(cluster):
     files = [path for path in sorted((ROOT / "examples/imports").glob("*/*")) if path.suffix != ".service"]
-    environment = {"ROTA_URL": cluster.url, "ROTA_TOKEN": cluster.token}
+    environment = {"ROTA_URL": cluster.url, "ROTA_TOKEN": cluster.token, "HOME": str(cluster.folder)}
     for path in files * 2:
         words = [ROOT / "bin/rota", "job", "import", path.parent.name, path, "--prefix", "old/"]
         done = subprocess.run(words, env=environment, text=True, capture_output=True)

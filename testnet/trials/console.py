@@ -1,6 +1,7 @@
 """The console in a real browser: every view in all its looks, and the journeys. Words choose parts by name.
 
-Pictures of all that was examined are left in .build/console.
+Pictures of all that was examined are left in .build/console. `short` takes none, sees each view in one look for each language, and stops at
+the first failure.
 """
 
 import itertools
@@ -9,8 +10,8 @@ import traceback
 
 import showcase
 from browser import Tab, chromium
-from cluster import Cluster
-from console_journeys import JOURNEYS
+from cluster import Cluster, choose
+from console_journeys import JOURNEYS, behind_a_proxy_under_a_path
 
 LISTS = ["", "jobs", "runs", "calendars", "nodes", "tenants", "access", "audit", "account", "import"]
 HOSTILE = "<img src=x onerror=alert(1)>"
@@ -32,14 +33,23 @@ def empty_views(tab, cluster):
 
 
 def every_view_in_every_look(tab, cluster):
+    every_view(tab, cluster, dict.fromkeys(["en", "zh"], list(itertools.product((1440, 820, 390), ("light", "dark")))))
+
+
+def every_view_in_two_looks(tab, cluster):
+    every_view(tab, cluster, {"en": [(1440, "light")], "zh": [(390, "dark")]})
+
+
+def every_view(tab: Tab, cluster: Cluster, looks: dict[str, list[tuple[int, str]]]) -> None:
+    """`looks` has the widths and themes for each language."""
     job = "billing/close-day"
     details = [f"job/{job}", f"why/{job}", f"edit/{job}", f"run/{showcase.finish(cluster, job)}", "calendar/workdays"]
     tab.page.close()
-    for locale in "en", "zh":
+    for locale in looks:
         with Tab(tab.context.browser, cluster, locale=locale) as other:
             for address in LISTS + details:
                 other.open(address)
-                for width, theme in itertools.product((1440, 820, 390), ("light", "dark")):
+                for width, theme in looks[locale]:
                     other.page.set_viewport_size({"width": width, "height": 860})
                     other.page.emulate_media(color_scheme=theme)
                     other.examine(f"{name_of(address)}-{locale}-{theme}-{width}")
@@ -63,8 +73,6 @@ def hostile_and_long_texts(tab, cluster):
 
 
 def passes(part, browser, cluster):
-    if sys.argv[1:] and not any(word in part.__name__ for word in sys.argv[1:]):
-        return True
     try:
         with Tab(browser, cluster) as tab:
             part(tab, cluster)
@@ -75,9 +83,20 @@ def passes(part, browser, cluster):
     return True
 
 
-if __name__ == "__main__":
+def main(words: list[str]) -> bool:
+    is_short = words == ["short"]
+    Tab.keeps_pictures = not is_short
+    views = every_view_in_two_looks if is_short else every_view_in_every_look
+    # Installing nginx would start a server.
+    parts = choose([empty_views, views, hostile_and_long_texts, *JOURNEYS], words, long=[behind_a_proxy_under_a_path])
     with Cluster(nodes=3) as cluster, chromium() as browser:
-        outcomes = [passes(empty_views, browser, cluster)]
+        has_passed = empty_views not in parts or passes(empty_views, browser, cluster)
         showcase.fill(cluster)
-        outcomes += [passes(part, browser, cluster) for part in [every_view_in_every_look, hostile_and_long_texts, *JOURNEYS]]
-    sys.exit(not all(outcomes))
+        for part in parts:
+            if part is not empty_views and (has_passed or not is_short):
+                has_passed &= passes(part, browser, cluster)
+    return has_passed
+
+
+if __name__ == "__main__":
+    sys.exit(not main(sys.argv[1:]))

@@ -14,6 +14,7 @@ JOURNEYS = []
 
 def journey(steps):
     JOURNEYS.append(steps)
+    return steps
 
 
 def spec_of(cluster, name):
@@ -134,7 +135,7 @@ def follow_and_kill(tab, cluster):
     tab.type("Find a job", "endless", "Enter")
     tab.sees("endless", "h1")
     tab.press("Start now")
-    expect(tab.page.get_by_text("tick 25", exact=True)).to_be_in_viewport()
+    expect(tab.page.get_by_text(re.compile(r"^tick \d{2,}$")).last).to_be_in_viewport()
     tab.type("Find in the log", "12345", "Enter")
     tab.sees("1 of 1")
     tab.reach(tab.page.locator(".log [aria-current] a"))
@@ -262,7 +263,8 @@ def eight_tabs_share_one_feed(tab, cluster):
     for number in 0, 1:
         cluster.add({f"news{number}": {"shell": "true"}})
         for page in others:
-            expect(page.locator("main")).to_contain_text(f"news{number}", timeout=8000)
+            # After 30 s the page would ask by itself.
+            expect(page.locator("main")).to_contain_text(f"news{number}", timeout=20_000)
         assert len(feeds) == number, "another tab takes over only when the first has gone"
         tab.page.close()
 

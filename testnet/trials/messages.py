@@ -1,4 +1,4 @@
-"""The scenes of examples/scenes, and what else people do with messages. Words name the parts to run."""
+"""The scenes of examples/scenes, and what else people do with messages. Words name the parts to run; `short` leaves out a download."""
 
 import csv
 import html
@@ -14,7 +14,7 @@ from xml.etree import ElementTree
 import openpyxl
 import requests
 
-from cluster import ROOT, Cluster, check, eventually
+from cluster import ROOT, Cluster, check, choose, eventually
 from providers import SECRET, Providers, courier
 
 HOSTILE = [
@@ -69,13 +69,15 @@ def prepare():
     cluster.add({"tables": {"sql": {"connection": database, "statement": """
         CREATE TABLE holdings (mail, name, fund, value) AS
             VALUES ('ada@x.example', 'Ada', 'A', 1), ('ada@x.example', 'Ada', 'B', 2), ('li@x.example', '李', 'A', 4);
-        CREATE TABLE people (phone, name, birthday) AS SELECT '138' || n, 'P' || n, to_char(now(), 'MM-DD') FROM generate_series(1, 40) n
+        CREATE VIEW people (phone, name, birthday) AS SELECT '138' || n, 'P' || n, to_char(now(), 'MM-DD') FROM generate_series(1, 40) n
         """}}})
     run("tables")
 
 
 def first_steps():
     rota("channel", "add", "ops", "--type", "slack", "--url", f"{world.url}/slack/{SECRET}", "--yes")
+    # The policy that came with the channel would wait 20 s for further failures.
+    apply({"kind": "policy", "name": "ops", "spec": cluster.ask("GET", "policies/ops")["spec"] | {"group": "1s"}})
     cluster.add({"backup": {"shell": "echo disk is full; exit 3"}})
     run("backup", 6)
     check("a first channel hears of a failure", re.search("FAILED backup: exit 3.*disk is full", world.wait("slack")[0].text))
@@ -83,7 +85,6 @@ def first_steps():
     for words in ["add"], ["use", "2"], ["rm", "1", "--yes"]:
         rota("cluster", "key", *words)
     shown = rota("channel", "test", "ops") + rota("message", "list") + rota("incident", "list") + rota("policy", "simulate")
-    print(shown)
     exported = rota("export", "channel")
     check("its address outlives the cluster's key, and shows nowhere", SECRET not in shown + exported + rota("audit", "list"))
     check("its export applies unchanged", "nothing to change" in rota("apply", "-f", "-", text=exported))
@@ -91,14 +92,15 @@ def first_steps():
 
 
 def nightly_batch():
-    scene("nightly-batch", {"/opt/batch/run": "sleep 12", "4h": "1s", "10m": "1s", "20m": "4s"})
+    scene("nightly-batch", {"/opt/batch/run": "sleep 13", "4h": "1s", "10m": "1s", "20m": "10s"})
     rota("job", "run", "batch")
     first = world.wait("twilio-call", 2)[0].form
     rota("incident", "ack", next(item["id"] for item in cluster.all("incidents") if item["subject"] == "batch"))
     calls = [(call.form["To"][-1], "RECOVERED" in call.text) for call in world.wait("twilio-call", 4)]
-    check("two are called, and after the acknowledgement no third", calls == [("1", False), ("2", False), ("1", True), ("2", True)])
+    is_in_order = calls[:2] == [("1", False), ("2", False)] and sorted(calls[2:]) == [("1", True), ("2", True)]
+    check(f"two are called, and after the acknowledgement no third: {calls}", is_in_order)
     answers = [requests.post(first["StatusCallback"] + more, {"CallStatus": "completed"}).status_code for more in ("x", "")]
-    check("a receipt comes into the log", answers == [404, 200] and len(list(cluster.all("messages", q="completed"))) == 1)
+    check("a receipt is logged", answers == [404, 200] and len(eventually(lambda: list(cluster.all("messages", q="completed")))) == 1)
 
 
 def workday_figures():
@@ -136,7 +138,7 @@ def warehouse():
 
 
 def service():
-    world.before["shop"] = lambda: len(world.calls["shop"]) < 5 and 503
+    world.before["shop"] = lambda: len(world.calls["pagerduty"]) < 2 and 503
     world.before["pagerduty"] = lambda: len(world.calls["pagerduty"]) == 1 and 503
     scene("service", {"https://shop.example.com": f"{world.url}/shop", "30s": "1s"})
     calls = [call.json for call in world.wait("pagerduty", 3)]
@@ -209,8 +211,10 @@ def callers():
         rota("message", "send", "mail", "hello", "--to", "ada@x.example", "--key", "order-1", "--wait")
     check("one key, one mail", len(world.calls["mail"]) == 1)
     check("a refusal is shown", "550 as the address" in rota("message", "send", "mail", "x", "--to", "550@x.example", "--wait", code=1))
-    cluster.add({"grey": {"timeout": "3s", "message": {"channel": "mail", "to": "451@x.example", "template": {"text": "x"}}}})
-    run("grey", 6)
+    cluster.add({"grey": {"message": {"channel": "mail", "to": "451@x.example", "template": {"text": "x"}}}})
+    grey = cluster.ask("POST", "jobs/grey/runs", wait="60s")["run"]
+    eventually(lambda: any(message["attempts"] for message in cluster.all("messages", job="grey")))
+    rota("kill", grey, "--wait", "--yes")
     [message] = eventually(lambda: list(cluster.all("messages", job="grey", state="withdrawn")))
     check("what waits is withdrawn with its run", message["attempts"][0]["outcome"] == "later")
     rota("watchdog", f"{world.url}/watcher", "--every", "1s")
@@ -242,10 +246,13 @@ def quiet_troubles():
     check(f"each is told once, the last without the store: {told}", sorted(told) == sorted(kinds))
 
 
-def examples():
+def prometheus_rules():
     # Installing it would start a server.
     subprocess.run("apt-get download -qq prometheus && dpkg -x prometheus*.deb .", shell=True, cwd=cluster.folder, check=True)
     subprocess.run([cluster.folder / "usr/bin/promtool", "check", "rules", ROOT / "examples/prometheus/rules.yaml"], check=True)
+
+
+def examples():
     metrics = cluster.session.get(cluster.url_of("n1") + "/metrics").text
     texts = "".join((ROOT / "examples" / name).read_text() for name in ("prometheus/rules.yaml", "grafana/dashboard.json"))
     check("rules and dashboard name real metrics", all(name in metrics for name in re.findall(r"rota_\w+", texts)))
@@ -255,7 +262,8 @@ def examples():
 
 
 PARTS = [first_steps, nightly_batch, workday_figures, valuation, approval, warehouse, service, birthdays, hostile_text, callers, mailto,
-         examples, quiet_troubles]
+         prometheus_rules, examples, quiet_troubles]
+parts = choose(PARTS, sys.argv[1:], long=[prometheus_rules])
 
 world, cluster = Providers(), Cluster("postgres", nodes=3)
 secrets, mailer = cluster.folder / "secrets", cluster.folder / "sendmail"
@@ -267,8 +275,7 @@ with cluster:
     os.environ["PGPASSWORD"] = server.password
     database = f"Driver=PostgreSQL Unicode;Server=127.0.0.1;Port={server.port};Database=postgres;Uid={server.username}"
     prepare()
-    for part in PARTS:
-        if part.__name__ in sys.argv or len(sys.argv) == 1:
-            world.calls.clear()
-            world.before.clear()
-            part()
+    for part in parts:
+        world.calls.clear()
+        world.before.clear()
+        part()

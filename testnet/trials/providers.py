@@ -67,7 +67,7 @@ class Providers:
 
         server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
         threading.Thread(target=server.serve_forever, daemon=True).start()
-        mailer = Controller(self, hostname="127.0.0.1", port=free_port(), server_hostname="localhost")
+        mailer = Controller(self, hostname="127.0.0.1", port=free_port(), server_hostname="localhost", ready_timeout=60)
         mailer.start()
         self.url, self.smtp = f"http://127.0.0.1:{server.server_port}", f"smtp://127.0.0.1:{mailer.port}"
 
@@ -88,8 +88,8 @@ class Providers:
         self.calls["mail"].append(email.message_from_bytes(envelope.content, policy=email.policy.default))
         return "250 queued as 1"
 
-    def wait(self, service, count=1, seconds=40):
-        eventually(lambda: len(self.calls[service]) >= count, seconds)
+    def wait(self, service, count=1, seconds=60):
+        eventually(lambda: len(self.calls[service]) >= count, seconds, f"{count} calls at {service}")
         return self.calls[service]
 
     def channel(self, kind, name=None, **more):

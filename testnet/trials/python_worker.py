@@ -1,0 +1,65 @@
+"""Ordinary Python in handlers, on a real cluster: the application of the library's own tests, as a user would meet it."""
+
+import os
+import subprocess
+import sys
+from typing import Any
+
+from cluster import ROOT, Cluster, check, eventually
+
+# Beyond a lease, which is at most the 6 s of a node's trust, and well within the 30 s after which a node gives a run away.
+HOLD_SECONDS = 8
+
+
+def start(cluster: Cluster, handler: str, payload: object = None, **more: object) -> str:
+    cluster.add({handler: {"worker": {"app": "shop", "handler": handler, "payload": payload}} | more})
+    return str(cluster.ask("POST", f"jobs/{handler}/runs", wait="60s")["run"])
+
+
+def end_of(cluster: Cluster, run: str) -> Any:
+    record = eventually(lambda: (found := cluster.ask("GET", f"runs/{run}"))["finished"] and found)
+    print(f"  {record['job']}: {record['state']}, {record['reason']}")
+    return record
+
+
+def wait_for_log(cluster: Cluster, run: str, text: str) -> bool:
+    return bool(eventually(lambda: text in cluster.rota("run", "logs", run)))
+
+
+def handlers(cluster: Cluster) -> None:
+    check("its job is declared", eventually(lambda: list(cluster.all("jobs")))[0]["spec"]["time_zone"] == "Asia/Tokyo")
+    failed = end_of(cluster, start(cluster, "async", "raise"))
+    check("an async handler that raises fails its run", (failed["state"], failed["reason"]) == ("failed", "RuntimeError: out of stock"))
+    check("one that returns has set its results", end_of(cluster, start(cluster, "async"))["results"] == {"rows": "12"})
+    check("a generator fails", "remove its yield" in end_of(cluster, start(cluster, "generator"))["reason"])
+    pools = start(cluster, "pools", {"method": "fork", "count": 40})
+    check("forty pools of processes end", end_of(cluster, pools)["state"] == "succeeded")
+    held = start(cluster, "hold", HOLD_SECONDS)
+    check(f"a run outlives {HOLD_SECONDS} s under the interpreter's lock", end_of(cluster, held)["state"] == "succeeded")
+
+
+def cancellations(cluster: Cluster, worker: subprocess.Popen[bytes]) -> None:
+    run = start(cluster, "async-sleep")
+    wait_for_log(cluster, run, "waiting")
+    cluster.rota("kill", run, "--wait", "--yes")
+    check("a kill cancels an async handler", end_of(cluster, run)["state"] == "killed" and wait_for_log(cluster, run, "cleaned"))
+    run = start(cluster, "sleep")
+    wait_for_log(cluster, run, "waiting")
+    worker.terminate()
+    check("a stop is named in the run that it loses", end_of(cluster, run)["state"] == "lost" and wait_for_log(cluster, run, "to stop"))
+    check("the worker has left", worker.wait(60) == 0 and eventually(lambda: not list(cluster.all("workers"))))
+
+
+def main() -> None:
+    library = ROOT / "clients/python"
+    with Cluster() as cluster:
+        settings = {"ROTA_URL": cluster.url_of("n1"), "ROTA_TOKEN": cluster.worker_token("shop"), "PYTHONPATH": str(library), "GRACE": "0"}
+        with subprocess.Popen([sys.executable, "-B", library / "tests/application.py"], env=os.environ | settings) as worker:
+            try:
+                handlers(cluster)
+                cancellations(cluster, worker)
+            finally:
+                worker.kill()
+
+
+main()
