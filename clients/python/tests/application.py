@@ -190,9 +190,7 @@ def leave_a_child(run: Run) -> None:
 
 def hold_interpreter(seconds: int) -> None:
     """Stands for a long call into C: unlike CDLL, PyDLL keeps the interpreter's lock."""
-    print("holding", file=sys.stderr, flush=True)
     ctypes.PyDLL(None).sleep(seconds)
-    print("released", file=sys.stderr, flush=True)
 
 
 @worker.on("hold")

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import math
 import select
 import sys
 import threading
@@ -51,6 +52,9 @@ class FakeNode(ThreadingHTTPServer):
         # While this is clear, reports are read and get no answer.
         self.is_answering = threading.Event()
         self.is_answering.set()
+        # Called at a report that comes after the lease of the one before has ended, before it is answered.
+        self.on_late_report: Callable[[], None] = lambda: None
+        self._reported_at = math.inf
         self.workers: set[str] = set()
         self.declared: list[Object] = []
         self.open_polls: list[Connection] = []
@@ -87,6 +91,10 @@ class FakeNode(ThreadingHTTPServer):
             self.open_polls.remove(connection)
 
     def report(self, body: Object) -> Object:
+        is_late = time.monotonic() - self._reported_at > self.lease_ms / 1000
+        self._reported_at = time.monotonic()
+        if is_late:
+            self.on_late_report()
         self.is_answering.wait()
         self.workers.add(body["worker"])
         words = {}

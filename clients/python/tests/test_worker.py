@@ -189,19 +189,18 @@ class HeldInterpreter(WorkerCase):
 
     def test_check_does_not_pass_for_a_run_that_was_taken_away_meanwhile(self) -> None:
         run = self.node.offer("hold", HOLD_SECONDS)
-        self.wait_for_stderr("holding")
-        run.word = {"go": False}
+        self.node.on_late_report = lambda: setattr(run, "word", {"go": False})
         self.wait_for_stderr("no longer ours")
         self.assert_ends(self.node.offer("plain"), "succeeded")
         self.assertNotIn("effect", self.stderr())
 
     def test_an_async_handler_does_not_go_on_while_no_node_answers(self) -> None:
+        self.node.on_late_report = self.node.is_answering.clear
         run = self.node.offer("async-hold", HOLD_SECONDS)
-        self.wait_for_stderr("holding")
-        self.node.is_answering.clear()
         eventually(lambda: "trying again" in self.stderr() or "effect" in self.stderr(), "a report's timeout")
         self.assertNotIn("effect", self.stderr())
         run.word = None
+        self.node.on_late_report = self.node.is_answering.set
         self.node.is_answering.set()
         self.assert_ends(run, "cancelled", log="no node has renewed its lease")
 
