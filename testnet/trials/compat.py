@@ -56,7 +56,8 @@ def xxl_job(cluster, processes):
     send("jobinfo/trigger", id=2, executorParam="600")
     run = runs(cluster, "nap-2", "running")[0]
     eventually(lambda: "part 0" in log(cluster, run))
-    cluster.rota("kill", run["id"], "--wait", "--yes")
+    cluster.rota("kill", run["id"], "--yes")
+    eventually(lambda: "nap was cancelled" in (cluster.folder / "executors.log").read_text(), what="pyxxl cancels its handler")
     check("a kill reaches pyxxl", runs(cluster, "nap-2", "killed"))
     send("jobinfo/trigger", id=3)
     broadcast = runs(cluster, "nap-3", "succeeded", 2)

@@ -89,7 +89,7 @@ def main(words: list[str]) -> bool:
     views = every_view_in_two_looks if is_short else every_view_in_every_look
     # Installing nginx would start a server.
     parts = choose([empty_views, views, hostile_and_long_texts, *JOURNEYS], words, long=[behind_a_proxy_under_a_path])
-    with Cluster(nodes=3) as cluster, chromium() as browser:
+    with Cluster(nodes=3) as cluster, chromium("chromium-headless-shell" if is_short else "chromium") as browser:
         has_passed = empty_views not in parts or passes(empty_views, browser, cluster)
         showcase.fill(cluster)
         for part in parts:

@@ -19,7 +19,11 @@ if kind == "pyxxl":
     async def nap():
         data = g.xxl_run_data
         g.logger.info(f"part {data.broadcastIndex} of {data.broadcastTotal} at {port}")
-        await asyncio.sleep(float(data.executorParams))
+        try:
+            await asyncio.sleep(float(data.executorParams))
+        except asyncio.CancelledError:
+            print("nap was cancelled", flush=True)
+            raise
 
     runner.run_executor()
 else:
