@@ -8,13 +8,15 @@ extension RotaTable {
             "systemd",
             "systemd timers",
             "A .timer beside its .service, a folder of them, or what systemctl cat prints",
-            "systemctl cat backup.timer backup.service"
+            "systemctl cat backup.timer backup.service",
+            more: [withoutImage]
         ),
         importing(
             "kubernetes",
             "Kubernetes CronJobs",
             "Their YAML or JSON",
-            "kubectl get cronjobs -A -o yaml"
+            "kubectl get cronjobs -A -o yaml",
+            more: [withoutImage]
         ),
         importing(
             "dkron",
@@ -36,6 +38,11 @@ extension RotaTable {
             more: [.repeated("app", "[GROUP=]APP", "The app of a group's executors, or of all")]
         ),
     ]
+
+    private static let withoutImage = Option.flag(
+        "without-image",
+        "Do not pause the jobs that lose their image"
+    )
 
     private static func importing(
         _ kind: String,

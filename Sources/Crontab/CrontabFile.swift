@@ -59,7 +59,7 @@ package struct CrontabFile: Equatable, Sendable {
             }
             let content: Content
             if let fault = line.fault {
-                content = .refused("\(fault)")
+                content = reader.refuse(body, because: "\(fault)")
             } else {
                 content = reader.content(of: body, under: comments.description)
             }

@@ -17,6 +17,10 @@ struct CrontabReader {
     private var settings = CrontabSettings()
     /// Name services can be slow, and crontabs long.
     private var knownUsers: [String: Bool] = [:]
+    /// Variables that have become settings, such as `MAILTO`; cron hands them to commands as well.
+    private var settingVariables: [String: String] = [:]
+    /// Those whose last assignment was refused.
+    private var refusedVariables: Set<String> = []
 
     init(layout: CrontabFile.Layout, host: CrontabHost) {
         self.layout = layout
@@ -30,12 +34,38 @@ struct CrontabReader {
         do throws(CrontabRefusal) {
             if let (name, value) = CrontabSettings.assignment(line) {
                 let note = try settings.set(name, to: value)
+                refusedVariables.remove(name)
+                if settings.environment[name] == nil, name != "LOGNAME" {
+                    settingVariables[name] = value
+                }
                 return .variable(name: name, value: value, note: note)
             }
             return .entry(try entry(line, description))
         } catch {
-            return .refused(error.reason)
+            return refuse(line, because: error.reason)
         }
+    }
+
+    /// Refuses `line`; if it sets a variable, the commands that name it are refused as well.
+    mutating func refuse(_ line: Substring, because reason: String) -> CrontabFile.Content {
+        if let (name, _) = CrontabSettings.assignment(line) { refusedVariables.insert(name) }
+        return .refused(reason)
+    }
+
+    /// What is in force for a command with these `texts`.
+    private func settings(for texts: [String]) throws(CrontabRefusal) -> CrontabSettings {
+        var own = settings
+        for name in VariableUses(in: texts.joined(separator: "\n")).all {
+            guard !refusedVariables.contains(name) else {
+                throw CrontabRefusal("it names \(name), whose line above is refused; mend that one")
+            }
+            if let value = settingVariables[name],
+                own.variableCount <= CrontabSettings.mostVariables
+            {
+                try own.pass(name, value)
+            }
+        }
+        return own.ofOneLine
     }
 
     private mutating func entry(
@@ -66,7 +96,7 @@ struct CrontabReader {
             command: command,
             input: input,
             user: user,
-            settings: settings.ofOneLine,
+            settings: try settings(for: [command, input ?? ""]),
             description: description,
             notes: notes
         )

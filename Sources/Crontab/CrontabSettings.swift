@@ -84,6 +84,11 @@ package struct CrontabSettings: Equatable, Sendable {
         }
     }
 
+    /// Gives a line one of the variables that are cron's own settings, since its command reads it.
+    mutating func pass(_ name: String, _ value: String) throws(CrontabRefusal) {
+        _ = try setVariable(name, to: value)
+    }
+
     private mutating func setVariable(
         _ name: String,
         to value: String

@@ -6,8 +6,19 @@ internal import Vocabulary
 ///
 /// - SeeAlso: Cronicle 0.9, "Event Data Format".
 enum CronicleEvent {
-    static func translate(_ events: [Value]) -> [ImportedJob] {
-        var jobs = events.map(translate)
+    /// What Cronicle knows of a run: scripts get `JOB_NOW`, and requests have `[now]` filled in.
+    private static let runFields = [
+        "id", "now", "log", "log_file", "hostname", "event", "event_title", "category",
+        "category_title", "plugin", "plugin_title", "target", "nice_target", "time_start",
+        "timezone", "username", "source", "source_event", "chain_code", "chain_description",
+        "escape_chain_description",
+    ]
+
+    /// `plugins`: Those of the same export, for their variables.
+    static func translate(_ events: [Value], plugins: [Value]) -> [ImportedJob] {
+        var jobs = events.map { event in
+            translate(event, plugin: plugins.first { $0["id"] == event["plugin"] })
+        }
         // Titles need not differ.
         for index in jobs.indices.reversed()
         where jobs[..<index].contains(where: { $0.name == jobs[index].name }) {
@@ -34,7 +45,7 @@ enum CronicleEvent {
         return jobs
     }
 
-    private static func translate(_ source: Value) -> ImportedJob {
+    private static func translate(_ source: Value, plugin: Value?) -> ImportedJob {
         let title = source.text("title")
         let name = [title, source.text("id")].map(ImportedJob.name).first { !$0.isEmpty }
         var it = Translation(source, title: title, name: name ?? "")
@@ -71,8 +82,12 @@ enum CronicleEvent {
         )
         it.leave(["id", "created", "modified"], Translation.state)
         switch source.text("plugin") {
-        case "shellplug": readScript(&it)
-        case "urlplug": readRequest(&it)
+        case "shellplug":
+            readScript(&it)
+            it.refuse(["params.script"], naming: variables(of: source, plugin: plugin))
+        case "urlplug":
+            readRequest(&it)
+            refusePlaceholders(&it)
         case let other: it.refuse("plugin", "this is \(other.quoted); write shellplug or urlplug")
         }
         return it.finished()
@@ -109,6 +124,33 @@ enum CronicleEvent {
         }
         it.leave(["params.annotate"], "every line of a log has its time")
         it.leave(["params.json"], "print ::progress and ::set lines instead")
+    }
+
+    /// What Cronicle gives a script: its run's fields, its parameters, and its plugin's `env`.
+    private static func variables(of event: Value, plugin: Value?) -> MissingVariables {
+        let parameters = Set((event["params"]?.object ?? [:]).keys)
+            .subtracting(["script", "annotate", "json"])
+        var missing = MissingVariables()
+        missing.names = Set(
+            ["CRONICLE"] + runFields.map { "JOB_" + $0.uppercased() }
+                + parameters.map { $0.uppercased() }
+        )
+        for holder in [event, plugin] {
+            missing.names.formUnion((holder?["env"]?.object ?? [:]).keys)
+        }
+        missing.unlisted = [("JOB_", "Cronicle")]
+        return missing
+    }
+
+    private static func refusePlaceholders(_ it: inout Translation) {
+        let marks = runFields.map { "[\($0)]" } + ["[params/", "[chain_data/"]
+        let sent = ["url", "headers"] + (it["params.method"] == "POST" ? ["data"] : [])
+        for path in sent.map({ "params." + $0 }) {
+            let text = it[path]?.scalar ?? ""
+            guard let mark = marks.first(where: { text.contains($0) }) else { continue }
+            let shown = mark.hasSuffix("/") ? mark + "…]" : mark
+            it.refuse(path, "only Cronicle fills in \(shown); remove it, and add a template later")
+        }
     }
 
     private static func readRequest(_ it: inout Translation) {

@@ -95,6 +95,10 @@ package enum DkronJob {
             let entries = (list.scalar ?? "").split(separator: ",")
             return .object(try CommandWords.mapping(entries, by: "=").mapValues(Value.string))
         }
+        // Dkron sets it for every command; here it is set for those that name it.
+        if VariableUses(in: it[config + "command"]?.scalar ?? "").contains("ENV_JOB_NAME") {
+            it.set("shell.environment.ENV_JOB_NAME", .string(it.job.title))
+        }
         it.take(config + "cwd", as: "shell.directory")
         it.take(config + "timeout", as: "timeout")
         it.take(config + "mem_limit", as: "shell.limits.memory")

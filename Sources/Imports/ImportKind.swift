@@ -19,6 +19,8 @@ package enum ImportKind: String, CaseIterable, Sendable {
         package var selector: Value?
         /// XXL-JOB's apps by the number of their group; `*` stands for all others.
         package var apps: [String: String] = [:]
+        /// Whether a job that loses its image may start at once.
+        package var runsWithoutImage = false
 
         package init() {}
     }
@@ -45,7 +47,8 @@ package enum ImportKind: String, CaseIterable, Sendable {
             case .systemd: SystemdTimer.translate(text, named: fileName, sibling: sibling)
             case .kubernetes: try Self.rows(in: text).map(KubernetesCronJob.translate)
             case .dkron: try Self.rows(in: text).map(DkronJob.translate)
-            case .cronicle: CronicleEvent.translate(try Self.events(in: text))
+            case .cronicle:
+                CronicleEvent.translate(try Self.events(in: text), plugins: Self.plugins(in: text))
             case .xxlJob: XXLJob.translate(try Self.rows(in: text), apps: wishes.apps)
             }
         var names: Set<String> = []
@@ -89,14 +92,20 @@ package enum ImportKind: String, CaseIterable, Sendable {
         } catch { throw Problem(.badRequest, "\(error)") }
     }
 
-    /// Cronicle's own backup has a line `KEY - JSON` for each record.
     private static func events(in text: String) throws(Problem) -> [Value] {
-        let pages = text.split(whereSeparator: \.isNewline).filter {
-            $0.hasPrefix("global/schedule/")
+        try rows(in: pages(of: "schedule", in: text) ?? text)
+    }
+
+    private static func plugins(in text: String) -> [Value] {
+        pages(of: "plugins", in: text).flatMap { try? rows(in: $0) } ?? []
+    }
+
+    /// Cronicle's own backup has a line `KEY - JSON` for each page of a list.
+    private static func pages(of list: String, in text: String) -> String? {
+        let lines = text.split(whereSeparator: \.isNewline).filter {
+            $0.hasPrefix("global/\(list)/")
         }
-        return try rows(
-            in: pages.isEmpty ? text : pages.map { $0.drop { $0 != "{" } }.joined(separator: "\n")
-        )
+        return lines.isEmpty ? nil : lines.map { $0.drop { $0 != "{" } }.joined(separator: "\n")
     }
 }
 
@@ -117,6 +126,7 @@ extension ImportedJob {
         members["where"] = members["where"] ?? wishes.selector
         members["labels"] = .of(spec.texts("labels") + [label])
         spec = .object(members)
+        if wishes.runsWithoutImage { acceptLossOfImage() }
     }
 
     fileprivate mutating func check(_ zones: ZoneCatalog, isNameFree: Bool) {

@@ -10,6 +10,8 @@ package struct ImportedJob: Equatable, Sendable {
         case taken(String)
         /// The job is imported without it, for this reason.
         case left(String)
+        /// The job is imported without it, for this reason, and so is paused.
+        case pausing(String)
         /// The job cannot be imported, for this reason.
         case refused(String)
     }
@@ -18,7 +20,10 @@ package struct ImportedJob: Equatable, Sendable {
     package let title: String
     package var name: String
     package var spec: Value = [:]
+    /// Whether its own scheduler has it switched off.
     package var isPaused = false
+    /// The image that it ran in, while it is to be paused for the loss; empty if it names none.
+    package internal(set) var lostImage: String?
     /// By path, as in `spec.jobTemplate.spec.backoffLimit`; a path stands for all below it.
     package var fields: [String: Fate] = [:]
 
@@ -33,7 +38,23 @@ package struct ImportedJob: Equatable, Sendable {
     /// As `rota apply` takes it.
     package var manifest: Value {
         let manifest: Value = ["kind": "job", "name": .string(name), "spec": spec]
-        return isPaused ? manifest.with(["pause": ["reason": "disabled"]]) : manifest
+        return pauseReason.map { manifest.with(["pause": ["reason": .string($0)]]) } ?? manifest
+    }
+
+    /// Why it arrives paused; `nil` if it does not.
+    package var pauseReason: String? {
+        let loss = lostImage.map { image in
+            "imported without its image\(image.isEmpty ? "" : " " + image); "
+                + "resume it once its command can run on the nodes themselves"
+        }
+        let reasons = [isPaused ? "disabled" : nil, loss].compactMap(\.self)
+        return reasons.isEmpty ? nil : reasons.joined(separator: ", and ")
+    }
+
+    /// Takes back the pause for its image: somebody has said that it runs without.
+    package mutating func acceptLossOfImage() {
+        lostImage = nil
+        for case (let path, .pausing(let reason)) in fields { fields[path] = .left(reason) }
     }
 
     /// The nearest to `text` that a name may be; empty if nothing of it is left.

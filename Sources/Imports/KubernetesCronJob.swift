@@ -2,7 +2,7 @@
 
 internal import Vocabulary
 
-/// The container's command becomes a task on a node, without its image.
+/// The container's command becomes a task on a node, without its image, and so is paused.
 ///
 /// - SeeAlso: Kubernetes API reference, batch/v1 CronJob.
 enum KubernetesCronJob {
@@ -69,28 +69,67 @@ enum KubernetesCronJob {
 
     private static func readContainer(_ it: inout Translation) {
         it.leave([container + "name"], "the job's name is enough")
-        it.leave(
-            [container + "image", container + "imagePullPolicy", pod + "imagePullSecrets"],
-            "the command runs on the node itself, which needs its programs"
-        )
+        it.leave([container + "imagePullPolicy", pod + "imagePullSecrets"], "no image is pulled")
         it.take(container + "workingDir", as: "shell.directory")
         it.leave([container + "resources"], "write shell.limits")
+        let (environment, missing) = readVariables(&it)
+        readCommand(&it, environment)
+        let command = ["command", "args"].map { container + $0 }
+        it.refuse(command + [container + "workingDir"], naming: missing)
+        let unset = Set(command.flatMap(it.texts).flatMap { VariableUses(in: $0).inherited })
+            .subtracting(missing.kept).subtracting(missing.names)
+        it.lose(
+            imageAt: container + "image",
+            "the command runs on the node itself, which needs its programs"
+                + (unset.isEmpty ? "" : ", and does not set \(MissingVariables.list(unset))")
+        )
+    }
+
+    /// Takes the variables that have a value; of two with one name the later counts.
+    private static func readVariables(
+        _ it: inout Translation
+    ) -> (environment: [String: String], missing: MissingVariables) {
         it.leave([container + "envFrom"], "put these into secrets or shell.environment")
-        var environment: [String: String] = [:]
-        func expanded(_ value: Value?) -> String {
-            environment.reduce(value?.scalar ?? "") { $0.replacing("$(\($1.key))", with: $1.value) }
+        var missing = MissingVariables()
+        missing.unlisted = (it[container + "envFrom"]?.array ?? []).map {
+            ($0.text("prefix"), "envFrom")
         }
+        if it[job + "completionMode"] == "Indexed" { missing.kept = ["JOB_COMPLETION_INDEX"] }
+        var environment: [String: String] = [:]
+        var valued: [(path: String, text: String)] = []
         for (index, entry) in (it[container + "env"]?.array ?? []).enumerated() {
-            if entry["valueFrom"] == nil {
-                environment[entry.text("name")] = expanded(entry["value"])
-                it.credit(container + "env.\(index)", to: "shell.environment")
-            } else {
-                it.leave([container + "env.\(index)"], "put \(entry.text("name")) into secrets")
+            let path = container + "env.\(index)"
+            let name = entry.text("name")
+            guard entry["valueFrom"] ?? .null == .null else {
+                it.leave([path], "put \(name) into secrets")
+                environment[name] = nil
+                missing.names.insert(name)
+                missing.kept.remove(name)
+                continue
             }
+            let text = expanded(entry["value"], by: environment)
+            it.credit(path, to: "shell.environment")
+            // Kubernetes has filled in what stands before it.
+            if let reason = missing.refusal(of: [text]) { it.refuse(path, reason) }
+            valued.append((path, text))
+            environment[name] = text
+            missing.kept.insert(name)
+        }
+        // A shell that runs the value sees those after it, too.
+        for (path, text) in valued {
+            if let reason = missing.refusal(of: [text]) { it.refuse(path, reason) }
         }
         if !environment.isEmpty {
             it.set("shell.environment", .object(environment.mapValues(Value.string)))
         }
+        return (environment, missing)
+    }
+
+    private static func expanded(_ value: Value?, by environment: [String: String]) -> String {
+        environment.reduce(value?.scalar ?? "") { $0.replacing("$(\($1.key))", with: $1.value) }
+    }
+
+    private static func readCommand(_ it: inout Translation, _ environment: [String: String]) {
         guard it[container + "command"] != nil else {
             return it.refuse(container + "command", "only the image knows what runs; write it here")
         }
@@ -101,7 +140,10 @@ enum KubernetesCronJob {
         it.credit(container + "args", to: "shell.argv")
         it.take(container + "command", as: "shell.argv") { command throws(Untranslatable) in
             try CommandWords.argv(
-                prelude + ((command.array ?? [command]) + arguments).map(expanded)
+                prelude
+                    + ((command.array ?? [command]) + arguments).map {
+                        expanded($0, by: environment)
+                    }
             )
         }
     }

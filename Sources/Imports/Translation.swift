@@ -87,6 +87,12 @@ struct Translation {
         for path in paths where self[path] != nil { job.fields[path] = .left(reason) }
     }
 
+    /// Records that the job loses the image or root folder at `path`, and is paused for it.
+    mutating func lose(imageAt path: String, _ reason: String) {
+        job.fields[path] = .pausing(reason)
+        job.lostImage = String((self[path]?.scalar ?? "").plain.unicodeScalars.prefix(200))
+    }
+
     mutating func refuse(_ path: String, _ reason: String) { job.fields[path] = .refused(reason) }
 
     /// The job, with every other field named as one that Rota lacks.

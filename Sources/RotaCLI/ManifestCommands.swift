@@ -110,7 +110,8 @@ enum ManifestCommands {
         return .object(Dictionary(uniqueKeysWithValues: texts.filter { $1 != .null && $1 != "" }))
     }
 
-    private static func dryRun(
+    /// What the master answers that `body` would change.
+    static func dryRun(
         _ body: Value,
         _ prune: [(String, String)],
         _ session: Session

@@ -1,7 +1,9 @@
 import CLISession
+import Documents
 import Synchronization
 import TestSupport
 import Testing
+import Vocabulary
 
 @Suite struct ForeignImportTests {
     @Test func `a plan accounts for every field, asks no cluster, and fails for a refused job`()
@@ -26,5 +28,49 @@ import Testing
         #expect(await fake.rota(line: "job import dkron /bad.json") == .failed)
         #expect(fake.state.withLock(\.calls).isEmpty)
         try expectGolden(fake.transcript, named: "foreign-import.txt")
+    }
+
+    private let cronJobs = ["tidy": "/opt/tidy", "sweep": "rm $DIR"].sorted(by: >).map {
+        """
+        kind: CronJob
+        metadata: {name: \($0)}
+        spec:
+          schedule: "@daily"
+          jobTemplate: {spec: {template: {spec: {containers: [
+            {image: shop, command: [sh, -c, "\($1)"], env: [{name: DIR, valueFrom: {a: b}}]}]}}}}
+
+        """
+    }
+
+    @Test func `a plan says to its last line that a job without its image is paused`() async throws
+    {
+        let fake = FakeWorld(files: ["/a.yaml": cronJobs.joined(separator: "---\n")])
+        #expect(await fake.rota(line: "job import kubernetes /a.yaml --plan") == .failed)
+        #expect(fake.output.split(separator: "\n").last?.contains("image and is paused") == true)
+        await fake.rota(line: "job import kubernetes /a.yaml --plan -o yaml")
+        await fake.rota(line: "job import kubernetes /a.yaml --plan --without-image")
+        #expect(fake.calls.isEmpty)
+        try expectGolden(fake.transcript, named: "import-without-image.txt")
+    }
+
+    @Test(arguments: [
+        ("create", "", true), ("unchanged", "", false), ("update", "schedule: a → b", false),
+        ("update", "shell.argv: a → b", true), ("update", "where: a → (default)", true),
+        ("update", "secrets: a → (default)", true),
+    ])
+    func `another import pauses a job again only if it changes what runs, or where`(
+        action: String,
+        change: String,
+        isPaused: Bool
+    ) async throws {
+        let result = #"{"kind":"job","name":"tidy","action":"\#(action)","diff":["\#(change)"]}"#
+        let fake = FakeWorld(
+            files: ["/a.yaml": cronJobs[0]],
+            answer: Canned.routes(["POST /v1/apply": Canned.json(#"{"results":[\#(result)]}"#)])
+        )
+        #expect(await fake.rota(line: "job import kubernetes /a.yaml") == .done)
+        let sent = try JSON.parse(try #require(fake.calls.last).body).items("items")
+        #expect(sent.map { $0["pause"] != nil } == [isPaused])
+        #expect(fake.errors.contains("rota job resume") == isPaused)
     }
 }

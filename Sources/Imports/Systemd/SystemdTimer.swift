@@ -6,9 +6,26 @@ internal import Vocabulary
 enum SystemdTimer {
     private static let steps = ["ExecCondition", "ExecStartPre", "ExecStart", "ExecStartPost"]
     private static let lists = Set(
-        steps + ["OnCalendar", "Environment", "EnvironmentFile", "SuccessExitStatus"]
+        steps + [
+            "OnCalendar", "Environment", "EnvironmentFile", "PassEnvironment", "SuccessExitStatus",
+        ]
     )
     private static let service = "service.Service."
+    /// Settings that are left out, with the variable that systemd sets for each.
+    private static let variablesOfSettings = [
+        "RuntimeDirectory": "RUNTIME_DIRECTORY", "StateDirectory": "STATE_DIRECTORY",
+        "CacheDirectory": "CACHE_DIRECTORY", "LogsDirectory": "LOGS_DIRECTORY",
+        "ConfigurationDirectory": "CONFIGURATION_DIRECTORY",
+        "LoadCredential": "CREDENTIALS_DIRECTORY",
+        "LoadCredentialEncrypted": "CREDENTIALS_DIRECTORY",
+        "SetCredential": "CREDENTIALS_DIRECTORY", "SetCredentialEncrypted": "CREDENTIALS_DIRECTORY",
+        "ImportCredential": "CREDENTIALS_DIRECTORY", "PIDFile": "PIDFILE",
+    ]
+    /// What systemd sets by itself, and Rota does not.
+    private static let ownVariables: Set = [
+        "INVOCATION_ID", "JOURNAL_STREAM", "MAINPID", "SYSTEMD_EXEC_PID", "TRIGGER_UNIT",
+        "TRIGGER_TIMER_REALTIME_USEC", "TRIGGER_TIMER_MONOTONIC_USEC", "XDG_RUNTIME_DIR",
+    ]
 
     /// The timers in `text`; `sibling` reads a file beside it by name.
     static func translate(
@@ -127,6 +144,21 @@ enum SystemdTimer {
             it.leave([service + "SuccessExitStatus"], "write its codes as numbers in shell.success")
         }
         readCommands(&it, of: unit)
+        checkLosses(&it)
+    }
+
+    /// Refuses a command that needs a variable of systemd's, and pauses one that had its own root.
+    private static func checkLosses(_ it: inout Translation) {
+        let passed = it.texts(at: service + "PassEnvironment").flatMap { $0.split(separator: " ") }
+        var missing = MissingVariables()
+        missing.names = ownVariables.union(passed.map(String.init))
+            .union(variablesOfSettings.filter { it[service + $0.key] != nil }.values)
+        missing.kept = Set((it.job.spec["shell"]?["environment"]?.object ?? [:]).keys)
+        let paths = (steps + ["Environment", "WorkingDirectory"]).map { service + $0 }
+        it.refuse(paths, naming: missing)
+        for key in ["RootDirectory", "RootImage"] where it[service + key] != nil {
+            it.lose(imageAt: service + key, "the command sees the node's own files instead")
+        }
     }
 
     /// The files of variables and all commands, as one line for a shell.

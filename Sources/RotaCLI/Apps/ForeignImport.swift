@@ -10,13 +10,18 @@ internal import Vocabulary
 /// The commands `job import KIND`, but for crontabs.
 enum ForeignImport {
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
-        let jobs = try read(session)
+        let isPlan = session.invocation.flag("plan")
+        var jobs = try read(session)
+        if !isPlan { try await spareKnownJobs(&jobs, session) }
+        let pausedCount = jobs.count { $0.refusal == nil && $0.lostImage != nil }
         let manifests = jobs.filter { $0.refusal == nil }.map(\.manifest)
         let (refused, format) = (jobs.count - manifests.count, session.settings.format)
-        let isPlan = session.invocation.flag("plan")
         if format.isForPeople, isPlan || session.settings.verbosity != .quiet {
             session.print(jobs.map { text(of: $0, session.settings.paint) }.joined())
-            session.print("\(manifests.count.counted("job")) to import, \(refused) refused.\n")
+            let paused = pausedCount == 0 ? "" : " (\(pausedCount) paused without an image)"
+            session.print(
+                "\(manifests.count.counted("job")) to import\(paused), \(refused) refused.\n"
+            )
         } else {
             // Programs get manifests that they can apply; nobody may miss what these lack.
             let losses = jobs.map { text(of: $0, session.settings.paint, withTaken: false) }
@@ -29,7 +34,36 @@ enum ForeignImport {
         } else if !manifests.isEmpty {
             code = try await ManifestCommands.apply(manifests, session)
         }
+        if pausedCount > 0, code == .done { tellOfPauses(pausedCount, session) }
         return refused > 0 ? .failed : code
+    }
+
+    /// Leaves out the pause of each job that is there already with the same task on the same nodes.
+    ///
+    /// Such a job is still paused, or somebody has resumed it, and either is to stay so.
+    private static func spareKnownJobs(
+        _ jobs: inout [ImportedJob],
+        _ session: Session
+    ) async throws(Failure) {
+        var spared = jobs
+        let places = jobs.indices.filter { jobs[$0].refusal == nil && jobs[$0].lostImage != nil }
+        guard !places.isEmpty else { return }
+        for place in places { spared[place].acceptLossOfImage() }
+        let items = spared.filter { $0.refusal == nil }.map(\.manifest)
+        let plan = try await ManifestCommands.dryRun(["items": .array(items)], [], session)
+        let known = Set(ApplyAnswer(plan).results.filter(\.keepsTask).map(\.name))
+        for place in places where known.contains(jobs[place].name) { jobs[place] = spared[place] }
+    }
+
+    private static func tellOfPauses(_ count: Int, _ session: Session) {
+        let line =
+            "\(count.counted("job")) \(count == 1 ? "loses its" : "lose their") image and "
+            + "\(count == 1 ? "is" : "are") paused. Read the command, then: rota job resume JOB"
+            + (session.invocation.flag("plan") ? "; or add --without-image." : "")
+        guard session.settings.format.isForPeople, session.invocation.flag("plan") else {
+            return session.note(line)
+        }
+        session.print(line + "\n")
     }
 
     private static func read(_ session: Session) throws(Failure) -> [ImportedJob] {
@@ -92,6 +126,7 @@ enum ForeignImport {
                 "Times are taken in \(wishes.zone ?? "UTC") by default; --tz says otherwise."
             )
         }
+        wishes.runsWithoutImage = given.flag("without-image")
         wishes.selector = try SpecDocument.selector(given)
         for text in given.texts("app") {
             let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
@@ -103,7 +138,7 @@ enum ForeignImport {
         return wishes
     }
 
-    /// The job, and below it a line for each field: taken first, then left out, then refused.
+    /// The job, and below it a line for each field: taken first, then losses, then refusals.
     private static func text(of job: ImportedJob, _ paint: Paint, withTaken: Bool = true) -> String
     {
         let lines = job.fields.compactMap { path, fate -> (Int, String, String)? in
@@ -111,7 +146,11 @@ enum ForeignImport {
             case .taken(let target): withTaken ? (0, path.plain, "→ \(target)") : nil
             case .left(let why):
                 (1, path.plain, paint.apply(.warning, "left out:") + " \(why.plain)")
-            case .refused(let why): (2, path.plain, paint.apply(.bad, "refused:") + " \(why.plain)")
+            case .pausing(let why):
+                job.refusal == nil
+                    ? (2, path.plain, paint.apply(.bad, "left out, so paused:") + " \(why.plain)")
+                    : (1, path.plain, paint.apply(.warning, "left out:") + " \(why.plain)")
+            case .refused(let why): (3, path.plain, paint.apply(.bad, "refused:") + " \(why.plain)")
             }
         }.sorted(by: <)
         guard !lines.isEmpty else { return "" }
@@ -121,11 +160,20 @@ enum ForeignImport {
             job.refusal != nil
             ? paint.apply(.bad, "✕") + " \(job.title.plain)"
             : paint.apply(.good, "+") + " job/\(job.name)  \(schedule.plain)"
-                + (job.isPaused ? "  (paused)" : "")
+                + (job.pauseReason == nil ? "" : "  (paused)")
         return head + "\n"
             + lines.map { _, path, words in
                 "    " + path + String(repeating: " ", count: max(0, width - path.count))
                     + "  \(words)\n"
             }.joined()
+    }
+}
+
+extension ApplyAnswer.Result {
+    /// Whether the job is there, and stays the same in what it runs, with what, and where.
+    fileprivate var keepsTask: Bool {
+        let changed = diff.map { line in line.prefix { $0 != "." && $0 != ":" } }
+        return action == "unchanged"
+            || action == "update" && Set(changed).isDisjoint(with: ["shell", "secrets", "where"])
     }
 }

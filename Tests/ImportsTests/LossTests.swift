@@ -1,0 +1,167 @@
+import CronEval
+import Manifests
+import Platform
+import Testing
+import Vocabulary
+
+@testable import Imports
+
+@Suite struct `An import that leaves something out` {
+    private let zones = ZoneCatalog(load: ZoneInfoFiles.bytes(named:))
+    private let secret = "{name: DIR, valueFrom: {secretKeyRef: {name: shop, key: dir}}}"
+
+    private func job(
+        _ kind: ImportKind,
+        _ text: String,
+        _ wishes: ImportKind.Wishes = .init()
+    ) throws -> ImportedJob {
+        let jobs = try kind.jobs(in: text, named: "a.timer", wishes, zones: zones) { _ in nil }
+        return try #require(jobs.first)
+    }
+
+    private func cronJob(
+        _ container: String,
+        suspend: Bool = false,
+        _ wishes: ImportKind.Wishes = .init()
+    ) throws -> ImportedJob {
+        let text = """
+            kind: CronJob
+            metadata: {name: sweep}
+            spec:
+              schedule: "@daily"
+              suspend: \(suspend)
+              jobTemplate: {spec: {template: {spec: {containers: [{\(container)}]}}}}
+            """
+        return try job(.kubernetes, text, wishes)
+    }
+
+    private func timer(_ service: String) throws -> ImportedJob {
+        try job(.systemd, "[Timer]\nOnCalendar=daily\n[Service]\n" + service)
+    }
+
+    @Test(arguments: [
+        ("command", "command: [sh, -c, 'rm -r $DIR/']"), ("command", "command: [rm, '$(DIR)/']"),
+        ("args", "command: [sh, -c], args: ['rm -r ${DIR}/']"),
+        ("args", "command: [sh, -c], args: ['rm -r ${DIR:-/tmp}']"),
+        ("args", "command: [python3, -c], args: ['clear(os.environ[\"DIR\"])']"),
+        ("workingDir", "command: [tidy], workingDir: '/srv/$(DIR)'"),
+    ])
+    func `refuses a container that names a secret variable`(field: String, text: String) throws {
+        let refusal = try #require(cronJob("\(text), env: [\(secret)]").refusal)
+        #expect(refusal.contains("containers.0.\(field): it names DIR, which the job would not"))
+        #expect(try cronJob("\(text), env: [{name: DIR, value: x}]").refusal == nil)
+    }
+
+    @Test func `refuses a variable that is made of a secret one, before it or after`() throws {
+        let url = "{name: URL, value: 'file://$(DIR)'}"
+        let later = "{name: DIR, value: /tmp}"
+        for (list, place) in [([secret, url], 1), ([url, secret], 0), ([secret, url, later], 1)] {
+            let job = try cronJob("command: [tidy], env: [\(list.joined(separator: ", "))]")
+            #expect(job.refusal?.contains("env.\(place): it names DIR") == true, "\(list)")
+        }
+    }
+
+    @Test func `goes by the later of two variables with one name`() throws {
+        let plain = "{name: DIR, value: /tmp}"
+        #expect(try cronJob("command: [rm, '$(DIR)'], env: [\(plain), \(secret)]").refusal != nil)
+        let taken = try cronJob("command: [/bin/rm, '$(DIR)'], env: [\(secret), \(plain)]")
+        #expect(taken.refusal == nil)
+        #expect(taken.spec["shell"]?["argv"] == ["/bin/rm", "/tmp"])
+    }
+
+    @Test(arguments: [
+        ("rm $DIR", "", true), ("rm $(dir)", "", true), ("rm $DB_DIR", "DB_", true),
+        ("rm $DIR", "DB_", false), ("rm $LEVEL $HOME $(date)", "", false),
+        ("d=/tmp; rm $d", "", false),
+    ])
+    func `takes any unset variable for one of envFrom`(
+        script: String,
+        prefix: String,
+        isRefused: Bool
+    ) throws {
+        let job = try cronJob(
+            "command: [sh, -c, '\(script)'], env: [{name: LEVEL, value: x}], "
+                + "envFrom: [{prefix: '\(prefix)', secretRef: {name: shop}}]"
+        )
+        #expect((job.refusal?.contains("which may come from envFrom") ?? false) == isRefused)
+    }
+
+    @Test func `pauses a job that loses its image, and names what only the image can set`() throws {
+        let job = try cronJob("image: 'shop:4', command: [sh, -c, 'rm $APP'], env: [\(secret)]")
+        #expect(job.refusal == nil)
+        let reason = try #require(job.manifest["pause"]?["reason"]?.string)
+        #expect(reason.hasPrefix("imported without its image shop:4; resume it"))
+        let fate = job.fields["spec.jobTemplate.spec.template.spec.containers.0.image"]
+        #expect("\(fate as Any)".contains("does not set APP"))
+        #expect(try cronJob("command: [tidy]").manifest["pause"] != nil)
+    }
+
+    @Test func `gives a reason that a master takes, however long the image's name is`() throws {
+        let image = String(repeating: "𝒳", count: 2_000)
+        let job = try cronJob("image: \(image), command: [tidy]", suspend: true)
+        let pause = try JobDocument.decodePause(try #require(job.manifest["pause"]), from: .epoch)
+        #expect(pause?.reason.hasPrefix("disabled, and imported without its image 𝒳") == true)
+    }
+
+    @Test func `sets a job loose without its image if it is told to, unless it is suspended`()
+        throws
+    {
+        var wishes = ImportKind.Wishes()
+        wishes.runsWithoutImage = true
+        #expect(try cronJob("image: shop, command: [tidy]", wishes).manifest["pause"] == nil)
+        let suspended = try cronJob("image: shop, command: [tidy]", suspend: true, wishes)
+        #expect(suspended.manifest["pause"] == ["reason": "disabled"])
+        #expect(try cronJob("command: [rm, $(DIR)], env: [\(secret)]", wishes).refusal != nil)
+    }
+
+    @Test(arguments: [
+        ("CacheDirectory=shop", "CACHE_DIRECTORY"),
+        ("LoadCredential=a:/b", "CREDENTIALS_DIRECTORY"),
+        ("PassEnvironment=A B\nPassEnvironment=C", "B"), ("Type=oneshot", "INVOCATION_ID"),
+    ])
+    func `refuses a service that names a variable of systemd's`(line: String, name: String) throws {
+        let unit = "\(line)\nExecStart=/bin/true\nExecStartPre=/bin/rm -r ${\(name)}/\n"
+        #expect(try timer(unit).refusal?.contains("ExecStartPre: it names \(name),") == true)
+        #expect(try timer(unit + "Environment=\(name)=/tmp").refusal == nil)
+        #expect(try timer("\(line)\nExecStart=/bin/echo $OPTIONS").refusal == nil)
+    }
+
+    @Test(arguments: ["RootImage", "RootDirectory"])
+    func `pauses a service that had a root of its own`(key: String) throws {
+        #expect(try timer("\(key)=/srv/jail\nExecStart=/bin/true").lostImage == "/srv/jail")
+        #expect(try timer("ExecStart=/bin/true").pauseReason == nil)
+    }
+
+    @Test(arguments: [
+        ("echo $JOB_NOW", "JOB_NOW"), ("echo ${JOB_ODD}", "JOB_ODD"), ("rm $MODE", "MODE"),
+        ("rm $SHOP", "SHOP"), ("JOB_OWN=1; echo $JOB_OWN $OTHER JSON", nil),
+    ])
+    func `refuses a script that names a variable of Cronicle's`(
+        script: String,
+        name: String?
+    )
+        throws
+    {
+        let export = """
+            global/plugins/0 - {"items":[{"id":"shellplug","env":{"MODE":"live"}}]}
+            global/schedule/0 - {"items":[{"id":"e1","title":"a","plugin":"shellplug",\
+            "params":{"script":"\(script)","shop":"north","json":0}}]}
+            """
+        let refusal = try job(.cronicle, export).refusal
+        #expect(refusal?.prefix { $0 != "," } == name.map { "params.script: it names \($0)"[...] })
+    }
+
+    @Test(arguments: [("[now]", true), ("[params/shop]", true), ("[1]", false)])
+    func `refuses a request with a placeholder of Cronicle's`(text: String, isRefused: Bool) throws
+    {
+        let event = #"{"title":"a","plugin":"urlplug","params":{"url":"http://a/?at=\#(text)"}}"#
+        #expect((try job(.cronicle, event).refusal != nil) == isRefused)
+    }
+
+    @Test func `sets the variable that Dkron sets, for a command that names it`() throws {
+        let text = "- {name: a, executor: shell, executor_config: {env: A=1, command: 'x NAMED'}}"
+        let naming = try job(.dkron, text.replacing("NAMED", with: "$ENV_JOB_NAME"))
+        #expect(naming.spec["shell"]?["environment"] == ["A": "1", "ENV_JOB_NAME": "a"])
+        #expect(try job(.dkron, text).spec["shell"]?["environment"] == ["A": "1"])
+    }
+}

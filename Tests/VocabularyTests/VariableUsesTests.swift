@@ -1,0 +1,36 @@
+import Testing
+import Vocabulary
+
+@Suite struct `The variables of a command` {
+    @Test(arguments: [
+        "rm -r $dir/", "rm \"${dir}\"", "${dir:-/tmp}", "${dir%/*}", "${#dir}", "${!dir}", "$(dir)",
+        "$((1 + dir))", "a$dir", "${other:-$dir}", "'$$dir'", "é$dir€",
+    ])
+    func `are found in every spelling`(text: String) {
+        #expect(VariableUses(in: text).contains("dir"))
+        #expect(VariableUses(in: text).inherited.contains("dir"))
+    }
+
+    @Test(arguments: [
+        "$dirs", "$my_dir", "${dir2}", "--dir /tmp", "$(dir -l)", "$((1)) dir", "$", "$(", "${", "",
+    ])
+    func `are whole names behind a dollar`(text: String) {
+        #expect(!VariableUses(in: text).contains("dir"))
+    }
+
+    @Test func `need no dollar if they are in capitals`() {
+        let uses = VariableUses(in: #"python -c 'os.environ["DIR"]'; printenv TOKEN $(a.b-c)"#)
+        #expect(uses.all == ["DIR", "TOKEN", "a.b-c"])
+        #expect(uses.inherited == ["a.b-c"])
+    }
+
+    @Test(arguments: [
+        ("A=1; echo $A $B", ["B"]), ("export A=$(date)\necho $A", []), ("A=${A:-x}; $A", ["A"]),
+        ("echo $A; A=1", ["A"]), ("A=1 echo $A", ["A"]), ("curl -d A=1 && rm $A", ["A"]),
+        ("for f in *; do rm $f; done", []), ("ls | while IFS= read -r a b; do $a $b; done", []),
+        ("cd $HOME; echo $ROTA_JOB $1 $? $(pwd)", []), ("echo $(date) $date", ["date"]),
+    ])
+    func `come from outside unless it has set them before`(text: String, names: [String]) {
+        #expect(VariableUses(in: text).inherited == names)
+    }
+}
