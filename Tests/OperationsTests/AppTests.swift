@@ -67,9 +67,9 @@ import Vocabulary
         let both: [String: Value] = ["a": ["schedule": "@daily"], "b": ["schedule": "@daily"]]
         try await declare(both)
         _ = try await shop.operations.removeJob("b", expecting: .anything, as: .editor)
-        try await declare(["b": ["schedule": "@daily"]])
+        try await declare(["b": ["schedule": "@daily"]], build: 2)
         #expect(try await shop.pause(of: "a")?.reason == "the code of billing no longer names it")
-        try await declare(both)
+        try await declare(both, build: 3)
         #expect(
             try await shop.operations.editor.job("a", tenant: "acme").job.pause(
                 at: Workshop.start.advanced(by: .seconds(1))

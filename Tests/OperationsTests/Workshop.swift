@@ -94,7 +94,11 @@ extension Caller {
 final class StandingClock: EditTime {
     private let interruption = Mutex<(@Sendable () async -> Void)?>(nil)
 
-    var now: Instant { Workshop.start }
+    private let time = Mutex(Workshop.start)
+
+    var now: Instant { time.withLock { $0 } }
+
+    func advance(by duration: Duration) { time.withLock { $0 = $0.advanced(by: duration) } }
 
     func moment() async -> Instant {
         let work = interruption.withLock { work in

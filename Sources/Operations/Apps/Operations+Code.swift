@@ -9,6 +9,7 @@ extension Operations {
     /// Makes the jobs of `app` what its code says, in one commit; people's changes stay.
     ///
     /// Only the greatest build counts, among those that live or have declared in the last 15 s.
+    /// Jobs that other processes of the app declare are left alone; see `DeclaredSets`.
     ///
     /// - Returns: `results`, with `name`, `action` and `kept` for each job.
     /// - Throws: What is wrong with a manifest; that a name belongs to another app's job.
@@ -24,35 +25,56 @@ extension Operations {
         if caller.role != .worker { try caller.demand(.editJob) }
         let specs = try await specs(of: items, app, in: caller.tenant)
         let key = "worker-code/\(caller.tenant) \(app)"
+        // Beside it, since it changes every minute, and nodes of release 0.2.0 would drop it.
+        let setsKey = "worker-sets/\(caller.tenant) \(app)"
         return try await Ledger.retrying { () async throws(Problem) in
-            let former = try await Ledger(store).value(key)
-            let isRecent = (former?["at"]?.instant ?? .epoch).duration(to: clock.now) < .seconds(15)
-            let greatest = max(greatestLiving, isRecent ? former?.count("build") ?? 0 : 0)
+            let found = try await Ledger(store).values([key, setsKey])
+            let former = found[key]
+            let formerBuild = former?.count("build") ?? 0
+            let said = former?["jobs"]?.object ?? [:]
+            let now = clock.now
+            var sets = DeclaredSets(found[setsKey])
+            let undropped = said.filter { $0.value["dropped"] == nil }.keys
+            sets.adopt(Set(undropped), of: formerBuild, at: now)
+            let isRecent = (former?["at"]?.instant ?? .epoch).duration(to: now) < .seconds(15)
+            let greatest = max(greatestLiving, isRecent ? formerBuild : 0)
             guard build >= greatest else {
+                sets.hearSuperseded(Set(specs.keys), at: now)
+                try await post(sets, over: found[setsKey], at: setsKey)
                 return [
                     "superseded_by": .of(greatest),
                     "results": .array(specs.keys.sorted().map { CodePlan.result($0, "unchanged") }),
                 ]
             }
-            var plan = CodePlan(
-                app: app,
-                said: former?["jobs"]?.object ?? [:],
-                moment: await clock.moment()
-            )
-            try await plan.make(specs, editor, caller)
+            sets.declare(Set(specs.keys), of: build, at: now)
+            var plan = CodePlan(app: app, said: said, moment: await clock.moment())
+            try await plan.make(specs, sparing: sets.names, editor, caller)
             let next: Value = [
                 "build": .of(build), "at": .of(clock.now), "jobs": .object(plan.said),
             ]
-            let writes = LedgerWrite.replace(key, former, by: next)
+            let writes =
+                LedgerWrite.replace(key, former, by: next)
+                + LedgerWrite.replace(setsKey, found[setsKey], by: sets.value)
             if !plan.edits.isEmpty {
                 do throws(Problem) {
                     _ = try await editor.change(plan.edits, as: caller, .once, posting: writes)
                 } catch { throw [.changed, .nameTaken].contains(error.kind) ? .overtaken : error }
             } else if former?["jobs"] != next["jobs"] || former?["build"] != next["build"] {
                 try await Ledger(store).post(writes)
+            } else {
+                try await post(sets, over: found[setsKey], at: setsKey)
             }
             return ["results": .array(plan.results)]
         }
+    }
+
+    private func post(
+        _ sets: DeclaredSets,
+        over former: Value?,
+        at key: String
+    ) async throws(Problem) {
+        guard sets != DeclaredSets(former) else { return }
+        try await Ledger(store).post(LedgerWrite.replace(key, former, by: sets.value))
     }
 
     /// The checked specs by name, as the list would write them.
@@ -125,8 +147,10 @@ private struct CodePlan {
         ["name": .string(name), "action": .string(action), "kept": .of(kept)]
     }
 
+    /// `named`: The jobs that any process of the app still names.
     mutating func make(
         _ specs: [String: Value],
+        sparing named: Set<String>,
         _ editor: Editor,
         _ caller: Caller
     ) async throws(Problem) {
@@ -138,7 +162,7 @@ private struct CodePlan {
             }
         }
         let appPause = Operations.pauseReason(of: app)
-        for name in names {
+        for name in names where specs[name] != nil || !named.contains(name) {
             if let (record, job) = present[name] {
                 try await change(job, record, to: specs[name], editor)
             } else if let spec = specs[name] {
@@ -166,6 +190,7 @@ private struct CodePlan {
     ) async throws(Problem) {
         let (name, reason) = (record.key.name, "the code of \(app) no longer names it")
         guard case .worker(let task) = job.spec.task, task.app == app else {
+            if spec == nil { said[name] = said[name]?.with(["dropped": true]) }
             guard said[name] != nil else {
                 throw Problem(
                     .notAllowed,

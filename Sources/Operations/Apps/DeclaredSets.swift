@@ -1,0 +1,115 @@
+// Which jobs the code of an app still names, where each of its processes names only its own.
+
+internal import Vocabulary
+
+/// The sets of job names that an app's processes have declared, one for each kind of process.
+///
+/// A declaration does not say which process it is from, so a kind is known by its names. A job is
+/// dropped when no set has it any more.
+struct DeclaredSets: Equatable {
+    private struct Entry: Equatable {
+        var names: Set<String>
+        var build: Int
+        /// When a process last declared exactly these names.
+        var seen: Instant
+    }
+
+    /// Workers declare every minute; after so long, one that is silent has missed two turns.
+    static let patience = Duration.seconds(180)
+    /// Times are kept no closer than this, so that many processes make no more writes than one.
+    private static let precision = Duration.seconds(30)
+    private static let entryLimit = 32
+
+    private var entries: [Entry]
+    /// The build that counts.
+    private var build: Int
+    /// Since when that build has declared without a break, and when it last did.
+    private var since: Instant
+    private var heard: Instant
+
+    /// Reads what ``value`` wrote; `nil`: nothing was declared yet.
+    init(_ value: Value?) {
+        entries = (value?.items("sets") ?? []).map {
+            Entry(
+                names: Set($0.texts("names")),
+                build: $0.count("build") ?? 0,
+                seen: $0["seen"]?.instant ?? .epoch
+            )
+        }
+        build = value?.count("build") ?? 0
+        since = value?["since"]?.instant ?? .epoch
+        heard = value?["heard"]?.instant ?? .epoch
+    }
+
+    var value: Value {
+        let sets = entries.map { entry -> Value in
+            [
+                "names": .of(entry.names.sorted()), "build": .of(entry.build),
+                "seen": .of(entry.seen),
+            ]
+        }
+        return [
+            "sets": .array(sets), "build": .of(build), "since": .of(since), "heard": .of(heard),
+        ]
+    }
+
+    /// The jobs that some process still names.
+    var names: Set<String> { Set(entries.flatMap(\.names)) }
+
+    /// Takes in those of `known` that no set has: a node of release 0.2.0 keeps no sets.
+    mutating func adopt(_ known: Set<String>, of build: Int, at now: Instant) {
+        add(known.subtracting(names), of: build, at: now)
+    }
+
+    /// Notes that a process lives which declares `names`, although its build does not count.
+    mutating func hearSuperseded(_ names: Set<String>, at now: Instant) {
+        guard let index = entries.firstIndex(where: { $0.names == names }) else { return }
+        entries[index].seen = Self.renewed(entries[index].seen, at: now)
+    }
+
+    /// Takes in a declaration of the build that counts, and forgets the sets that it has outdated.
+    mutating func declare(_ names: Set<String>, of build: Int, at now: Instant) {
+        // Silence says nothing of a time in which nobody was heard, as when all nodes were down.
+        if build != self.build || heard.duration(to: now) >= Self.patience { since = now }
+        self.build = build
+        heard = Self.renewed(heard, at: now)
+        if let index = entries.firstIndex(where: { $0.names == names }) {
+            entries[index].build = build
+            entries[index].seen = Self.renewed(entries[index].seen, at: now)
+        } else {
+            if let index = predecessor(of: names) { entries.remove(at: index) }
+            add(names, of: build, at: now)
+        }
+        let since = since
+        entries.removeAll { entry in
+            // An app that numbers no builds has no other sign of new code than a changed set.
+            let isOutdated =
+                entry.build != build || build == 0 && !entry.names.isDisjoint(with: names)
+            return isOutdated && max(since, entry.seen).duration(to: now) >= Self.patience
+        }
+    }
+
+    /// The set of another build that has most names in common with `names`, if one alone has.
+    private func predecessor(of names: Set<String>) -> Int? {
+        let shared = entries.map { $0.names.intersection(names).count }
+        guard let most = shared.max(), most > 0, shared.count(where: { $0 == most }) == 1,
+            let index = shared.firstIndex(of: most), entries[index].build != build
+        else { return nil }
+        return index
+    }
+
+    private mutating func add(_ names: Set<String>, of build: Int, at now: Instant) {
+        guard !names.isEmpty else { return }
+        entries.append(Entry(names: names, build: build, seen: now))
+        guard entries.count > Self.entryLimit else { return }
+        // The two oldest become one, so that no job is dropped for want of room.
+        let oldest = entries.removeFirst()
+        entries[0].names.formUnion(oldest.names)
+        entries[0].build = max(entries[0].build, oldest.build)
+        entries[0].seen = max(entries[0].seen, oldest.seen)
+    }
+
+    private static func renewed(_ time: Instant, at now: Instant) -> Instant {
+        time <= now && time.duration(to: now) < precision ? time : now
+    }
+}

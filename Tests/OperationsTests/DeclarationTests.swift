@@ -1,0 +1,124 @@
+import LockLease
+import Manifests
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+@Suite struct `The processes of one app` {
+    /// The jobs that a process declares, by their letters, and its build.
+    private typealias Process = (jobs: String, build: Int)
+
+    private let shop: Workshop
+    private var worker = Caller(name: "billing", tenant: "acme", role: .worker)
+
+    init() throws {
+        shop = try Workshop()
+        worker.app = "billing"
+    }
+
+    /// Has each of `living` declare in turn, once a minute; answers the jobs that were ever paused.
+    @discardableResult
+    private func run(_ living: Process..., minutes: Int = 1) async throws -> String {
+        var seen: Set<Character> = []
+        for _ in 0..<minutes {
+            for (jobs, build) in living {
+                _ = try await shop.operations.declare(
+                    jobs.map { ["name": .string(String($0)), "spec": ["schedule": "@daily"]] },
+                    of: "billing",
+                    build: build,
+                    greatestLiving: living.map(\.build).max() ?? 0,
+                    as: worker
+                )
+                seen.formUnion(try await paused())
+            }
+            shop.clock.advance(by: .seconds(60))
+        }
+        return String(seen.sorted())
+    }
+
+    private func paused() async throws -> String {
+        let later = shop.clock.now.advanced(by: .seconds(1))
+        return try await shop.operations.jobs(in: "acme") { _ in true }
+            .filter { $0.job.pause(at: later) != nil }.map(\.record.key.name).joined()
+    }
+
+    @Test(arguments: ["b", "", "as", "s"], [0, 7])
+    func `leave each other's jobs alone`(other: String, build: Int) async throws {
+        #expect(try await run(("acs", build), (other, build), minutes: 6) == "")
+    }
+
+    @Test(arguments: [("b", 0), ("", 0), ("b", 7), ("", 7), ("s", 7)])
+    func `do so however long the other is down`(other: String, build: Int) async throws {
+        try await run(("as", build), (other, build))
+        #expect(try await run((other, build), minutes: 10) == "")
+    }
+
+    @Test func `do so while a new build starts them one after the other`() async throws {
+        try await run(("as", 1), ("bs", 1), ("", 1))
+        #expect(try await run(("", 2), ("bs", 2), minutes: 2) == "")
+        #expect(try await run(("", 2), ("bs", 2), ("as", 2), minutes: 5) == "")
+    }
+
+    @Test func `keep the jobs of an older build for as long as it declares them`() async throws {
+        try await run(("a", 1), ("b", 1))
+        #expect(try await run(("b", 2), ("a", 1), minutes: 6) == "")
+        // All nodes are down for an hour.
+        shop.clock.advance(by: .seconds(3_600))
+        #expect(try await run(("b", 2), ("a", 1), minutes: 2) == "")
+        #expect(try await run(("b", 2), minutes: 4) == "a")
+    }
+
+    @Test func `pause at once what the next build of the same process drops`() async throws {
+        try await run(("ab", 1), ("c", 1))
+        #expect(try await run(("ad", 2), ("ab", 1)) == "b")
+        #expect(try await run(("ad", 2), ("c", 2), minutes: 5) == "b")
+        // A rollback.
+        try await run(("ab", 1), ("c", 1))
+        #expect(try await paused() == "d")
+    }
+
+    @Test(arguments: ["", "b"])
+    func `pause after three minutes what no process of a new build names`(next: String) async throws
+    {
+        try await run(("a", 1))
+        #expect(try await run((next, 2), minutes: 3) == "")
+        #expect(try await run((next, 2)) == "a")
+        try await run(("a", 2))
+        #expect(try await paused() == "")
+    }
+
+    @Test func `pause what an app without build numbers has dropped`() async throws {
+        try await run(("ab", 0), ("c", 0))
+        #expect(try await run(("a", 0), minutes: 4) == "b")
+    }
+
+    @Test func `do not bring back a job of the other that somebody has deleted`() async throws {
+        try await run(("a", 1), ("b", 1))
+        _ = try await shop.operations.removeJob("a", expecting: .anything, as: .editor)
+        try await run(("b", 1), ("a", 1))
+        #expect(try await shop.operations.jobs(in: "acme") { _ in true }.count == 1)
+    }
+
+    @Test func `go on from what a node without sets has recorded`() async throws {
+        try await run(("ab", 1))
+        try await Ledger(shop.store).post([.remove("worker-sets/acme billing")])
+        #expect(try await run(("c", 1), minutes: 5) == "")
+        #expect(try await run(("a", 2), ("c", 2)) == "b")
+    }
+
+    @Test func `write nothing when they repeat within half a minute what they have said`() {
+        var sets = DeclaredSets(nil)
+        sets.declare(["a"], of: 1, at: Workshop.start)
+        let stored = sets.value
+        sets.declare(["a"], of: 1, at: Workshop.start.advanced(by: .seconds(29)))
+        #expect(sets == DeclaredSets(stored))
+    }
+
+    @Test func `lose no job when they are of more kinds than are kept apart`() {
+        var sets = DeclaredSets(nil)
+        for number in 0..<50 { sets.declare(["job-\(number)"], of: 1, at: Workshop.start) }
+        #expect(sets.names.count == 50)
+        #expect(sets.value.items("sets").count == 32)
+    }
+}
