@@ -6,6 +6,8 @@ internal import Foundation
 public typealias On = Handler
 
 /// A function that jobs call by its name; a kill or a timeout cancels its task.
+///
+/// One that returns after its task was cancelled has not succeeded: it may have stopped half way.
 public struct Handler: Sendable {
     /// What a job writes as `worker.handler`.
     public let name: String

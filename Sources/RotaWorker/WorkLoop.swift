@@ -23,6 +23,7 @@ actor WorkLoop {
     private let worker: Worker
     private let connection: Connection
     private let grace: Duration
+    private let threads: HandlerThreads
     private let identity: [String: JSON]
     private let jobs: [JSON]
     private let began = ContinuousClock.now
@@ -41,7 +42,12 @@ actor WorkLoop {
         unsafe queue.asUnownedSerialExecutor()
     }
 
-    init(_ worker: Worker, _ connection: Connection, grace: Duration) throws {
+    init(
+        _ worker: Worker,
+        _ connection: Connection,
+        grace: Duration,
+        threads: HandlerThreads
+    ) throws {
         guard !connection.token.isEmpty, !connection.urls.isEmpty else {
             throw WorkerError(
                 "set ROTA_URL to a node, and ROTA_TOKEN: "
@@ -49,6 +55,7 @@ actor WorkLoop {
             )
         }
         (self.worker, self.connection, self.grace) = (worker, connection, grace)
+        self.threads = threads
         let chance = UUID().uuidString.prefix(8).lowercased()
         let name = "\(ProcessInfo.processInfo.hostName)/\(getpid())/\(chance)"
         identity = [
@@ -226,8 +233,9 @@ actor WorkLoop {
             if entry.task == nil { ended(id, ["state": .text("cancelled")]) }
             cancel(id, grace: word["grace_ms"]?.duration)
         } else if entry.task == nil, entry.end == nil, .now < leaseEnd {
-            open[id]?.task = Task.detached { [worker] in
-                await self.ended(id, Self.end(of: entry.run, in: worker))
+            let run = entry.run
+            open[id]?.task = Task.detached(executorPreference: threads) { @Sendable [worker] in
+                await self.ended(id, Self.end(of: run, in: worker))
             }
         }
     }
@@ -244,7 +252,8 @@ actor WorkLoop {
         step()
     }
 
-    private static func end(of run: Run, in worker: Worker) async -> [String: JSON] {
+    /// Runs the handler, and answers what is reported of its end.
+    static func end(of run: Run, in worker: Worker) async -> [String: JSON] {
         func end(_ state: String, _ why: String = "", retry: Failed.Retry? = nil) -> [String: JSON]
         {
             [
@@ -255,7 +264,8 @@ actor WorkLoop {
         }
         do {
             try await worker.perform(run)
-            return end("succeeded")
+            // A cancelled loop or stream ends without an error, and with its work half done.
+            return end(Task.isCancelled ? "cancelled" : "succeeded")
         } catch let skip as Skip { return end("skipped", skip.reason) } catch let failed as Failed {
             return end("failed", failed.reason, retry: failed.retry)
         } catch { return end(Task.isCancelled ? "cancelled" : "failed", "\(error)") }

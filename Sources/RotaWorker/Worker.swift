@@ -48,23 +48,10 @@ public struct Worker: Sendable {
         grace: Duration = .seconds(20),
         stoppingOn signals: [Int32] = [15, 2]
     ) async throws {
-        let loop = try WorkLoop(self, connection, grace: grace)
-        let sources = signals.map { number in
-            let source = DispatchSource.makeSignalSource(
-                signal: number,
-                queue: DispatchQueue(label: "rota.signals")
-            )
-            source.setEventHandler { loop.leave() }
-            let former = signal(number, SIG_IGN)
-            source.activate()
-            return (source, number, former)
-        }
-        defer {
-            for (source, number, former) in sources {
-                source.cancel()
-                signal(number, former)
-            }
-        }
+        let threads = HandlerThreads(unblocking: signals)
+        let loop = try WorkLoop(self, connection, grace: grace, threads: threads)
+        let listener = StopSignals(signals) { loop.leave() }
+        defer { listener.end() }
         // In a task of its own: the last reports are sent after the cancellation.
         try await withTaskCancellationHandler {
             try await Task { try await loop.run() }.value

@@ -1,0 +1,58 @@
+import Foundation
+import Synchronization
+import TestSupport
+import Testing
+
+@testable import RotaWorker
+
+/// Each test has a process of its own, since signals are the whole process's.
+@Suite struct `The signals of a worker` {
+    @Test func `stop it each time that it runs`() async {
+        await #expect(processExitsWith: .success) {
+            for number in [SIGTERM, SIGINT, SIGTERM] {
+                let heard = Atomic(false)
+                let listener = StopSignals([SIGTERM, SIGINT]) {
+                    heard.store(true, ordering: .relaxed)
+                }
+                kill(getpid(), number)
+                try await requireEventually { heard.load(ordering: .relaxed) }
+                listener.end()
+            }
+        }
+    }
+
+    @Test func `stay caught until the last worker has ended, and then are as before`() async {
+        await #expect(processExitsWith: .signal(SIGTERM)) {
+            signal(SIGINT, SIG_IGN)
+            signal(SIGTERM, SIG_DFL)
+            let heard = Atomic(false)
+            let first = StopSignals([SIGTERM, SIGINT]) {}
+            let second = StopSignals([SIGTERM, SIGINT]) { heard.store(true, ordering: .relaxed) }
+            first.end()
+            kill(getpid(), SIGINT)
+            try await requireEventually { heard.load(ordering: .relaxed) }
+            second.end()
+            StopSignals.unblocking([SIGTERM, SIGINT]) {
+                raise(SIGINT)
+                raise(SIGTERM)
+            }
+        }
+    }
+
+    @Test func `still end the programs that a handler starts`() async {
+        await #expect(processExitsWith: .success) {
+            let listener = StopSignals([SIGTERM, SIGINT]) {}
+            defer { listener.end() }
+            let threads = HandlerThreads(unblocking: [SIGTERM, SIGINT])
+            for number in [SIGTERM, SIGINT] {
+                let child = try await Task.detached(executorPreference: threads) {
+                    await Task.yield()
+                    return try Process.run(URL(filePath: "/bin/sleep"), arguments: ["30"])
+                }.value
+                kill(child.processIdentifier, number)
+                try await requireEventually { !child.isRunning }
+                #expect(child.terminationStatus == number)
+            }
+        }
+    }
+}
