@@ -8,9 +8,7 @@ package import Vocabulary
 extension Replica {
     package func beginInstallation() async throws(ReplicaError) -> any ListInstallation {
         if let fresh {
-            guard !fresh.isTaken else {
-                throw .unavailable("a snapshot is being installed already")
-            }
+            guard !fresh.isTaken else { throw .installing }
             self.fresh?.isTaken = true
             return fresh.copy
         }

@@ -48,7 +48,7 @@ package protocol ReplicatedList: Sendable {
 
     /// Begins a copy that is to replace this one, or goes on with one that was broken off.
     ///
-    /// - Throws: ``ReplicaError/unavailable(_:)`` while another caller works on one.
+    /// - Throws: ``ReplicaError/installing`` while another caller works on one.
     func beginInstallation() async throws(ReplicaError) -> any ListInstallation
     /// Lets somebody else go on with the installation, or this caller later.
     func pauseInstallation() async
@@ -123,6 +123,8 @@ package enum ReplicaError: Error, Equatable, Sendable {
     case full(String)
     case corrupt(String)
     case unavailable(String)
+    /// Somebody else is installing a snapshot; nothing is wrong.
+    case installing
     /// What was handed in contradicts its own digests: it was damaged or forged on the way.
     case refused(String)
     /// A member's batch of this revision was set aside, now or earlier; the store has to decide.
@@ -136,6 +138,7 @@ extension ReplicaError: CustomStringConvertible {
         case .full(let why): "the disk of the replica is full: \(why). Free space"
         case .corrupt(let why): "the replica is damaged and will be fetched again: \(why)"
         case .unavailable(let why): "the replica does not answer: \(why)"
+        case .installing: "a snapshot is being installed already"
         case .quarantined(let revision, let why, _):
             "the changes of \(revision) were set aside, the store decides: \(why)"
         case .refused(let why): "changes were refused, ask somebody else for them: \(why)"

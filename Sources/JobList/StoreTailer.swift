@@ -9,8 +9,6 @@ package import Vocabulary
 package enum TailReport: Equatable, Sendable {
     /// The copy is where the store's head was when last looked at.
     case current(Position)
-    /// Another call is catching up already and will look at the head once more.
-    case underWay
     /// The store could not be read; ask again later.
     case storeAway(have: Position, StoreError)
     /// The copy could not be written.
@@ -24,6 +22,8 @@ package enum TailReport: Equatable, Sendable {
 package struct TailerSettings: Equatable, Sendable {
     package var batchesPerPage = 1_000
     package var recordsPerPage = 5_000
+    /// How long a catching-up waits for a snapshot that somebody else is installing.
+    package var installationPatience = Duration.seconds(3)
 
     package init() {}
 }
@@ -33,6 +33,13 @@ package struct TailerSettings: Equatable, Sendable {
 /// Call ``catchUp()`` at the start, when a renewal or pulse shows a head beyond the copy, and when
 /// gossip left a gap for too long. It looks by itself, so calling it too often only costs a pulse.
 package actor StoreTailer {
+    /// What a caller that has waited is woken for.
+    private enum Turn {
+        /// It makes the next pull, for these others as well.
+        case pull(for: [CheckedContinuation<Turn, Never>])
+        case done(TailReport)
+    }
+
     private let store: any LeaseStore
     private let list: any ReplicatedList
     private let settings: TailerSettings
@@ -40,7 +47,8 @@ package actor StoreTailer {
     /// What was last said of why the copy cannot be written.
     private var complaint: ReplicaError?
     private var isCatchingUp = false
-    private var isAskedAgain = false
+    /// Those who came during the pull under way, which may have seen the head before they came.
+    private var waiting: [CheckedContinuation<Turn, Never>] = []
 
     package init(
         store: any LeaseStore,
@@ -55,26 +63,42 @@ package actor StoreTailer {
     }
 
     /// Brings the copy to the store's head: page by page, or from a snapshot where history is gone.
+    ///
+    /// The report is of a pull that began after the call. Callers that come during a pull wait for
+    /// its end, and share the next one.
     package func catchUp() async -> TailReport {
-        guard !isCatchingUp else {
-            isAskedAgain = true
-            return .underWay
+        var others: [CheckedContinuation<Turn, Never>] = []
+        if isCatchingUp {
+            switch await withCheckedContinuation({ waiting.append($0) }) {
+            case .done(let report): return report
+            case .pull(let sharing): others = sharing
+            }
         }
         isCatchingUp = true
-        defer { isCatchingUp = false }
-        var report: TailReport
-        repeat {
-            isAskedAgain = false
-            report = await pull()
-        } while isAskedAgain
+        let report = await pullBesideGossip()
         complain(of: report)
+        for other in others { other.resume(returning: .done(report)) }
+        let next = exchange(&waiting, with: [])
+        isCatchingUp = !next.isEmpty
+        next.first?.resume(returning: .pull(for: Array(next.dropFirst())))
         return report
+    }
+
+    /// Pulls, and again for a while if gossip is bringing the whole list just now.
+    private func pullBesideGossip() async -> TailReport {
+        let deadline = SystemClock.monotonic.advanced(by: settings.installationPatience)
+        while true {
+            let report = await pull()
+            guard report == .replicaFailed(.installing), SystemClock.monotonic < deadline,
+                (try? await Task.sleep(for: .milliseconds(100))) != nil
+            else { return report }
+        }
     }
 
     /// Says once why the copy stays behind: it is tried again every second.
     private func complain(of report: TailReport) {
         guard case .replicaFailed(let error) = report else { return complaint = nil }
-        guard complaint != error else { return }
+        guard complaint != error, error != .installing else { return }
         complaint = error
         log?.warning("list.not-written", ["why": "\(error)"])
     }

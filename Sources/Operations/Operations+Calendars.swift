@@ -64,7 +64,7 @@ extension Operations {
         let record = try await editor.record(caller.calendar(name))
         let version = try expectation.edit(of: record.key, on: record)
         // Whatever others have committed by now is to count.
-        _ = await tailer.catchUp()
+        try await editor.catchUp()
         let users = try await calendars.jobs(using: record.key).map(\.name)
         guard users.isEmpty else {
             let named = users.prefix(Self.namedJobs).joined(separator: ", ")

@@ -161,4 +161,46 @@ import Vocabulary
             return
         }
     }
+
+    @Test func `callers that come at once each get what the store had at their call`() async throws
+    {
+        store.edit { $0.history.commitJobs(1) }
+        try await expectCaughtUp()
+        await withDiscardingTaskGroup { group in
+            for number in 0..<40 {
+                group.addTask {
+                    store.edit { $0.history.commit([(History.key("n-\(number)"), "new")]) }
+                    let head = store.head.revision
+                    _ = await tailer.catchUp()
+                    #expect(await replica.position().revision >= head)
+                }
+            }
+        }
+        try await expectCaughtUp()
+    }
+
+    @Test func `a snapshot that somebody else installs is waited for, and shared by all who wait`()
+        async throws
+    {
+        var settings = TailerSettings()
+        settings.installationPatience = .seconds(50)
+        let tailer = StoreTailer(store: store, list: replica, settings: settings)
+        store.edit { $0.history.commitJobs(3) }
+        _ = try await replica.beginInstallation()
+        let callers = (0..<5).map { _ in Task { await tailer.catchUp() } }
+        try await requireEventually { store.state.withLock { $0.calls.count } >= 2 }
+        await replica.dropInstallation()
+        for caller in callers { #expect(await caller.value == .current(store.head)) }
+    }
+
+    @Test func `a snapshot that somebody else never finishes is not waited for for ever`()
+        async throws
+    {
+        var settings = TailerSettings()
+        settings.installationPatience = .zero
+        store.edit { $0.history.commitJobs(3) }
+        _ = try await replica.beginInstallation()
+        let report = await StoreTailer(store: store, list: replica, settings: settings).catchUp()
+        #expect(report == .replicaFailed(.installing))
+    }
 }

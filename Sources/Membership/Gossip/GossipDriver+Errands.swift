@@ -168,7 +168,7 @@ extension GossipDriver {
     ) async throws(FetchFault) -> Position {
         let installation: any ListInstallation
         do throws(ReplicaError) { installation = try await list.beginInstallation() } catch {
-            throw .list(error)
+            throw error == .installing ? .busy : .list(error)
         }
         do throws(FetchFault) {
             try await streamService.fetch(into: installation, from: address, above: above)

@@ -48,7 +48,8 @@ extension GossipDriver {
         let report = await store.catchUp()
         switch report {
         case .current(let position): handle(.advanced(position))
-        case .underWay: break
+        // Gossip's own snapshot has come meanwhile, and tells of its end itself.
+        case .replicaFailed(.installing): break
         case .storeAway, .replicaFailed, .regressed:
             log.warning("gossip.store-asked-in-vain", ["report": "\(report)"])
         }

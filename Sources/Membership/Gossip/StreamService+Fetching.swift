@@ -8,7 +8,7 @@ internal import Vocabulary
 /// Why a whole list could not be fetched.
 enum FetchFault: Error, Equatable {
     case stream(StreamFault)
-    /// The other side sends as many lists as it may.
+    /// The other side sends as many lists as it may, or ours is coming from elsewhere already.
     case busy
     /// The other side's list does not go with what was taken so far, or is not further than ours.
     case gone(String)

@@ -59,15 +59,19 @@ extension Editor {
         do throws(StoreError) { head = try await store.identify().head.revision } catch {
             throw Problem(error)
         }
-        for _ in 0..<3 {
-            if await replica.position().revision >= head { return }
+        // A pull is shared, and fails for all if the caller who makes it is cancelled.
+        var pulls = 0
+        while await replica.position().revision < head {
+            guard pulls < 3 else {
+                throw Problem(
+                    .unavailable,
+                    "This master's list is behind the store's.",
+                    hint: "rota doctor"
+                )
+            }
+            pulls += 1
             _ = await tailer.catchUp()
         }
-        throw Problem(
-            .unavailable,
-            "This master's list is behind the store's.",
-            hint: "rota doctor"
-        )
     }
 
     /// How much of `quota` a tenant uses now.

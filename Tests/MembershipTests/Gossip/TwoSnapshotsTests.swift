@@ -1,0 +1,29 @@
+import Gossip
+import JobList
+import ListFixtures
+import Platform
+import Testing
+import Vocabulary
+
+@testable import Membership
+
+@Suite(.timeLimit(.minutes(1))) struct `A member whose list is coming from the store` {
+    @Test func `finds nothing wrong when gossip would bring it too`() async throws {
+        let yard = try Yard()
+        let replica = try Replica(ReplicaSettings(path: yard.folder + "/list.db"))
+        let driver = try GossipDriver(
+            settings: yard.settings("a", seeds: []),
+            list: replica,
+            log: DaemonLog(name: "a", lowest: .error),
+            onChange: { _ in }
+        )
+        await driver.start()
+        _ = try await replica.beginInstallation()
+        let own = try #require(SocketAddress("127.0.0.1:\(driver.boundPort)"))
+        await #expect(throws: FetchFault.busy) {
+            try await driver.fetchList(from: own, above: .zero)
+        }
+        await driver.stop()
+        await replica.close()
+    }
+}
