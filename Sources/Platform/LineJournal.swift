@@ -71,9 +71,14 @@ package final class LineJournal {
     }
 
     private func put(_ text: String, to descriptor: Int32) throws(SystemError) {
-        let bytes = Array(text.utf8)
-        let count = unsafe Glibc.write(descriptor, bytes, bytes.count)
-        size += max(0, count)
-        guard count == bytes.count else { throw .last(while: "write \(path)") }
+        var rest = Array(text.utf8)
+        // A write that fills the disk is short and sets no errno; only the next one says why.
+        while !rest.isEmpty {
+            let count = unsafe Glibc.write(descriptor, rest, rest.count)
+            if count < 0, errno == EINTR { continue }
+            guard count > 0 else { throw .last(while: "write \(path)") }
+            size += count
+            rest.removeFirst(count)
+        }
     }
 }
