@@ -55,7 +55,7 @@ package struct Master: Sendable {
         let services = try await MemberServices.open(plan, log: log) { _ in }
         services.replica.observe { moved($0) }
         let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
-        let clock = EditClock(services.gossip, of: settings.name)
+        let clock = EditClock(services.gossip)
         let operations = Operations(services, zones: zones, clock: clock)
         let schedules = JobSchedules(calendars: operations.calendars, zones: zones)
         let scheme = settings.tls == nil ? "http" : "https"

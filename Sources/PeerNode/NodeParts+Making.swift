@@ -48,7 +48,7 @@ extension NodeParts {
         let operations = Operations(
             services,
             zones: zones,
-            clock: EditClock(gossip, of: settings.member.name)
+            clock: EditClock(gossip)
         )
         let broker = WorkerBroker(loop: loop, runner: runner, registry: operations.apps) {
             newsQueue.post(.apps)

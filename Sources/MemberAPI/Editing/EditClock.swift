@@ -1,6 +1,5 @@
 // The time that edits are stamped with: the cluster's, whatever this master's own clock says.
 
-internal import Gossip
 package import Membership
 internal import Platform
 internal import Operations
@@ -27,10 +26,8 @@ package struct EditClock: EditTime {
         self.wall = wall
     }
 
-    package init(_ gossip: GossipDriver, of me: NodeName) {
-        self.init(others: {
-            gossip.members.filter { $0.state == .alive && $0.name != me }.map(\.clockOffset)
-        })
+    package init(_ gossip: GossipDriver) {
+        self.init(others: { gossip.clockOffsets(at: .now) })
     }
 
     /// How far most clocks are ahead of this master's.

@@ -27,18 +27,19 @@ package actor GossipDriver {
 
     /// What other threads read.
     final class Shelf: Sendable {
-        private let members = Mutex<[Member]>([])
+        /// With the reading that their clocks' offsets go by.
+        private let members = Mutex((all: [Member](), reading: ClockReading.now))
         private let counters = Mutex(GossipCounters())
         private let keysSeen = Mutex<[NodeName: KeyID]>([:])
         private let expected = Mutex(Revision.zero)
         private let asking = Mutex(0)
         private let serving = Mutex(0)
 
-        var currentMembers: [Member] { members.withLock(\.self) }
+        var currentMembers: (all: [Member], reading: ClockReading) { members.withLock(\.self) }
         var currentCounters: GossipCounters { counters.withLock(\.self) }
 
-        func show(_ current: [Member]) {
-            members.withLock { $0 = current }
+        func show(_ current: [Member], at reading: ClockReading) {
+            members.withLock { $0 = (current, reading) }
         }
 
         func count(_ change: (inout GossipCounters) -> Void) {
@@ -118,6 +119,8 @@ package actor GossipDriver {
     private var isStopped = false
     private var isSavePlanned = false
     private var shownAt: MonotonicInstant?
+    /// The last one that the machine was given.
+    private var reading = ClockReading.now
     private var complaints = ComplaintLimiter()
     /// Where members are, in numbers: to everybody else we say no more than they said.
     private var familiar: Set<SocketAddress> = []
@@ -192,7 +195,7 @@ package actor GossipDriver {
             tuning: settings.tuning,
             seed: SecureRandom.seed()
         )
-        shelf.show(machine.members)
+        shelf.show(machine.members, at: .now)
     }
 
     deinit {
@@ -204,7 +207,7 @@ package actor GossipDriver {
     /// Everybody known, this peer included, by name; from any thread.
     ///
     /// Heads may be a probe interval old.
-    package nonisolated var members: [Member] { shelf.currentMembers }
+    package nonisolated var members: [Member] { shelf.currentMembers.all }
     /// The key that each member's last packet here was sealed with; from any thread.
     package nonisolated var keysSeen: [NodeName: KeyID] { shelf.currentKeys }
     /// What the sockets have seen; from any thread.
@@ -321,11 +324,8 @@ package actor GossipDriver {
     /// No `await` may appear here or below: an event handled in between would reorder actions.
     func handle(_ event: GossipEvent) {
         guard !isStopped else { return }
-        let actions = machine.handle(
-            event,
-            at: SystemClock.monotonic,
-            wallClock: SystemClock.wall
-        )
+        reading = .now
+        let actions = machine.handle(event, at: reading.monotonic, wallClock: reading.wall)
         for action in actions { perform(action) }
         sendPackets()
         showMembersIfDue()
@@ -352,7 +352,7 @@ package actor GossipDriver {
         case .membersChanged:
             let members = machine.members
             familiar = Set(members.compactMap { SocketAddress($0.address.text) })
-            shelf.show(members)
+            shelf.show(members, at: reading)
             onChange(.members(members))
             planSave()
         case .adoptBootEpoch(let epoch): errands.post(.keepBootEpoch(epoch))
@@ -407,7 +407,7 @@ package actor GossipDriver {
         let now = SystemClock.monotonic
         if let shownAt, shownAt.duration(to: now) < Self.showPeriod { return }
         shownAt = now
-        shelf.show(machine.members)
+        shelf.show(machine.members, at: reading)
         showTraffic()
     }
 

@@ -1,0 +1,21 @@
+import Membership
+import Testing
+import Vocabulary
+
+@Suite(.timeLimit(.minutes(1))) struct `A wall clock that jumps` {
+    @Test func `is off from the others before gossip has had another turn`() async throws {
+        let yard = try Yard()
+        let first = try await yard.start("a")
+        for name in ["b", "c"] { try await yard.start(name) }
+        let isKnown = await eventually {
+            first.driver.clockOffsets(at: .now).compactMap(\.self).count == 2
+        }
+        #expect(isKnown)
+        var reading = ClockReading.now
+        reading.wall = reading.wall.advanced(by: .seconds(3_600))
+        let offsets = first.driver.clockOffsets(at: reading).compactMap(\.self)
+        await yard.stopAll()
+        try #require(!offsets.isEmpty)
+        #expect(offsets.allSatisfy { ($0 + .seconds(3_600)).magnitude < .seconds(60) })
+    }
+}
