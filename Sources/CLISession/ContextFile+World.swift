@@ -32,7 +32,7 @@ extension ClusterContext {
 
 extension ContextFile {
     package static func path(in world: World) -> String {
-        UserFolders(world.environment).contextFile
+        world.folders.contextFile
     }
 
     /// The file's contexts; none if there is no file.

@@ -17,7 +17,7 @@ package struct RevisionMemory: Sendable {
 
     init(settings: Settings, world: World) {
         self.world = world
-        path = UserFolders(world.environment).state + "/revisions.json"
+        path = world.folders.state + "/revisions.json"
         key = settings.cluster.key
     }
 

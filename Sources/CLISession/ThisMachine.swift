@@ -73,6 +73,7 @@ private struct DiskFiles: CommandFiles {
 
 private struct MachineUsers: CommandUsers {
     var caller: String { HostUser.own.name }
+    var home: String { HostUser.own.home }
 
     func isUser(_ name: String) -> Bool {
         // A name service that does not answer knows nobody.

@@ -1,5 +1,6 @@
 // What a command sees of the machine it runs on, so that tests can give it another.
 
+package import ClusterAccess
 package import Platform
 package import Vocabulary
 
@@ -29,6 +30,9 @@ package struct World: Sendable {
         self.users = users
         self.transport = transport
     }
+
+    /// Where the caller's contexts and state are kept.
+    package var folders: UserFolders { UserFolders(environment, home: users.home) }
 
     /// The variable called `name`, if it is set and not empty.
     package func variable(_ name: String) -> String? {
@@ -79,6 +83,8 @@ package protocol CommandClock: Sendable {
 package protocol CommandUsers: Sendable {
     /// The name of whoever runs this program.
     var caller: String { get }
+    /// The caller's home folder, as the host's list of users has it.
+    var home: String { get }
     func isUser(_ name: String) -> Bool
 }
 

@@ -45,6 +45,7 @@ package enum HelpTopic: String, CaseIterable {
           VISUAL, EDITOR   the editor of job edit
           XDG_CONFIG_HOME  where contexts are kept: rota/contexts.json
           XDG_STATE_HOME   where texts of failed edits are kept: rota/
+          HOME             where both are by default; without it, the user's home folder
 
         Without any of them the master is http://127.0.0.1:8470.
 

@@ -8,8 +8,10 @@ package struct UserFolders: Sendable {
     package let state: String
 
     /// The folders that the variables of `environment` name.
-    package init(_ environment: [String: String]) {
-        let home = environment["HOME"].flatMap { $0.isEmpty ? nil : $0 } ?? "."
+    ///
+    /// `home`: The user's home folder by the host's list of users; it counts without `HOME`.
+    package init(_ environment: [String: String], home: @autoclosure () -> String) {
+        let home = environment["HOME"].flatMap { $0.isEmpty ? nil : $0 } ?? home()
         func base(_ variable: String, _ standard: String) -> String {
             // A relative path in the variable is to be ignored, says the specification.
             if let set = environment[variable], set.hasPrefix("/") { return "\(set)/rota" }

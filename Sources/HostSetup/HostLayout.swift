@@ -11,7 +11,7 @@ package struct HostLayout: Equatable, Sendable {
     /// The system's for root, and one below the home folder for everybody else.
     static var ofCaller: Self {
         guard HostUser.ownID != 0 else { return .system }
-        let folders = UserFolders(Terminal.environment)
+        let folders = UserFolders(Terminal.environment, home: HostUser.own.home)
         return Self(settingsFolder: folders.configuration, dataFolder: folders.state)
     }
 

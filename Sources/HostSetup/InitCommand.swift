@@ -113,16 +113,15 @@ package enum InitCommand {
 
     /// Saves the context for the caller, and under sudo also for the person who typed it.
     private static func save(_ context: ClusterContext) async throws {
-        var environment = Terminal.environment
-        environment["HOME"] = environment["HOME"] ?? HostUser.own.home
+        let environment = Terminal.environment
         let person =
             HostUser.ownID == 0 ? try environment["SUDO_USER"].flatMap(HostUser.named) : nil
         // `sudo -E` keeps the person's home, where a file of root's would be in the way.
-        let folders = UserFolders(person == nil ? environment : ["HOME": HostUser.own.home])
+        let folders = UserFolders(person == nil ? environment : [:], home: HostUser.own.home)
         try save(context, in: folders)
         guard let person, person.userID != 0 else { return }
         do {
-            try await person.act { try save(context, in: UserFolders(["HOME": person.home])) }
+            try await person.act { try save(context, in: UserFolders([:], home: person.home)) }
         } catch {
             print("! \(person.name) has got no context: \(error). Use sudo rota")
         }

@@ -51,7 +51,7 @@ struct JobDraft {
         hash.add(session.settings.cluster.key)
         // No name has a plus, so no two names make one.
         let file = "edit-\(name.replacing("/", with: "+"))-\(String(hash.value, radix: 16)).yaml"
-        path = "\(UserFolders(session.world.environment).state)/\(file)"
+        path = "\(session.world.folders.state)/\(file)"
     }
 
     private var basePath: String { path + ".base" }

@@ -172,6 +172,7 @@ extension FakeWorld: CommandFiles {
 
 extension FakeWorld: CommandUsers {
     var caller: String { state.withLock { $0.caller } }
+    var home: String { "/users/\(caller)" }
     func isUser(_ name: String) -> Bool { state.withLock { $0.users.contains(name) } }
 }
 
