@@ -15,6 +15,7 @@ package final class APIClient: Sendable {
     private let timeout: Duration
     private let settings: Settings
     private let world: World
+    private let transport: any APITransport
     private let memory: RevisionMemory
     private let state: Mutex<State>
 
@@ -23,6 +24,8 @@ package final class APIClient: Sendable {
         self.timeout = timeout
         self.settings = settings
         self.world = world
+        transport =
+            settings.verbosity == .verbose ? TracingTransport(world: world) : world.transport
         memory = RevisionMemory(settings: settings, world: world)
         state = Mutex(State(minimumRevision: memory.recall()))
     }
@@ -106,7 +109,7 @@ package final class APIClient: Sendable {
             let call = try call("GET", url + path + self.query(query), [], nil, timeout)
             let answer: APIAnswer
             do throws(APITransportError) {
-                answer = try await world.transport.stream(call, receive: receive)
+                answer = try await transport.stream(call, receive: receive)
             } catch {
                 reasons.append("\(url): \(error.reason)")
                 if case .cut = error { return nil }
@@ -173,13 +176,13 @@ package final class APIClient: Sendable {
     /// Sends `call`, and up to five times more while the master says to wait a few seconds.
     private func send(_ call: APICall) async throws(APITransportError) -> APIAnswer {
         for _ in 0..<5 {
-            let answer = try await world.transport.send(call)
+            let answer = try await transport.send(call)
             guard answer.status == 429, let wait = Int(answer.header("Retry-After") ?? ""),
                 (0...5).contains(wait)
             else { return answer }
             await world.clock.wait(.seconds(wait))
         }
-        return try await world.transport.send(call)
+        return try await transport.send(call)
     }
 
     /// The masters, the one that answered last first.

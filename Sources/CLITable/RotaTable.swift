@@ -57,7 +57,7 @@ package enum RotaTable {
             .flag("iso", "Show whole times instead of \"in 5m\""),
             .text("color", "WHEN", "Use colours", from: .choices(["auto", "always", "never"])),
             .flag("quiet", short: "q", "Say nothing about what was done"),
-            .flag("verbose", short: "v", "Say a refusal's request id; rota-master sends none"),
+            .flag("verbose", short: "v", "Show each request and its answer's status"),
         ]
     )
 

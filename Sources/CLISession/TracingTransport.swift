@@ -1,0 +1,51 @@
+// What `--verbose` shows: each request, and what came of it.
+
+internal import Platform
+internal import Vocabulary
+
+/// Writes a line to standard error before each request, and one after it.
+///
+/// Headers and bodies are never shown: they hold tokens and secrets.
+struct TracingTransport: APITransport {
+    let world: World
+
+    func send(_ call: APICall) async throws(APITransportError) -> APIAnswer {
+        try await trace(call) { () async throws(APITransportError) in
+            try await world.transport.send(call)
+        }
+    }
+
+    func stream(
+        _ call: APICall,
+        receive: @escaping @Sendable ([UInt8]) -> Void
+    ) async throws(APITransportError) -> APIAnswer {
+        try await trace(call) { () async throws(APITransportError) in
+            try await world.transport.stream(call, receive: receive)
+        }
+    }
+
+    private func trace(
+        _ call: APICall,
+        _ request: () async throws(APITransportError) -> APIAnswer
+    ) async throws(APITransportError) -> APIAnswer {
+        write("> \(call.method) \(call.url)")
+        let began = world.clock.monotonic
+        var outcome = ""
+        defer {
+            write("< \(outcome) (\(began.duration(to: world.clock.monotonic).milliseconds) ms)")
+        }
+        do throws(APITransportError) {
+            let answer = try await request()
+            let revision = answer.header("Rota-Revision").map { ", revision \($0)" } ?? ""
+            outcome = "HTTP \(answer.status)\(revision)"
+            return answer
+        } catch {
+            outcome = "no answer: \(error.reason)"
+            throw error
+        }
+    }
+
+    private func write(_ line: String) {
+        world.terminal.write(Array((line.plain + "\n").utf8), to: .errors)
+    }
+}

@@ -1,0 +1,33 @@
+import CLISession
+import Testing
+
+@Suite struct `A verbose command` {
+    private let fake = FakeWorld(
+        environment: ["ROTA_URL": "http://m1,http://m2", "ROTA_TOKEN": "secret-token"],
+        answer: { call throws(APITransportError) in
+            guard call.url.hasPrefix("http://m2") else { throw .unreachable("refused") }
+            return Canned.json(Canned.job("etl"), revision: "1.18")
+        }
+    )
+
+    @Test func `shows each request and what came of it, and no token or body`() async {
+        #expect(await fake.rota(line: "job pause etl --reason hidden -v") == .done)
+        #expect(
+            fake.errors == """
+                > POST http://m1/v1/jobs/etl:pause
+                < no answer: refused (0 ms)
+                > POST http://m2/v1/jobs/etl:pause
+                < HTTP 200, revision 1.18 (0 ms)
+
+                """
+        )
+    }
+
+    @Test func `prints the same data as any other`() async {
+        await fake.rota(line: "job show etl -o json")
+        let plain = fake.output
+        #expect(fake.errors.isEmpty)
+        await fake.rota(line: "job show etl -o json --verbose")
+        #expect(fake.output == plain + plain)
+    }
+}
