@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// Real clusters that are backed up, destroyed, and restored into others.
-@Suite(.serialized) final class `A cluster that is restored from a backup` {
+@Suite(.cleansUp, .serialized) final class `A cluster that is restored from a backup` {
     /// For how many starts, one a second, the old cluster goes on after its backup.
     private static let pause =
         ProcessInfo.processInfo.environment["ROTA_BACKUP_PAUSE_SECONDS"].flatMap { Int($0) } ?? 3
@@ -31,45 +31,45 @@ import Testing
         let before = ticks
         // It has no n2, which ran most of the runs.
         let new = try await TestCluster(nodes: 1, masters: 2, store: way[1], old: [])
-        defer { new.end() }
-        let restored = try new.document(of: "cluster restore \(file)")
+        let restored = try await new.document(of: "cluster restore \(file)")
         #expect(restored["jobs"] as? Int == 4 && restored["tokens"] as? Int == 1)
-        for (question, answer) in try answers(of: new) {
+        for (question, answer) in try await answers(of: new) {
             let isSame = kept[question] == answer
             #expect(
                 isSame,
                 "\(question): \(answer.prefix(900)) was \(kept[question]?.prefix(900) ?? "")"
             )
         }
-        let open = try new.items(of: "run list --job long")
+        let open = try await new.items(of: "run list --job long")
         #expect(open.map { $0["state"] as? String } == ["lost"])
-        #expect(try new.output(of: "run logs \(open.first?["id"] ?? "")") == "begun\n")
+        #expect(try await new.output(of: "run logs \(open.first?["id"] ?? "")") == "begun\n")
 
         await eventually("it runs again") { ticks.count > before.count + 1 }
         let all = ticks
         #expect(Set(all.map(\.instant)).count == all.count, "started twice: \(all)")
         let oldFence = try #require(before.map(\.fence).max())
         #expect(all.dropFirst(before.count).allSatisfy { $0.fence > oldFence })
-        let why = try new.output(of: "why tick --at \(before[before.count - 1].instant)")
+        let why = try await new.output(of: "why tick --at \(before[before.count - 1].instant)")
         #expect(why.contains("the store was restored"), "\(why)")
-        #expect(try new.output(of: "why tick --at \(before[0].instant)").contains("succeeded"))
+        #expect(
+            try await new.output(of: "why tick --at \(before[0].instant)").contains("succeeded")
+        )
 
-        let again = try new.rota("cluster", "restore", file)
+        let again = try await new.rota("cluster", "restore", file)
         #expect(again.code == 5 && again.err.contains("This cluster is not empty"), "\(again.err)")
         // The other master has followed, and the old cluster's token is good there.
-        new.crash("m1")
+        await new.crash("m1")
         try new.write(token, to: "token")
-        #expect(try new.items(of: "job list").count == 4)
+        #expect(try await new.items(of: "job list").count == 4)
     }
 
     @Test(.tags(.integration), .timeLimit(.minutes(3)))
     func `was told which logs no node could hand over`() async throws {
         let cluster = try await TestCluster(nodes: 1)
-        defer { cluster.end() }
-        try cluster.output(of: "job add hello --shell date")
-        let run = try cluster.document(of: "job run hello --wait")["id"] as? String
-        cluster.crash("n1")
-        let saved = try cluster.document(of: "cluster backup \(file)")
+        try await cluster.output(of: "job add hello --shell date")
+        let run = try await cluster.document(of: "job run hello --wait")["id"] as? String
+        await cluster.crash("n1")
+        let saved = try await cluster.document(of: "cluster backup \(file)")
         let missing = saved["missing"] as? [[String: String]]
         #expect(missing?.map { $0["run"] } == [run])
         #expect(saved["runs"] as? Int == 1 && saved["logs"] as? Int == 0)
@@ -79,23 +79,26 @@ import Testing
         _ store: ClusterStore
     ) async throws -> (answers: [String: String], token: String) {
         let old = try await TestCluster(nodes: 2, store: store)
-        defer { old.end() }
-        try old.output(of: "apply -f - --yes", input: manifests)
-        try old.output(of: "job run long")
-        for name in ["report", "gone", "loud"] { try old.output(of: "job run \(name) --follow") }
-        try old.output(of: "job pause report --reason audit")
-        try old.output(of: "job rm gone --yes")
-        try await eventually("runs have ended, and one is under way") {
-            guard ticks.count >= 3, let long = try old.items(of: "run list --job long").first
-            else { return false }
-            return try old.output(of: "run logs \(long["id"] ?? "")") == "begun\n"
+        try await old.output(of: "apply -f - --yes", input: manifests)
+        try await old.output(of: "job run long")
+        for name in ["report", "gone", "loud"] {
+            try await old.output(of: "job run \(name) --follow")
         }
-        let kept = try answers(of: old)
+        try await old.output(of: "job pause report --reason audit")
+        try await old.output(of: "job rm gone --yes")
+        try await eventually("runs have ended, and one is under way") {
+            guard ticks.count >= 3, let long = try await old.items(of: "run list --job long").first
+            else { return false }
+            return try await old.output(of: "run logs \(long["id"] ?? "")") == "begun\n"
+        }
+        let kept = try await answers(of: old)
         #expect(kept.values.contains { $0.contains(#""rows""#) })
-        #expect(try old.document(of: "cluster backup \(file)")["logs_missing"] as? Int == 0)
+        #expect(try await old.document(of: "cluster backup \(file)")["logs_missing"] as? Int == 0)
         let count = ticks.count + Self.pause
         await eventually("it goes on", within: .seconds(Self.pause + 20)) { ticks.count >= count }
-        return (kept, old.read("token"))
+        let token = old.read("token")
+        await old.end()
+        return (kept, token)
     }
 
     /// The log of `loud` takes more than a page of the backup, and has lost its middle.
@@ -137,19 +140,19 @@ import Testing
     }
 
     /// What must be the same before and after, by question.
-    private func answers(of cluster: TestCluster) throws -> [String: String] {
-        var answers = ["export": try cluster.output(of: "export")]
+    private func answers(of cluster: TestCluster) async throws -> [String: String] {
+        var answers = ["export": try await cluster.output(of: "export")]
         for list in ["job list", "calendar list"] {
             let fields = ["name", "uid", "version", "created", "updated", "updated_by"]
-            answers[list] = try cluster.items(of: list)
+            answers[list] = try await cluster.items(of: list)
                 .flatMap { item in fields.map { "\(item[$0] ?? "")" } }.joined(separator: " ")
         }
-        for run in try cluster.items(of: "run list --limit 1000")
+        for run in try await cluster.items(of: "run list --limit 1000")
         where ["report", "loud", "gone"].contains(run["job"] as? String) {
             for command in ["show", "logs", "logs --grep e"] {
                 let question = "run \(command) \(run["id"] ?? "") -o json"
                 let words = question.split(separator: " ").map(String.init)
-                answers[question] = try cluster.run("rota", words).out
+                answers[question] = try await cluster.run("rota", words).out
             }
         }
         #expect(answers.count == 12 && !answers.values.contains(""))

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite struct `The examples of chains` {
+@Suite(.cleansUp) struct `The examples of chains` {
     private struct Run: Decodable {
         let id: String
         let state: String
@@ -25,7 +25,6 @@ import Testing
     @Test(.tags(.integration), .timeLimit(.minutes(3)))
     func `say what has failed, and what waits for whom`() async throws {
         let cluster = try await TestCluster(nodes: 1)
-        defer { cluster.end() }
         try cluster.write(
             """
             - {name: parts, spec: {shards: 3, shell: 'test $ROTA_SHARD != 1/3'}}
@@ -36,25 +35,30 @@ import Testing
             """,
             to: "all.yaml"
         )
-        _ = try cluster.output(of: "apply --yes -f \(cluster.path("all.yaml"))")
-        let first = try #require(cluster.document(of: "job run first --wait")["id"] as? String)
+        _ = try await cluster.output(of: "apply --yes -f \(cluster.path("all.yaml"))")
+        let first = try #require(
+            await cluster.document(of: "job run first --wait")["id"] as? String
+        )
         for job in ["parts", "none"] {
-            #expect(try cluster.rota("job", "run", job, "--wait", "--timeout", "60s").code == 6)
+            #expect(
+                try await cluster.rota("job", "run", job, "--wait", "--timeout", "60s").code == 6
+            )
         }
-        #expect(try cluster.output(of: "job list --filter state:failed").contains("failed"))
-        #expect(try cluster.rota("status").out.contains("parts"))
-        #expect(try cluster.output(of: "why ask").contains("waits for a person until"))
-        _ = try cluster.output(of: "job set last after=first")
-        #expect(try cluster.output(of: "why last").contains("run retry RUN --graph"))
-        #expect(try cluster.output(of: "run retry \(first) --graph -o name").contains("job/last"))
+        #expect(try await cluster.output(of: "job list --filter state:failed").contains("failed"))
+        #expect(try await cluster.rota("status").out.contains("parts"))
+        #expect(try await cluster.output(of: "why ask").contains("waits for a person until"))
+        _ = try await cluster.output(of: "job set last after=first")
+        #expect(try await cluster.output(of: "why last").contains("run retry RUN --graph"))
+        #expect(
+            try await cluster.output(of: "run retry \(first) --graph -o name").contains("job/last")
+        )
     }
 
     @Test(.tags(.integration), .timeLimit(.minutes(3)))
     func `run as they stand in the manual`() async throws {
         let cluster = try await TestCluster(nodes: 2)
-        defer { cluster.end() }
-        @discardableResult func rota(_ line: String, ends code: Int32 = 0) throws -> String {
-            let output = try cluster.run("rota", line.split(separator: " ").map(String.init))
+        @discardableResult func rota(_ line: String, ends code: Int32 = 0) async throws -> String {
+            let output = try await cluster.run("rota", line.split(separator: " ").map(String.init))
             #expect(output.code == code, "\(line): \(output.out)\(output.err)")
             return output.out + output.err
         }
@@ -65,9 +69,10 @@ import Testing
         ) async throws -> [String] {
             var found: [Run] = []
             try await eventually("\(job) is \(state)", within: .seconds(60)) {
-                let lines = try cluster.rota("run", "list", "--job", job, "-o", "jsonl").out.split(
-                    separator: "\n"
-                )
+                let lines = try await cluster.rota("run", "list", "--job", job, "-o", "jsonl").out
+                    .split(
+                        separator: "\n"
+                    )
                 found = try lines.map { try JSONDecoder().decode(Run.self, from: Data($0.utf8)) }
                     .filter { $0.state == state }
                 return found.count >= count
@@ -76,23 +81,27 @@ import Testing
             return found.map(\.id)
         }
         try cluster.write(examples(in: "chains").joined() + tasks(), to: "all.yaml")
-        try rota("apply --yes -f \(cluster.path("all.yaml"))")
+        try await rota("apply --yes -f \(cluster.path("all.yaml"))")
         for start in [
             "extract", "sync", "pay", "list", "vacuum", "invoice", "sign-off", "weather -p days=3",
-        ] { try rota("job run \(start)") }
-        try rota("run approve \(await runs("sign-off", "running")[0])")
+        ] { try await rota("job run \(start)") }
+        try await rota("run approve \(await runs("sign-off", "running")[0])")
         for (job, count) in [
             "tidy": 1, "pay": 1, "resize": 3, "warm": 1, "vacuum": 8, "invoice": 1, "release": 1,
         ] { _ = try await runs(job, "succeeded", count) }
         _ = try await runs("sync", "skipped")
         let load = try await runs("load")[0]
-        #expect(try rota("run logs \(load)").contains("loading 1200"))
+        #expect(try await rota("run logs \(load)").contains("loading 1200"))
         #expect(
-            try rota("run tree \(load)").contains("load ended as succeeded, and this wants failed")
+            try await rota("run tree \(load)").contains(
+                "load ended as succeeded, and this wants failed"
+            )
         )
-        #expect(try rota("job graph load -o dot").contains(#""rates" -> "report""#))
+        #expect(try await rota("job graph load -o dot").contains(#""rates" -> "report""#))
         #expect(try await rota("run logs \(runs("weather")[0])").contains("Kyoto for 3"))
-        try rota("job backfill weather --from 2024-01-01T00:00:00Z --to 2024-01-01T23:00:00Z --yes")
+        try await rota(
+            "job backfill weather --from 2024-01-01T00:00:00Z --to 2024-01-01T23:00:00Z --yes"
+        )
         #expect(
             try await rota("run logs \(runs("weather", "succeeded", 2)[0])").contains("Kyoto for 7")
         )

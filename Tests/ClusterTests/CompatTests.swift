@@ -6,7 +6,8 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.tags(.integration), .timeLimit(.minutes(3))) struct `A node that speaks other protocols` {
+@Suite(.cleansUp, .tags(.integration), .timeLimit(.minutes(3)))
+struct `A node that speaks other protocols` {
     /// Stands for an application or an executor: it says yes, and keeps what it was sent.
     private final class Listener: Sendable {
         let heard = Mutex<[(path: String, body: Value, token: String?)]>([])
@@ -31,7 +32,6 @@ import Vocabulary
         _ test: (TestCluster, _ key: String) async throws -> Void
     ) async throws {
         let cluster = try await TestCluster(nodes: 1, nodeOptions: ["--compat", name])
-        defer { cluster.end() }
         try await test(cluster, cluster.read("token").trimmingCharacters(in: .newlines))
     }
 
@@ -75,12 +75,12 @@ import Vocabulary
                 #expect(try await create(format).count("code") == code)
             }
             #expect(try await create("* * * * *", type: 3)["code"] == 1020)
-            #expect(try cluster.items(of: "job list").isEmpty)
+            #expect(try await cluster.items(of: "job list").isEmpty)
             #expect(try await cluster.ask("POST /compat/xcron/xcron/createTask").status == 401)
             #expect(
                 try await cluster.ask("GET /compat/dkron/\(key)/v1").text.contains("--compat dkron")
             )
-            #expect(!cluster.read("n1.log").contains(key))
+            #expect(try !cluster.log(of: "n1").contains(key))
         }
     }
 
@@ -99,13 +99,15 @@ import Vocabulary
                 try JSON.parse(Array(sent.utf8)), try await json(cluster, "GET \(jobs)/tidy")
             )
             #expect(back.with(document.object ?? [:]) == back)
-            try cluster.output(of: "job set tidy schedule=@daily kill_grace=3s")
+            try await cluster.output(of: "job set tidy schedule=@daily kill_grace=3s")
             #expect(
                 try await json(cluster, "GET \(jobs)?metadata%5Ba%5D=b").text(at: "0.schedule")
                     == "@daily"
             )
             #expect(try await cluster.ask("POST \(jobs)?runoncreate", sent).status == 201)
-            #expect(try cluster.output(of: "job show tidy -o yaml").contains("kill_grace: 3s"))
+            #expect(
+                try await cluster.output(of: "job show tidy -o yaml").contains("kill_grace: 3s")
+            )
             try await eventually("it has run") {
                 try await json(cluster, "GET \(jobs)/tidy/executions").text(at: "0.output")
                     == "a b\n"
@@ -115,7 +117,7 @@ import Vocabulary
                 try await cluster.ask("POST \(jobs)", #"{"name": "b", "executor": "kafka"}"#).status
                     == 400
             )
-            let reader = try cluster.output(of: "token create looker").trimmingCharacters(
+            let reader = try await cluster.output(of: "token create looker").trimmingCharacters(
                 in: .newlines
             )
             try await eventually("a reader may not delete") {
@@ -135,10 +137,10 @@ import Vocabulary
                 try await cluster.ask("GET /ping/\(key)/backup/256") == (400, "invalid url format")
             )
             try await eventually("both are runs") {
-                try cluster.states(of: "backup") == ["failed", "succeeded"]
+                try await cluster.states(of: "backup") == ["failed", "succeeded"]
             }
             try await eventually("its text") {
-                try cluster.output(of: "run logs backup").contains("disk full")
+                try await cluster.output(of: "run logs backup").contains("disk full")
             }
             // Only what a policy asks for is an incident.
             let nowhere = (cluster.members["n1"]?.http ?? "") + "/hook"
@@ -149,20 +151,20 @@ import Vocabulary
                   spec: {when: [failed, late], late_by: 1s, channel: ops}
                 - {name: slow, spec: {ping: {period: 1s}}}
                 """
-            try cluster.output(of: "apply -f -", input: rules)
+            try await cluster.output(of: "apply -f -", input: rules)
             try await cluster.ask("GET /ping/\(key)/slow")
             let uuid = UUID().uuidString.lowercased()
-            try cluster.output(
+            try await cluster.output(
                 of: "apply -f -",
                 input: "{name: beat, spec: {ping: {uuid: \(uuid), period: 1s, grace: 1s}}}"
             )
-            #expect(try cluster.output(of: "job list").contains("expects pings: every 1s"))
+            #expect(try await cluster.output(of: "job list").contains("expects pings: every 1s"))
             #expect(try await cluster.ask("HEAD /ping/\(uuid)").status == 200)
             try await eventually("it is down") {
-                try cluster.states(of: "beat") == ["failed", "succeeded"]
+                try await cluster.states(of: "beat") == ["failed", "succeeded"]
             }
             try await eventually("both incidents", within: .seconds(60)) {
-                let incidents = try cluster.output(of: "incident list")
+                let incidents = try await cluster.output(of: "incident list")
                 return incidents.contains(/failed +beat/) && incidents.contains(/late +slow/)
             }
         }
@@ -211,14 +213,14 @@ import Vocabulary
                 #expect(try await json(cluster, "\(base)/api/callback", end)["code"] == 200)
             }
             try await eventually("the first end counts") {
-                try cluster.states(of: "demo-\(id)") == ["failed"]
+                try await cluster.states(of: "demo-\(id)") == ["failed"]
             }
             // Rota's own token never reaches an executor that has not sent it.
             #expect(executor.heard.withLock { $0.allSatisfy { $0.token == nil } })
             #expect(
                 try await json(cluster, "\(base)/jobinfo/delete", "ids%5B%5D=\(id)")["code"] == 200
             )
-            #expect(try cluster.items(of: "job list").isEmpty)
+            #expect(try await cluster.items(of: "job list").isEmpty)
         }
     }
 }

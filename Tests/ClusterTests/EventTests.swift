@@ -6,15 +6,14 @@ import Synchronization
 import TestSupport
 import Testing
 
-@Suite(.serialized) struct `A client of the events` {
+@Suite(.cleansUp, .serialized) struct `A client of the events` {
     @Test(.tags(.integration), .timeLimit(.minutes(3)))
     func `misses nothing and hears nothing twice when its master dies`() async throws {
         let cluster = try await TestCluster(nodes: 1, masters: 2)
-        defer { cluster.end() }
         let listener = Listener(token: cluster.read("token"))
         let first = listener.follow(try #require(cluster.members["m1"]?.http))
         await eventually("it is connected") { listener.place != nil }
-        let added = try cluster.rota(
+        let added = try await cluster.rota(
             "job",
             "add",
             "tick",
@@ -25,20 +24,20 @@ import Testing
         )
         #expect(added.code == 0, "\(added.err)")
         await eventually("some runs have ended") { listener.ended.count >= 2 }
-        cluster.crash("m1")
+        await cluster.crash("m1")
         await first.value
         let before = listener.ended.count
         // What happens while nobody listens is told all the same.
-        await eventually("a run more has ended") {
-            let runs = try? cluster.rota("run", "list", "--state", "succeeded", "-o", "name")
-            return (runs?.lines.count ?? 0) > before
+        try await eventually("a run more has ended") {
+            let runs = try await cluster.rota("run", "list", "--state", "succeeded", "-o", "name")
+            return runs.lines.count > before
         }
         let second = listener.follow(try #require(cluster.members["m2"]?.http))
         defer { second.cancel() }
-        #expect(try cluster.rota("job", "pause", "tick").code == 0)
-        await eventually("all that was claimed has ended, and was told") {
-            let list = try? cluster.rota("run", "list", "-o", "name", "--limit", "500")
-            let runs = Set((list?.lines ?? []).compactMap { $0.split(separator: "/").last })
+        #expect(try await cluster.rota("job", "pause", "tick").code == 0)
+        try await eventually("all that was claimed has ended, and was told") {
+            let list = try await cluster.rota("run", "list", "-o", "name", "--limit", "500")
+            let runs = Set(list.lines.compactMap { $0.split(separator: "/").last })
             return runs.count > before && runs == Set(listener.ended.map { $0[...] })
         }
         let told = listener.told

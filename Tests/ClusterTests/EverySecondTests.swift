@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// One job a second on three nodes, through a crash and a stall: nothing twice or unexplained.
-@Suite(.serialized) struct `A job every second` {
+@Suite(.cleansUp, .serialized) struct `A job every second` {
     /// What the task itself wrote: evidence from outside the scheduler.
     struct Start: Hashable {
         let instant: String
@@ -22,11 +22,10 @@ import Testing
         let isSoak = Self.length > 60
         let term = isSoak ? "10s" : "3s"
         let cluster = try await TestCluster(nodes: 3, term: term, store: store)
-        defer { cluster.end() }
         let evidence = cluster.path("evidence")
         let command =
             "echo \"$ROTA_SCHEDULED_AT $ROTA_ATTEMPT $ROTA_NODE $ROTA_FENCE\" >> \(evidence)"
-        let added = try cluster.rota(
+        let added = try await cluster.rota(
             "job",
             "add",
             "tick",
@@ -40,12 +39,12 @@ import Testing
         await eventually("the first start") { !cluster.read("evidence").isEmpty }
 
         var plan = FaultPlan(length: Self.length, isSoak: isSoak, store: store)
-        await eventually("the run is over", within: .seconds(Self.length + 60)) {
+        try await eventually("the run is over", within: .seconds(Self.length + 60)) {
             let busy = Self.starts(cluster.read("evidence")).last?.node ?? "n1"
-            try? await plan.perform(on: cluster, at: Date().timeIntervalSince(begin), busy: busy)
+            try await plan.perform(on: cluster, at: Date().timeIntervalSince(begin), busy: busy)
             return Date().timeIntervalSince(begin) > Double(Self.length)
         }
-        try cluster.startStore()
+        try await cluster.startStore()
         for name in cluster.nodes {
             cluster.signal(name, SIGCONT)
             if cluster.members[name]?.process?.isRunning != true { try await cluster.start(name) }
@@ -55,8 +54,8 @@ import Testing
         await eventually("runs start again", within: .seconds(60)) {
             Self.starts(cluster.read("evidence")).contains { $0.instant >= mended }
         }
-        await eventually("the store is back") {
-            (try? cluster.rota("job", "pause", "tick", "--reason", "end of the test"))?.code == 0
+        try await eventually("the store is back") {
+            try await cluster.rota("job", "pause", "tick", "--reason", "end of the test").code == 0
         }
         try await check(cluster, since: begin)
     }
@@ -76,7 +75,7 @@ import Testing
         for second in 0..<Self.length - 3 {
             let instant = formatter.string(from: first.addingTimeInterval(Double(second)))
             guard !started.contains(instant) else { continue }
-            let why = try cluster.rota("why", "tick", "--at", instant, "-o", "json")
+            let why = try await cluster.rota("why", "tick", "--at", instant, "-o", "json")
             let verdict = Self.verdict(why.out)
             if ["lost", "skipped", "missed", "ran", "late"].contains(verdict) {
                 explained[verdict, default: 0] += 1
@@ -151,7 +150,7 @@ struct FaultPlan {
             switch next.fault {
             case .crash:
                 crashed = busy
-                cluster.crash(busy)
+                await cluster.crash(busy)
             case .restart:
                 if let crashed { try await cluster.start(crashed) }
             case .stall:
@@ -159,8 +158,8 @@ struct FaultPlan {
                 cluster.signal(busy, SIGSTOP)
             case .goOn:
                 if let stalled { cluster.signal(stalled, SIGCONT) }
-            case .killStore: try cluster.killStore()
-            case .startStore: try cluster.startStore()
+            case .killStore: try await cluster.killStore()
+            case .startStore: try await cluster.startStore()
             }
         }
     }

@@ -2,44 +2,47 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite(.serialized, .timeLimit(.minutes(4))) struct `Hosts that are set up by init and join` {
+@Suite(.cleansUp, .serialized, .timeLimit(.minutes(4)))
+struct `Hosts that are set up by init and join` {
     @Test func `run jobs, show their logs by HTTPS, and pass the doctor`() async throws {
-        let hosts = try TestHosts()
-        defer { hosts.end() }
-        try hosts.join("b", as: "master")
-        try hosts.join("c")
-        try hosts.must("test -e ../b/etc/authority.key && test ! -e ../c/etc/authority.key")
-        try hosts.must("rota job add count --shell 'seq 20000' && rota job run count --wait")
-        try hosts.must("cmp <(rota run logs count -f) <(seq 20000)")
+        let hosts = try await TestHosts()
+        try await hosts.join("b", as: "master")
+        try await hosts.join("c")
+        try await hosts.must("test -e ../b/etc/authority.key && test ! -e ../c/etc/authority.key")
+        try await hosts.must("rota job add count --shell 'seq 20000' && rota job run count --wait")
+        try await hosts.must("cmp <(rota run logs count -f) <(seq 20000)")
         try await requireEventually {
-            try hosts.type("rota doctor -o jsonl").out.contains(#""member":"c""#)
+            try await hosts.type("rota doctor -o jsonl").out.contains(#""member":"c""#)
         }
-        try hosts.must("rota doctor")
+        try await hosts.must("rota doctor")
         #expect(
-            try hosts.type("curl -m 9 http://127.0.0.1:\(hosts.port(of: "a"))/healthz").code != 0
+            try await hosts.type("curl -m 9 http://127.0.0.1:\(hosts.port(of: "a"))/healthz").code
+                != 0
         )
 
-        let token = try hosts.must("rota-master token create --config etc/master.conf --name li")
-        let line = try hosts.must("rota cluster invite --role client")
+        let token = try await hosts.must(
+            "rota-master token create --config etc/master.conf --name li"
+        )
+        let line = try await hosts.must("rota cluster invite --role client")
         #expect(
-            try hosts.must("echo \(token) | \(line) -q && rota job list -o name", on: "d")
+            try await hosts.must("echo \(token) | \(line) -q && rota job list -o name", on: "d")
                 == "job/count"
         )
 
-        for host in ["a", "b"] { hosts.stop("master", on: host) }
+        for host in ["a", "b"] { try await hosts.stop("master", on: host) }
         let local = "rota doctor --local --config-folder etc"
-        try hosts.must(local, on: "c")
-        #expect(try hosts.type(local).out.contains("FAIL  members      it does not answer"))
-        let wrong = try hosts.type("sed -i '1i tag = fast' etc/node.conf; \(local)", on: "c")
+        try await hosts.must(local, on: "c")
+        #expect(try await hosts.type(local).out.contains("FAIL  members      it does not answer"))
+        let wrong = try await hosts.type("sed -i '1i tag = fast' etc/node.conf; \(local)", on: "c")
         #expect(wrong.code == 1 && wrong.out.contains("etc/node.conf:1: --tag is \"fast\""))
     }
 
     @Test func `refuse a server with another certificate, and what would split a cluster`()
         async throws
     {
-        let (hosts, other) = try (TestHosts(), TestHosts())
-        defer { for cluster in [hosts, other] { cluster.end() } }
-        let line = try hosts.must("rota cluster invite") + " " + hosts.place("b")
+        let hosts = try await TestHosts()
+        let other = try await TestHosts()
+        let line = try await hosts.must("rota cluster invite") + " " + hosts.place("b")
         let misled = line.replacing(":\(hosts.port(of: "a"))/", with: ":\(other.port(of: "a"))/")
         let store = "sqlite://\(other.folder)/a/data/store.db"
         let refusals = [
@@ -54,36 +57,35 @@ import Testing
                 + "--url https://127.0.0.1:\(other.port(of: "a"))": "certificate is not trusted",
         ]
         for (command, sentence) in refusals {
-            let output = try hosts.type(command, on: "b")
+            let output = try await hosts.type(command, on: "b")
             #expect(output.code != 0 && output.err.contains(sentence), "\(command): \(output.err)")
         }
-        try hosts.must("test ! -e etc/cluster.key", on: "b")
+        try await hosts.must("test ! -e etc/cluster.key", on: "b")
 
         // At b's address there is now somebody with a good certificate of another cluster.
-        try hosts.start("node", on: "a")
-        try hosts.must(
+        try await hosts.start("node", on: "a")
+        try await hosts.must(
             "\(line) && cat \(other.folder)/a/etc/authority.pem >>etc/authority.pem",
             on: "b"
         )
-        try hosts.must(
+        try await hosts.must(
             "echo tls-certificate=\(other.folder)/a/data/master/certificate.pem >>etc/node.conf",
             on: "b"
         )
-        try hosts.start("node", on: "b")
+        try await hosts.start("node", on: "b")
         try await eventually("master and node refuse it") {
-            let refused = try hosts.type("rota doctor -o jsonl | grep 'b is refused'").out
+            let refused = try await hosts.type("rota doctor -o jsonl | grep 'b is refused'").out
             return ["a", "a-master"].allSatisfy { refused.contains("\"member\":\"\($0)\"") }
         }
     }
 
-    @Test func `renew their certificates under load, and no request fails`() throws {
-        let hosts = try TestHosts(settings: "tls-lifetime = 12s")
-        defer { hosts.end() }
-        try hosts.start("node", on: "a")
-        try hosts.must("rota job add hello --shell 'echo hi' && rota job run hello --wait")
+    @Test func `renew their certificates under load, and no request fails`() async throws {
+        let hosts = try await TestHosts(settings: "tls-lifetime = 12s")
+        try await hosts.start("node", on: "a")
+        try await hosts.must("rota job add hello --shell 'echo hi' && rota job run hello --wait")
         let port = hosts.port(of: "a")
         // Five certificates each: by then the first ones have run out.
-        let requests = try hosts.must(
+        let requests = try await hosts.must(
             """
             for round in $(seq 2000); do
                 rota run logs hello | grep -q hi || exit 1
@@ -98,37 +100,39 @@ import Testing
     }
 
     @Test func `forget the last node for good, with its run and its key`() async throws {
-        let hosts = try TestHosts()
-        defer { hosts.end() }
-        try hosts.join("b")
-        try hosts.join("c", as: "master")
-        let stale = try hosts.must("rota cluster invite")
-        try hosts.must("rota job add long --shell 'echo up; sleep 300' && rota job run long")
-        try await requireEventually { try hosts.type("rota run logs long").out == "up" }
-        #expect(try hosts.type("rota node rm b --yes").code == 5)
-        #expect(try hosts.type("rota node rm nobody --yes").code == 3)
-        hosts.stop("node", on: "b", by: SIGKILL)
-        try hosts.must("kill $(cat data/node/runner/pid)", on: "b")
-        try await requireEventually { try hosts.type("rota node list").out.contains("failed") }
+        let hosts = try await TestHosts()
+        try await hosts.join("b")
+        try await hosts.join("c", as: "master")
+        let stale = try await hosts.must("rota cluster invite")
+        try await hosts.must("rota job add long --shell 'echo up; sleep 300' && rota job run long")
+        try await requireEventually { try await hosts.type("rota run logs long").out == "up" }
+        #expect(try await hosts.type("rota node rm b --yes").code == 5)
+        #expect(try await hosts.type("rota node rm nobody --yes").code == 3)
+        try await hosts.stop("node", on: "b", by: SIGKILL)
+        try await hosts.must("kill $(cat data/node/runner/pid)", on: "b")
+        try await requireEventually {
+            try await hosts.type("rota node list").out.contains("failed")
+        }
 
-        #expect(try hosts.must("rota node rm b --yes").contains("1 open run closed as lost"))
-        #expect(try hosts.must("rota cluster key list -o name") == "key/2")
+        #expect(try await hosts.must("rota node rm b --yes").contains("1 open run closed as lost"))
+        #expect(try await hosts.must("rota cluster key list -o name") == "key/2")
         #expect(
-            try hosts.must("rota cluster status -o name || true") == "node/a-master\nnode/c-master"
+            try await hosts.must("rota cluster status -o name || true")
+                == "node/a-master\nnode/c-master"
         )
-        #expect(try hosts.type("rota run logs long").err.contains("is not in the cluster"))
-        try hosts.must("rota-master token create --config etc/master.conf --name li >token")
+        #expect(try await hosts.type("rota run logs long").err.contains("is not in the cluster"))
+        try await hosts.must("rota-master token create --config etc/master.conf --name li >token")
         try await eventually("the other master's gossip holds nobody to be dead") {
             let metrics =
                 "curl -fsS --cacert etc/authority.pem --oauth2-bearer $(cat token) "
                 + "https://127.0.0.1:\(hosts.port(of: "c"))/metrics"
-            return try hosts.type(metrics + " | grep 'state=\"left\"} 1'").code == 0
+            return try await hosts.type(metrics + " | grep 'state=\"left\"} 1'").code == 0
         }
 
-        let back = try hosts.type("timeout 20 rota-node --config etc/node.conf", on: "b")
+        let back = try await hosts.type("timeout 20 rota-node --config etc/node.conf", on: "b")
         #expect(back.code == 1 && back.err.contains("b was removed"))
-        #expect(try hosts.type("\(stale) \(hosts.place("b"))", on: "b").code == 1)
-        try hosts.join("b")
-        try hosts.must("rota job add again --shell true && rota job run again --wait")
+        #expect(try await hosts.type("\(stale) \(hosts.place("b"))", on: "b").code == 1)
+        try await hosts.join("b")
+        try await hosts.must("rota job add again --shell true && rota job run again --wait")
     }
 }

@@ -3,23 +3,30 @@ import TestSupport
 import Testing
 
 /// What a person does to jobs and runs, on a real cluster, through the command line.
-@Suite(.serialized) struct `On a real cluster` {
+@Suite(.cleansUp, .serialized) struct `On a real cluster` {
     @Test(.tags(.integration), .timeLimit(.minutes(3)))
     func `a killed run's whole tree is gone when kill returns`() async throws {
         let cluster = try await TestCluster(nodes: 2)
-        defer { cluster.end() }
         let mark = "rota-mark-\(Int.random(in: 0..<1_000_000))"
         // A shell and a child of it, both deaf to TERM.
-        let added = try cluster.rota("job", "add", "stubborn", "--shell", stubborn(mark))
+        let added = try await cluster.rota("job", "add", "stubborn", "--shell", stubborn(mark))
         #expect(added.code == 0, "\(added.err)")
-        let started = try cluster.rota("job", "run", "stubborn")
+        let started = try await cluster.rota("job", "run", "stubborn")
         #expect(started.code == 0, "\(started.err)")
         await eventually("the task runs") { processes(mark) >= 2 }
-        let run = try #require(try cluster.rota("run", "list", "-o", "name").lines.first)
-        let killed = try cluster.rota("run", "kill", run, "--grace", "300ms", "--wait", "--yes")
+        let run = try #require(try await cluster.rota("run", "list", "-o", "name").lines.first)
+        let killed = try await cluster.rota(
+            "run",
+            "kill",
+            run,
+            "--grace",
+            "300ms",
+            "--wait",
+            "--yes"
+        )
         #expect(killed.code == 0, "\(killed.err)")
         #expect(processes(mark) == 0)
-        let show = try cluster.rota("run", "show", run, "-o", "json")
+        let show = try await cluster.rota("run", "show", run, "-o", "json")
         #expect(show.out.contains("\"killed\""))
     }
 
@@ -27,9 +34,8 @@ import Testing
     func `nothing starts after pause has returned, nor under an old text after edit`() async throws
     {
         let cluster = try await TestCluster(nodes: 3, masters: 2)
-        defer { cluster.end() }
         let log = cluster.path("starts")
-        let added = try cluster.rota(
+        let added = try await cluster.rota(
             "job",
             "add",
             "tick",
@@ -40,35 +46,34 @@ import Testing
         )
         #expect(added.code == 0, "\(added.err)")
         await eventually("it runs") { !cluster.read("starts").isEmpty }
-        #expect(try cluster.rota("job", "set", "tick", "shell=echo two >> \(log)").code == 0)
+        #expect(try await cluster.rota("job", "set", "tick", "shell=echo two >> \(log)").code == 0)
         // The edit is law: whatever was claimed before it may still write, nothing after it may.
         await eventually("the new text runs") { cluster.read("starts").contains("two") }
         let settled = cluster.read("starts").components(separatedBy: "one").count
-        #expect(try cluster.rota("job", "pause", "tick").code == 0)
-        await eventually("what was claimed before has ended") {
-            let open = try? cluster.rota("run", "list", "--state", "running", "-o", "name")
-            return open?.lines.isEmpty == true
+        #expect(try await cluster.rota("job", "pause", "tick").code == 0)
+        try await eventually("what was claimed before has ended") {
+            let open = try await cluster.rota("run", "list", "--state", "running", "-o", "name")
+            return open.code == 0 && open.lines.isEmpty
         }
         let before = cluster.read("starts")
         let paused = Date()
         await eventually("three instants pass") { Date().timeIntervalSince(paused) > 3 }
         #expect(cluster.read("starts") == before)
         #expect(cluster.read("starts").components(separatedBy: "one").count == settled)
-        #expect(try cluster.rota("job", "resume", "tick").code == 0)
+        #expect(try await cluster.rota("job", "resume", "tick").code == 0)
         await eventually("it runs again") { cluster.read("starts").count > before.count }
-        #expect(try cluster.rota("job", "rm", "tick", "--yes").code == 0)
-        #expect(try cluster.rota("job", "show", "tick").code == 3)
+        #expect(try await cluster.rota("job", "rm", "tick", "--yes").code == 0)
+        #expect(try await cluster.rota("job", "show", "tick").code == 3)
     }
 
     @Test(.tags(.integration), .timeLimit(.minutes(3)))
     func `every process may restart, in any order, and nothing is forgotten`() async throws {
         let cluster = try await TestCluster(nodes: 3)
-        defer { cluster.end() }
         #expect(
-            try cluster.rota("job", "add", "once", "--shell", "echo remembered").code == 0
+            try await cluster.rota("job", "add", "once", "--shell", "echo remembered").code == 0
         )
         #expect(
-            try cluster.rota(
+            try await cluster.rota(
                 "job",
                 "add",
                 "tick",
@@ -80,24 +85,24 @@ import Testing
                 "true"
             ).code == 0
         )
-        #expect(try cluster.rota("job", "run", "once", "--wait").code == 0)
+        #expect(try await cluster.rota("job", "run", "once", "--wait").code == 0)
         let run = try #require(
-            try cluster.rota("run", "list", "--job", "once", "-o", "name").lines.first
+            try await cluster.rota("run", "list", "--job", "once", "-o", "name").lines.first
         )
-        let list = try cluster.rota("export").out
-        for name in (cluster.nodes + cluster.masters).shuffled() { cluster.crash(name) }
+        let list = try await cluster.rota("export").out
+        for name in (cluster.nodes + cluster.masters).shuffled() { await cluster.crash(name) }
         let asleep = Date()
         await eventually("the cluster sleeps a while") { Date().timeIntervalSince(asleep) > 4 }
         for name in (cluster.nodes + cluster.masters).shuffled() { try await cluster.start(name) }
-        #expect(try cluster.rota("export").out == list)
-        #expect(try cluster.rota("run", "logs", run).out.contains("remembered"))
+        #expect(try await cluster.rota("export").out == list)
+        #expect(try await cluster.rota("run", "logs", run).out.contains("remembered"))
         let formatter = ISO8601DateFormatter()
         let missed = formatter.string(from: asleep.addingTimeInterval(2))
-        await eventually("the missed instants have their verdict") {
-            let why = try? cluster.rota("why", "tick", "--at", missed, "-o", "json")
+        try await eventually("the missed instants have their verdict") {
+            let why = try await cluster.rota("why", "tick", "--at", missed, "-o", "json")
             // Skipped if the run that its dead node left open still counts.
             return ["ran", "late", "missed", "skipped"].contains { verdict in
-                why?.out.contains("\"\(verdict)\"") == true
+                why.out.contains("\"\(verdict)\"")
             }
         }
     }
@@ -105,26 +110,26 @@ import Testing
     @Test(.tags(.integration), .timeLimit(.minutes(3)))
     func `a node that is told to stop lets its runs finish and records them`() async throws {
         let cluster = try await TestCluster(nodes: 1)
-        defer { cluster.end() }
         let file = cluster.path("gate")
         let command = "echo up > \(file); while [ -e \(file) ]; do sleep 0.05; done; echo finished"
-        #expect(try cluster.rota("job", "add", "gate", "--shell", command).code == 0)
-        #expect(try cluster.rota("job", "run", "gate").code == 0)
+        #expect(try await cluster.rota("job", "add", "gate", "--shell", command).code == 0)
+        #expect(try await cluster.rota("job", "run", "gate").code == 0)
         await eventually("the task runs") { !cluster.read("gate").isEmpty }
         cluster.signal("n1", SIGTERM)
         await eventually("the node stops") { cluster.read("n1.log").contains("node.stopping") }
         try FileManager.default.removeItem(atPath: file)
-        #expect(cluster.stop("n1") == 0)
-        let run = try #require(try cluster.rota("run", "list", "-o", "name").lines.first)
-        #expect(try cluster.rota("run", "show", run, "-o", "json").out.contains("\"succeeded\""))
+        #expect(await cluster.stop("n1") == 0)
+        let run = try #require(try await cluster.rota("run", "list", "-o", "name").lines.first)
+        #expect(
+            try await cluster.rota("run", "show", run, "-o", "json").out.contains("\"succeeded\"")
+        )
     }
 
     @Test(.tags(.integration), .timeLimit(.minutes(3)))
     func `jobs fire while every master is down`() async throws {
         let cluster = try await TestCluster(nodes: 2)
-        defer { cluster.end() }
         let log = cluster.path("starts")
-        _ = try cluster.rota(
+        _ = try await cluster.rota(
             "job",
             "add",
             "tick",
@@ -134,21 +139,21 @@ import Testing
             "echo . >> \(log)"
         )
         await eventually("it runs") { !cluster.read("starts").isEmpty }
-        cluster.crash("m1")
+        await cluster.crash("m1")
         let before = cluster.read("starts").count
         await eventually("it goes on without masters") { cluster.read("starts").count > before + 6 }
-        #expect(try cluster.rota("job", "list").code == 8)
+        #expect(try await cluster.rota("job", "list").code == 8)
     }
 
     @Test(.tags(.integration), .timeLimit(.minutes(3)))
     func `wrong input gets a sentence and changes nothing`() async throws {
         let cluster = try await TestCluster(nodes: 1)
-        defer { cluster.end() }
         #expect(
-            try cluster.rota("job", "add", "good", "--schedule", "@daily", "--shell", "true").code
+            try await cluster.rota("job", "add", "good", "--schedule", "@daily", "--shell", "true")
+                .code
                 == 0
         )
-        let list = try cluster.rota("export").out
+        let list = try await cluster.rota("export").out
         let wrong: [(arguments: [String], code: Int32, says: String)] = [
             (["job", "add", "bad", "--schedule", "61 * * * *", "--shell", "true"], 1, "61"),
             (
@@ -164,28 +169,27 @@ import Testing
             (["job", "frobnicate"], 2, "frobnicate"),
         ]
         for attempt in wrong {
-            let output = try cluster.run("rota", attempt.arguments)
+            let output = try await cluster.run("rota", attempt.arguments)
             #expect(output.code == attempt.code, "\(attempt.arguments): \(output.err)")
             #expect(output.err.contains(attempt.says), "\(attempt.arguments): \(output.err)")
             #expect(output.err.split(separator: "\n").count <= 4, "\(output.err)")
         }
-        #expect(try cluster.rota("export").out == list)
+        #expect(try await cluster.rota("export").out == list)
     }
 
     @Test(.tags(.integration), .timeLimit(.minutes(3)))
     func `a crontab is imported line by line or says why not`() async throws {
         let cluster = try await TestCluster(nodes: 1)
-        defer { cluster.end() }
         let crontab = URL(filePath: #filePath).deletingLastPathComponent()
             .deletingLastPathComponent()
             .deletingLastPathComponent().appending(path: "examples/crontab").path
-        let plan = try cluster.rota("job", "import", "crontab", crontab, "--plan")
+        let plan = try await cluster.rota("job", "import", "crontab", crontab, "--plan")
         #expect(plan.code == 1)
         #expect(plan.out.contains("@reboot"))
-        #expect(try cluster.rota("job", "list", "-o", "name").lines.isEmpty)
-        let done = try cluster.rota("job", "import", "crontab", crontab)
+        #expect(try await cluster.rota("job", "list", "-o", "name").lines.isEmpty)
+        let done = try await cluster.rota("job", "import", "crontab", crontab)
         #expect(done.code == 1, "\(done.err)")
-        #expect(try cluster.rota("job", "list", "-o", "name").lines.count == 19)
+        #expect(try await cluster.rota("job", "list", "-o", "name").lines.count == 19)
     }
 
     private func stubborn(_ mark: String) -> String {

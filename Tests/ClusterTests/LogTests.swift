@@ -6,33 +6,32 @@ import SQLite
 import TestSupport
 import Testing
 
-@Suite(.serialized) struct `Logs through a master` {
+@Suite(.cleansUp, .serialized) struct `Logs through a master` {
     @Test(.tags(.integration), .timeLimit(.minutes(3)))
     func `are answered in part, by stream, searched, and with what the run says of itself`()
         async throws
     {
         let cluster = try await TestCluster(nodes: 1)
-        defer { cluster.end() }
         let command = """
             echo first; echo second >&2; echo ::progress 40 dumping; echo ::set rows=1200
             while [ ! -e \(cluster.path("gate")) ]; do sleep 0.1; done
             """
-        #expect(try cluster.rota("job", "add", "told", "--shell", command).code == 0)
-        #expect(try cluster.rota("job", "run", "told").code == 0)
+        #expect(try await cluster.rota("job", "add", "told", "--shell", command).code == 0)
+        #expect(try await cluster.rota("job", "run", "told").code == 0)
         try await eventually("it has printed") {
-            try cluster.rota("run", "logs", "told").out.contains("rows=1200")
+            try await cluster.rota("run", "logs", "told").out.contains("rows=1200")
         }
-        let name = try #require(try cluster.rota("run", "list", "-o", "name").lines.first)
+        let name = try #require(try await cluster.rota("run", "list", "-o", "name").lines.first)
         let run = String(name.split(separator: "/").last ?? "")
         try await eventually("what it says is told") {
-            let page = try cluster.rota("run", "show", run).out
+            let page = try await cluster.rota("run", "show", run).out
             return page.contains("progress  40% dumping") && page.contains("result    rows=1200")
         }
         try await checkRanges(run, cluster)
-        let found = try cluster.rota("run", "logs", run, "--grep", "co")
+        let found = try await cluster.rota("run", "logs", run, "--grep", "co")
         #expect(found.out == "second\n", "\(found)")
-        #expect(try cluster.rota("run", "logs", run, "--grep", "nowhere").out.isEmpty)
-        #expect(try cluster.rota("run", "logs", run, "--stderr").out == "second\n")
+        #expect(try await cluster.rota("run", "logs", run, "--grep", "nowhere").out.isEmpty)
+        #expect(try await cluster.rota("run", "logs", run, "--stderr").out == "second\n")
         try cluster.write("", to: "gate")
         try await eventually("the log is complete") {
             try await Self.get("\(run)/log", cluster).header("Rota-Log-Complete") == "true"
@@ -54,10 +53,9 @@ import Testing
     @Test(.tags(.integration), .timeLimit(.minutes(3)))
     func `say how much of them was dropped, and where`() async throws {
         let cluster = try await TestCluster(nodes: 1)
-        defer { cluster.end() }
-        #expect(try cluster.rota("job", "add", "big", "--shell", "seq 1 400000").code == 0)
-        #expect(try cluster.rota("job", "run", "big", "--wait").code == 0)
-        let name = try #require(try cluster.rota("run", "list", "-o", "name").lines.first)
+        #expect(try await cluster.rota("job", "add", "big", "--shell", "seq 1 400000").code == 0)
+        #expect(try await cluster.rota("job", "run", "big", "--wait").code == 0)
+        let name = try #require(try await cluster.rota("run", "list", "-o", "name").lines.first)
         let run = String(name.split(separator: "/").last ?? "")
         try await eventually("the log is complete") {
             try await Self.get("\(run)/log", cluster).header("Rota-Log-Complete") == "true"
@@ -132,72 +130,76 @@ import Testing
     }
 }
 
-@Suite(.serialized) struct `Logs with every master down` {
+@Suite(.cleansUp, .serialized) struct `Logs with every master down` {
     @Test(.tags(.integration), .timeLimit(.minutes(2)))
     func `are read and followed through any node, whoever ran it`() async throws {
         let cluster = try await TestCluster(nodes: 2)
-        defer { cluster.end() }
         let command = """
             echo first
             while [ ! -e \(cluster.path("gate")) ]; do sleep 0.1; done
             echo last
             """
-        #expect(try cluster.rota("job", "add", "told", "--shell", command).code == 0)
-        #expect(try cluster.rota("job", "run", "told").code == 0)
+        #expect(try await cluster.rota("job", "add", "told", "--shell", command).code == 0)
+        #expect(try await cluster.rota("job", "run", "told").code == 0)
         try await eventually("it has printed") {
-            try cluster.rota("run", "logs", "told").out == "first\n"
+            try await cluster.rota("run", "logs", "told").out == "first\n"
         }
-        let name = try #require(try cluster.rota("run", "list", "-o", "name").lines.first)
+        let name = try #require(try await cluster.rota("run", "list", "-o", "name").lines.first)
         let run = String(name.split(separator: "/").last ?? "")
-        cluster.crash("m1")
+        await cluster.crash("m1")
         let urls = try cluster.nodes.map { try #require(cluster.members[$0]?.http) }
         for url in urls {
-            #expect(try cluster.rota("run", "logs", run, "--url", url).out == "first\n")
-            let found = try cluster.rota("run", "logs", run, "--url", url, "--grep", "irs")
+            #expect(try await cluster.rota("run", "logs", run, "--url", url).out == "first\n")
+            let found = try await cluster.rota("run", "logs", run, "--url", url, "--grep", "irs")
             #expect(found.out == "first\n")
         }
         try cluster.write("", to: "gate")
         for url in urls {
-            let followed = try cluster.rota("run", "logs", run, "-f", "--url", url)
+            let followed = try await cluster.rota("run", "logs", run, "-f", "--url", url)
             #expect(followed.code == 0 && followed.out == "first\nlast\n", "\(followed)")
         }
-        let stranger = try cluster.rota("run", "logs", "7" + run.dropFirst(), "--url", urls[0])
+        let stranger = try await cluster.rota(
+            "run",
+            "logs",
+            "7" + run.dropFirst(),
+            "--url",
+            urls[0]
+        )
         #expect(stranger.code != 0 && stranger.out.isEmpty)
     }
 }
 
-@Suite(.serialized) struct `A log whose node is lost` {
+@Suite(.cleansUp, .serialized) struct `A log whose node is lost` {
     @Test(.tags(.integration), .timeLimit(.minutes(3)))
     func `is read from its neighbour, which says how far it has it`() async throws {
         let cluster = try await TestCluster(nodes: 3)
-        defer { cluster.end() }
         let command = "seq 1 20000; echo last words >&2; sleep 300"
-        #expect(try cluster.rota("job", "add", "long", "--shell", command).code == 0)
-        #expect(try cluster.rota("job", "add", "short", "--shell", "echo short").code == 0)
-        #expect(try cluster.rota("job", "run", "long").code == 0)
-        #expect(try cluster.rota("job", "run", "short", "--wait").code == 0)
+        #expect(try await cluster.rota("job", "add", "long", "--shell", command).code == 0)
+        #expect(try await cluster.rota("job", "add", "short", "--shell", "echo short").code == 0)
+        #expect(try await cluster.rota("job", "run", "long").code == 0)
+        #expect(try await cluster.rota("job", "run", "short", "--wait").code == 0)
         try await eventually("it has printed") {
-            try cluster.rota("run", "logs", "long").out.hasSuffix("last words\n")
+            try await cluster.rota("run", "logs", "long").out.hasSuffix("last words\n")
         }
-        let shown = try cluster.rota("run", "list", "--job", "long", "-o", "wide").out
+        let shown = try await cluster.rota("run", "list", "--job", "long", "-o", "wide").out
         let node = try #require(cluster.nodes.first { shown.contains(" \($0) ") })
-        let whole = try cluster.rota("run", "logs", "long").out
+        let whole = try await cluster.rota("run", "logs", "long").out
         let size = whole.utf8.count + "short\n".utf8.count
         await eventually("neighbours have it all") {
             cluster.nodes.reduce(0) { $0 + Self.copied(to: $1, cluster) } == size
         }
         let runner = try #require(cluster.runner(of: node))
-        cluster.crash(node)
+        await cluster.crash(node)
         kill(runner, SIGKILL)
-        let copy = try cluster.rota("run", "logs", "long")
+        let copy = try await cluster.rota("run", "logs", "long")
         let note = "-- \(node), which holds this log, does not answer; "
         #expect(copy.code == 0 && copy.out.hasPrefix(whole), "\(copy.err)")
         let rest = copy.out.dropFirst(whole.count)
         #expect(rest.hasPrefix(note) && rest.hasSuffix("byte \(whole.utf8.count)\n"), "\(rest)")
-        #expect(try cluster.rota("run", "logs", "long", "-f").out == copy.out)
-        let found = try cluster.rota("run", "logs", "long", "--grep", "words")
+        #expect(try await cluster.rota("run", "logs", "long", "-f").out == copy.out)
+        let found = try await cluster.rota("run", "logs", "long", "--grep", "words")
         #expect(found.out == "last words\n")
-        #expect(try cluster.rota("run", "logs", "short").out == "short\n")
+        #expect(try await cluster.rota("run", "logs", "short").out == "short\n")
     }
 
     /// Bytes of text in the copies of a node.

@@ -3,11 +3,10 @@ import TestSupport
 import Testing
 
 /// The whole way once; `make test-messages` has the providers.
-@Suite struct `Messages of a cluster` {
+@Suite(.cleansUp) struct `Messages of a cluster` {
     @Test(.tags(.integration), .timeLimit(.minutes(3)))
     func `tell of a failure and its end, and keep their secrets`() async throws {
         let cluster = try await TestCluster(nodes: 2)
-        defer { cluster.end() }
         // Any server will do that answers 200.
         let server = try #require(cluster.members["m1"]?.http)
         try cluster.write(
@@ -21,28 +20,34 @@ import Testing
             """,
             to: "all.yaml"
         )
-        _ = try cluster.output(of: "apply --yes -f \(cluster.path("all.yaml"))")
-        _ = try cluster.output(of: "job run greet --wait")
-        _ = try cluster.output(of: "channel add chat --type slack --url \(server)/hunter2")
-        for _ in 1...2 { #expect(try cluster.rota("job", "run", "backup", "--wait").code == 6) }
+        _ = try await cluster.output(of: "apply --yes -f \(cluster.path("all.yaml"))")
+        _ = try await cluster.output(of: "job run greet --wait")
+        _ = try await cluster.output(of: "channel add chat --type slack --url \(server)/hunter2")
+        for _ in 1...2 {
+            #expect(try await cluster.rota("job", "run", "backup", "--wait").code == 6)
+        }
         try cluster.write("", to: "disk")
-        _ = try cluster.output(of: "job run backup --wait")
+        _ = try await cluster.output(of: "job run backup --wait")
         var titles: [String] = []
         try await eventually("all is told", within: .seconds(60)) {
-            titles = try cluster.items(of: "message list --state sent").compactMap {
+            titles = try await cluster.items(of: "message list --state sent").compactMap {
                 $0["title"] as? String
             }.sorted()
             return titles.count >= 3
         }
         #expect(titles == ["FAILED backup: exit 1", "RECOVERED backup", "from greet"])
         for line in ["channel test ops", "export channel", "audit list", "message list -o json"] {
-            #expect(try !cluster.output(of: line).contains("hunter2"))
+            #expect(try await !cluster.output(of: line).contains("hunter2"))
         }
         let nobody = """
             - {kind: channel, name: mail, spec: {type: sendmail}}
             - {kind: policy, name: mail, spec: {when: failed, channel: mail}}
             """
-        #expect(try cluster.rota("apply", "-f", "-", input: nobody).err.contains("no recipient"))
-        #expect(try cluster.rota("channel", "rm", "ops", "--yes").err.contains("uses the channel"))
+        #expect(
+            try await cluster.rota("apply", "-f", "-", input: nobody).err.contains("no recipient")
+        )
+        #expect(
+            try await cluster.rota("channel", "rm", "ops", "--yes").err.contains("uses the channel")
+        )
     }
 }

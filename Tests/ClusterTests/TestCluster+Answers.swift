@@ -2,26 +2,31 @@
 
 import Foundation
 import HTTPClient
+import TestSupport
 import Testing
 
 extension TestCluster {
     /// What `rota` prints for `line`, whose words have no blanks in them.
     @discardableResult
-    func output(of line: String, input: String? = nil) throws -> String {
-        let result = try run("rota", line.split(separator: " ").map(String.init), input: input)
+    func output(of line: String, input: String? = nil) async throws -> String {
+        let result = try await run(
+            "rota",
+            line.split(separator: " ").map(String.init),
+            input: input
+        )
         try #require(result.code == 0, "rota \(line): \(result.err)")
         return result.out
     }
 
     /// The same with `-o json`, read.
-    func document(of line: String) throws -> [String: Any] {
-        let text = try output(of: line + " -o json")
+    func document(of line: String) async throws -> [String: Any] {
+        let text = try await output(of: line + " -o json")
         return try #require(JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: Any])
     }
 
     /// Of the runs of `job`, newest first.
-    func states(of job: String) throws -> [String] {
-        try items(of: "run list --job \(job)").compactMap { $0["state"] as? String }
+    func states(of job: String) async throws -> [String] {
+        try await items(of: "run list --job \(job)").compactMap { $0["state"] as? String }
     }
 
     /// Sends `line`, such as `GET /v1/jobs`, to a member.
@@ -45,7 +50,8 @@ extension TestCluster {
     }
 
     /// The items of a list.
-    func items(of line: String) throws -> [[String: Any]] {
-        try document(of: line)["items"] as? [[String: Any]] ?? []
+    func items(of line: String) async throws -> [[String: Any]] {
+        let list = try await document(of: line)
+        return try #require(list["items"] as? [[String: Any]], "rota \(line) lists nothing")
     }
 }

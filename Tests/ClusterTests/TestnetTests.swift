@@ -1,6 +1,7 @@
 // The shell functions that start and end the members of a testnet.
 
 import Foundation
+import TestSupport
 import Testing
 
 @Suite(.timeLimit(.minutes(1))) struct TestnetTests {
@@ -22,21 +23,15 @@ import Testing
         [ -z "$(all_pids_of m1)" ] && echo gone
         """
 
-    @Test func `a member is known from its start on, and ended also without its pid`() throws {
+    @Test func `a member is known from its start on, and ended also without its pid`() async throws
+    {
         let folder = FileManager.default.temporaryDirectory
             .appending(path: "rota-testnet-\(UUID().uuidString.prefix(8))")
         defer { try? FileManager.default.removeItem(at: folder) }
-        let root = URL(filePath: #filePath).deletingLastPathComponent()
-            .deletingLastPathComponent().deletingLastPathComponent()
-        let shell = Process()
-        shell.executableURL = URL(filePath: "/bin/bash")
-        shell.arguments = ["-uc", Self.script, "test", root.path]
-        shell.environment = ["ROTA_TESTNET": folder.path, "PATH": "/usr/bin:/bin"]
-        let output = Pipe()
-        shell.standardOutput = output
-        try shell.run()
-        let words = try output.fileHandleForReading.readToEnd() ?? Data()
-        shell.waitUntilExit()
-        #expect(String(decoding: words, as: UTF8.self) == "started\nfound\ngone\n")
+        let output = try await TestChild.run(
+            ["/bin/bash", "-uc", Self.script, "test", Repository.root],
+            environment: ["ROTA_TESTNET": folder.path, "PATH": "/usr/bin:/bin"]
+        )
+        #expect(output.out == "started\nfound\ngone\n", "\(output.err)")
     }
 }

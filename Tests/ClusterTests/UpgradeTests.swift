@@ -4,7 +4,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite(.serialized, .enabled(if: TestCluster.otherBuild != nil))
+@Suite(.cleansUp, .serialized, .enabled(if: TestCluster.otherBuild != nil))
 struct `A node that is updated in the middle of its work` {
     @Test(.tags(.integration), .timeLimit(.minutes(3)), arguments: ClusterStore.allCases)
     func `loses no exit code, also while its master is still old`(
@@ -12,42 +12,45 @@ struct `A node that is updated in the middle of its work` {
     ) async throws {
         let members: Set = ["m1", "n1"]
         let cluster = try await TestCluster(nodes: 1, term: "10s", store: store, old: members)
-        defer { cluster.end() }
         let count = 10
         for number in 1...count {
             let command = """
                 echo \(number) >> \(cluster.path("starts"))
                 while [ ! -e \(cluster.path("gate")) ]; do sleep 0.1; done; exit \(number)
                 """
-            #expect(try cluster.rota("job", "add", "job-\(number)", "--shell", command).code == 0)
-            #expect(try cluster.rota("job", "run", "job-\(number)").code == 0)
+            #expect(
+                try await cluster.rota("job", "add", "job-\(number)", "--shell", command).code == 0
+            )
+            #expect(try await cluster.rota("job", "run", "job-\(number)").code == 0)
         }
         await eventually("all have started") {
             cluster.read("starts").split(separator: "\n").count == count
         }
         #expect(cluster.read("n1.log").contains("0.1.0"), "n1 is not of the older release")
         let runner = try #require(cluster.runner(of: "n1"))
-        cluster.crash("n1")
+        await cluster.crash("n1")
         cluster.update("n1")
         try await cluster.start("n1")
         #expect(cluster.runner(of: "n1") == runner, "the runs have another runner now")
         try cluster.write("", to: "gate")
-        await eventually("all have ended") { endings(cluster).count == count }
-        #expect(endings(cluster) == Set((1...count).map { "job-\($0) \($0)" }))
+        try await eventually("all have ended") { try await endings(cluster).count == count }
+        #expect(try await endings(cluster) == Set((1...count).map { "job-\($0) \($0)" }))
         // Updated as well, the master knows all of it, and nothing has started twice.
-        #expect(cluster.stop("m1") == 0)
+        #expect(await cluster.stop("m1") == 0)
         cluster.update("m1")
         try await cluster.start("m1")
-        #expect(endings(cluster).count == count)
+        #expect(try await endings(cluster).count == count)
         #expect(cluster.read("starts").split(separator: "\n").count == count)
-        #expect(try cluster.rota("job", "run", "job-1").code == 0)
-        await eventually("and it goes on") { endings(cluster, state: "failed") == count + 1 }
+        #expect(try await cluster.rota("job", "run", "job-1").code == 0)
+        try await eventually("and it goes on") {
+            try await endings(cluster, state: "failed") == count + 1
+        }
     }
 
     /// The jobs whose runs have ended, each with its exit code.
-    private func endings(_ cluster: TestCluster) -> Set<String> {
+    private func endings(_ cluster: TestCluster) async throws -> Set<String> {
         Set(
-            runs(cluster).compactMap { run in
+            try await runs(cluster).compactMap { run in
                 guard let exit = run["exit"] as? [String: Any], let code = exit["value"] else {
                     return nil
                 }
@@ -56,15 +59,11 @@ struct `A node that is updated in the middle of its work` {
         )
     }
 
-    private func endings(_ cluster: TestCluster, state: String) -> Int {
-        runs(cluster).count { $0["state"] as? String == state }
+    private func endings(_ cluster: TestCluster, state: String) async throws -> Int {
+        try await runs(cluster).count { $0["state"] as? String == state }
     }
 
-    private func runs(_ cluster: TestCluster) -> [[String: Any]] {
-        let list = try? cluster.rota("run", "list", "--limit", "100", "-o", "json")
-        let text = Data((list?.out ?? "").utf8)
-        let page = try? JSONSerialization.jsonObject(with: text)
-        if let page = page as? [String: Any] { return page["items"] as? [[String: Any]] ?? [] }
-        return page as? [[String: Any]] ?? []
+    private func runs(_ cluster: TestCluster) async throws -> [[String: Any]] {
+        try await cluster.items(of: "run list --limit 100")
     }
 }

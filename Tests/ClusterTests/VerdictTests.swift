@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// What `rota why` tells of a real cluster.
-@Suite(.serialized) struct `Verdicts` {
+@Suite(.cleansUp, .serialized) struct `Verdicts` {
     /// The record behind `rota why`.
     private struct Why: Decodable {
         struct Run: Decodable {
@@ -30,14 +30,14 @@ import Testing
         return ISO8601DateFormatter().string(from: Date(timeIntervalSince1970: seconds))
     }
 
-    private func why(_ job: String, at time: String, in cluster: TestCluster) throws -> Why {
-        let output = try cluster.rota("why", job, "--at", time, "-o", "json")
+    private func why(_ job: String, at time: String, in cluster: TestCluster) async throws -> Why {
+        let output = try await cluster.rota("why", job, "--at", time, "-o", "json")
         try #require(output.code == 0, "\(output.err)")
         return try JSONDecoder().decode(Why.self, from: Data(output.out.utf8))
     }
 
-    private func add(_ name: String, _ words: String..., to cluster: TestCluster) throws {
-        let added = try cluster.run("rota", ["job", "add", name] + words)
+    private func add(_ name: String, _ words: String..., to cluster: TestCluster) async throws {
+        let added = try await cluster.run("rota", ["job", "add", name] + words)
         try #require(added.code == 0, "\(added.err)")
     }
 
@@ -54,7 +54,7 @@ import Testing
             var second = start
             told = []
             while found == nil, second < Date().addingTimeInterval(-1) {
-                let why = try why(job, at: Self.text(second), in: cluster)
+                let why = try await why(job, at: Self.text(second), in: cluster)
                 told.append(why.verdict)
                 if why.verdict == verdict { found = why }
                 second += 1
@@ -74,7 +74,7 @@ import Testing
         let others = ["n1", "n2", "n3"].filter { $0 != node }
         for other in others { cluster.signal(other, SIGSTOP) }
         defer { for other in others { cluster.signal(other, SIGCONT) } }
-        cluster.crash(node)
+        await cluster.crash(node)
         let after = Date().addingTimeInterval(1)
         _ = try await instant(of: job, from: after, called: "pending", in: cluster)
         return after
@@ -83,9 +83,8 @@ import Testing
     @Test(.tags(.integration), .timeLimit(.minutes(4)))
     func `tell what ran, was late, was skipped, is paused and is to come`() async throws {
         let cluster = try await TestCluster(nodes: 3)
-        defer { cluster.end() }
         let everySecond = "* * * * * *"
-        try add(
+        try await add(
             "tick",
             "--schedule",
             everySecond,
@@ -95,9 +94,9 @@ import Testing
             "true",
             to: cluster
         )
-        try add("slow", "--schedule", everySecond, "--shell", "sleep 4", to: cluster)
-        try add("held", "--schedule", everySecond, "--shell", "true", to: cluster)
-        try add("nightly", "--schedule", "0 3 * * *", "--shell", "true", to: cluster)
+        try await add("slow", "--schedule", everySecond, "--shell", "sleep 4", to: cluster)
+        try await add("held", "--schedule", everySecond, "--shell", "true", to: cluster)
+        try await add("nightly", "--schedule", "0 3 * * *", "--shell", "true", to: cluster)
         let start = Date().addingTimeInterval(1)
 
         let ran = try await instant(of: "tick", from: start, called: "ran", in: cluster)
@@ -109,26 +108,26 @@ import Testing
         #expect(skipped.text.contains { $0.contains("was under way, and overlap: forbid") })
         #expect(skipped.mend.contains { $0.contains("overlap=queue") })
 
-        #expect(try cluster.rota("job", "pause", "held", "--reason", "a test").code == 0)
+        #expect(try await cluster.rota("job", "pause", "held", "--reason", "a test").code == 0)
         let tomorrow = Self.text(Date().addingTimeInterval(86_400)).prefix(10)
-        let held = try why("held", at: "\(tomorrow)T03:00:00Z", in: cluster)
+        let held = try await why("held", at: "\(tomorrow)T03:00:00Z", in: cluster)
         #expect(held.verdict == "paused")
         #expect(held.mend == ["rota job resume held"])
         let paused = Date().addingTimeInterval(1)
         // What fell into a pause gets its verdict when the pause ends.
         _ = try await instant(of: "held", from: paused, called: "paused", in: cluster)
-        #expect(try cluster.rota("job", "resume", "held").code == 0)
+        #expect(try await cluster.rota("job", "resume", "held").code == 0)
         let over = try await instant(of: "held", from: paused, called: "skipped", in: cluster)
         #expect(over.text.contains { $0.contains("the job was paused then, until") })
 
-        let coming = try why("nightly", at: "\(tomorrow)T03:00:00Z", in: cluster)
+        let coming = try await why("nightly", at: "\(tomorrow)T03:00:00Z", in: cluster)
         #expect(coming.verdict == "to-come")
         #expect(coming.text.contains { $0.contains("would run on") && $0.contains("(first of 3)") })
-        let between = try why("nightly", at: "\(tomorrow)T03:30:00Z", in: cluster)
+        let between = try await why("nightly", at: "\(tomorrow)T03:30:00Z", in: cluster)
         #expect(between.verdict == "not-due")
         #expect(between.text.contains { $0.contains("\(tomorrow)T03:00:00Z before") })
 
-        let upcoming = try cluster.rota("next", "--match", "nightly", "-o", "json")
+        let upcoming = try await cluster.rota("next", "--match", "nightly", "-o", "json")
         let expected = try #require(coming.places.first { $0.obstacle == nil }?.node)
         #expect(upcoming.out.contains("\"\(expected)\""), "\(upcoming.out)\(upcoming.err)")
 
@@ -143,34 +142,33 @@ import Testing
         _ store: ClusterStore
     ) async throws {
         let cluster = try await TestCluster(nodes: 2, store: store)
-        defer { cluster.end() }
         let evidence = cluster.path("evidence")
         let command = "echo $ROTA_SCHEDULED_AT >> \(evidence)"
-        try add("etl", "--schedule", "0 * * * *", "--shell", command, to: cluster)
+        try await add("etl", "--schedule", "0 * * * *", "--shell", command, to: cluster)
         let words = [
             "job", "backfill", "etl", "--from", "2026-01-01T00:00:00Z", "--to",
             "2026-01-01T05:59:00Z",
         ]
-        let before = try why("etl", at: "2026-01-01T03:00:00Z", in: cluster)
+        let before = try await why("etl", at: "2026-01-01T03:00:00Z", in: cluster)
         #expect(before.verdict == "before-the-job")
-        let plan = try cluster.run("rota", words + ["--plan"])
+        let plan = try await cluster.run("rota", words + ["--plan"])
         #expect(plan.out.contains("6 due in"), "\(plan.out)\(plan.err)")
-        #expect(try cluster.run("rota", words).code == 9)
-        let done = try cluster.run("rota", words + ["--yes"])
+        #expect(try await cluster.run("rota", words).code == 9)
+        let done = try await cluster.run("rota", words + ["--yes"])
         #expect(done.code == 0, "\(done.err)")
         #expect(done.out.contains("will run for 6 instants"), "\(done.out)")
         await eventually("all have run") { lines(cluster).count == 6 }
         // One at a time, the oldest first.
         #expect(lines(cluster) == lines(cluster).sorted())
-        await eventually("the last has ended") {
-            let again = try? cluster.run("rota", words + ["--yes"])
-            return again?.out.contains("they have run") == true && again?.out.contains("6 ") == true
+        try await eventually("the last has ended") {
+            let again = try await cluster.run("rota", words + ["--yes"])
+            return again.out.contains("they have run") && again.out.contains("6 ")
         }
-        let after = try why("etl", at: "2026-01-01T03:00:00Z", in: cluster)
+        let after = try await why("etl", at: "2026-01-01T03:00:00Z", in: cluster)
         #expect(after.verdict == "late")
         #expect(after.runs.map(\.cause) == ["backfill"])
         #expect(lines(cluster).count == 6)
-        let wide = try cluster.rota(
+        let wide = try await cluster.rota(
             "job",
             "backfill",
             "etl",
@@ -197,7 +195,6 @@ import Testing
     @Test(.tags(.integration), .timeLimit(.minutes(60)))
     func `are given to every instant that all nodes have slept through`() async throws {
         let cluster = try await TestCluster(nodes: 3)
-        defer { cluster.end() }
         // Not so often in a long sleep that asking takes longer than sleeping.
         let period = Self.sleep > 60 ? 5 : 1
         let policies: [(job: String, words: [String])] = [
@@ -208,13 +205,16 @@ import Testing
         for (job, words) in policies {
             let common = ["--schedule", "*/\(period) * * * * *", "--overlap", "allow", "--shell"]
             let policy = words + ["--start-deadline", "1s"]
-            let added = try cluster.run("rota", ["job", "add", job] + common + ["true"] + policy)
+            let added = try await cluster.run(
+                "rota",
+                ["job", "add", job] + common + ["true"] + policy
+            )
             try #require(added.code == 0, "\(added.err)")
-            #expect(try cluster.rota("job", "set", job, "keep.runs=10000").code == 0)
+            #expect(try await cluster.rota("job", "set", job, "keep.runs=10000").code == 0)
         }
         let started = Date()
         await eventually("they run") { Date().timeIntervalSince(started) > 4 }
-        for name in cluster.nodes { cluster.crash(name) }
+        for name in cluster.nodes { await cluster.crash(name) }
         let asleep = Date().addingTimeInterval(1)
         await eventually("all nodes sleep", within: .seconds(Self.sleep + 60)) {
             Date().timeIntervalSince(asleep) > Self.sleep
@@ -266,7 +266,7 @@ import Testing
         for instant in instants {
             var last: Why?
             let isGiven = try await eventually("\(job) \(instant)", within: .seconds(60)) {
-                let why = try why(job, at: instant, in: cluster)
+                let why = try await why(job, at: instant, in: cluster)
                 last = why
                 return why.verdict != "pending" && why.verdict != "waiting"
             }

@@ -4,12 +4,12 @@ import Synchronization
 import TestSupport
 import Testing
 
-@Suite(.tags(.integration), .timeLimit(.minutes(3))) struct `Workers of a cluster` {
+@Suite(.cleansUp, .tags(.integration), .timeLimit(.minutes(3))) struct `Workers of a cluster` {
     private func connection(
         _ cluster: TestCluster,
         _ nodes: String...
-    ) throws -> (url: String, token: String) {
-        let token = try cluster.output(of: "token create --role worker --app billing")
+    ) async throws -> (url: String, token: String) {
+        let token = try await cluster.output(of: "token create --role worker --app billing")
         return (nodes.compactMap { cluster.members[$0]?.http }.joined(separator: ","), token)
     }
 
@@ -17,7 +17,6 @@ import Testing
         async throws
     {
         let cluster = try await TestCluster(nodes: 2, term: "20s")
-        defer { cluster.end() }
         let mayEnd = Mutex(false)
         let starts = Mutex(0)
         let worker = Worker("billing", build: 417) {
@@ -31,7 +30,7 @@ import Testing
                 while !mayEnd.withLock(\.self) { try await pace() }
             }.due("@yearly")
         }
-        let (url, token) = try connection(cluster, "n1", "n2")
+        let (url, token) = try await connection(cluster, "n1", "n2")
         let working = Task {
             try await worker.run(
                 at: Connection(url: url, token: token),
@@ -40,67 +39,73 @@ import Testing
             )
         }
         defer { working.cancel() }
-        try await eventually("its jobs are there") { try cluster.items(of: "job list").count == 3 }
-        #expect(try cluster.document(of: "job run close --wait")["attempt"] as? Int == 2)
-        try await eventually("its log") {
-            try cluster.output(of: "run logs close").contains("closing November")
+        try await eventually("its jobs are there") {
+            try await cluster.items(of: "job list").count == 3
         }
-        #expect(try cluster.rota("job", "run", "never", "--wait").code == 6)
-        #expect(try cluster.states(of: "never") == ["failed"])
+        #expect(try await cluster.document(of: "job run close --wait")["attempt"] as? Int == 2)
+        try await eventually("its log") {
+            try await cluster.output(of: "run logs close").contains("closing November")
+        }
+        #expect(try await cluster.rota("job", "run", "never", "--wait").code == 6)
+        #expect(try await cluster.states(of: "never") == ["failed"])
 
-        try cluster.output(of: "job run long")
+        try await cluster.output(of: "job run long")
         await eventually("it has begun") { starts.withLock(\.self) == 1 }
-        let run = try #require(cluster.items(of: "run list --job long").first?["id"] as? String)
-        try cluster.output(of: "kill \(run) --wait --yes")
-        #expect(try cluster.states(of: "long") == ["killed"])
+        let run = try #require(
+            await cluster.items(of: "run list --job long").first?["id"] as? String
+        )
+        try await cluster.output(of: "kill \(run) --wait --yes")
+        #expect(try await cluster.states(of: "long") == ["killed"])
 
-        try cluster.output(of: "job run long")
+        try await cluster.output(of: "job run long")
         await eventually("it has begun again") { starts.withLock(\.self) == 2 }
-        cluster.crash("n1")
+        await cluster.crash("n1")
         try await cluster.start("n1")
         let host = ProcessInfo.processInfo.hostName
-        try await eventually("it is known") { try cluster.items(of: "worker list").count == 1 }
-        try cluster.output(of: "worker drain \(host)")
+        try await eventually("it is known") {
+            try await cluster.items(of: "worker list").count == 1
+        }
+        try await cluster.output(of: "worker drain \(host)")
         mayEnd.withLock { $0 = true }
         try await eventually("it ends") {
-            try cluster.states(of: "long") == ["succeeded", "killed"]
+            try await cluster.states(of: "long") == ["succeeded", "killed"]
         }
         try await eventually("why") {
-            try cluster.output(of: "why long").contains("has no worker of billing")
+            try await cluster.output(of: "why long").contains("has no worker of billing")
         }
-        try cluster.output(of: "worker undrain \(host)")
-        try cluster.output(of: "job run long --wait")
+        try await cluster.output(of: "worker undrain \(host)")
+        try await cluster.output(of: "job run long --wait")
         #expect(starts.withLock(\.self) == 3)
     }
 
     @Test func `in Python run the example, and leave on SIGTERM`() async throws {
         let cluster = try await TestCluster(nodes: 1)
-        defer { cluster.end() }
-        let root = URL(filePath: #filePath).appending(path: "../../..").standardized.path
-        let (url, token) = try connection(cluster, "n1")
-        let process = Process()
-        process.executableURL = URL(filePath: "/usr/bin/python3")
-        process.arguments = ["-B", root + "/examples/billing.py"]
-        process.environment = [
-            "ROTA_URL": url, "ROTA_TOKEN": token, "PYTHONPATH": root + "/clients/python",
-        ]
-        try process.run()
-        defer { if process.isRunning { kill(process.processIdentifier, SIGKILL) } }
-        try await eventually("its job is there") { try cluster.items(of: "job list").count == 1 }
-        try cluster.output(of: "job run close-month --wait")
-        try await eventually("its log") {
-            try cluster.output(of: "run logs close-month").contains("closing last")
+        let (url, token) = try await connection(cluster, "n1")
+        let worker = try await TestChild.start(
+            ["/usr/bin/python3", "-B", Repository.path("examples/billing.py")],
+            environment: [
+                "ROTA_URL": url, "ROTA_TOKEN": token,
+                "PYTHONPATH": Repository.path("clients/python"),
+            ]
+        )
+        try Cleanup.add { await worker.end(by: SIGKILL) }
+        try await eventually("its job is there") {
+            try await cluster.items(of: "job list").count == 1
         }
-        process.terminate()
-        try await requireEventually { !process.isRunning }
-        #expect(process.terminationStatus == 0)
-        #expect(try cluster.items(of: "worker list").isEmpty)
+        try await cluster.output(of: "job run close-month --wait")
+        try await eventually("its log") {
+            try await cluster.output(of: "run logs close-month").contains("closing last")
+        }
+        worker.signal(SIGTERM)
+        try await requireEventually { !worker.isRunning }
+        let output = await worker.wait()
+        #expect(output.code == 0, "\(output.err)")
+        #expect(try await cluster.items(of: "worker list").isEmpty)
     }
 
     @Test func `have a token that does nothing else`() async throws {
         let cluster = try await TestCluster(nodes: 1)
-        defer { cluster.end() }
-        let token = try connection(cluster).token.trimmingCharacters(in: .newlines)
+        let token = try await connection(cluster).token.trimmingCharacters(in: .newlines)
         func poll(_ app: String, at member: String = "n1") async throws -> Int {
             let body = #"{"app": "\#(app)", "worker": "w", "handlers": [], "wait_ms": 0}"#
             return try await cluster.ask("POST /v1/work:poll", at: member, body, token: token)

@@ -9,9 +9,9 @@ import Testing
     let authority: PrivateAuthority
     let server: SecureServer
 
-    init() throws {
-        authority = try PrivateAuthority()
-        server = try SecureServer(authority)
+    init() async throws {
+        authority = try await PrivateAuthority()
+        server = try await SecureServer(authority)
     }
 
     private func problem(_ identity: HTTPIdentity) async -> HTTPClientError.Problem? {

@@ -12,9 +12,6 @@ enum BackEnd: String, CaseIterable, CustomTestStringConvertible {
     case postgres
     case etcd
 
-    static let allCases: [Self] =
-        [.model, .sqlite] + (PostgresServer.isPossible ? [.postgres] : []) + [.etcd]
-
     /// All that are compared with the model.
     static let real = allCases.filter { $0 != .model }
 

@@ -35,7 +35,7 @@ import Vocabulary
     }
 
     @Test func `is by user and password, for the store's prefix alone`() async throws {
-        let server = try EtcdServer()
+        let server = try await EtcdServer()
         var settings = server.settings()
         let key = Data(settings.prefix.utf8 + [0x2F]).base64EncodedString()
         let end = Data(settings.prefix.utf8 + [0x30]).base64EncodedString()
@@ -65,15 +65,15 @@ import Vocabulary
         // etcd forgets its tokens when it is restarted; a new one is asked for.
         let store = EtcdLeaseStore(settings)
         _ = try await store.identify()
-        try server.kill()
-        try server.start()
+        try await server.kill()
+        try await server.start()
         try await requireEventually { (try? await store.identify()) != nil }
         #expect(try await store.examine() == [])
     }
 
     @Test func `is encrypted, with certificates on both sides`() async throws {
-        let authority = try PrivateAuthority()
-        let server = try EtcdServer(flags: [
+        let authority = try await PrivateAuthority()
+        let server = try await EtcdServer(flags: [
             "--cert-file=\(authority.file("server.pem"))",
             "--key-file=\(authority.file("server.key"))",
             "--trusted-ca-file=\(authority.file("ca.pem"))", "--client-cert-auth",

@@ -85,7 +85,7 @@ import Vocabulary
     }
 
     @Test func `that is killed again and again loses no claim and makes none twice`() async throws {
-        let server = try EtcdServer()
+        let server = try await EtcdServer()
         let clock = ManualClock(at: Bench.start)
         var settings = server.settings()
         settings.clock = { clock.now }
@@ -103,8 +103,8 @@ import Vocabulary
                 try await requireEventually {
                     ((try? await stores[0].cursors(of: [job.uid]))?[job.uid] ?? .epoch) >= goal
                 }
-                try server.kill()
-                try server.start()
+                try await server.kill()
+                try await server.start()
             }
             return try await group.reduce(into: []) { $0 += $1 }
         }
@@ -119,34 +119,34 @@ import Vocabulary
     @Test func `that is away is told as such, and is used again once it was looked at`()
         async throws
     {
-        let server = try EtcdServer()
+        let server = try await EtcdServer()
         let store = EtcdLeaseStore(server.settings())
         let job = try await put(store)
-        try server.stop()
+        try await server.stop()
         let away = await refusal { try await store.object(job.key) }
         #expect(away.contains("the store is away (nothing was changed)"))
         #expect(away.contains("cannot connect"))
-        try server.start()
+        try await server.start()
         #expect(await refusal { try await store.object(job.key) }.contains("looked at first"))
         _ = try await store.identify()
         #expect(try await store.object(job.key) == job)
     }
 
     @Test func `that was taken back to an older state is refused`() async throws {
-        let server = try EtcdServer()
+        let server = try await EtcdServer()
         let store = EtcdLeaseStore(server.settings())
         let witnessed = WitnessedStore(store, witness: HistoryWitness())
         _ = try await put(witnessed)
-        try server.stop()
+        try await server.stop()
         let (data, kept) = (server.folder + "/data", server.folder + "/kept")
         try FileManager.default.copyItem(atPath: data, toPath: kept)
-        try server.start()
+        try await server.start()
         _ = await refusal { try await witnessed.identify() }
         let job = try await put(witnessed, id: "2", body: [1])
-        try server.kill()
+        try await server.kill()
         try FileManager.default.removeItem(atPath: data)
         try FileManager.default.moveItem(atPath: kept, toPath: data)
-        try server.start()
+        try await server.start()
         // The connection broke with the old server, and the first look is at an older history.
         try await requireEventually {
             await refusal { try await put(witnessed, id: "3") }.contains("until somebody accepts")
@@ -159,7 +159,7 @@ import Vocabulary
     // MARK: Room
 
     @Test func `that is full says so, and warns before`() async throws {
-        let server = try EtcdServer(flags: ["--quota-backend-bytes=8388608"])
+        let server = try await EtcdServer(flags: ["--quota-backend-bytes=8388608"])
         var settings = server.settings()
         settings.quotaBytes = 8 << 20
         let store = EtcdLeaseStore(settings)
@@ -229,18 +229,19 @@ import Vocabulary
     // MARK: Others
 
     @Test func `of another cluster is told from the one before`() async throws {
-        let (one, two) = (try EtcdServer(), try EtcdServer())
+        let one = try await EtcdServer()
+        let two = try await EtcdServer()
         var settings = one.settings()
         let first = EtcdLeaseStore(settings)
         _ = try await put(first)
-        try two.stop()
+        try await two.stop()
         settings.endpoints = [one.endpoint, two.endpoint]
         let store = EtcdLeaseStore(settings)
         // With one of two members away, whichever it asks first, it works.
         _ = try await store.identify()
         _ = try await put(store, id: "2")
-        try two.start()
-        try one.stop()
+        try await two.start()
+        try await one.stop()
         try await requireEventually {
             _ = try? await store.identify()
             let error = await refusal { try await store.identify() }

@@ -9,7 +9,7 @@ import Vocabulary
 /// What these catch, each tried by breaking it: the lock of the list left out, or calendars not
 /// looked at again behind it; cursors written without looking at their turn; a claim that does not
 /// look at its session while it commits; a trigger or a kill that leaves its job's turn as it was.
-@Suite(.enabled(if: PostgresServer.isPossible)) struct `Processes on one PostgreSQL store` {
+@Suite struct `Processes on one PostgreSQL store` {
     private let soon = PostgresBench.soon
 
     @Test(.tags(.integration), .timeLimit(.minutes(1)))

@@ -9,7 +9,7 @@ import Vocabulary
 /// What these catch, each tried by breaking it: an unknown outcome taken for a failure, or resolved
 /// by a read or under a new request id; a connection used again before somebody has looked at who
 /// answers; a transaction that goes on on another connection than it began on.
-@Suite(.enabled(if: PostgresServer.isPossible)) struct `An answer lost on the way` {
+@Suite struct `An answer lost on the way` {
     @Test(.tags(.integration), .timeLimit(.minutes(1)))
     func `of a claim is found out by sending the same claim again`() async throws {
         let bench = try PostgresBench()

@@ -5,7 +5,7 @@ import Testing
 import Vocabulary
 
 /// What a schema must be before anybody writes to it, and what is said of one that is not.
-@Suite(.enabled(if: PostgresServer.isPossible)) struct `A schema for a PostgreSQL store` {
+@Suite struct `A schema for a PostgreSQL store` {
     private let soon = PostgresBench.soon
     let url: String
     var schema: String { url.split(separator: "=").last.map(String.init) ?? "" }

@@ -11,12 +11,12 @@ import Vocabulary
 /// What these catch, each tried by breaking it: a store used again without a look at its history;
 /// a commit believed that no standby has confirmed; a call without a deadline; a claim that was
 /// acknowledged before it was on the disk.
-@Suite(.enabled(if: PostgresServer.isPossible)) struct `A PostgreSQL server that` {
+@Suite struct `A PostgreSQL server that` {
     let folder = PostgresServer.folder()
     let url: String
 
-    init() throws {
-        url = try PostgresServer.start(in: folder, whileWeLive: true)
+    init() async throws {
+        url = try await PostgresServer.start(in: folder, whileWeLive: true)
     }
 
     @Test(.tags(.integration), .timeLimit(.minutes(1)))
@@ -24,7 +24,7 @@ import Vocabulary
         let bench = try PostgresBench(on: url)
         let job = try await bench.put()
         let session = try await bench.other.openSession(Bench.node("a"), term: .seconds(10))
-        try PostgresServer.run(["stop", folder])
+        try await PostgresServer.run(["stop", folder])
         let start = ContinuousClock.now
         await expectFailure(\.isUnavailable) { try await bench.other.sessions() }
         for _ in 0..<20 {
@@ -32,13 +32,13 @@ import Vocabulary
             await expectFailure(\.isUnavailable) { try await bench.other.identify() }
         }
         #expect(start.duration(to: .now) < .seconds(5))
-        try PostgresServer.start(in: folder)
+        try await PostgresServer.start(in: folder)
         // It answers again, but nobody has asked yet who answers.
         await expectFailure(\.isUnavailable) { try await bench.other.renew(session) }
         await eventually("it is found") { (try? await bench.other.identify()) != nil }
         #expect(try await bench.other.renew(session).beat == Beat(1))
         #expect(try await bench.other.object(job.key) == job)
-        try PostgresServer.run(["remove", folder])
+        try await PostgresServer.run(["remove", folder])
     }
 
     @Test(.tags(.integration), .timeLimit(.minutes(2)))
@@ -55,8 +55,8 @@ import Vocabulary
                 await eventually("it is at work") {
                     progress.claims.load(ordering: .relaxed) > round * 30
                 }
-                try PostgresServer.run(["kill", folder])
-                try PostgresServer.start(in: folder)
+                try await PostgresServer.run(["kill", folder])
+                try await PostgresServer.start(in: folder)
             }
         }
         var (won, cursor, number) = ([Grant](), Bench.start, 0)
@@ -84,7 +84,7 @@ import Vocabulary
         #expect(runs.count == won.count && won.count > 90)
         #expect(Set(runs.map(\.id)) == Set(won.map(\.run)))
         #expect(won.map(\.fence.rawValue) == (1...Int64(won.count)).map { $0 })
-        try PostgresServer.run(["remove", folder])
+        try await PostgresServer.run(["remove", folder])
     }
 
     @Test(.tags(.integration), .timeLimit(.minutes(1)))
@@ -94,20 +94,20 @@ import Vocabulary
         let job = try await bench.put()
         bench.clock.advance(by: .seconds(3_600))
         let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
-        try PostgresServer.run(["stop", folder])
+        try await PostgresServer.run(["stop", folder])
         let place = try String(contentsOfFile: folder + "/place", encoding: .utf8)
             .trimmingCharacters(in: .whitespacesAndNewlines)
-        try copy("\(place)/data", to: "\(place)/yesterday")
-        try PostgresServer.start(in: folder)
+        try await copy("\(place)/data", to: "\(place)/yesterday")
+        try await PostgresServer.start(in: folder)
         await eventually("it is back") { (try? await store.identify()) != nil }
         let item = try await bench.next(job)
         let first = try await store.claim(session, id: RequestID("1"), items: [item])
         #expect(first[0].grants.count == 1)
         _ = try await store.renew(session)
-        try PostgresServer.run(["stop", folder])
+        try await PostgresServer.run(["stop", folder])
         try FileManager.default.removeItem(atPath: "\(place)/data")
         try FileManager.default.moveItem(atPath: "\(place)/yesterday", toPath: "\(place)/data")
-        try PostgresServer.start(in: folder)
+        try await PostgresServer.start(in: folder)
         // The same instant would be won again, if anybody were allowed to ask for it.
         await eventually("it is refused") {
             let error = await failure { () async throws(StoreError) in
@@ -119,7 +119,7 @@ import Vocabulary
         _ = try await store.acceptHistory()
         #expect(try await bench.other.runs(RunFilter()).isEmpty)
         #expect(try await bench.other.cursors(of: [job.uid]) == [job.uid: bench.clock.now])
-        try PostgresServer.run(["remove", folder])
+        try await PostgresServer.run(["remove", folder])
     }
 
     @Test(.tags(.integration), .timeLimit(.minutes(1)))
@@ -158,7 +158,7 @@ import Vocabulary
         _ = try await bench.other.identify()
         let outcomes = try await bench.other.claim(session, id: RequestID("1"), items: [item])
         #expect(outcomes[0].grants.map(\.fence) == [Fence(1)])
-        try PostgresServer.run(["remove", folder])
+        try await PostgresServer.run(["remove", folder])
     }
 
     /// Ends every wait for a standby, until the task is cancelled.
@@ -189,16 +189,11 @@ import Vocabulary
         let closed = try PostgresLeaseStore(url: url)
         let refusal = await expectFailure(\.isUnavailable) { try await closed.identify() }
         #expect(refusal?.description.contains("read-only") == true)
-        try PostgresServer.run(["remove", folder])
+        try await PostgresServer.run(["remove", folder])
     }
 
-    private func copy(_ source: String, to target: String) throws {
-        let process = Process()
-        process.executableURL = URL(filePath: "/bin/cp")
-        process.arguments = ["-a", source, target]
-        try process.run()
-        process.waitUntilExit()
-        try #require(process.terminationStatus == 0)
+    private func copy(_ source: String, to target: String) async throws {
+        try await TestChild.output(of: ["/bin/cp", "-a", source, target])
     }
 }
 

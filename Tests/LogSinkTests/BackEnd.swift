@@ -14,8 +14,8 @@ enum BackEnd: Sendable {
     case sqlite
     case postgres
 
-    /// Those that store anything, as far as this host has what they need.
-    static let real: [Self] = PostgresServer.isPossible ? [.sqlite, .postgres] : [.sqlite]
+    /// Those that store anything.
+    static let real: [Self] = [.sqlite, .postgres]
     static let allCases: [Self] = [.memory] + real
 
     func make(in folder: TemporaryFolder, clock: TestClock = TestClock()) throws -> any LogSink {

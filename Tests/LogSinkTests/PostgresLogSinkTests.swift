@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.enabled(if: PostgresServer.isPossible), .timeLimit(.minutes(2)))
+@Suite(.timeLimit(.minutes(2)))
 struct PostgresLogSinkTests {
     let run = RunID("01RUN0000000000000000000A")
     let job = UID("a1")

@@ -124,7 +124,8 @@ import Vocabulary
     }
 
     @Test func `of the owner's is read again, but not while half of it is replaced`() async throws {
-        let (first, second) = try (PrivateAuthority(), PrivateAuthority())
+        let first = try await PrivateAuthority()
+        let second = try await PrivateAuthority()
         let node = try keeper {
             $0.authorityFile = first.file("ca.pem")
             $0.ownFiles = (first.file("server.pem"), first.file("server.key"))

@@ -5,7 +5,7 @@ import Testing
 
 /// Against the SQLite driver and, where a server can be had, the PostgreSQL driver.
 @Suite(.tags(.integration), .timeLimit(.minutes(2))) struct `A connection through ODBC` {
-    static let databases = TestDatabase.Kind.possible
+    static let databases = TestDatabase.Kind.allCases
 
     @Test(arguments: databases) func `answers rows, NULL and texts of every script`(
         kind: TestDatabase.Kind
@@ -120,8 +120,7 @@ import Testing
         #expect(missing?.state == "IM002")
     }
 
-    @Test(.enabled(if: PostgresServer.isPossible))
-    func `is ended from another thread, and by its time limit`() async throws {
+    @Test func `is ended from another thread, and by its time limit`() async throws {
         let database = try TestDatabase(.postgres)
         let statement = try database.connect().statement()
         let canceller = statement.canceller

@@ -18,7 +18,7 @@ private func process(of connection: Connection) throws -> Int64 {
 }
 
 /// The wrapper against a real server.
-@Suite(.enabled(if: PostgresServer.isPossible)) struct `A connection to PostgreSQL` {
+@Suite struct `A connection to PostgreSQL` {
     @Test(.tags(.integration)) func `is found by name, and a name that leads nowhere is said`()
         throws
     {
@@ -208,7 +208,7 @@ private func process(of connection: Connection) throws -> Int64 {
 }
 
 /// Where a server is, and what comes of it if it is not there.
-@Suite(.enabled(if: PostgresServer.isPossible)) struct `A server's address` {
+@Suite struct `A server's address` {
     @Test func `is read without its secrets`() throws {
         let address = try ServerAddress(
             "postgres://rota:s3cret@a.example:5433,b.example/store?application_name=x",

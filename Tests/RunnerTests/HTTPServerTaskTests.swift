@@ -126,8 +126,8 @@ import Vocabulary
     @Test func `a private authority and a certificate of one's own are files of the node`()
         async throws
     {
-        let authority = try PrivateAuthority()
-        let server = try SecureServer(authority)
+        let authority = try await PrivateAuthority()
+        let server = try await SecureServer(authority)
         let world = try RunFixture()
         var task = HTTPTask(url: server.url)
         task.files.authorities = authority.file("ca.pem")

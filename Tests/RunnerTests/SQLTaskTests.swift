@@ -11,7 +11,7 @@ import Vocabulary
 
 @Suite(.tags(.integration), .timeLimit(.minutes(2))) struct SQLTaskTests {
     typealias Kind = TestDatabase.Kind
-    static let kinds = Kind.possible
+    static let kinds = Kind.allCases
 
     private func task(_ database: TestDatabase, _ statement: String) -> SQLTask {
         var connection = database.connection
@@ -124,8 +124,7 @@ import Vocabulary
         #expect(try await world.log(of: count) == ["out n", "out 0", "note 1 row"])
     }
 
-    @Test(.enabled(if: PostgresServer.isPossible))
-    func `statements of one task take effect together, and a procedure can be called`()
+    @Test func `statements of one task take effect together, and a procedure can be called`()
         async throws
     {
         let database = try TestDatabase(.postgres)
@@ -157,8 +156,7 @@ import Vocabulary
         #expect(try await world.run(.sql(plain)).state == .succeeded)
     }
 
-    @Test(.enabled(if: PostgresServer.isPossible))
-    func `a timeout and a kill cancel the statement in the database`() async throws {
+    @Test func `a timeout and a kill cancel the statement in the database`() async throws {
         let database = try TestDatabase(.postgres)
         let world = try RunFixture()
         let sleep = task(database, "SELECT pg_sleep(300)")
@@ -210,8 +208,7 @@ import Vocabulary
         #expect(reason.contains("{{secret.NONE}} has no value"))
     }
 
-    @Test(.enabled(if: PostgresServer.isPossible))
-    func `a driver that lets nobody go is given up at KILL`() async throws {
+    @Test func `a driver that lets nobody go is given up at KILL`() async throws {
         let world = try RunFixture()
         // A server that takes the connection and never says a word.
         let silent = try SilentServer()
@@ -291,8 +288,7 @@ extension SQLTaskTests {
         #expect(try await answer("SELECT count(*) FROM effects", database, world) == "out 1")
     }
 
-    @Test(.enabled(if: PostgresServer.isPossible))
-    func `with once, of many attempts at a time one takes effect`() async throws {
+    @Test func `with once, of many attempts at a time one takes effect`() async throws {
         let database = try TestDatabase(.postgres)
         let world = try RunFixture()
         try await prepare(database, world)
@@ -305,8 +301,7 @@ extension SQLTaskTests {
         #expect(try await answer("SELECT count(*) FROM effects", database, world) == "out 1")
     }
 
-    @Test(.enabled(if: PostgresServer.isPossible))
-    func `with once, who may not make the table is told what to have made`() async throws {
+    @Test func `with once, who may not make the table is told what to have made`() async throws {
         let database = try TestDatabase(.postgres)
         let world = try RunFixture()
         try await prepare(database, world)

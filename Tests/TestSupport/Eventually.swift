@@ -2,7 +2,7 @@
 
 package import Testing
 
-/// Waits until `condition` holds, asking every 10 ms, and records an issue at the deadline.
+/// Waits until `condition` holds, and records an issue at the deadline.
 ///
 /// - Returns: Whether it came to hold.
 @discardableResult
@@ -12,11 +12,11 @@ package func eventually(
     sourceLocation: SourceLocation = #_sourceLocation,
     _ condition: () async throws -> Bool
 ) async rethrows -> Bool {
-    let clock = ContinuousClock()
-    let deadline = clock.now.advanced(by: limit)
-    while clock.now < deadline {
+    let deadline = ContinuousClock.now.advanced(by: limit)
+    while ContinuousClock.now < deadline, !Task.isCancelled {
+        let asked = ContinuousClock.now
         if try await condition() { return true }
-        try? await Task.sleep(for: .milliseconds(10))
+        try? await rest(atLeast: .milliseconds(10), since: asked)
     }
     // The time may have gone by while this task waited for a thread.
     if try await condition() { return true }
@@ -29,16 +29,24 @@ package func requireEventually(
     _ condition: () async throws -> Bool,
     sourceLocation: SourceLocation = #_sourceLocation
 ) async throws {
-    let clock = ContinuousClock()
-    let deadline = clock.now.advanced(by: .seconds(20))
-    while try await !condition() {
+    let deadline = ContinuousClock.now.advanced(by: .seconds(20))
+    while true {
+        let asked = ContinuousClock.now
+        if try await condition() { return }
         try #require(
-            clock.now < deadline,
+            asked < deadline,
             "the condition did not come true",
             sourceLocation: sourceLocation
         )
-        try await Task.sleep(for: .milliseconds(1))
+        try await rest(atLeast: .milliseconds(1), since: asked)
     }
+}
+
+/// Rests for as long as the question took, up to half a second.
+///
+/// Many questions start a program. Asked without rest, they take the cores from what is awaited.
+private func rest(atLeast least: Duration, since asked: ContinuousClock.Instant) async throws {
+    try await Task.sleep(for: max(least, min(asked.duration(to: .now), .milliseconds(500))))
 }
 
 /// One step of work that goes on until it is told to stop; it throws when its task is cancelled.

@@ -6,16 +6,14 @@ internal import Synchronization
 /// The one server that all tests of a process share, each in a schema of its own.
 ///
 /// It starts with the first test that asks for it, and goes when the process has gone, however it
-/// ends: `testnet/postgres` sees to that.
+/// ends: `testnet/postgres` sees to that. Where PostgreSQL is missing and cannot be installed,
+/// those tests fail and say what to install.
 package enum PostgresServer {
-    /// Whether there is one or one can be installed; otherwise tests of it are left out.
-    package static let isPossible =
-        getuid() == 0
-        || !((try? FileManager.default.contentsOfDirectory(atPath: "/usr/lib/postgresql")) ?? [])
-            .isEmpty
-
     private static let count = Atomic(0)
-    private static let started = Result { try start(in: folder(), whileWeLive: true) }
+    private static let script = Repository.path("testnet/postgres")
+    private static let started = Result {
+        try TestChild.outputHoldingThread(of: [script, "start", folder(), "--while", "\(getpid())"])
+    }
 
     /// The server's URL, without a schema.
     package static func url() throws -> String { try started.get() }
@@ -34,32 +32,14 @@ package enum PostgresServer {
 
     /// Starts the server in `folder`; answers its URL.
     @discardableResult
-    package static func start(in folder: String, whileWeLive: Bool = false) throws -> String {
+    package static func start(in folder: String, whileWeLive: Bool = false) async throws -> String {
         let words = whileWeLive ? ["--while", "\(getpid())"] : []
-        return try run(["start", folder] + words)
+        return try await run(["start", folder] + words)
     }
 
     /// Has `testnet/postgres` do one thing with a server.
     @discardableResult
-    package static func run(_ words: [String]) throws -> String {
-        let script = URL(filePath: #filePath).deletingLastPathComponent()
-            .deletingLastPathComponent().deletingLastPathComponent()
-            .appending(path: "testnet/postgres")
-        let process = Process()
-        process.executableURL = script
-        process.arguments = words
-        let output = Pipe()
-        process.standardOutput = output
-        try process.run()
-        let bytes = output.fileHandleForReading.readDataToEndOfFile()
-        process.waitUntilExit()
-        guard process.terminationStatus == 0 else { throw Failure(words: words) }
-        return String(decoding: bytes, as: UTF8.self)
-            .trimmingCharacters(in: .whitespacesAndNewlines)
-    }
-
-    /// A command that did not do what it was to do; its own words are on standard error.
-    package struct Failure: Error {
-        package let words: [String]
+    package static func run(_ words: [String]) async throws -> String {
+        try await TestChild.output(of: [script] + words)
     }
 }

@@ -8,21 +8,21 @@ package final class PrivateAuthority: Sendable {
     package let folder: String
 
     /// Makes the authority and both certificates, the server's for 127.0.0.1.
-    package init() throws {
+    package init() async throws {
         folder = FileManager.default.temporaryDirectory.path + "/authority-" + UUID().uuidString
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         let key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes"]
-        try openssl(
+        try await openssl(
             ["req", "-x509"] + key + [
                 "-keyout", "ca.key", "-out", "ca.pem", "-days", "2", "-subj", "/CN=test authority",
             ]
         )
         for (name, use) in [("server", "serverAuth,clientAuth"), ("client", "clientAuth")] {
             let request = ["-keyout", "\(name).key", "-out", "\(name).csr", "-subj", "/CN=\(name)"]
-            try openssl(["req"] + key + request)
+            try await openssl(["req"] + key + request)
             let text = "subjectAltName=IP:127.0.0.1\nextendedKeyUsage=\(use)\n"
             try Data(text.utf8).write(to: URL(filePath: folder + "/\(name).ext"))
-            try openssl([
+            try await openssl([
                 "x509", "-req", "-in", "\(name).csr", "-CA", "ca.pem", "-CAkey", "ca.key",
                 "-CAcreateserial", "-out", "\(name).pem", "-days", "2", "-extfile", "\(name).ext",
             ])
@@ -36,19 +36,7 @@ package final class PrivateAuthority: Sendable {
     /// The path of one of its files.
     package func file(_ name: String) -> String { folder + "/" + name }
 
-    private func openssl(_ words: [String]) throws {
-        let process = Process()
-        process.executableURL = URL(filePath: "/usr/bin/openssl")
-        process.arguments = words
-        process.currentDirectoryURL = URL(filePath: folder)
-        process.standardError = FileHandle.nullDevice
-        process.standardOutput = FileHandle.nullDevice
-        try process.run()
-        process.waitUntilExit()
-        guard process.terminationStatus == 0 else { throw Failure(words: words) }
-    }
-
-    private struct Failure: Error {
-        let words: [String]
+    private func openssl(_ words: [String]) async throws {
+        try await TestChild.output(of: ["/usr/bin/openssl"] + words, directory: folder)
     }
 }

@@ -7,11 +7,6 @@ package final class TestDatabase: Sendable {
     package enum Kind: String, Sendable, CaseIterable {
         case sqlite
         case postgres
-
-        /// Those that can be had here.
-        package static var possible: [Self] {
-            allCases.filter { $0 == .sqlite || PostgresServer.isPossible }
-        }
     }
 
     package let kind: Kind

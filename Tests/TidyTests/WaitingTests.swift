@@ -1,0 +1,45 @@
+import Foundation
+import Testing
+
+/// The cooperative pool has a thread for each core: a test that holds one starves its neighbours.
+@Suite struct `Tests that wait` {
+    let files: [SourceFile]
+
+    init() throws {
+        files = try SourceTree.files().filter { $0.isTest && $0.target != "TidyTests" }
+    }
+
+    @Test func `for a child leave that to TestChild`() {
+        let blocking = [" Process()", "Process.run(", "waitUntilExit", "popen("]
+        #expect(places(of: blocking, in: files) == [], "use TestChild.run")
+    }
+
+    @Test func `for a child hold a thread only to start a server that all of them share`() {
+        let found = places(of: ["outputHoldingThread"], in: files).map { $0.prefix { $0 != ":" } }
+        #expect(
+            found == [
+                "Tests/LockLeaseTests/EtcdServer.swift", "Tests/TestSupport/PostgresServer.swift",
+                "Tests/TestSupport/TestChild.swift",
+            ]
+        )
+    }
+
+    @Test func `beside a cluster hold no thread at all`() {
+        let tests = files.filter { $0.target == "ClusterTests" }
+        #expect(!tests.isEmpty)
+        let waits = [
+            "DispatchSemaphore", "DispatchGroup", "NSCondition", "waitpid", "sched_yield",
+            " sleep(",
+        ]
+        let reads = ["readDataToEndOfFile", "readToEnd", "availableData"]
+        #expect(places(of: waits, in: tests) == [], "await a Gate, or eventually(…)")
+        #expect(places(of: reads, in: tests) == [], "a TestChild keeps what it prints")
+    }
+
+    private func places(of words: [String], in files: [SourceFile]) -> [String] {
+        files.flatMap { file in
+            file.numbered.filter { words.contains(where: $0.line.contains) && !$0.line.isComment }
+                .map { "\(file.path):\($0.number)" }
+        }
+    }
+}
