@@ -96,7 +96,8 @@ struct `Hosts that are set up by init and join` {
             exit 1
             """
         )
-        print("renewal: \(requests.split(separator: "\n").count) handshakes, none failed")
+        let answers = requests.split(separator: "\n")
+        #expect(!answers.isEmpty && answers.count.isMultiple(of: 20), "each round has twenty")
     }
 
     @Test func `forget the last node for good, with its run and its key`() async throws {

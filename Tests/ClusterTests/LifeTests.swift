@@ -13,7 +13,7 @@ import Testing
         #expect(added.code == 0, "\(added.err)")
         let started = try await cluster.rota("job", "run", "stubborn")
         #expect(started.code == 0, "\(started.err)")
-        await eventually("the task runs") { processes(mark) >= 2 }
+        try await eventually("the task runs") { try processes(mark) >= 2 }
         let run = try #require(try await cluster.rota("run", "list", "-o", "name").lines.first)
         let killed = try await cluster.rota(
             "run",
@@ -25,7 +25,7 @@ import Testing
             "--yes"
         )
         #expect(killed.code == 0, "\(killed.err)")
-        #expect(processes(mark) == 0)
+        #expect(try processes(mark) == 0)
         let show = try await cluster.rota("run", "show", run, "-o", "json")
         #expect(show.out.contains("\"killed\""))
     }
@@ -198,8 +198,8 @@ import Testing
     }
 
     /// How many processes carry `mark` as their name.
-    private func processes(_ mark: String) -> Int {
-        let folders = (try? FileManager.default.contentsOfDirectory(atPath: "/proc")) ?? []
+    private func processes(_ mark: String) throws -> Int {
+        let folders = try FileManager.default.contentsOfDirectory(atPath: "/proc")
         return folders.count { folder in
             let line = try? Data(contentsOf: URL(filePath: "/proc/\(folder)/cmdline"))
             return line.map { String(decoding: $0, as: UTF8.self).hasPrefix(mark) } ?? false

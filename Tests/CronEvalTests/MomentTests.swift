@@ -44,8 +44,10 @@ import Vocabulary
             )
             for time in [Int64.min, -1, 0, .max] {
                 let instant = Instant(unixMilliseconds: time)
-                _ = schedule.next(after: instant)
-                _ = schedule.previous(before: instant)
+                let next = schedule.next(after: instant)
+                let previous = schedule.previous(before: instant)
+                #expect(next.map { $0 > instant } != false, "anchor \(anchor), after \(time)")
+                #expect(previous.map { $0 < instant } != false, "anchor \(anchor), before \(time)")
             }
         }
     }

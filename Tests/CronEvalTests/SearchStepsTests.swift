@@ -80,7 +80,10 @@ private struct CountedDates<Dates: DateSource>: DateSource {
 
     @Test func `counting asks by changes of the clock, not by fires`() throws {
         let schedule = try Schedule("* * * * * *", zone: "America/New_York")
-        guard case .fields(let pattern) = schedule.timing else { return }
+        guard case .fields(let pattern) = schedule.timing else {
+            Issue.record("read as \(schedule.timing)")
+            return
+        }
         let dates = CountedDates(dates: pattern.dates)
         let walls = WallTimes(times: pattern.times, dates: dates)
         let century = Int64(946_684_800)..<4_102_444_800

@@ -80,6 +80,7 @@ import Vocabulary
 
     @Test(.tags(.randomized)) func `is never the end of the process, whatever the bytes`() {
         let original = Array(#"{"a":[1,-2.5e3,"x\u00e9\n\ud83d\ude00",{"b":null}],"é":true}"#.utf8)
+        var accepted = 0
         for seed in UInt64(0)..<20_000 {
             var random = SeededGenerator(seed: seed)
             var bytes = original
@@ -92,9 +93,13 @@ import Vocabulary
                     if bytes.isEmpty { bytes = [0x5B] }
                 }
             }
-            _ = try? JSON.parse(bytes)
             _ = try? YAML.parse(bytes)
+            guard let value = try? JSON.parse(bytes) else { continue }
+            accepted += 1
+            let written = JSON.bytes(value)
+            #expect((try? JSON.parse(written)).map { JSON.bytes($0) } == written, "seed \(seed)")
         }
+        #expect((1..<20_000).contains(accepted), "some damage is seen, and some is harmless")
     }
 
     @Test func `is bounded in bytes, depth and values`() throws {

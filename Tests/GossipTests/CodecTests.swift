@@ -168,6 +168,7 @@ import Vocabulary
         let cluster = Simulator(3, seed: 7)
         cluster.startAll()
         cluster.run(for: .seconds(1))
+        var told = 0
         for _ in 0..<400 {
             var bytes = PacketCodec.encode(Samples.frames.shuffled(using: &chance))
             for _ in 0..<3 {
@@ -177,7 +178,11 @@ import Vocabulary
             guard let frames = try? PacketCodec.decode(bytes) else { continue }
             cluster.tell(.packet(frames, from: PeerAddress("10.0.0.9:1")), on: 0)
             cluster.run(for: .milliseconds(50))
+            told += 1
         }
+        #expect(told > 0, "no nonsense was well-formed")
+        let members = cluster.nodes[0].machine.members.map(\.name)
+        #expect(members.contains(NodeName("n1")) && members.contains(NodeName("n2")))
     }
 }
 

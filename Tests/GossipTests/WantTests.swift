@@ -155,7 +155,7 @@ import Vocabulary
         #expect(began.duration(to: now) <= .milliseconds(50))
     }
 
-    @Test func `of everything are asked on a stream at once`() {
+    @Test func `of everything are asked on a stream at once`() throws {
         let (cluster, next) = cluster(3, seed: 6)
         cluster.restart(0, keepsList: false)
         cluster.run(for: .milliseconds(1))
@@ -163,7 +163,8 @@ import Vocabulary
         var now = cluster.time
         #expect(machine.position == .start)
         let peers = cluster.nodes[1].machine.members.filter { $0.name == NodeName("n2") }
-        guard let peer = peers.first, let last = next.last else { return }
+        let peer = try #require(peers.first)
+        let last = try #require(next.last)
         _ = machine.handle(have(last.position, peer), at: now)
         #expect(question(of: &machine, &now).want == nil)
     }

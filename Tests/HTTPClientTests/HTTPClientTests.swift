@@ -210,28 +210,22 @@ import Testing
         }
     }
 
-    @Test func `answers many requests a second over loopback`() async throws {
-        let server = try serve { _ in .text("ok") }
+    @Test(arguments: [1, 16, 64])
+    func `gives each of many callers at once its own answer`(callers: Int) async throws {
+        let server = try serve { .text($0.path) }
+        defer { server.stop() }
         let url = server.url
-        for width in [1, 16, 64] {
-            let total = 3_000 / width * width
-            let took = await ContinuousClock().measure {
-                await withTaskGroup(of: Void.self) { group in
-                    for _ in 0..<width {
-                        group.addTask { [client] in
-                            for _ in 0..<(total / width) {
-                                _ = try? await client.send(HTTPCall(url: url))
-                            }
-                        }
+        try await withThrowingDiscardingTaskGroup { group in
+            for caller in 0..<callers {
+                group.addTask { [client] in
+                    for number in 0..<(3_000 / callers) {
+                        let path = "/\(caller)/\(number)"
+                        let answer = try await client.send(HTTPCall(url: url + path))
+                        try #require(answer.status == 200 && answer.body == Array(path.utf8))
                     }
                 }
             }
-            let seconds =
-                Double(took.components.seconds)
-                + Double(took.components.attoseconds) / 1e18
-            print("\(width) at a time: \(Int(Double(total) / seconds)) requests/s")
         }
-        server.stop()
     }
 
     private func serve(

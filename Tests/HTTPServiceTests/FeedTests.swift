@@ -104,7 +104,7 @@ import Testing
         await connection.write("GET / HTTP/1.1\r\nHost: x\r\n\r\n")
         _ = await connection.read { !$0.isEmpty }
         connection.close()
-        await stream.cancelled.opened()
+        await eventually("the stream is cancelled") { stream.cancelled.isOpen }
         server.stop()
     }
 
@@ -245,7 +245,7 @@ import Testing
                     }
                 }
             }
-            await first.reached.opened()
+            await eventually("answers come") { first.reached.isOpen }
             server.stop()
             for request in requests { request.cancel() }
             for request in requests { await request.value }

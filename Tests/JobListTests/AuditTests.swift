@@ -209,7 +209,10 @@ import Vocabulary
         let error = await #expect(throws: ReplicaError.self) {
             try await replica.take(history.batches)
         }
-        guard case .quarantined = error else { return }
+        guard case .quarantined = error else {
+            Issue.record("\(error.debugDescription)")
+            return
+        }
         #expect(await replica.position() == history.batches[1].position)
         #expect(try await replica.apply(history.batches) == .applied(history.head))
         #expect(try await replica.everything() == history.records)

@@ -85,6 +85,7 @@ import Vocabulary
     @Test(.tags(.randomized))
     func `no bytes trap the scanner`() {
         var random = SeededGenerator(seed: 4)
+        var read = 0
         for _ in 0..<3_000 {
             var body = JobDocument.encodeBody(job(&random))
             for _ in 0..<Int.random(in: 1..<4, using: &random) {
@@ -93,9 +94,10 @@ import Vocabulary
             }
             if Bool.random(using: &random) { body = Array(body.prefix(body.count / 2)) }
             if let bytes = OutlineForm.bytes(of: body[...], in: "t") {
-                _ = try? OutlineForm.read(bytes)
+                if (try? OutlineForm.read(bytes)) != nil { read += 1 }
             }
         }
+        #expect((1..<3_000).contains(read), "some damage is seen, and some is harmless")
     }
 
     // MARK: Rows

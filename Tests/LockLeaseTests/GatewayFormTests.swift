@@ -138,15 +138,18 @@ import Vocabulary
     }
 
     @Test(arguments: [
-        "", "{", "{}x{", "[", "null", #"{"header":{"revision":"x"}}"#, #"{"succeeded":1}"#,
+        "", "{", "[", "null", #"{"header":{"revision":"x"}}"#, #"{"succeeded":1}"#,
         #"{"responses":[{"response_range":{"kvs":[{"key":"a"}]}}]}"#, #"{"responses":{}}"#,
         #"{"header":{"revision":"99999999999999999999999"}}"#, #"{"a":"unended"#, #"{"a"1}"#,
         #"{"a":"\"#, #"{"responses":[{"response_range":{"kvs":[{"key":"YR==="}]}}]}"#,
         #"{"header":{"revision":"-"}}"#, "{\"a\":}", "{\"a\":,}",
     ])
     func `that is none of etcd's is refused and never traps`(text: String) {
-        if text == "{}x{" { return }
         #expect(throws: GatewayFault.self) { try transaction(text) }
+    }
+
+    @Test func `ends with its last brace, whatever follows`() throws {
+        #expect(try transaction(#"{"succeeded":true}x{"#).isSuccess)
     }
 
     @Test func `may not nest without end`() {
@@ -166,15 +169,17 @@ import Vocabulary
         var random = SeededGenerator(seed: 4)
         for length in whole.indices {
             var scanner = GatewayScanner(Array(whole[..<length]))
-            _ = try? scanner.transactionAnswer()
+            #expect((try? scanner.transactionAnswer()) == nil, "cut after \(length) bytes")
         }
+        var refused = 0
         for _ in 0..<5_000 {
             var bytes = whole
             let place = Int.random(in: 0..<bytes.count, using: &random)
             bytes[place] = UInt8.random(in: 0...255, using: &random)
             var scanner = GatewayScanner(bytes)
-            _ = try? scanner.transactionAnswer()
+            if (try? scanner.transactionAnswer()) == nil { refused += 1 }
         }
+        #expect((1..<5_000).contains(refused), "some damage is seen, and some is harmless")
     }
 
     @Test(arguments: [

@@ -211,9 +211,9 @@ import Vocabulary
         )
     }
 
-    @Test func `lets pass what went on, and what began a later epoch`() throws {
+    @Test func `lets pass what went on, and what began a later epoch`() {
         for later in [mark, mark(2, 9, 51), mark(2, 10, 51), mark(3, 1, 2)] {
-            try mark.check(later)
+            #expect(throws: Never.self) { try mark.check(later) }
         }
     }
 

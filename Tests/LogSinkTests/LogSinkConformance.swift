@@ -185,11 +185,15 @@ import Vocabulary
         let sink = try backEnd.make(in: folder)
         try await sink.open(run, job: job, keep: .of(bytes: 100))
         // Hundreds of followers at once: none holds a thread.
-        await withTaskGroup { group in
+        try await withThrowingDiscardingTaskGroup { group in
             for _ in 0..<300 {
-                group.addTask { await sink.wait(for: run, beyond: 0, timeout: .seconds(3_600)) }
+                group.addTask {
+                    await sink.wait(for: run, beyond: 0, timeout: .seconds(3_600))
+                    let page = try await sink.read(run, from: 0, limit: 9)
+                    #expect(page.end == 2, "woken too soon")
+                }
             }
-            group.addTask { _ = try? await sink.append([.out("a")], to: run) }
+            group.addTask { _ = try await sink.append([.out("a")], to: run) }
         }
         await sink.wait(for: run, beyond: 2, timeout: .milliseconds(1))
         async let waiting: Void = sink.wait(for: run, beyond: 2, timeout: .seconds(3_600))

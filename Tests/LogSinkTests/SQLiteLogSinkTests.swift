@@ -42,7 +42,7 @@ import Vocabulary
         try await sink.open(run, job: job, keep: .of(bytes: limit))
         let batch = (0..<640).map { LogLine.out(String(repeating: "x", count: 99), at: $0) }
         for _ in 0..<160 { _ = try await sink.append(batch, to: run) }
-        let memory = Self.residentBytes
+        let memory = try Self.residentBytes
         let disk = folder.bytes
         for _ in 0..<1_600 { _ = try await sink.append(batch, to: run) }
         let page = try await sink.read(run, from: 0, limit: 1)
@@ -50,7 +50,8 @@ import Vocabulary
         // The database within its limit and a write-ahead log that SQLite cuts at 4 MB.
         #expect(folder.bytes < 2 * limit + (6 << 20), "\(folder.bytes) bytes on disk")
         #expect(folder.bytes <= disk + (2 << 20))
-        #expect(Self.residentBytes - memory < 16 << 20, "\(Self.residentBytes - memory) bytes more")
+        let growth = try Self.residentBytes - memory
+        #expect(growth < 16 << 20, "\(growth) bytes more")
     }
 
     @Test func `pruned logs give their space back`() async throws {
@@ -89,7 +90,10 @@ import Vocabulary
     }
 
     private static var residentBytes: Int {
-        let text = (try? String(contentsOfFile: "/proc/self/statm", encoding: .utf8)) ?? ""
-        return (text.split(separator: " ").dropFirst().first.flatMap { Int($0) } ?? 0) * 4_096
+        get throws {
+            let text = try String(contentsOfFile: "/proc/self/statm", encoding: .utf8)
+            let pages = text.split(separator: " ").dropFirst().first.flatMap { Int($0) }
+            return try #require(pages) * 4_096
+        }
     }
 }

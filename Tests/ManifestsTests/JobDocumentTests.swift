@@ -106,7 +106,10 @@ func value(_ json: String) throws -> Value {
             value(#"{"sql":{"connection":"x","statement":"y","parameters":[1,true,1.5]}}"#),
             zones: zones
         )
-        guard case .sql(let task) = loose.task else { return }
+        guard case .sql(let task) = loose.task else {
+            Issue.record("read as \(loose.task)")
+            return
+        }
         #expect(task.parameters == ["1", "true", "1.5"])
     }
 

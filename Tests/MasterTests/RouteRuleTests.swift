@@ -73,8 +73,7 @@ import Vocabulary
         let trial = await ask("POST", [("dry_run", text)])
         let watch = await ask("GET", [("watch", text)])
         #expect(trial.status == status && watch.status == status)
-        guard status == 200 else { return }
-        #expect(trial.text == meaning && watch.text == "[] \(meaning)")
+        if status == 200 { #expect(trial.text == meaning && watch.text == "[] \(meaning)") }
     }
 
     @Test func `does nothing where a trial is asked for that it cannot give`() async {

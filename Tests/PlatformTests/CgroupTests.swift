@@ -6,12 +6,6 @@ import TestSupport
 import Testing
 import Vocabulary
 
-private let canMakeGroups = {
-    guard let root = try? CgroupRoot(named: "rota-probe-\(getpid())") else { return false }
-    CgroupFolder(path: root.path).remove()
-    return true
-}()
-
 @Suite(.tags(.integration), .timeLimit(.minutes(2)), .serialized)
 final class CgroupTests: Sendable {
     let loop = EventLoop(name: "cgroups")

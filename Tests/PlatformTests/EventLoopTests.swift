@@ -41,18 +41,23 @@ import Vocabulary
     func `sleeps through nothing, however many threads call while it falls asleep`() async {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
+        let calls = Mutex(0)
         // Each call waits for the one before, so that the loop falls asleep in between.
         await withTaskGroup(of: Void.self) { group in
             for _ in 0..<4 {
-                group.addTask {
+                group.addTask { @Sendable in
                     for _ in 0..<5_000 {
                         await withCheckedContinuation { continuation in
-                            loop.call { continuation.resume() }
+                            loop.call {
+                                calls.withLock { $0 += 1 }
+                                continuation.resume()
+                            }
                         }
                     }
                 }
             }
         }
+        #expect(calls.withLock(\.self) == 20_000)
     }
 
     @Test(.timeLimit(.minutes(1)))

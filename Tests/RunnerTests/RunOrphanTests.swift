@@ -11,12 +11,6 @@ import Vocabulary
 @testable import Runner
 @testable import RunnerFixtures
 
-private let canMakeGroups = {
-    guard let root = try? CgroupRoot(named: "rota-orphan-probe-\(getpid())") else { return false }
-    root.remove()
-    return true
-}()
-
 @Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
 final class RunOrphanTests: Sendable {
     let folder: String

@@ -150,8 +150,9 @@ struct ShellTaskTests {
         #expect(unread.state == .failed && unread.reason.contains("there is no such file"))
     }
 
-    @Test func `in a cgroup a run ends with all it started, and leaves no group`() async throws {
-        guard let root = try? CgroupRoot(named: "rota-runs-\(getpid())") else { return }
+    @Test(.enabled(if: canMakeGroups))
+    func `in a cgroup a run ends with all it started, and leaves no group`() async throws {
+        let root = try CgroupRoot(named: "rota-runs-\(getpid())")
         defer { CgroupFolder(path: root.path).remove() }
         let world = try RunFixture(host: TaskHost(cgroups: root))
         let script = "setsid env -i sleep 74 & setsid setsid sleep 75 & echo up; wait"

@@ -89,7 +89,7 @@ import Vocabulary
         return state
     }
 
-    @Test func `takes less than 48 bytes a job at any size, all that is reserved counted`() {
+    @Test func `takes less than 48 bytes a job at any size, all that is reserved counted`() throws {
         #expect(MemoryLayout<JobRecord>.stride == 40)
         var table = JobTable()
         var worst = 0.0
@@ -97,7 +97,8 @@ import Vocabulary
         for number in UInt64(1)...200_000 {
             let key = JobKey(high: number, low: SeededGenerator.mixed(number))
             let record = JobRecord(key: key, shard: shard)
-            guard let slot = table.insert(record, hash: key.hash) else { return }
+            let inserted = table.insert(record, hash: key.hash)
+            let slot = try #require(inserted)
             table.setPlan(of: slot, to: 0)
             table.setRevision(of: slot, to: Revision(epoch: 1, sequence: number))
             guard number >= 120_000, number % 5_000 == 0 else { continue }

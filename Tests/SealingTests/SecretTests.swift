@@ -18,9 +18,10 @@ import Testing
     @Test(arguments: [31, 33, 0, 64])
     func `has 32 bytes`(count: Int) {
         #expect(SecretKey(bytes: SecureRandom.bytes(count)) == nil)
-        guard count > 0 else { return }
-        #expect(throws: SealingError.wrongLength(bytes: count)) {
-            try SecretKey(base64: Base64.text(SecureRandom.bytes(count)))
+        if count > 0 {
+            #expect(throws: SealingError.wrongLength(bytes: count)) {
+                try SecretKey(base64: Base64.text(SecureRandom.bytes(count)))
+            }
         }
     }
 

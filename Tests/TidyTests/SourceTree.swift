@@ -25,7 +25,7 @@ struct SourceFile {
 
     /// Functions by indentation: swift-format guarantees that the closing brace lines up.
     var functions: [(line: Int, length: Int)] {
-        numbered.filter { $0.line.contains("func ") && $0.line.hasSuffix("{") }.map { start in
+        numbered.filter { $0.line.has("func ") && $0.line.hasSuffix("{") }.map { start in
             let close = start.line.prefix { $0 == " " } + "}"
             let body = lines[start.number...].prefix { $0 != close }
             return (start.number, body.count + 2)
@@ -68,4 +68,9 @@ enum SourceTree {
 
 extension String {
     var isComment: Bool { trimmingCharacters(in: .whitespaces).hasPrefix("//") }
+
+    /// As `contains`, by bytes: that is many times quicker, and these tests search every line.
+    func has(_ word: String) -> Bool {
+        unsafe strstr(self, word) != nil
+    }
 }

@@ -38,7 +38,7 @@ import Testing
 
     private func places(of words: [String], in files: [SourceFile]) -> [String] {
         files.flatMap { file in
-            file.numbered.filter { words.contains(where: $0.line.contains) && !$0.line.isComment }
+            file.numbered.filter { words.contains(where: $0.line.has) && !$0.line.isComment }
                 .map { "\(file.path):\($0.number)" }
         }
     }

@@ -55,11 +55,16 @@ import Vocabulary
     @Test func `no text is a trap`() {
         var random = SeededGenerator(seed: 3)
         let pieces = ["DSN", "=", ";", "{", "}", "}}", "{{", " ", "driver", "/", "x", "\u{FFFC}"]
+        var refused = 0
         for _ in 0..<5_000 {
             let count = Int(random.next() % 9)
             let text = (0..<count).map { _ in pieces[Int(random.next() % UInt64(pieces.count))] }
-            _ = detail(text.joined())
-            _ = detail(text.joined(), template: true)
+            for isTemplate in [false, true] {
+                guard let detail = detail(text.joined(), template: isTemplate) else { continue }
+                #expect(!detail.isEmpty, "\(text.joined())")
+                refused += 1
+            }
         }
+        #expect((1..<10_000).contains(refused), "some texts are sound, and some are not")
     }
 }

@@ -224,10 +224,12 @@ import Vocabulary
     @Test(.tags(.randomized)) func `no text is a trap`() {
         var random = SeededGenerator(seed: 5)
         let words = ["user", "program", "/", "limit", "memory", "1GB", "\n", "#", "nice", "\u{0}"]
+        var refused = 0
         for _ in 0..<2_000 {
             let text = (0..<8).map { _ in words[Int(random.next() % UInt64(words.count))] }
-            _ = try? rule(text.joined(separator: " "))
+            if (try? rule(text.joined(separator: " "))) == nil { refused += 1 }
         }
+        #expect((1..<2_000).contains(refused), "some texts are rules, and some are not")
     }
 }
 
