@@ -1,90 +1,128 @@
-# Every target is one line; what it runs can be typed by hand.
-.PHONY: build test check lint tidy tsan release install deb images test-containers verify-api test-sso bench-tenants bench-api test-console bench-console soak-console pictures soak-chains bench-chains test-messages bench-messages test-workers soak-workers bench-workers soak test-upgrade soak-sleep soak-store bench bench-growth bench-store bench-gossip bench-list bench-race bench-takeover bench-runs soak-runner test-systemd bench-scheduler prove-cron verify-cron bench-cron sim sim-cluster bench-sim fuzz up down clean packages
+# Every target is one line; what it runs can be typed by hand. `make help` prints the headings, and the comment above each target.
+.PHONY: $(shell sed -n 's/^\([a-z][a-z-]*\):.*/\1/p' Makefile)
 
-packages: ; @./testnet/packages
-build: packages ; swift build
+## Every day
+
+# This list.
+help: ; @awk '/^## / { print gap substr($$0, 4); gap = "\n" } /^[a-z-]+:/ { sub(/:.*/, ""); printf "  %-16s %s\n", $$0, text } { text = substr($$0, 3) }' Makefile
+# A debug build, into .build/debug; ROTA_DEBUG_INFO=1 adds what a debugger needs.
+build: packages ; ./testnet/build-debug
+# For the edit loop: the tests that need no cluster, no database server and no long simulation.
+test-quick: packages ; ./testnet/test --quick
+# All tests and the short trials; it installs what they need.
 test: packages ; ./testnet/test
+# Swift's format, the types of the console and of the Python client, and the scripts.
 lint: ; ./testnet/lint
-tidy: ; swift test --filter TidyTests
-# Modules that only compute start no thread, and would take most of the time.
-tsan: packages ; TSAN_OPTIONS="suppressions=$(CURDIR)/testnet/tsan.supp" swift test --no-parallel --sanitize thread --build-path .build-tsan --skip '^(Cluster|ClusterSimulator|CronEval|CronJudge|Crontab|Gossip|Imports|Manifests|Scheduler|Tidy|Vocabulary|Workers)Tests'
+# The tests of the source tree's own rules.
+tidy: packages ; ./testnet/test --filter '^TidyTests'
+# The unit tests under ThreadSanitizer, without the modules that start no thread.
+tsan: packages ; TSAN_OPTIONS="suppressions=$(CURDIR)/testnet/tsan.supp" swift test --no-parallel --sanitize thread --build-path .build-tsan --skip '^(Cluster|ClusterSimulator|CronEval|CronJudge|Crontab|Fuzz|Gossip|Imports|Manifests|Scheduler|Tidy|Vocabulary|Workers)Tests'
+# What a change must pass: lint, test and tsan.
+check: lint test tsan
+# A cluster on this machine.
+up: ; ./testnet/up
+# Ends that cluster.
+down: ; ./testnet/down
+# Installs the Debian packages that a build needs, or names them if you are not root.
+packages: ; @./testnet/packages
+# Removes all that was built.
+clean: ; rm -rf .build .build-tsan .build-fuzz bin dist
+
+## Releases
+
+# The three programs, into bin/.
 release: packages ; ./testnet/build
-# Into /usr/local, or PREFIX=FOLDER.
+# The same into /usr/local, or PREFIX=FOLDER.
 install: release ; ./packaging/install
 # The three Debian packages, into dist/.
 deb: ; ./packaging/deb
 # Images of node, master and a PostgreSQL for the compose file, by podman.
 images: deb ; ./packaging/containers/build
-# The compose file: a container is killed, and all go down and up.
-test-containers: images ; ./testnet/containers
+# Renews the README's pictures of the console.
+pictures: packages ; ./testnet/trials/run console_pictures
+
+## Trials at full length
+
 # The API's description is valid, and real answers to thousands of made-up requests agree with it.
 verify-api: packages ; ./testnet/trials/run verify_api
 # Single sign-on with a real provider.
 test-sso: packages ; ./testnet/trials/run sso
-# Ten jobs beside another tenant's 20,000 under a quota, on each store, while nodes are killed.
-bench-tenants: packages ; ./testnet/trials/run tenants
-# A page of 100,000 jobs with a million runs, beside a bare server.
-bench-api: packages ; ./testnet/trials/run jobs_page
 # The console in Chromium: every view in all its looks, and journeys by keyboard.
 test-console: packages ; ./testnet/trials/run console
-bench-console: packages ; ./testnet/trials/run console_figures
-# The memory of an overview that stays open for an hour.
-soak-console: packages ; ./testnet/trials/run console_soak
-pictures: packages ; ./testnet/trials/run console_pictures
-# Ten minutes of a graph of twelve jobs on each store, while members and the store are killed.
-soak-chains: packages ; ./testnet/trials/run chains_soak
-bench-chains: packages ; ./testnet/trials/run chains_figures
 # The scenes of examples/scenes, and hostile text through every channel, with servers on loopback.
 test-messages: packages ; ./testnet/trials/run messages
-# How soon an alert leaves, and a thousand failures while couriers are killed, on each store.
-bench-messages: packages ; ./testnet/trials/run messages_figures
 # Other people's clients at the compatible endpoints, and the README's worker in a package of its own.
 test-workers: packages ; ./testnet/trials/run compat && ./testnet/trials/run worker_package
-# A thousand kills of workers, nodes and runners, and a worker that is frozen past its lease.
-soak-workers: packages ; ./testnet/trials/run workers_soak
-bench-workers: packages ; ./testnet/trials/run workers_figures
-check: packages lint build test tsan
-# With ROTA_OTHER_BUILD=FOLDER the second node is of another build, as in a cluster that is half upgraded.
-soak: packages ; ROTA_SOAK_SECONDS=$${ROTA_SOAK_SECONDS:-600} ./testnet/test --filter ClusterTests
-# Members of the build in ROTA_OTHER_BUILD are updated to this one while tasks run.
-test-upgrade: packages ; ./testnet/test --filter 'updated in the middle'
+# Members of the build in ROTA_OTHER_BUILD=FOLDER are updated to this one while tasks run.
+test-upgrade: packages ; : $${ROTA_OTHER_BUILD:?name the folder of the older programs} && ./testnet/test --filter '^ClusterTests.*/UpgradeTests.swift'
+# The compose file: a container is killed, and all go down and up.
+test-containers: images ; ./testnet/containers
+# The packages from install to purge, and a crontab beside Debian's cron, in an emulated machine with systemd.
+test-systemd: deb ; ./testnet/systemd/test
+
+## Searches for rare faults
+
+# Each reader of untrusted input under libFuzzer, for ROTA_FUZZ_SECONDS.
+fuzz: ; ./Fuzzing/run $${ROTA_FUZZ_SECONDS:-60}
+# Gossip in ten thousand small clusters under troubles drawn by their seeds, and among a thousand nodes.
+sim: ; swift build -c release --product simulate-gossip && .build/release/simulate-gossip --seeds $${ROTA_SIM_SEEDS:-10000} && .build/release/simulate-gossip bench 1000
+# Thousands of whole clusters, scheduler, sessions, runs and store, and then mistakes made on purpose.
+sim-cluster: ; swift build -c release --product simulate-cluster && .build/release/simulate-cluster --seeds $${ROTA_SIM_SEEDS:-2000} && .build/release/simulate-cluster mutants
+# A million schedules against the slow reference; ROTA_CRON_CASES and ROTA_CRON_SEED choose others.
+prove-cron: ; swift run -c release prove-cron
+# The same, and then the judges in Go, Java and Python.
+verify-cron: packages prove-cron ; ./Benchmarks/cron/prepare && swift build -c release --product cron-judge && .build/release/cron-judge verify
+
+## Soaks
+
+# The cluster tests, with ten minutes of faults on each store; with ROTA_OTHER_BUILD=FOLDER one node is of that build.
+soak: packages ; ROTA_SOAK_SECONDS=$${ROTA_SOAK_SECONDS:-600} ./testnet/test --filter '^ClusterTests'
 # All nodes sleep for ten minutes; every instant of every misfire policy has its verdict.
-soak-sleep: packages ; ROTA_SLEEP_SECONDS=$${ROTA_SLEEP_SECONDS:-600} ./testnet/test --filter 'Verdicts/.*slept'
+soak-sleep: packages ; ROTA_SLEEP_SECONDS=$${ROTA_SLEEP_SECONDS:-600} ./testnet/test --filter '^ClusterTests.*/VerdictTests.swift'
+# A thousand kills of a node under two hundred tasks.
+soak-runner: packages ; ROTA_NODE_KILLS=$${ROTA_NODE_KILLS:-1000} ./testnet/test --filter '^ClusterTests.*/RunnerTests.swift'
 # Ten minutes of racing processes and of faults on each store; an account of every start, claim and instant.
 soak-store: packages ; ./Benchmarks/store/race soak sqlite postgres etcd
+# Ten minutes of a graph of twelve jobs on each store, while members and the store are killed.
+soak-chains: packages ; ./testnet/trials/run chains_soak
+# A thousand kills of workers, nodes and runners, and a worker that is frozen past its lease.
+soak-workers: packages ; ./testnet/trials/run workers_soak
+# The memory of an overview that stays open for an hour.
+soak-console: packages ; ./testnet/trials/run console_soak
+
+## Benchmarks
+
 # The table of Benchmarks/README.md; Benchmarks/table PART measures one part of it.
 bench: packages ; ./Benchmarks/table
-# A million jobs, ten million kept runs and two hundred nodes, each beside a tenth of that.
-bench-growth: packages ; ./testnet/trials/run growth && ./Benchmarks/run/race growth
-# Claims beside the bare store, in the same run.
-bench-store: packages ; ./Benchmarks/store/race bench sqlite postgres etcd
-# Fifty of our members and fifty of serf's by turns; ROTA_GOSSIP_LONG=1 takes longer and repeats more.
-bench-gossip: packages ; ./Benchmarks/gossip/race
-# A list to a new member, an import to three, a watcher that comes back: beside bare loops, in the same run.
-bench-list: packages ; ./Benchmarks/list/bench
 # Clusters of real nodes: writes per run, start lag beside cron and Quartz, 5,000 runs in one second.
 bench-race: packages ; ./Benchmarks/run/race bench
 # The node that goes first dies, just before and just after an instant with a thousand runs.
 bench-takeover: packages ; ./Benchmarks/run/race takeover
 # A task that prints a gigabyte beside a bare pipe; 5,000 short runs a minute for ten minutes.
 bench-runs: packages ; ./Benchmarks/run/race runs
-# The packages from install to purge, and a crontab beside Debian's cron, in an emulated machine with systemd.
-test-systemd: deb ; ./testnet/systemd/test
-# A thousand kills of a node under two hundred tasks.
-soak-runner: packages ; ROTA_NODE_KILLS=$${ROTA_NODE_KILLS:-1000} ./testnet/test --filter 'node that is killed'
+# Claims beside the bare store, in the same run.
+bench-store: packages ; ./Benchmarks/store/race bench sqlite postgres etcd
+# A million jobs, ten million kept runs and two hundred nodes, each beside a tenth of that.
+bench-growth: packages ; ./testnet/trials/run growth && ./Benchmarks/run/race growth
 # Ten million jobs in the scheduler's index, beside sorting as many numbers; and a node with a million.
 bench-scheduler: packages ; ./Benchmarks/scheduler/bench
-# A million schedules against the slow reference; ROTA_CRON_CASES and ROTA_CRON_SEED choose others.
-prove-cron: ; swift run -c release prove-cron
-# The same, and then the judges in Go, Java and Python.
-verify-cron: packages prove-cron ; ./Benchmarks/cron/prepare && swift build -c release --product cron-judge && .build/release/cron-judge verify
+# A schedule's next fire, beside other people's evaluators.
 bench-cron: packages ; ./Benchmarks/cron/prepare && swift build -c release --product cron-judge && .build/release/cron-judge bench
-# Ten thousand small clusters under troubles drawn by their seeds, and a thousand nodes at once.
-sim: ; swift build -c release --product simulate-gossip && .build/release/simulate-gossip --seeds $${ROTA_SIM_SEEDS:-10000} && .build/release/simulate-gossip bench 1000
-# Thousands of whole clusters, scheduler, sessions, runs and store, and then mistakes made on purpose.
-sim-cluster: ; swift build -c release --product simulate-cluster && .build/release/simulate-cluster --seeds $${ROTA_SIM_SEEDS:-2000} && .build/release/simulate-cluster mutants
+# Fifty of our members and fifty of serf's by turns; ROTA_GOSSIP_LONG=1 takes longer and repeats more.
+bench-gossip: packages ; ./Benchmarks/gossip/race
+# Gossip among a thousand simulated nodes.
 bench-sim: ; swift build -c release --product simulate-gossip && .build/release/simulate-gossip bench 1000
-fuzz: ; ./Fuzzing/run $${ROTA_FUZZ_SECONDS:-60}
-up: ; ./testnet/up
-down: ; ./testnet/down
-clean: ; rm -rf .build .build-tsan .build-fuzz bin dist
+# A list to a new member, an import to three, a watcher that comes back: beside bare loops, in the same run.
+bench-list: packages ; ./Benchmarks/list/bench
+# Ten jobs beside another tenant's 20,000 under a quota, on each store, while nodes are killed.
+bench-tenants: packages ; ./testnet/trials/run tenants
+# A page of 100,000 jobs with a million runs, beside a bare server.
+bench-api: packages ; ./testnet/trials/run jobs_page
+# How fast the console is, beside its goals.
+bench-console: packages ; ./testnet/trials/run console_figures
+# How soon a chain goes on, and 10,000 parts beside as many jobs.
+bench-chains: packages ; ./testnet/trials/run chains_figures
+# How soon an alert leaves, and a thousand failures while couriers are killed, on each store.
+bench-messages: packages ; ./testnet/trials/run messages_figures
+# How soon a job starts in a worker, and how many offers a node makes in a second.
+bench-workers: packages ; ./testnet/trials/run workers_figures
