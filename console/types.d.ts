@@ -50,6 +50,7 @@ interface Run extends BriefRun {
   cause_detail: string;
   exit: { kind: string; value: number } | null;
   kill: { by: string; at: string } | null;
+  unconfirmed?: { cause: string; detail: string } | null;
   progress?: { percent: number; text: string };
   results?: Record<string, string>;
 }

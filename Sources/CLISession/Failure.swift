@@ -17,6 +17,8 @@ package enum ExitCode: Int32, CaseIterable, Sendable {
     case unreachable = 8
     /// Refused by a safety check.
     case refused = 9
+    /// A run that was to be killed counts as over, and may still be at work.
+    case unconfirmed = 10
     case interrupted = 130
 
     package var meaning: String {
@@ -34,6 +36,7 @@ package enum ExitCode: Int32, CaseIterable, Sendable {
         case .timedOut: "the time for waiting is over"
         case .unreachable: "no master can be reached"
         case .refused: "refused by a safety check: it needs --yes"
+        case .unconfirmed: "for kill --wait: nobody has confirmed that the run's work has ended"
         case .interrupted: "interrupted from the keyboard"
         }
     }

@@ -347,7 +347,7 @@ extension RotaTable {
             options: [
                 .duration("grace", "TIME", "Between TERM and KILL, instead of the job's own"),
                 .flag("graph", "Its instant in the whole chain, with all parts"),
-                .flag("wait", "Wait until it is over"),
+                .flag("wait", "Wait until it is over; exit 10 if nobody can confirm that"),
                 .duration("timeout", "TIME", "Wait no longer than this; exit 7"), confirmed,
             ],
             examples: [Example("rota \(path) 01JD8ZQ4V0000000000000000A --wait --yes", "")]

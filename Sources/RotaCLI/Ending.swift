@@ -6,40 +6,22 @@ internal import Vocabulary
 
 /// Commands after which something runs no longer, or never will.
 enum Ending {
+    /// With `--wait` it answers ``ExitCode/done`` only for an end that is proven.
     static func kill(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
         let id = given.run
         guard !WaitingStarts.isID(id) else { return try await cancel(start: id, session) }
-        if given.flag("graph") {
-            guard given.duration("grace") == nil else {
-                throw .usage("With --graph each job has its own grace. Leave --grace out")
-            }
-            try session.confirm("Kill all of the chain of run \(id)")
-            _ = try await Chains.steer("kill", done: "kill is ordered", session)
-            return .done
-        }
+        guard !given.flag("graph") else { return try await killChain(of: id, session) }
         let run = try await session.api.get(RunReading.path(id))
-        guard run.text("state") == RunState.runningWord else {
-            session.note("run \(id) has ended already: \(run.text("state"))")
-            if let text = session.settings.format.text(of: run, as: ["run/\(id)"]) {
-                session.print(text)
+        guard isOpen(run) else {
+            if EndInDoubt(run) == nil {
+                session.note("run \(id) has ended already: \(run.text("state"))")
             }
+            print(run, session)
+            try tellDoubt(of: run, session)
             return .done
         }
-        let since = run["claimed"]?.instant.map { start in
-            ", running for " + TimeText.short(start.duration(to: session.world.clock.now))
-        }
-        try session.confirm(
-            "Kill run \(id) of job/\(run.text("job")) on \(run.text("node"))\(since ?? "")"
-        )
-        var body: [String: Value] = [:]
-        body["grace"] = given.duration("grace").map { .string(DurationText.format($0)) }
-        let (ordered, _) = try await session.api.change(
-            "POST",
-            RunReading.path(id) + ":kill",
-            body: .object(body),
-            key: session.world.clock.uniqueKey()
-        )
+        let ordered = try await orderKill(of: run, session)
         guard given.flag("wait") else {
             session.report(
                 "kill of run \(id) is ordered",
@@ -47,16 +29,91 @@ enum Ending {
                 object: ordered,
                 as: ["run/\(id)"]
             )
+            try tellDoubt(of: ordered, session)
             return .done
         }
         let deadline = Deadline(given.duration("timeout"), session.world.clock)
         let ended = try await Running.end(of: id, deadline, session)
+        if let doubt = EndInDoubt(ended) {
+            print(ended, session)
+            throw doubt.failure()
+        }
         session.report(
             "run \(id) is over: \(ended.text("state")), \(RunReading.exit(of: ended))",
             revision: nil,
             object: ended,
             as: ["run/\(id)"]
         )
+        return .done
+    }
+
+    /// A lost run is open until another node takes it over; a kill then forbids its next attempt.
+    private static func isOpen(_ run: Value) -> Bool {
+        let state = run.text("state")
+        return state == RunState.runningWord
+            || state == RunState.lost.rawValue && run["finished"]?.string == nil
+    }
+
+    private static func orderKill(of run: Value, _ session: Session) async throws(Failure) -> Value
+    {
+        let id = session.invocation.run
+        let since = run["claimed"]?.instant.map { start in
+            ", running for " + TimeText.short(start.duration(to: session.world.clock.now))
+        }
+        try session.confirm(
+            "Kill run \(id) of job/\(run.text("job")) on \(run.text("node"))\(since ?? "")"
+        )
+        var body: [String: Value] = [:]
+        body["grace"] = session.invocation.duration("grace").map {
+            .string(DurationText.format($0))
+        }
+        return try await session.api.change(
+            "POST",
+            RunReading.path(id) + ":kill",
+            body: .object(body),
+            key: session.world.clock.uniqueKey()
+        ).object
+    }
+
+    /// Prints `run` for programs; people get sentences instead.
+    private static func print(_ run: Value, _ session: Session) {
+        if let text = session.settings.format.text(of: run, as: ["run/\(run.text("id"))"]) {
+            session.print(text)
+        }
+    }
+
+    /// Warns if the end of `run` is in doubt; with `--wait` that is a failure.
+    private static func tellDoubt(of run: Value, _ session: Session) throws(Failure) {
+        guard let doubt = EndInDoubt(run) else { return }
+        guard !session.invocation.flag("wait") else { throw doubt.failure() }
+        session.note("run \(doubt.id) is \(doubt.state), but may still be at work")
+        session.note(doubt.warning)
+    }
+
+    private static func killChain(
+        of id: String,
+        _ session: Session
+    ) async throws(Failure) -> ExitCode {
+        let given = session.invocation
+        guard given.duration("grace") == nil else {
+            throw .usage("With --graph each job has its own grace. Leave --grace out")
+        }
+        try session.confirm("Kill all of the chain of run \(id)")
+        let deadline = Deadline(given.duration("timeout"), session.world.clock)
+        _ = try await Chains.steer("kill", done: "kill is ordered", session)
+        guard given.flag("wait") else { return .done }
+        // The tree shows one run of each job, and any part or earlier attempt may be in doubt.
+        let tree = try await session.api.get(RunReading.path(id) + "/tree")
+        var doubts: [EndInDoubt] = []
+        for job in tree.items("items") where job["state"] != nil {
+            let path = JobEditing.path(job.text("name")) + "/runs"
+            for run in try await session.api.list(path, [("instant", tree.text("instant"))])
+            where RunState(rawValue: run.text("state"))?.wentWell != true {
+                let ended = try await Running.end(of: run.text("id"), deadline, session)
+                if let doubt = EndInDoubt(ended) { doubts.append(doubt) }
+            }
+        }
+        if let first = doubts.first { throw first.failure(andOthers: doubts.count - 1) }
         return .done
     }
 

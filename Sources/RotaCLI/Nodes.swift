@@ -65,6 +65,7 @@ enum Nodes {
             object: node,
             as: ["node/\(name)"]
         )
+        if lost > 0 { session.note("Their processes may live on: end them on its host.") }
         for other in (node["same_host"]?.array ?? []).compactMap(\.string) {
             session.note("Its host still gets keys as \(other.plain): rota node rm \(other.plain)")
         }

@@ -150,6 +150,9 @@ enum RunReading {
         if let kill = run["kill"], kill != .null {
             lines.append(("kill", "ordered by \(kill.text("by"))"))
         }
+        if let doubt = EndInDoubt(run) {
+            lines += [("warning", doubt.detail), ("try", doubt.hint)]
+        }
         return lines.filter { !$0.1.isEmpty && $0.1 != "-" }.map { key, value in
             let gap = String(repeating: " ", count: max(1, 10 - key.count))
             return session.settings.paint.apply(.dim, key) + gap + value.plain + "\n"

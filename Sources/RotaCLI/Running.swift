@@ -215,6 +215,7 @@ enum Running {
             if !isGood { line += ", \(RunReading.exit(of: run))" }
             let reason = run.text("reason").plain
             session.note(line + (reason.isEmpty ? "" : ": \(reason)"))
+            if let doubt = EndInDoubt(run) { session.note(doubt.warning) }
         }
         return isGood ? .done : .runFailed
     }

@@ -35,7 +35,11 @@ extension RunKeeper {
                 note("runs in \(owner.name), build \(owner.build)", in: run)
             }
             if !outcome.output.isEmpty { collect(outcome.output, from: .out, of: run) }
-            if let end = outcome.end { close(run, end) }
+            if let end = outcome.end, end.state == .lost {
+                handle(.ended(.cancelled(end.reason)), for: run)
+            } else if let end = outcome.end {
+                close(run, end)
+            }
             answer.runs[run.text] = outcome.answer
         }
         return answer

@@ -70,6 +70,8 @@ struct RunLog {
 
     /// The log of a run of a previous life: `text` and its end are all that is left to be written,
     /// unless it is complete.
+    ///
+    /// A run that has printed nothing gets a log now, to prove its end by.
     init(
         leftOpenBy order: RunOrder,
         saying text: String,
@@ -77,7 +79,6 @@ struct RunLog {
         _ wall: Instant
     ) {
         self.init(job: order.grant.key.job, keep: order.spec.keep)
-        isOpen = true
         end = nil
         note(text, at: wall)
         finish(at: now, wall)

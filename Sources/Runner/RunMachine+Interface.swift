@@ -73,6 +73,8 @@ extension RunMachine {
         case noRows
         /// As an application has told it, or its silence.
         case told(RunState, String)
+        /// An application has said that it stopped the handler; a told `lost` leaves that open.
+        case cancelled(String)
     }
 
     /// What happened to the run.

@@ -276,6 +276,10 @@ package struct RunMachine: Equatable, Sendable {
     private mutating func finish() -> [Action] {
         phase = .finished
         var (state, reason) = verdict
+        // A lost run says by its state that its handler may go on; a killed one would not.
+        if case .told(.lost, _) = ending, state != .lost {
+            reason += "; " + UnconfirmedEnd.handlerNote
+        }
         if let leftoverNote { reason += (reason.isEmpty ? "" : "; ") + leftoverNote }
         if survivedKill { reason += (reason.isEmpty ? "" : "; ") + Self.survivalNote }
         return [.finish(state, status, reason: reason)]
@@ -292,7 +296,7 @@ extension RunMachine {
         switch ending {
         case .exit(let status), .limited(let status, _): status
         case .judged(let status, failure: _): status
-        case .failed, .noRows, .told, nil: nil
+        case .failed, .noRows, .told, .cancelled, nil: nil
         }
     }
 
@@ -317,6 +321,7 @@ extension RunMachine {
         case .noRows: (.skipped, "the task had nothing to do (no rows)")
         case .exit(let status): verdict(for: status)
         case .told(let state, let why): (state, why)
+        case .cancelled(let why): (.lost, why)
         case .limited(_, let why): (.failed, why)
         case .failed(let why): (.failed, why)
         case .judged(_, failure: let why): (why == nil ? .succeeded : .failed, why ?? "")

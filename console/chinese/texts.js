@@ -176,6 +176,12 @@ export default {
   'Log size': '日志大小',
   Log: '日志',
   'Longest delay': '最长间隔',
+  '{0} has not confirmed that the processes are gone. Start its node again, or end them there.':
+    '{0} 尚未确认进程已结束。请重新启动该节点，或在该主机上手动结束进程。',
+  'The application has not confirmed that the handler has ended. End or restart its process.':
+    '应用尚未确认处理函数已结束。请结束或重启应用进程。',
+  'Processes were still there after KILL. Look on {0} for what they wait for.':
+    '发送 KILL 后仍有进程存在。请在 {0} 上查看它们在等待什么。',
   'Lost with its node {0}': '随节点 {0} 丢失',
   Lost: '丢失',
   Mail: '邮箱',

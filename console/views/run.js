@@ -35,6 +35,21 @@ const meaning = ({ exit }) =>
   exit?.kind === 'code' && { 126: t`The command cannot be executed.`, 127: t`The command was not found.` }[exit.value];
 
 /**
+ * Warns of a run that counts as over and may still be at work.
+ * @param {Run} run
+ */
+function doubt({ unconfirmed, node }) {
+  if (!unconfirmed) return undefined;
+  /** @type {Record<string, string>} */
+  const texts = {
+    'node-silent': t`${node} has not confirmed that the processes are gone. Start its node again, or end them there.`,
+    'handler-silent': t`The application has not confirmed that the handler has ended. End or restart its process.`,
+    'survived-kill': t`Processes were still there after KILL. Look on ${node} for what they wait for.`,
+  };
+  return h('p.banner', { role: 'status' }, texts[unconfirmed.cause] ?? unconfirmed.detail);
+}
+
+/**
  * @param {Run} run
  * @param {string} [zone]
  */
@@ -96,6 +111,7 @@ function details({ id, job, instant, claimed, state }) {
             ? h('.row', answer(run, 'refuse', t`Refuse`), answer(run, 'approve', t`Approve`))
             : action),
       ),
+      doubt(run),
       run.state === 'running' &&
         run.progress &&
         h('label.line', h('progress', { max: 100, value: run.progress.percent }), run.progress.text),

@@ -122,17 +122,16 @@ struct RunRoutes: Sendable {
     /// The run, with what it has said of itself if whoever holds its log answers soon.
     private func show(_ call: Call) async throws(Problem) -> HTTPResponse {
         let run = try await master.logs.run(of: call)
-        let live = run.state.isOpen ? try await master.liveSessions() : []
-        var members = RunView.value(of: run, isLost: Self.isLost(run, live)).object ?? [:]
-        if let facts = await master.logs.facts(of: run) {
-            members.merge(facts) { ours, _ in ours }
-        }
-        return .json(.object(members))
+        async let facts = master.logs.facts(of: run)
+        let view = try await view(of: run)
+        return .json(Value.object(await facts ?? [:]).with(view.object ?? [:]))
     }
 
-    private func answer(_ run: RunRecord, status: Int = 200) async throws(Problem) -> HTTPResponse {
-        let live = run.state.isOpen ? try await master.liveSessions() : []
-        return .json(RunView.value(of: run, isLost: Self.isLost(run, live)), status: status)
+    /// One run by itself, with whether its end is in doubt: to tell that may take a call.
+    private func view(of run: RunRecord) async throws(Problem) -> Value {
+        let isLost = Self.isLost(run, run.state.isOpen ? try await master.liveSessions() : [])
+        let doubt = try await master.logs.unconfirmedEnd(of: run, isLost: isLost)
+        return RunView.value(of: run, isLost: isLost).with(["unconfirmed": doubt])
     }
 
     // MARK: Kill and retry
@@ -140,9 +139,8 @@ struct RunRoutes: Sendable {
     private func kill(_ call: Call) async throws(Problem) -> HTTPResponse {
         let grace = try call.duration("grace")
         let id = RunID(call.capture("id").uppercased())
-        return try await answer(
-            try await master.operations.kill(id, grace: grace, as: master.caller(call))
-        )
+        let run = try await master.operations.kill(id, grace: grace, as: master.caller(call))
+        return .json(try await view(of: run))
     }
 
     /// Starts the job of a closed run again, by hand.

@@ -50,6 +50,9 @@ extension Schema {
     )
     static let deleted = named("Deleted", ["name": .text, "deleted": .flag, "rev?": .text])
 
+    private static let unconfirmedEnd: Schema = [
+        "cause": .words(UnconfirmedEnd.allCases.map(\.rawValue)), "detail": .text, "hint": .text,
+    ]
     static let run = named(
         "Run",
         [
@@ -60,6 +63,7 @@ extension Schema {
             "exit": (["kind": .words(["code", "signal", "http"]), "value": .integer] as Schema)
                 .orNull,
             "kill": (["by": .text, "at": .instant, "grace": .duration.orNull] as Schema).orNull,
+            "unconfirmed?": unconfirmedEnd.orNull.saying("Of a single run: why it may go on."),
         ]
     )
     static let start = named(

@@ -98,6 +98,15 @@ struct LogFinding {
         return try? await copy(of: run)?.log.facts(of: run.id)
     }
 
+    /// Whether the node that ran `run` says within a second that its log is closed.
+    ///
+    /// Copies are not asked: they are closed when they are old, too.
+    func isClosedByItsNode(_ run: RunRecord) async -> Bool {
+        guard let log = try? await holder(of: run) else { return false }
+        let page = try? await log.stored(run.id, from: 0, limit: 1, patience: .seconds(1))
+        return page?.isComplete == true
+    }
+
     static func problem(_ error: LogError, of run: RunRecord) -> Problem {
         switch error {
         case .noSuchLog:

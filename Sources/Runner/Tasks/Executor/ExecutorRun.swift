@@ -84,7 +84,7 @@ final class ExecutorRun: ProcesslessTask {
                 if answer["code"] != 200 {
                     lastBusy = SystemClock.monotonic
                 } else if isKilled {
-                    break
+                    return .cancelled("\(executor.address) is idle after the kill")
                 }
             }
             await pause.value

@@ -1,0 +1,68 @@
+// Runs that count as over, although nobody has seen their work end.
+
+/// Why something of a run may still be at work, although the run is no longer running.
+///
+/// A run is closed as `lost` so that its job can go on. That proves nothing of its processes.
+package enum UnconfirmedEnd: String, CaseIterable, Sendable {
+    /// Its node was lost, and has not said since that its processes are gone.
+    case nodeSilent = "node-silent"
+    /// Its worker or executor has not said that its handler has returned.
+    case handlerSilent = "handler-silent"
+    /// The kernel has not ended all of its processes, as when they wait for a disk.
+    case survivedKill = "survived-kill"
+
+    /// Part of the reason of a run whose processes were still there after KILL.
+    package static let survivalNote = "processes of this run did not end after KILL"
+    /// Part of the reason of a run that was being ended when its handler fell silent.
+    package static let handlerNote = "its handler has not confirmed the end"
+
+    /// How a runner begins the reason of a lost run, once it has ended the run's processes itself.
+    private static let reasonsOfRunners = [
+        "its node lost its session", "its node was stopped", "the runner of its node was ended",
+        "the machine of its node was restarted",
+    ]
+
+    /// What the record of `run` leaves in doubt; `nil` if it runs, or is known to be over.
+    ///
+    /// It goes by the reason, since that is all that nodes of every release record.
+    ///
+    /// - Parameters:
+    ///   - run: As the store has it.
+    ///   - isLost: Whether it is lost, also if it is still open and its session is gone.
+    ///   - task: That of its job; `nil` if the job is gone.
+    package init?(of run: RunRecord, isLost: Bool, task: TaskSpec?) {
+        let reason = run.reason
+        if reason.contains(Self.survivalNote) {
+            self = .survivedKill
+        } else if reason.contains(Self.handlerNote) {
+            self = .handlerSilent
+        } else if !isLost || reason.hasPrefix("not started") || reason.contains("has given it up") {
+            return nil
+        } else if task?.app != nil || reason.hasPrefix("its worker") {
+            self = .handlerSilent
+        } else if task != nil, Self.reasonsOfRunners.contains(where: reason.hasPrefix) {
+            return nil
+        } else {
+            self = .nodeSilent
+        }
+    }
+
+    /// What is not known of a run of `node`.
+    package func detail(on node: String) -> String {
+        switch self {
+        case .nodeSilent: "Node \(node) has not confirmed that the run's processes are gone."
+        case .handlerSilent: "The application has not confirmed that the run's handler has ended."
+        case .survivedKill: "Processes of the run were still there on \(node) after KILL."
+        }
+    }
+
+    /// What to do about it.
+    package func hint(on node: String) -> String {
+        switch self {
+        case .nodeSilent:
+            "start rota-node on \(node), which ends them, and ask again; or end them there yourself"
+        case .handlerSilent: "end or restart the application's process; rota worker list names it"
+        case .survivedKill: "look on \(node) for what they wait for: ps -eo pid,stat,wchan,cmd"
+        }
+    }
+}

@@ -1,0 +1,37 @@
+import LockLease
+import TestSupport
+import Testing
+import Vocabulary
+
+@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A run whose node is gone` {
+    @Test(
+        arguments: [
+            (["shell": "true"], "node-silent"),
+            (["worker": ["app": "billing", "handler": "close"]], "handler-silent"),
+        ] as [(Value, String)]
+    )
+    func `is unconfirmed before its takeover and after`(spec: Value, cause: String) async throws {
+        let yard = try await ClusterYard()
+        let job = try await yard.ask("POST", "/v1/jobs", ["name": "a", "spec": spec]).document
+        let runs = try await TestRuns(yard)
+        let reported = try #require(await runs.start(job).first)
+        try await runs.finish([reported], as: .killed)
+        let over = try await yard.ask("GET", "/v1/runs/\(reported.run)").document
+        #expect(over["unconfirmed"] == .null)
+
+        let path = "/v1/runs/" + (try #require(await runs.start(job).first)).run.text
+        let beat = try await yard.store.renew(runs.session).beat
+        try #require(await yard.store.expire(runs.session, observed: beat))
+        let ordered = try await yard.ask("POST", path + ":kill", [:]).document
+        #expect(ordered["finished"] == .null)
+        #expect(ordered["unconfirmed"]?["cause"] == .string(cause))
+
+        let heir = try await TestRuns(yard).session
+        _ = try await yard.store.takeOver(runs.session, by: heir, limit: 10)
+        let closed = try await yard.ask("GET", path).document
+        #expect(closed["reason"] == "node n9 was lost")
+        #expect(closed["unconfirmed"]?["cause"] == .string(cause))
+        #expect(closed["unconfirmed"]?.text("hint").isEmpty == false)
+        try await yard.end()
+    }
+}

@@ -1,0 +1,85 @@
+import CLISession
+import Synchronization
+import TestSupport
+import Testing
+
+@Suite struct `A kill that is waited for` {
+    private static let doubt =
+        #"{"cause":"node-silent","detail":"n2 is silent.","hint":"start n2"}"#
+    private let id = Canned.runID
+
+    /// `unconfirmed`: `nil` as from a master of release 0.2.0.
+    private func run(
+        _ state: String,
+        unconfirmed: String? = "null",
+        id: String = Canned.runID
+    ) -> String {
+        let field = unconfirmed.map { #","unconfirmed":\#($0)"# } ?? ""
+        return Canned.run(state, id: id).dropLast() + field + "}"
+    }
+
+    /// A master that answers `runs` in turn, and then the last one for ever.
+    private func master(_ runs: String...) -> FakeWorld {
+        let rest = Mutex(runs)
+        return FakeWorld(answer: { _ in
+            Canned.json(rest.withLock { $0.count > 1 ? $0.removeFirst() : $0[0] })
+        })
+    }
+
+    @Test func `fails for a run whose end nobody has confirmed, and says what to do`() async throws
+    {
+        let fake = master(run("lost", unconfirmed: Self.doubt))
+        #expect(await fake.rota("kill", id, "--wait", "--yes") == .unconfirmed)
+        #expect(await fake.rota("run", "kill", id, "--wait", "-o", "name") == .unconfirmed)
+        #expect(await fake.rota("kill", id) == .done)
+        #expect(await fake.rota("run", "show", id) == .done)
+        try expectGolden(fake.transcript, named: "kill-unconfirmed.txt")
+    }
+
+    @Test(arguments: ["lost", "killed"])
+    func `fails if the run ends unconfirmed meanwhile`(state: String) async {
+        let open = run("running")
+        let fake = master(open, open, open, run(state, unconfirmed: Self.doubt))
+        #expect(await fake.rota("kill", id, "--wait", "--yes") == .unconfirmed)
+        #expect(!fake.output.contains("is over"))
+    }
+
+    @Test func `succeeds for a lost run only if a master says that it is confirmed`() async {
+        #expect(await master(run("lost")).rota("kill", id, "--wait") == .done)
+        let old = master(run("lost", unconfirmed: nil))
+        #expect(await old.rota("kill", id, "--wait") == .unconfirmed)
+        #expect(old.errors.contains("Node n2 has not confirmed"))
+        #expect(await master(run("killed", unconfirmed: nil)).rota("kill", id, "--wait") == .done)
+    }
+
+    @Test func `is ordered for a lost run that nobody has taken over yet`() async {
+        let closed = run("lost", unconfirmed: Self.doubt)
+        let fake = master(closed.replacing(#""2026-11-20T11:55:31.100Z""#, with: "null"))
+        #expect(await fake.rota("kill", id, "--wait", "--yes") == .unconfirmed)
+        #expect(fake.calls.filter { $0.method == "POST" }.count == 1)
+    }
+
+    @Test(arguments: [("null", ExitCode.done), (doubt, .unconfirmed)])
+    func `goes by every part of a chain`(unconfirmed: String, code: ExitCode) async {
+        let part = "01JD8ZQ4V0000000000000000B"
+        let tree = """
+            {"instant":"2026-11-20T11:55:00Z","items":[{"name":"etl","state":"killed"},\
+            {"name":"parts","state":"killed"},{"name":"of-another-chain"}]}
+            """
+        let parts = Canned.list(Canned.run("succeeded"), Canned.run("lost", id: part))
+        let fake = FakeWorld(
+            answer: Canned.routes([
+                "POST /v1/runs/\(id)/tree:kill": Canned.json(#"{"jobs":["etl"]}"#),
+                "GET /v1/runs/\(id)/tree": Canned.json(tree),
+                "GET /v1/jobs/etl/runs": Canned.json(Canned.list(Canned.run("killed"))),
+                "GET /v1/jobs/parts/runs": Canned.json(parts),
+                "GET /v1/runs/\(id)": Canned.json(run("killed")),
+                "GET /v1/runs/\(part)": Canned.json(
+                    run("lost", unconfirmed: unconfirmed, id: part)
+                ),
+            ])
+        )
+        #expect(await fake.rota("kill", id, "--graph", "--wait", "--yes") == code)
+        #expect(fake.errors.contains("Run \(part) is lost") == (code == .unconfirmed))
+    }
+}

@@ -1,0 +1,56 @@
+import Testing
+import Vocabulary
+
+@Suite struct `The end of a run` {
+    private let shell = TaskSpec.shell(ShellTask(command: "true"))
+    private let worker = TaskSpec.worker(WorkerTask(app: "billing", handler: "close"))
+
+    private func doubt(_ state: RunState, _ reason: String, _ task: TaskSpec?) -> UnconfirmedEnd? {
+        let run = RunRecord(
+            id: RunID("A"),
+            key: RunKey(job: UID("u"), instant: .epoch),
+            name: ObjectKey(tenant: "acme", kind: .job, name: "a"),
+            cause: .schedule,
+            fence: Fence(1),
+            revision: .zero,
+            node: NodeName("n1"),
+            session: SessionID(1),
+            state: state,
+            claimedAt: .epoch,
+            reason: reason
+        )
+        return UnconfirmedEnd(of: run, isLost: state == .lost, task: task)
+    }
+
+    @Test(arguments: [
+        "", "node n1 was lost", "node n1 ended its session", "the store was restored and accepted",
+        "a reason of a later release",
+    ])
+    func `is in doubt if others have closed it`(reason: String) {
+        #expect(doubt(.lost, reason, shell) == .nodeSilent)
+        #expect(doubt(.lost, reason, worker) == .handlerSilent)
+    }
+
+    @Test(arguments: ["its node was stopped", "the runner of its node was ended"])
+    func `is proven by its runner only for work that was done there`(reason: String) {
+        #expect(doubt(.lost, reason, shell) == nil)
+        #expect(doubt(.lost, reason, worker) == .handlerSilent)
+        #expect(doubt(.lost, reason, nil) == .nodeSilent)
+    }
+
+    @Test func `is proven if it never began, or its handler has said so`() {
+        #expect(doubt(.lost, "not started: its node has not heard of its claim", worker) == nil)
+        #expect(doubt(.lost, "its worker w/1 has given it up", worker) == nil)
+        #expect(doubt(.lost, "its worker w/1 has gone silent", nil) == .handlerSilent)
+        for state in RunState.allCases where state != .lost {
+            #expect(doubt(state, "", nil) == nil)
+        }
+    }
+
+    @Test func `is in doubt after a kill that left something`() {
+        #expect(
+            doubt(.killed, "killed by li; \(UnconfirmedEnd.survivalNote)", nil) == .survivedKill
+        )
+        #expect(doubt(.timedOut, "late; \(UnconfirmedEnd.handlerNote)", nil) == .handlerSilent)
+    }
+}
