@@ -112,7 +112,12 @@ class Site:
         offset = datetime.fromisoformat(self.now).timestamp() - time.time()
         clock = self.folder / "old-clock.so"
         subprocess.run(["clang", "-shared", "-fPIC", Path(__file__).with_name("old-clock.c"), "-o", clock], check=True)
-        self.environment = {"PATH": os.environ["PATH"], "LD_PRELOAD": str(clock), "OLD_CLOCK_OFFSET": f"{offset:.0f}"}
+        self.environment = {
+            "PATH": os.environ["PATH"],
+            "HOME": str(self.folder),
+            "LD_PRELOAD": str(clock),
+            "OLD_CLOCK_OFFSET": f"{offset:.0f}",
+        }
         return self
 
     def __exit__(self, kind: type[BaseException] | None, *_: object) -> None:
