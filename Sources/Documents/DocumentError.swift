@@ -85,8 +85,8 @@ package struct DocumentError: Error, Equatable, Sendable {
             "tags are not read, and this is \(quoted(tag)); put the value in quotes to make it text"
         case .tab: "a tab stands where YAML wants spaces; indent with spaces only"
         case .reservedStart(let value):
-            "a value cannot start with \(value.prefix(1)) unless it is in quotes; write"
-                + " \"\(value.prefix(40))\""
+            "a value cannot start with \(Self.start(of: value, scalars: 1)) unless it is in quotes;"
+                + " write \"\(Self.start(of: value, scalars: 40))\""
         case .notFinite(let number):
             "\(quoted(number)) is no number that can be stored; write a finite one, or put it in"
                 + " quotes"
@@ -97,9 +97,11 @@ package struct DocumentError: Error, Equatable, Sendable {
 
     /// `text` in backquotes, cut after 40 characters: it comes from whoever wrote the document.
     private func quoted(_ text: String) -> String {
-        let clean = String(String.UnicodeScalarView(text.unicodeScalars.prefix(40)))
-            .showingTheInvisible
-        return "`\(clean)\(text.unicodeScalars.count > 40 ? "…" : "")`"
+        "`\(Self.start(of: text, scalars: 40))\(text.unicodeScalars.count > 40 ? "…" : "")`"
+    }
+
+    private static func start(of text: String, scalars count: Int) -> String {
+        String(text.unicodeScalars.prefix(count)).showingTheInvisible
     }
 
     private static func codePoint(_ code: UInt32) -> String {

@@ -64,6 +64,8 @@ struct JSONWriter {
     /// The shortest digits that are read as the same number; JSON has no words for the others.
     private mutating func write(_ number: Double) {
         guard number.isFinite else { return write("null") }
+        // `-0` would be read as the whole number 0, and be written otherwise the next time.
+        guard number != 0 else { return write("0") }
         let text = number.description
         write(text.hasSuffix(".0") ? String(text.dropLast(2)) : text)
     }

@@ -29,7 +29,7 @@ struct YAMLAdvice {
             )
         }
         let rest = line(fault.line).unicodeScalars.dropFirst(fault.column - 1)
-        let value = String(String.UnicodeScalarView(rest))
+        let value = String(rest.prefix { $0 != "\r" })
         switch (rest.first, fault.words) {
         case ("\t", _): return .tab
         case (_?, "found character that cannot start any token"),

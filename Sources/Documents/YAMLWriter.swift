@@ -3,6 +3,9 @@
 internal import Vocabulary
 
 struct YAMLWriter {
+    /// Beyond 1,024 characters a key needs a `?` before it (YAML 1.2.2, section 7.4.2).
+    private static let longestPlainKey = 1_000
+
     private let keyOrder: [String: Int]
     private var text = ""
 
@@ -42,7 +45,9 @@ struct YAMLWriter {
         let sorted = fields.sorted { rank($0.key) < rank($1.key) }
         for (index, (key, value)) in sorted.enumerated() {
             if index > 0 { text += spaces(indent) }
-            text += quotedIfNeeded(key) + ":"
+            let written = quotedIfNeeded(key)
+            let isLong = written.utf8.count > Self.longestPlainKey
+            text += isLong ? "? \(written)\n\(spaces(indent)):" : "\(written):"
             switch value {
             case .array(let items) where !items.isEmpty:
                 text += "\n" + spaces(indent + 2)

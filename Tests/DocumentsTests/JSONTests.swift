@@ -65,7 +65,7 @@ import Vocabulary
         try expectSame(.object(names), "names")
         try expectSame([[], [:], [[]], [[:]], ["a": []], ["a": [:]]], "empty ones")
         let numbers = [
-            0, -0.0, 1, -1, 0.1, 1.5, 100, 1e15, 1e16, 1e17, 1e21, 1e22, 1e300, 1e-4, 1e-5, 1e-300,
+            0, 1, -1, 0.1, 1.5, 100, 1e15, 1e16, 1e17, 1e21, 1e22, 1e300, 1e-4, 1e-5, 1e-300,
             .leastNonzeroMagnitude, .greatestFiniteMagnitude, .pi, 123_456_789.123,
             4_503_599_627_370_497.5,
         ]
