@@ -72,8 +72,10 @@ enum KubernetesCronJob {
         it.leave([container + "imagePullPolicy", pod + "imagePullSecrets"], "no image is pulled")
         it.take(container + "workingDir", as: "shell.directory")
         it.leave([container + "resources"], "write shell.limits")
-        let (environment, missing) = readVariables(&it)
-        readCommand(&it, environment)
+        var expansion = KubernetesExpansion()
+        let (environment, missing) = readVariables(&it, &expansion)
+        readCommand(&it, environment, &expansion)
+        if let reason = expansion.refusal { it.refuse(container + "env", reason) }
         let command = ["command", "args"].map { container + $0 }
         it.refuse(command + [container + "workingDir"], naming: missing)
         let unset = Set(command.flatMap(it.texts).flatMap { VariableUses(in: $0).inherited })
@@ -87,7 +89,8 @@ enum KubernetesCronJob {
 
     /// Takes the variables that have a value; of two with one name the later counts.
     private static func readVariables(
-        _ it: inout Translation
+        _ it: inout Translation,
+        _ expansion: inout KubernetesExpansion
     ) -> (environment: [String: String], missing: MissingVariables) {
         it.leave([container + "envFrom"], "put these into secrets or shell.environment")
         var missing = MissingVariables()
@@ -107,7 +110,7 @@ enum KubernetesCronJob {
                 missing.kept.remove(name)
                 continue
             }
-            let text = expanded(entry["value"], by: environment)
+            let text = expansion.text(of: entry["value"], by: environment)
             it.credit(path, to: "shell.environment")
             // Kubernetes has filled in what stands before it.
             if let reason = missing.refusal(of: [text]) { it.refuse(path, reason) }
@@ -125,11 +128,11 @@ enum KubernetesCronJob {
         return (environment, missing)
     }
 
-    private static func expanded(_ value: Value?, by environment: [String: String]) -> String {
-        environment.reduce(value?.scalar ?? "") { $0.replacing("$(\($1.key))", with: $1.value) }
-    }
-
-    private static func readCommand(_ it: inout Translation, _ environment: [String: String]) {
+    private static func readCommand(
+        _ it: inout Translation,
+        _ environment: [String: String],
+        _ expansion: inout KubernetesExpansion
+    ) {
         guard it[container + "command"] != nil else {
             return it.refuse(container + "command", "only the image knows what runs; write it here")
         }
@@ -142,7 +145,7 @@ enum KubernetesCronJob {
             try CommandWords.argv(
                 prelude
                     + ((command.array ?? [command]) + arguments).map {
-                        expanded($0, by: environment)
+                        expansion.text(of: $0, by: environment)
                     }
             )
         }

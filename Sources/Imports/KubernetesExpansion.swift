@@ -1,0 +1,41 @@
+// References to variables in a container's command and environment.
+
+internal import Vocabulary
+
+/// Fills in `$(NAME)` for one container, in one pass: what is filled in is not read again.
+///
+/// A reference to nothing stays as it is, and `$$` is one dollar.
+///
+/// - SeeAlso: Kubernetes API reference, core/v1 Container, `args` and `env`.
+struct KubernetesExpansion {
+    /// For all references together: values that double each other would fill any memory.
+    private static let byteLimit = 1 << 20
+    private static let dollar = UInt8(ascii: "$")
+
+    private var filledBytes = 0
+
+    /// Why the texts so far must not be used, or `nil`.
+    var refusal: String? {
+        guard filledBytes > Self.byteLimit else { return nil }
+        return "its variables come to more than \(Self.byteLimit) bytes; put them into a file"
+    }
+
+    mutating func text(of value: Value?, by environment: [String: String]) -> String {
+        var rest = Array((value?.scalar ?? "").utf8)[...]
+        let lastClosing = rest.lastIndex(of: UInt8(ascii: ")")) ?? 0
+        var filled: [UInt8] = []
+        while refusal == nil, let byte = rest.popFirst() {
+            if byte == Self.dollar, rest.first == UInt8(ascii: "("), rest.startIndex < lastClosing {
+                let name = rest.dropFirst().prefix { $0 != UInt8(ascii: ")") }
+                let known = environment[String(decoding: name, as: UTF8.self)]
+                filledBytes += known?.utf8.count ?? 0
+                filled += known.map { Array($0.utf8) } ?? [byte] + rest[...name.endIndex]
+                rest = rest[name.endIndex...].dropFirst()
+            } else {
+                filled.append(byte)
+                if byte == Self.dollar, rest.first == Self.dollar { rest.removeFirst() }
+            }
+        }
+        return String(decoding: filled, as: UTF8.self)
+    }
+}
