@@ -187,17 +187,18 @@ struct CrontabReader {
     private static func resolvePercent(_ text: Substring) -> (String, String?) {
         var parts = [""]
         var isEscaped = false
-        for character in text {
+        // By scalars: cron does not know that an accent belongs to the sign before it.
+        for character in text.unicodeScalars {
             if character == "%" {
                 if isEscaped {
-                    parts[parts.count - 1].removeLast()
+                    parts[parts.count - 1].unicodeScalars.removeLast()
                     parts[parts.count - 1].append("%")
                 } else {
                     parts.append("")
                 }
                 isEscaped = false
             } else {
-                parts[parts.count - 1].append(character)
+                parts[parts.count - 1].unicodeScalars.append(character)
                 isEscaped = character == "\\" && !isEscaped
             }
         }

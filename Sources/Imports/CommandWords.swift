@@ -3,10 +3,10 @@
 internal import Vocabulary
 
 enum CommandWords {
-    /// The words of `line`, by blanks, quotes and backslashes.
+    /// The words of `line`, by blanks, quotes and backslashes, whatever accent stands on these.
     static func split(_ line: String) throws(Untranslatable) -> [String] {
         var (words, word, quote, isEscaped) = ([String](), String?.none, Character?.none, false)
-        for character in line {
+        for character in line.unicodeScalars.map(Character.init) {
             if exchange(&isEscaped, with: false) {
                 // Within quotes a backslash before anything else is kept.
                 let isKept = quote != nil && !"\\\"'".contains(character)

@@ -120,7 +120,8 @@ struct Untranslatable: Error {
     init(_ reason: String) { self.reason = reason }
 
     init(_ value: Value, write form: String) {
-        let shown = value.scalar.map { String($0.prefix(60)).quoted } ?? value.kindInWords
+        let shown =
+            value.scalar.map { String($0.unicodeScalars.prefix(60)).quoted } ?? value.kindInWords
         reason = "this is \(shown); write \(form)"
     }
 }
@@ -142,7 +143,9 @@ extension Value {
 
     /// A text for a field that is a template, in which nothing is to be filled in.
     package static func verbatim(_ text: String) -> Self {
-        .string(text.replacing("{{", with: "{{open}}"))
+        // By bytes, as templates are read: a brace with an accent on it is another `Character`.
+        let bytes = Array(text.utf8).replacing("{{".utf8, with: "{{open}}".utf8)
+        return .string(String(decoding: bytes, as: UTF8.self))
     }
 
     func setting(_ path: ArraySlice<Substring>, to value: Value) -> Value {

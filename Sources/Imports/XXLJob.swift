@@ -182,14 +182,17 @@ package enum XXLJob {
     private static func app(in row: Value) -> String? { (row["appname"] ?? row["appName"])?.string }
 
     /// The database's columns are the API's fields with underscores.
+    ///
+    /// Of several that come to one field, the shortest counts: the API's own, if it is there.
     private static func camelCased(_ row: Value) -> Value {
-        let members = (row.object ?? [:]).map { name, value in
+        let columns = (row.object ?? [:]).sorted { ($0.key.count, $0.key) < ($1.key.count, $1.key) }
+        let members = columns.map { name, value in
             let words = name.split(separator: "_")
             let rest = words.dropFirst().map { $0.prefix(1).uppercased() + $0.dropFirst() }
             let field = String(words.first ?? "") + rest.joined()
             return (field == "childJobid" ? "childJobId" : field, value)
         }
-        return .object(Dictionary(members) { $1 })
+        return .object(Dictionary(members) { first, _ in first })
     }
 }
 

@@ -253,8 +253,9 @@ extension Value {
     var quoted: String {
         switch self {
         case .string(let text):
-            let start = text.prefix(40).map { $0.isNewline ? " " : String($0) }.joined()
-            return "\"\(start.showingTheInvisible)\(text.count > 40 ? "…" : "")\""
+            let start = String(text.unicodeScalars.prefix(40))
+            let line = start.map { $0.isNewline ? " " : String($0) }.joined()
+            return "\"\(line.showingTheInvisible)\(start == text ? "" : "…")\""
         case .integer(let number): return "\(number)"
         case .number(let number): return "\(number)"
         case .bool(let flag): return "\(flag)"

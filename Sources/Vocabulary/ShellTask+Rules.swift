@@ -15,9 +15,10 @@ extension ShellTask {
     package static func flaw(ofVariable name: String) -> String? {
         let isPlain = name.utf8.allSatisfy { $0 == UInt8(ascii: "_") || isLetterOrDigit($0) }
         guard let first = name.utf8.first, isPlain, !(0x30...0x39).contains(first) else {
-            let shown = String(name.prefix(40)).showingTheInvisible
+            let shown = String(name.unicodeScalars.prefix(40)).showingTheInvisible
+            let dots = name.unicodeScalars.count > 40 ? "…" : ""
             return """
-                "\(shown)\(name.count > 40 ? "…" : "")" cannot name a variable; write letters, \
+                "\(shown)\(dots)" cannot name a variable; write letters, \
                 digits and _, a digit not first
                 """
         }

@@ -5,6 +5,8 @@ extension String {
     package var shellQuoted: String {
         let plain = Set("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789@%+=:,./-_")
         if !isEmpty, allSatisfy({ plain.contains($0) }) { return self }
-        return "'" + replacing("'", with: "'\\''") + "'"
+        // By bytes, as the shell reads: a quote with an accent on it is another `Character`.
+        let bytes = Array(utf8).replacing("'".utf8, with: "'\\''".utf8)
+        return "'" + String(decoding: bytes, as: UTF8.self) + "'"
     }
 }

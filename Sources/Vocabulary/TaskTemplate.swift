@@ -61,8 +61,9 @@ package struct TaskTemplate: Hashable, Sendable {
         } else {
             let known = (Self.names + more).map { "{{\($0)\($0.hasSuffix(".") ? "NAME" : "")}}" }
                 .joined(separator: ", ")
+            let shown = String(name.unicodeScalars.prefix(40))
             throw Flaw(
-                detail: "{{\(name.prefix(40))}} stands for nothing; write one of \(known), "
+                detail: "{{\(shown)}} stands for nothing; write one of \(known), "
                     + "{{secret.NAME}}, or {{open}} for two braces"
             )
         }

@@ -159,7 +159,8 @@ private struct Fields {
 
     func wrong(_ name: String, _ form: String) -> Problem {
         let shown = value[name].map {
-            $0.string.map { "\"\(String($0.prefix(40)).plain)\"" } ?? $0.integer?.description
+            $0.string.map { "\"\(String($0.unicodeScalars.prefix(40)).plain)\"" } ?? $0.integer?
+                .description
                 ?? $0.kindInWords
         }
         return Problem(

@@ -201,20 +201,23 @@ enum SystemdTimer {
 
     /// `$NAME` alone is split into words, `${NAME}` is part of its word, and `$$` is a dollar.
     private static func word(_ text: String) -> String {
-        func isName(_ name: Substring) -> Bool {
+        func isName(_ name: some Collection<Character>) -> Bool {
             !name.isEmpty
                 && name.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "_") }
         }
         if text.hasPrefix("$"), isName(text.dropFirst()) { return text }
-        var (done, literal, rest) = ("", "", text[...])
+        var done = ""
+        var literal = ""
+        var rest = text.unicodeScalars.map(Character.init)[...]
         while let first = rest.first {
-            let name = rest.dropFirst(2).prefix { $0 != "}" }
-            if rest.hasPrefix("${\(name)}"), isName(name) {
+            let name = rest.starts(with: "${") ? String(rest.dropFirst(2).prefix { $0 != "}" }) : ""
+            if isName(name), rest.starts(with: "${\(name)}") {
                 done += (literal.isEmpty ? "" : literal.shellQuoted) + "\"${\(name)}\""
-                (literal, rest) = ("", rest.dropFirst(name.count + 3))
+                literal = ""
+                rest = rest.dropFirst(name.count + 3)
             } else {
                 literal.append(first)
-                rest = rest.dropFirst(rest.hasPrefix("$$") ? 2 : 1)
+                rest = rest.dropFirst(rest.starts(with: "$$") ? 2 : 1)
             }
         }
         return done + (literal.isEmpty && !done.isEmpty ? "" : literal.shellQuoted)
@@ -227,7 +230,9 @@ enum SystemdTimer {
         let known: [Character: Substring] = [
             "%": "%", "n": unit[...], "N": base, "p": prefix, "i": base.dropFirst(prefix.count + 1),
         ]
-        var (result, rest) = ("", text[...])
+        var result = ""
+        // A sign with an accent behind it is still that sign to systemd.
+        var rest = text.unicodeScalars.map(Character.init)[...]
         while let character = rest.popFirst() {
             guard character == "%", let letter = rest.popFirst() else {
                 result.append(character)

@@ -1,0 +1,55 @@
+import CronEval
+import Documents
+import Testing
+import Vocabulary
+
+@testable import Imports
+
+@Suite struct `An import of odd text` {
+    private func job(_ kind: ImportKind, _ text: String) throws -> ImportedJob {
+        let zones = ZoneCatalog { _ in nil }
+        return try #require(
+            try kind.jobs(in: text, named: "a.timer", .init(), zones: zones) { _ in nil }.first
+        )
+    }
+
+    private func job(_ kind: ImportKind, _ value: Value) throws -> ImportedJob {
+        try job(kind, String(decoding: JSON.bytes(value), as: UTF8.self))
+    }
+
+    @Test(arguments: ["\u{600}{{secret.key}}", "{{\u{301}", "{{{job}}}", "{{open}}", "{ {{{{"])
+    func `sends a request's text as it stands`(text: String) throws {
+        let template = try TaskTemplate(try #require(Value.verbatim(text).string))
+        #expect(Array(try template.filled(with: [:]).utf8) == Array(text.utf8))
+    }
+
+    @Test func `divides a command at quotes and blanks that have an accent behind them`() throws {
+        let words = try CommandWords.split("a '\u{301} b' \u{301}c \\\u{301}")
+        #expect(words == ["a", "\u{301} b", "\u{301}c", "\u{301}"])
+    }
+
+    @Test func `fills in systemd's signs that have an accent behind them`() throws {
+        let unit = "[Timer]\nOnCalendar=daily\n[Service]\nExecStart=/a %N\u{301} ${B}\u{301}"
+        let command = try job(.systemd, unit).spec.text(at: "shell.command")
+        #expect(command == "/a 'a\u{301}' \"${B}\"'\u{301}'")
+    }
+
+    @Test func `quotes little of a long value`() {
+        let value = Value.string("a" + String(repeating: "\u{301}", count: 5_000))
+        #expect(Untranslatable(value, write: "a number").reason.utf8.count < 400)
+    }
+
+    @Test func `prefers the field of XXL-JOB's API to columns of the same name`() throws {
+        // Dictionaries differ in their order, so one try could be luck.
+        for id in 1...20 {
+            let row: Value = [
+                "id": .of(id), "jobGroup": 1, "executorHandler": "right",
+                "executor_handler": "wrong", "executor__handler": "wrong",
+                "job_desc": "first", "job__desc": "second",
+            ]
+            let spec = try job(.xxlJob, row).spec
+            #expect(spec.text(at: "executor.handler") == "right")
+            #expect(spec.text("description") == "first")
+        }
+    }
+}

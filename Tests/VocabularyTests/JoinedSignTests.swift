@@ -1,0 +1,17 @@
+import Testing
+import Vocabulary
+
+/// To Swift a sign with an accent behind it is another character; a shell sees the sign.
+@Suite struct `A sign that is joined to its neighbour` {
+    @Test(arguments: [("", "\u{301}"), ("\u{600}", "")])
+    func `cannot end the quotes of a shell's word`(before: String, after: String) {
+        let quoted = "\(before)'\(after); id".shellQuoted
+        #expect(Array(quoted.utf8) == Array("'\(before)'\\''\(after); id'".utf8))
+    }
+
+    @Test func `does not make a refusal long`() throws {
+        let name = "a" + String(repeating: "\u{301}", count: 5_000)
+        let flaw = try #require(throws: TaskTemplate.Flaw.self) { try TaskTemplate("{{\(name)}}") }
+        #expect(flaw.detail.utf8.count < 400)
+    }
+}
