@@ -406,6 +406,17 @@ let package = Package(
             swiftSettings: settings
         ),
         .testTarget(name: "TidyTests", dependencies: [], swiftSettings: settings),
+        // The fuzz targets over their seeds; Fuzzing/run builds them for libFuzzer by itself.
+        .testTarget(
+            name: "FuzzTests",
+            dependencies: [
+                "CronEval", "Crontab", "Documents", "Gossip", "Imports", "Manifests", "Membership",
+                "Messages", "Sealing", "Vocabulary", "Workers",
+            ],
+            path: "Fuzzing",
+            exclude: ["Drivers/LibFuzzer.swift", "Seeds", "run"],
+            swiftSettings: settings
+        ),
         tests(of: "Vocabulary"),
         tests(of: "Workers", on: ["Vocabulary"]),
         tests(of: "RotaWorker"),

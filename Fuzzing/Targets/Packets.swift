@@ -22,10 +22,8 @@ private let started: GossipMachine = {
     return machine
 }()
 
-@_cdecl("LLVMFuzzerTestOneInput")
-package func fuzzPacket(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
-    let bytes = unsafe input(start, count)
-    guard let frames = try? PacketCodec.decode(bytes) else { return 0 }
+func fuzzPackets(_ bytes: [UInt8]) {
+    guard let frames = try? PacketCodec.decode(bytes) else { return }
     let again = PacketCodec.encode(frames)
     check((try? PacketCodec.decode(again)) == frames, "frames are read otherwise the second time")
     var machine = started
@@ -40,5 +38,4 @@ package func fuzzPacket(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
         _ = machine.handle(.wake, at: now.advanced(by: .milliseconds(300)))
     }
     check(machine.gauges.rumours <= machine.gauges.members + 1, "\(machine.gauges)")
-    return 0
 }

@@ -6,10 +6,8 @@ internal import Vocabulary
 @testable internal import Membership
 
 /// What was sealed is opened again; whatever else comes in is refused, and nothing traps.
-@_cdecl("LLVMFuzzerTestOneInput")
-package func fuzzSeals(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
-    let bytes = unsafe input(start, count)
-    guard let choice = bytes.first else { return 0 }
+func fuzzSeals(_ bytes: [UInt8]) {
+    guard let choice = bytes.first else { return }
     let rest = Array(bytes.dropFirst())
     switch choice % 4 {
     case 0: openForeign(rest)
@@ -17,7 +15,6 @@ package func fuzzSeals(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
     case 2: greet(rest)
     case _: readRing(rest)
     }
-    return 0
 }
 
 private let key: SecretKey = {

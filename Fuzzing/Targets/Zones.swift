@@ -7,10 +7,8 @@ private let texts = [
     "30 2 * * *", "*/7 1-3 * * * *", "15 0 1 * +MON", "0 0 L 2 ?", "@at 2030-03-31T02:30",
 ]
 
-@_cdecl("LLVMFuzzerTestOneInput")
-package func fuzzZone(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
-    let bytes = unsafe input(start, count)
-    guard let rules = try? TimeZoneRules(tzif: bytes) else { return 0 }
+func fuzzZones(_ bytes: [UInt8]) {
+    guard let rules = try? TimeZoneRules(tzif: bytes) else { return }
     var instant = Instant(unixMilliseconds: .min)
     for _ in 0..<20 {
         guard let change = rules.firstChange(after: instant) else { break }
@@ -29,5 +27,4 @@ package func fuzzZone(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
         fatalError("\(text) is refused in a zone that was read")
     }
     ScheduleChecks.run(schedule, chance: digest)
-    return 0
 }

@@ -3,9 +3,7 @@
 internal import CronEval
 internal import Vocabulary
 
-@_cdecl("LLVMFuzzerTestOneInput")
-package func fuzzICalendar(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt {
-    let bytes = unsafe input(start, count)
+func fuzzICalendar(_ bytes: [UInt8]) {
     let lines = bytes.count { $0 == 0x0A } + 1
     do throws(ICalendarError) {
         let calendar = try ICalendar(parsing: bytes)
@@ -29,5 +27,4 @@ package func fuzzICalendar(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt
         check((1...lines).contains(error.line), "\(error)")
         check(error.message.utf8.count < 600, "\(error)")
     }
-    return 0
 }

@@ -1,0 +1,94 @@
+// Any bytes as a manifest in YAML: the text, and then every kind of object in it.
+
+internal import CronEval
+internal import Documents
+internal import Manifests
+internal import Vocabulary
+
+func fuzzManifests(_ bytes: [UInt8]) {
+    let documents: [Value]
+    do throws(DocumentError) {
+        documents = try YAML.parse(bytes, texts: .ofManifests)
+    } catch {
+        return DocumentChecks.refusal(error, of: bytes)
+    }
+    for document in documents {
+        // `?` alone is a mapping with a null in it.
+        check(DocumentChecks.count(document) <= 2 * bytes.count, "more values than were written")
+        DocumentChecks.roundTrip(document)
+        for object in document.array ?? [document] {
+            readSpec(object["spec"] ?? object, kind: object.text("kind"))
+        }
+    }
+}
+
+private func readSpec(_ spec: Value, kind: String) {
+    let zones = SystemZones.catalog
+    switch kind {
+    case "calendar": readCalendar(spec)
+    case "channel": readStored(spec) { try ChannelDocument.spec($0, at: "#/spec") }
+    case "policy": readStored(spec) { try PolicyDocument.spec($0, zones: zones, at: "#/spec") }
+    case "pool": readStored(spec) { try PoolDocument.spec($0, at: "#/spec") }
+    case "template": readStored(spec) { try TemplateDocument.spec($0, at: "#/spec") }
+    case "tenant":
+        readStored(spec) {
+            _ = try TenantSpec($0, zones: zones)
+            return $0
+        }
+    default: readJob(spec)
+    }
+}
+
+/// A job that was taken is the same when it is exported and applied, and when nodes read it.
+private func readJob(_ value: Value) {
+    let spec: JobSpec
+    do throws(DocumentFaults) {
+        spec = try JobDocument.decodeSpec(value, zones: SystemZones.catalog)
+    } catch {
+        return checkFaults(error.faults)
+    }
+    let entry = ManifestEntry(name: "job", spec: spec)
+    let export = YAML.text(ManifestDocument.encode(entry), keyOrder: YAML.manifestOrder)
+    let documents = (try? YAML.parse(Array(export.utf8), texts: .ofManifests)) ?? []
+    let applied = Result { try ManifestDocument.decode(documents, zones: SystemZones.catalog) }
+    check((try? applied.get()) == [entry], "the export is another job: \(export) \(applied)")
+
+    let body = JobDocument.encodeBody(Job(spec: spec))
+    guard let stored = try? JobDocument.decodeBody(body) else {
+        return check(false, "nodes cannot read the job: \(export)")
+    }
+    check(JobDocument.encodeBody(stored) == body, "nodes read another job: \(export)")
+    let outline = OutlineForm.bytes(of: body[...], in: "shop").flatMap { try? OutlineForm.read($0) }
+    check(outline == JobOutline(of: stored, in: "shop"), "schedulers read another job: \(export)")
+}
+
+private func readCalendar(_ value: Value) {
+    do throws(DocumentFaults) {
+        let spec = try CalendarDocument.decodeSpec(value)
+        let written = CalendarDocument.encodeSpec(spec)
+        check((try? CalendarDocument.decodeSpec(written)) == spec, "another calendar: \(written)")
+        let body = CalendarDocument.encodeBody(CalendarBody(spec: spec))
+        check((try? CalendarDocument.decodeBody(body))?.spec == spec, "nodes read another calendar")
+    } catch {
+        checkFaults(error.faults)
+    }
+}
+
+/// What `read` answers is stored and exported, so it must be taken again as it is.
+private func readStored(_ value: Value, by read: (Value) throws -> Value) {
+    do {
+        let stored = try read(value)
+        check((try? read(stored)) == stored, "what is stored is not taken again: \(stored)")
+    } catch {
+        let faults = (error as? Problem)?.faults ?? []
+        checkFaults(faults.map { DocumentFault(pointer: $0.pointer, detail: $0.detail) })
+    }
+}
+
+private func checkFaults(_ faults: [DocumentFault]) {
+    check(!faults.isEmpty, "a refusal without a fault")
+    for fault in faults {
+        check(fault.pointer.utf8.starts(with: "#/spec".utf8), "a fault elsewhere: \(fault)")
+        check(!fault.detail.isEmpty, "a fault without words at \(fault.pointer)")
+    }
+}
