@@ -1,6 +1,7 @@
 """A testnet of its own for one trial, and the words that trials are told in."""
 
 import os
+import re
 import socket
 import subprocess
 import sys
@@ -15,6 +16,8 @@ ROOT = Path(__file__).resolve().parents[2]
 # Below the ports that the kernel, the stores' scripts and the Swift tests choose. A cluster also gossips a thousand above its own.
 CLUSTER_PORTS = range(6700, 7400, 20)
 SINGLE_PORTS = range(9100, 9400)
+# What the members of every testnet log.
+ROUTINE = re.compile(r" level=info | event=(http\.unencrypted|user\.first) ")
 reservations: list[socket.socket] = []
 Part = Callable[..., None]
 
@@ -42,7 +45,7 @@ class Cluster:
     def __exit__(self, failure, *_):
         if failure and failure is not SystemExit:
             for log in sorted(self.folder.glob("[mn]*/log")):
-                troubles = [line for line in log.read_text(errors="replace").splitlines() if " level=info " not in line]
+                troubles = [line for line in log.read_text(errors="replace").splitlines() if not ROUTINE.search(line)]
                 for line in troubles[-5:]:
                     print(f"{log.parent.name} has logged: {line}")
         self.testnet("down", "--clean")

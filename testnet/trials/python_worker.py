@@ -23,7 +23,7 @@ def end_of(cluster: Cluster, run: str) -> Any:
 
 
 def wait_for_log(cluster: Cluster, run: str, text: str) -> bool:
-    return bool(eventually(lambda: text in cluster.rota("run", "logs", run)))
+    return bool(eventually(lambda: text in cluster.rota("run", "logs", run), what=f"{text!r} in the run's log"))
 
 
 def handlers(cluster: Cluster) -> None:
@@ -41,8 +41,9 @@ def handlers(cluster: Cluster) -> None:
 def cancellations(cluster: Cluster, worker: subprocess.Popen[bytes]) -> None:
     run = start(cluster, "async-sleep")
     wait_for_log(cluster, run, "waiting")
-    cluster.rota("kill", run, "--wait", "--yes")
-    check("a kill cancels an async handler", end_of(cluster, run)["state"] == "killed" and wait_for_log(cluster, run, "cleaned"))
+    # Not --wait: that would outlast the handler's own sleep, and the run would count as killed all the same.
+    cluster.rota("kill", run, "--yes")
+    check("a kill cancels an async handler", wait_for_log(cluster, run, "cleaned") and end_of(cluster, run)["state"] == "killed")
     run = start(cluster, "sleep")
     wait_for_log(cluster, run, "waiting")
     worker.terminate()
