@@ -37,7 +37,10 @@ enum SourceTree {
     static let root = URL(filePath: #filePath).deletingLastPathComponent()
         .deletingLastPathComponent().deletingLastPathComponent()
 
-    static func files() throws -> [SourceFile] {
+    static func files() throws -> [SourceFile] { try sources.get() }
+
+    /// Read once for all tests.
+    private static let sources = Result {
         try paths().filter {
             ["Sources/", "Tests/", "Benchmarks/"].contains(where: $0.hasPrefix)
                 && $0.hasSuffix(".swift")

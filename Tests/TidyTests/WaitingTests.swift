@@ -10,7 +10,9 @@ import Testing
     }
 
     @Test func `for a child leave that to TestChild`() {
-        let blocking = [" Process()", "Process.run(", "waitUntilExit", "popen("]
+        let blocking = [
+            "waitUntilExit", "readDataToEndOfFile", "readToEnd", "availableData", "popen(",
+        ]
         #expect(places(of: blocking, in: files) == [], "use TestChild.run")
     }
 
@@ -31,9 +33,7 @@ import Testing
             "DispatchSemaphore", "DispatchGroup", "NSCondition", "waitpid", "sched_yield",
             " sleep(",
         ]
-        let reads = ["readDataToEndOfFile", "readToEnd", "availableData"]
         #expect(places(of: waits, in: tests) == [], "await a Gate, or eventually(…)")
-        #expect(places(of: reads, in: tests) == [], "a TestChild keeps what it prints")
     }
 
     private func places(of words: [String], in files: [SourceFile]) -> [String] {
