@@ -12,12 +12,15 @@ import Testing
         let folder = NSTemporaryDirectory() + "rota-children-" + UUID().uuidString
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
         defer { try? FileManager.default.removeItem(atPath: folder) }
-        // None ends before all have started.
+        // None ends before all have started, and each starts when the one before is waited for.
         let count = ProcessInfo.processInfo.activeProcessorCount * 2 + 1
         let words = shell("touch $$; until [ $(ls | wc -l) = \(count) ]; do sleep 0.05; done")
         let codes = try await withThrowingTaskGroup(of: Int32.self) { group in
-            for _ in 0..<count {
+            for number in 1...count {
                 group.addTask { try await TestChild.run(words, directory: folder).code }
+                try await requireEventually {
+                    try FileManager.default.contentsOfDirectory(atPath: folder).count == number
+                }
             }
             return try await group.reduce(into: [Int32]()) { $0.append($1) }
         }

@@ -26,7 +26,10 @@ struct `A node that is updated in the middle of its work` {
         await eventually("all have started") {
             cluster.read("starts").split(separator: "\n").count == count
         }
-        #expect(cluster.read("n1.log").contains("0.1.0"), "n1 is not of the older release")
+        let older = try #require(TestCluster.otherBuild).appending(path: "rota-node").path
+        let named = try await TestChild.output(of: [older, "--version"])
+        let version = try #require(named.split(separator: " ").last)
+        #expect(cluster.read("n1.log").contains(version), "n1 is not of the older release")
         let runner = try #require(cluster.runner(of: "n1"))
         await cluster.crash("n1")
         cluster.update("n1")
