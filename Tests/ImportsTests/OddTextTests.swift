@@ -34,6 +34,13 @@ import Vocabulary
         #expect(command == "/a 'a\u{301}' \"${B}\"'\u{301}'")
     }
 
+    @Test func `gives no time zone to a timer that has two`() throws {
+        let timer = "[Timer]\nOnCalendar=1:00 Asia/Tokyo\nOnCalendar=2:00 Europe/Berlin\n"
+        let refused = try job(.systemd, timer + "[Service]\nExecStart=/a")
+        #expect(refused.refusal == "Timer.OnCalendar: a job has one time zone")
+        #expect(refused.spec["time_zone"] == nil)
+    }
+
     @Test func `quotes little of a long value`() {
         let value = Value.string("a" + String(repeating: "\u{301}", count: 5_000))
         #expect(Untranslatable(value, write: "a number").reason.utf8.count < 400)

@@ -92,7 +92,7 @@ enum SystemdTimer {
         } else if it.job.refusal == nil {
             it.refuse("Timer.OnCalendar", "this is missing; a fleet has no boot to count from")
         }
-        if case let zone?? = zones.first { it.set("time_zone", .string(zone)) }
+        if zones.count == 1, case let zone?? = zones.first { it.set("time_zone", .string(zone)) }
         it.leave(
             ["Timer.OnBootSec", "Timer.OnStartupSec", "Timer.OnActiveSec"],
             "a fleet has no boot to count from"
