@@ -223,9 +223,8 @@ package protocol LeaseStore: Sendable {
         author: String,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> [BackfillVerdict]
-    /// Triggers that may be claimed now, oldest first: due by the store's clock, and not waiting
-    /// for another run of their job.
-    func dueTriggers(limit: Int) async throws(StoreError) -> [Trigger]
+    /// At most `limit` triggers that may be claimed now, and when the next one comes due.
+    func triggerOutlook(limit: Int) async throws(StoreError) -> TriggerOutlook
     /// Every trigger of `job` that nobody has claimed, oldest instant first, due or not.
     func waitingTriggers(of job: UID) async throws(StoreError) -> [Trigger]
     /// Triggers that nobody has claimed, those that may start soonest first.
@@ -240,8 +239,6 @@ package protocol LeaseStore: Sendable {
         of job: UID,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger?
-    /// When the next trigger that is not due yet will be, on the store's clock.
-    func nextTrigger() async throws(StoreError) -> Instant?
 
     // MARK: Kills and records
 

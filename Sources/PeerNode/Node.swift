@@ -144,7 +144,7 @@ extension NodeParts {
             log: log
         ) { news in
             switch news {
-            case .triggers(let triggers): await parts.dispatcher.triggers(triggers)
+            case .triggers: parts.triggerWatch.refresh()
             case .kills: await parts.sessions.hurry()
             case .stale(let isStale): await parts.noteStale(isStale)
             }
@@ -157,12 +157,12 @@ extension NodeParts {
     /// trust the runner ends every run. So what has to be asked of the store is an errand.
     func carryNews() async {
         await withDiscardingTaskGroup { group in
-            group.addTask { await triggerErrand.run { await fetchTriggers() } }
+            group.addTask { await loop.run { await watchTriggers() } }
             group.addTask { await noteErrand.run { await noteSession($0) } }
             group.addTask { await listErrand.run { _ = await tailer.catchUp() } }
             // Most of those who listen live on the loop.
             await loop.run { for await item in newsQueue { await carry(item) } }
-            triggerErrand.end()
+            triggerWatch.end()
             noteErrand.end()
             listErrand.end()
         }
@@ -212,7 +212,7 @@ extension NodeParts {
         case .place(let lastNodes): await gossip.send(.ran(lastNodes), to: nil)
         case .finish(let item): await completions.add(item)
         case .triggered:
-            triggerErrand.wish(())
+            triggerWatch.refresh()
             await gossip.send(.triggers, to: nil)
         case .refresh: listErrand.wish(())
         // It does not wait its turn among the news.
@@ -235,17 +235,12 @@ extension NodeParts {
                 by: name
             )
         case .signal(.ran(let lastNodes), from: _): await dispatcher.ran(lastNodes)
-        case .signal(.triggers, from: _): triggerErrand.wish(())
+        case .signal(.triggers, from: _): triggerWatch.refresh()
         }
     }
 
-    private func fetchTriggers() async {
-        do throws(StoreError) {
-            let triggers = try await store.dueTriggers(limit: StoreWatch.triggerLimit)
-            await dispatcher.triggers(triggers)
-        } catch {
-            log.debug("triggers.unavailable", ["error": "\(error)"])
-        }
+    private func watchTriggers() async {
+        await triggerWatch.run(asking: store, on: loop, log: log) { await dispatcher.triggers($0) }
     }
 
     private func carry(_ news: SessionKeeper.News) async {

@@ -42,7 +42,7 @@ struct NodeParts: Sendable {
     let health = NodeHealth()
     let mailings = Mailings()
     let noted = SavedSession()
-    let triggerErrand = Errand<Void>()
+    let triggerWatch = TriggerWatch()
     let noteErrand = Errand<SessionID>()
     let listErrand = Errand<Void>()
 

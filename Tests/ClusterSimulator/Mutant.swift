@@ -58,4 +58,6 @@ package enum Mutant: String, CaseIterable, Sendable {
     case partCountedTwice = "part-counted-twice"
     /// A node looks whether a pool has room, and claims afterwards.
     case poolCheckedBefore = "pool-checked-before"
+    /// What is due and what comes next are two questions, each by its own reading of the clock.
+    case triggersByTwoClocks = "triggers-by-two-clocks"
 }

@@ -42,6 +42,7 @@ package enum MutationGate {
         case .noTakeover: [.crash]
         case .followUpApart, .partCountedTwice: [.flows]
         case .poolCheckedBefore: [.flows, .slowStore]
+        case .triggersByTwoClocks: [.quickRetries]
         }
     }
 
@@ -50,7 +51,7 @@ package enum MutationGate {
         for seed in 1...(limit ?? bound(of: mutant)) {
             let drawn = Scenario(seed: seed).troubles
             let troubles = Trouble.allCases.filter {
-                drawn.contains($0) && ![.blackout, .flows].contains($0)
+                drawn.contains($0) && ![.blackout, .flows, .quickRetries].contains($0)
                     || needed(for: mutant).contains($0)
             }
             let outcome = Scenario(seed: seed, troubles: troubles, mutant: mutant, hours: 1).run()

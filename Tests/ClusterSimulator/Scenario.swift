@@ -50,12 +50,13 @@ package struct Scenario: Sendable {
         func draw(_ range: ClosedRange<Int>) -> Int { .random(in: range, using: &chance) }
         var setup = Setup()
         // One that came later is drawn by itself: the others' seeds keep what they were known for.
-        let isLate = { (trouble: Trouble) in trouble == .masterClock || trouble == .flows }
+        let isLate = { [Trouble.masterClock, .flows, .quickRetries].contains($0) }
         var drawn = Trouble.allCases.filter { trouble in
             !isLate(trouble) && draw(0...(trouble == .blackout ? 29 : 3)) == 0
         }
         if SeededGenerator.mixed(seed ^ 0x3A57_E4C1) % 4 == 0 { drawn.append(.masterClock) }
         if SeededGenerator.mixed(seed ^ 0xF10E) % 3 == 0 { drawn.append(.flows) }
+        if SeededGenerator.mixed(seed ^ 0x9E7A) % 4 == 0 { drawn.append(.quickRetries) }
         setup.troubles = troubles ?? drawn
         setup.epoch = Self.beginnings[draw(0...Self.beginnings.count - 1)]
             .advanced(by: .seconds(draw(-3 * 3_600...0)))

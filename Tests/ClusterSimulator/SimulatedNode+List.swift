@@ -177,27 +177,35 @@ extension SimulatedNode {
                 if disk.position != pulse.head { catchUp() }
             }
         }
-        if pulse.triggers != lastPulse?.triggers { fetchTriggers() }
+        if pulse.triggers != lastPulse?.triggers { watchTriggers(.changed) }
         if let lastPulse, pulse.kills != lastPulse.kills { handle(.hurry) }
         lastPulse = pulse
     }
 
-    private func fetchTriggers() {
-        ask(.triggers) { [unowned self] reply in
-            guard case .triggers(let triggers, let next) = reply else {
-                return world.after(200, on: self, "triggers") { [unowned self] in
-                    fetchTriggers()
+    /// What `TriggerWatch` does around the same machine.
+    private func watchTriggers(_ event: TriggerMachine.Event) {
+        for action in triggerWatch.handle(event, at: monotonic) {
+            switch action {
+            case .ask:
+                ask(.triggers) { [unowned self] reply in
+                    guard case .triggers(let outlook) = reply else { return watchTriggers(.failed) }
+                    watchTriggers(.answered(outlook))
                 }
+            case .list(let triggers):
+                world.triggerWaits.heard(of: triggers)
+                hear(.triggers(triggers))
+            case .wake(let alarm): wakeTriggerWatch(at: alarm)
             }
-            hear(.triggers(triggers))
-            nextTrigger = next
-            guard let next else { return }
-            let time = world.time(of: TriggerAlarm.time(of: next, at: wall))
-            let due = clock.time(ofWall: time, from: world.now)
-            // The product asks at least once a second, whatever its clock says.
-            let delay = max(1, min(due - world.now, 30_000))
-            world.after(delay, on: self, "trigger") { [unowned self] in
-                if nextTrigger == next { fetchTriggers() }
+        }
+    }
+
+    /// The node's clock may change its rate meanwhile; a real timer never rings early.
+    private func wakeTriggerWatch(at alarm: MonotonicInstant) {
+        world.after(max(1, delay(until: alarm)), on: self, "trigger") { [unowned self] in
+            if monotonic < alarm {
+                wakeTriggerWatch(at: alarm)
+            } else {
+                watchTriggers(.deadlineReached)
             }
         }
     }

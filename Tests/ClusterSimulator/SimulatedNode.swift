@@ -72,7 +72,7 @@ final class SimulatedNode {
     var startedAnyway: RunOrder?
     var wakeAt: Int64?
     var lastPulse: StorePulse?
-    var nextTrigger: Instant?
+    var triggerWatch = TriggerMachine()
     var isCatchingUp = false
     var isAskedAgain = false
     /// What an unknown claim's wire id is, where a mistake changes it.
@@ -174,7 +174,9 @@ final class SimulatedNode {
             seed: world.chance.next()
         )
         (known, startedAnyway, runs, claims, wireIDs) = ([:], nil, [:], [:], [:])
-        (wakeAt, lastPulse, nextTrigger) = (nil, nil, nil)
+        wakeAt = nil
+        lastPulse = nil
+        triggerWatch = TriggerMachine()
         (isCatchingUp, isAskedAgain, isLeaving) = (false, false, false)
         (finished, earlyKills, completions) = ([], [:], [])
         (isFlushing, flushFailures, inbox, members) = (false, 0, [], [])

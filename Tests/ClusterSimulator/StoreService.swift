@@ -63,7 +63,7 @@ enum StoreReply {
     case outcomes([ClaimOutcome])
     case cursors([UID: Instant])
     case finished([FinishOutcome])
-    case triggers([Trigger], next: Instant?)
+    case triggers(TriggerOutlook)
     case pulse(StorePulse)
     case changes([ChangeBatch])
     case snapshot([ObjectRecord], Position)
@@ -189,7 +189,10 @@ extension World {
         }
         let before = call.request.isWriting ? store.model.pulse : nil
         let reply = serve(call.request, from: call.sender)
-        if let before, store.model.pulse != before { pulse() }
+        if let before, store.model.pulse != before {
+            pulse()
+            followNewTriggers()
+        }
         guard !isTooLate, !happens(store.unknownAfter) else {
             return fail(call, .unknown("answer lost"), soon: true)
         }

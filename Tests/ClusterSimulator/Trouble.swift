@@ -62,6 +62,8 @@ package enum Trouble: String, CaseIterable, Sendable {
     case masterClock = "master-clock"
     /// A chain with parts, a broadcast and a pool runs beside the other jobs.
     case flows
+    /// Next attempts are due within milliseconds, while nodes are still asking for them.
+    case quickRetries = "quick-retries"
 }
 
 /// Where a process may stop or die, exactly.

@@ -33,6 +33,7 @@ extension World {
         spec.storeLoss = pick([.hold, .hold, .hold, .skip])
         spec.retries.limit = pick([0, 0, 1, 3])
         spec.retries.backoff = pick([.seconds(1), .seconds(20)])
+        if setup.has(.quickRetries) { spec.retries.backoff = .milliseconds(skewed(1...250)) }
         spec.startDeadline = pick([.seconds(10), .seconds(60), .seconds(60), .seconds(600)])
         spec.catchUpWindow = pick([.seconds(600), .seconds(86_400), .seconds(86_400)])
         spec.killGrace = pick([.seconds(1), .seconds(5), .seconds(10)])

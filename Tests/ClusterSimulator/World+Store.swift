@@ -1,6 +1,7 @@
 // What the store does with a call that has arrived, by the real model or by a mistake.
 
 internal import LockLease
+internal import PeerNode
 internal import Vocabulary
 
 extension World {
@@ -30,11 +31,7 @@ extension World {
             case .finish(let session, let completions):
                 defer { spoilFlows(after: completions) }
                 return .finished(finish(session, completions))
-            case .triggers:
-                return .triggers(
-                    store.model.dueTriggers(limit: 1_000, at: clock),
-                    next: store.model.nextTrigger(at: clock)
-                )
+            case .triggers: return .triggers(triggerOutlook())
             case .head: return .pulse(store.model.pulse)
             case .changes(let revision):
                 return .changes(try store.model.changes(after: revision, limit: 1_000))
@@ -84,6 +81,15 @@ extension World {
             return .identity(identity)
         case _: return .done
         }
+    }
+
+    private func triggerOutlook() -> TriggerOutlook {
+        var outlook = store.model.triggerOutlook(limit: TriggerMachine.limit, at: storeClock)
+        if mutant == .triggersByTwoClocks {
+            let later = storeClock.advanced(by: .milliseconds(2 * draw(store.latency)))
+            outlook.next = store.model.triggerOutlook(limit: 0, at: later).next
+        }
+        return outlook
     }
 
     private func open(_ node: NodeIdentity, _ term: Duration) throws(StoreError) -> SessionID {

@@ -122,7 +122,7 @@ extension FakeStore {
         author: String,
         posting writes: [LedgerWrite]
     ) throws(StoreError) -> [BackfillVerdict] { throw nothing }
-    package func dueTriggers(limit: Int) throws(StoreError) -> [Trigger] { throw nothing }
+    package func triggerOutlook(limit: Int) throws(StoreError) -> TriggerOutlook { throw nothing }
     package func waitingTriggers(of _: UID) throws(StoreError) -> [Trigger] { throw nothing }
     package func waitingTriggers(in _: String?, limit _: Int) throws(StoreError) -> [Trigger] {
         throw nothing
@@ -145,7 +145,6 @@ extension FakeStore {
         throw nothing
     }
     package func post(_ writes: [LedgerWrite]) throws(StoreError) { throw nothing }
-    package func nextTrigger() throws(StoreError) -> Instant? { throw nothing }
     package func eventHead() throws(StoreError) -> EventPosition { throw nothing }
     package func events(
         after position: EventPosition,

@@ -378,8 +378,7 @@ private struct Pair {
             filter.limit = 10_000
             parts.append("\(try await store.runs(filter))")
             parts.append("\(try await store.lastFailures(in: "default"))")
-            parts.append("\(try await store.dueTriggers(limit: 1_000))")
-            parts.append("\(String(describing: try await store.nextTrigger()))")
+            parts.append("\(try await store.triggerOutlook(limit: 1_000))")
             parts.append("\(try await store.pulse())")
             let head = list.position.revision
             let floor = Revision(epoch: head.epoch, sequence: max(10, head.sequence) - 10)

@@ -144,10 +144,10 @@ private final class SlowStore: PartialStore {
     /// How often it was asked for triggers.
     var asked: Int { count.withLock { $0 } }
 
-    func dueTriggers(limit: Int) async -> [Trigger] {
+    func triggerOutlook(limit: Int) async -> TriggerOutlook {
         count.withLock { $0 += 1 }
         await gate.opened()
-        return []
+        return TriggerOutlook(due: [], next: nil, clock: .epoch)
     }
 
     func identify() async throws(StoreError) -> StoreIdentity {

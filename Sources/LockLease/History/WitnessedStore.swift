@@ -280,9 +280,9 @@ extension WitnessedStore {
         }
     }
 
-    package func dueTriggers(limit: Int) async throws(StoreError) -> [Trigger] {
+    package func triggerOutlook(limit: Int) async throws(StoreError) -> TriggerOutlook {
         try await reading { store async throws(StoreError) in
-            try await store.dueTriggers(limit: limit)
+            try await store.triggerOutlook(limit: limit)
         }
     }
 
@@ -317,12 +317,6 @@ extension WitnessedStore {
     ) async throws(StoreError) -> Trigger? {
         try await writing { store async throws(StoreError) in
             try await store.cancel(trigger, of: job, posting: writes)
-        }
-    }
-
-    package func nextTrigger() async throws(StoreError) -> Instant? {
-        try await reading { store async throws(StoreError) in
-            try await store.nextTrigger()
         }
     }
 

@@ -77,7 +77,12 @@ extension PostgresLeaseStore {
         }
     }
 
-    package func dueTriggers(limit: Int) throws(StoreError) -> [Trigger] {
+    /// The store's clock as it was when the transaction began, and so the same in every statement.
+    private static let fixedClock = """
+        coalesce($1, floor(extract(epoch FROM transaction_timestamp()) * 1000)::int8)
+        """
+
+    package func triggerOutlook(limit: Int) throws(StoreError) -> TriggerOutlook {
         // Per job no more than it has room for: a long queue of one must not hide the others.
         let sql = """
             SELECT \(PendingTrigger.postgresColumns.names("due.")) FROM (
@@ -86,12 +91,23 @@ extension PostgresLeaseStore {
                     ORDER BY not_before, pending.id) AS place,
                 CASE WHEN overlap='allow' THEN overlap_limit ELSE 1 END - open AS room
                 FROM pending JOIN cursor ON cursor.uid=pending.uid
-                WHERE not_before<=\(SliceQuery.clock(1))
+                WHERE not_before<=\(Self.fixedClock)
                     AND (enabled OR cause IN ('manual', 'part'))) AS due
             WHERE room IS NULL OR place<=room OR cause='part' ORDER BY not_before, id LIMIT $2
             """
-        return try link.read(sql, [clock, .integer(bounded(limit))])
-            .all("a trigger") { PendingTrigger(&$0)?.trigger }
+        let times = """
+            SELECT \(Self.fixedClock), min(not_before) FROM pending
+            WHERE not_before>\(Self.fixedClock)
+            """
+        let now = clock
+        let answers = try link.read([
+            Step(sql, [now, .integer(bounded(limit))]), Step(times, [now]),
+        ])
+        return TriggerOutlook(
+            due: try answers[0].all("a trigger") { PendingTrigger(&$0)?.trigger },
+            next: answers[1].first?.integer(1).map(Instant.init(unixMilliseconds:)),
+            clock: Instant(unixMilliseconds: answers[1].first?.integer(0) ?? 0)
+        )
     }
 
     package func waitingTriggers(of job: UID) throws(StoreError) -> [Trigger] {
@@ -142,11 +158,6 @@ extension PostgresLeaseStore {
                 return slice
             }
         }
-    }
-
-    package func nextTrigger() throws(StoreError) -> Instant? {
-        let sql = "SELECT min(not_before) FROM pending WHERE not_before>\(SliceQuery.clock(1))"
-        return try link.read(sql, [clock]).first?.integer(0).map(Instant.init(unixMilliseconds:))
     }
 
     package func kill(

@@ -175,8 +175,8 @@ package actor InMemoryLeaseStore: LeaseStore {
         }
     }
 
-    package func dueTriggers(limit: Int) -> [Trigger] {
-        model.dueTriggers(limit: limit, at: clock())
+    package func triggerOutlook(limit: Int) -> TriggerOutlook {
+        model.triggerOutlook(limit: limit, at: clock())
     }
 
     package func waitingTriggers(of job: UID) -> [Trigger] {
@@ -204,8 +204,6 @@ package actor InMemoryLeaseStore: LeaseStore {
             model.cancel(trigger, of: job, at: clock())
         }
     }
-
-    package func nextTrigger() -> Instant? { model.nextTrigger(at: clock()) }
 
     package func kill(
         _ order: KillOrder,

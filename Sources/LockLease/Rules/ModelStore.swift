@@ -148,11 +148,9 @@ package struct ModelStore: Sendable {
         try model.trigger(job, id: id, author: author, at: now)
     }
 
-    package func dueTriggers(limit: Int, at now: Instant) -> [Trigger] {
-        model.dueTriggers(limit: limit, at: now)
+    package func triggerOutlook(limit: Int, at now: Instant) -> TriggerOutlook {
+        model.triggerOutlook(limit: limit, at: now)
     }
-
-    package func nextTrigger(at now: Instant) -> Instant? { model.nextTrigger(at: now) }
 
     package mutating func kill(_ order: KillOrder) -> RunRecord? { model.kill(order) }
 

@@ -294,10 +294,6 @@ extension StoreModel {
         return trigger
     }
 
-    func nextTrigger(at now: Instant) -> Instant? {
-        pending.values.map(\.trigger.notBefore).filter { $0 > now }.min()
-    }
-
     mutating func kill(_ order: KillOrder) -> RunRecord? {
         guard let run = runs[order.run] else { return nil }
         let key = run.record.key

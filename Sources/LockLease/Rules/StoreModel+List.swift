@@ -60,7 +60,10 @@ extension StoreModel {
         let after = JobCursor.after(edit, record, before: before, fenceFloor: counters.fenceFloor)
         guard let after
         else { preconditionFailure("job \(edit.key) is in the list and has no cursor") }
-        let moved = hasPending(after.uid)
+        // Its runs may have kept others waiting for the pool that it leaves.
+        let pool = before?.gate.flow?.pool
+        let leavesPool = pool != nil && pool != after.gate.flow?.pool
+        let moved = leavesPool || hasPending(after.uid)
         if after.isDeleted { pending = pending.filter { $1.trigger.key.job != after.uid } }
         jobs[after.uid, default: Job(cursor: after)].cursor = after
         return moved

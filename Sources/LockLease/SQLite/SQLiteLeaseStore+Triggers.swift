@@ -26,7 +26,7 @@ extension SQLiteLeaseStore {
         }
     }
 
-    package func dueTriggers(limit: Int) throws(StoreError) -> [Trigger] {
+    package func triggerOutlook(limit: Int) throws(StoreError) -> TriggerOutlook {
         // Per job no more than it has room for: a long queue of one must not hide the others.
         let sql = """
             SELECT \(PendingTrigger.columns) FROM (
@@ -40,9 +40,18 @@ extension SQLiteLeaseStore {
             ORDER BY not_before, id LIMIT ?
             """
         let file = try file()
-        let values: [SQLValue] = [.instant(settings.clock()), .integer(bounded(limit))]
+        let now = settings.clock()
+        let values: [SQLValue] = [.instant(now), .integer(bounded(limit))]
         let found = try file.rows(sql, values) { PendingTrigger(row: $0) }
-        return try file.all(found, what: "a trigger").map(\.trigger)
+        let next = try file.first(
+            "SELECT min(not_before) FROM pending WHERE not_before>?",
+            [.instant(now)]
+        ) { $0.optionalInteger(0) }
+        return TriggerOutlook(
+            due: try file.all(found, what: "a trigger").map(\.trigger),
+            next: (next ?? nil).map(Instant.init(unixMilliseconds:)),
+            clock: now
+        )
     }
 
     package func waitingTriggers(of job: UID) throws(StoreError) -> [Trigger] {
@@ -80,14 +89,6 @@ extension SQLiteLeaseStore {
                 model.cancel(trigger, of: job, at: now)
             }
         }
-    }
-
-    package func nextTrigger() throws(StoreError) -> Instant? {
-        let next = try file().first(
-            "SELECT min(not_before) FROM pending WHERE not_before>?",
-            [.instant(settings.clock())]
-        ) { $0.optionalInteger(0) }
-        return (next ?? nil).map(Instant.init(unixMilliseconds:))
     }
 
     package func kill(

@@ -9,7 +9,7 @@ package import Vocabulary
 package struct StoreWatch: Sendable {
     /// What the watch has found.
     package enum News: Sendable {
-        case triggers([Trigger])
+        case triggers
         case kills
         /// The list here has been behind the store's for ``patienceWithList``, or is so no more.
         case stale(Bool)
@@ -35,8 +35,6 @@ package struct StoreWatch: Sendable {
     private static let briskPatience = Duration.milliseconds(50)
     /// How long edits are taken to be coming after one has.
     private static let briskness = Duration.seconds(5)
-    /// How many triggers are asked for at once.
-    static let triggerLimit = 1_000
 
     private let store: any LeaseStore
     private let tailer: StoreTailer
@@ -65,7 +63,6 @@ package struct StoreWatch: Sendable {
     /// Watches until the surrounding task is cancelled.
     package func run() async {
         var last: StorePulse?
-        var nextTrigger: Instant?
         var arrears: Arrears?
         var movedAt: MonotonicInstant?
         var freshness = Freshness(patience: Self.patienceWithList)
@@ -73,19 +70,16 @@ package struct StoreWatch: Sendable {
             do throws(StoreError) {
                 let pulse = try await next(
                     after: last,
-                    nextTrigger,
                     behindSince: arrears?.since,
                     movedAt: movedAt
                 )
+                // Before the list is followed, which may take long.
+                if pulse.triggers != last?.triggers { await tell(.triggers) }
                 if let last, last.head != pulse.head { movedAt = SystemClock.monotonic }
                 arrears = await follow(pulse.head, arrears)
                 let isLevel = await isLevel(with: pulse.head, last: last?.head)
                 if let isStale = freshness.news(isLevel: isLevel, at: SystemClock.monotonic) {
                     await tell(.stale(isStale))
-                }
-                let isDue = nextTrigger.map { $0 <= SystemClock.wall } ?? false
-                if pulse.triggers != last?.triggers || isDue {
-                    nextTrigger = try await tellTriggers()
                 }
                 if pulse.kills != last?.kills { await tell(.kills) }
                 last = pulse
@@ -96,24 +90,9 @@ package struct StoreWatch: Sendable {
         }
     }
 
-    /// Tells what triggers there are now; answers when there may be others although none moves.
-    private func tellTriggers() async throws(StoreError) -> Instant? {
-        let due = try await store.dueTriggers(limit: Self.triggerLimit)
-        await tell(.triggers(due))
-        let next = try await store.nextTrigger()
-        let now = SystemClock.wall
-        let times = [
-            next.map { TriggerAlarm.time(of: $0, at: now) },
-            // More than one answer holds: the rest comes up as these are done with.
-            due.count < Self.triggerLimit ? nil : now.advanced(by: Self.patience),
-        ]
-        return times.compactMap(\.self).min()
-    }
-
-    /// The next pulse: at once at the start, soon while this node is behind or a trigger comes due.
+    /// The next pulse: at once at the start, soon while this node is behind.
     private func next(
         after last: StorePulse?,
-        _ nextTrigger: Instant?,
         behindSince: MonotonicInstant?,
         movedAt: MonotonicInstant?
     ) async throws(StoreError) -> StorePulse {
@@ -126,9 +105,6 @@ package struct StoreWatch: Sendable {
         }
         if let movedAt, movedAt.duration(to: SystemClock.monotonic) < Self.briskness, isTailer() {
             limit = Self.briskPatience
-        }
-        if let nextTrigger {
-            limit = max(.milliseconds(1), min(limit, SystemClock.wall.duration(to: nextTrigger)))
         }
         return try await store.pulse(after: last, within: limit)
     }

@@ -28,15 +28,6 @@ import Vocabulary
         #expect(eligible(doubts) == ["a", "b", "c"])
     }
 
-    @Test func `while its clock is ahead of the store's it asks for triggers now and then`() {
-        let wall = Instant(unixSeconds: 1_000)
-        func wait(_ seconds: Int64) -> Duration {
-            wall.duration(to: TriggerAlarm.time(of: wall.advanced(by: .seconds(seconds)), at: wall))
-        }
-        #expect(wait(3) == .seconds(3))
-        #expect(wait(0) == .milliseconds(200) && wait(-300) == .milliseconds(200))
-    }
-
     @Test func `a list is stale once it has been behind for the patience, until it is level`() {
         var freshness = Freshness(patience: .seconds(2))
         func news(_ isLevel: Bool, _ seconds: Int) -> Bool? {

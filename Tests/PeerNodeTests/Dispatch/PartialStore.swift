@@ -62,7 +62,7 @@ extension PartialStore {
         author: String,
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> [BackfillVerdict] { throw nothing }
-    func dueTriggers(limit: Int) async throws(StoreError) -> [Trigger] { throw nothing }
+    func triggerOutlook(limit: Int) async throws(StoreError) -> TriggerOutlook { throw nothing }
     func waitingTriggers(of _: UID) async throws(StoreError) -> [Trigger] { throw nothing }
     func waitingTriggers(
         in _: String?,
@@ -86,7 +86,6 @@ extension PartialStore {
         throw nothing
     }
     func post(_ writes: [LedgerWrite]) async throws(StoreError) { throw nothing }
-    func nextTrigger() async throws(StoreError) -> Instant? { throw nothing }
     func eventHead() async throws(StoreError) -> EventPosition { throw nothing }
     func events(
         after position: EventPosition,

@@ -133,27 +133,35 @@ extension EtcdLeaseStore {
 
     // MARK: What waits
 
-    package func dueTriggers(limit: Int) async throws(StoreError) -> [Trigger] {
+    package func triggerOutlook(limit: Int) async throws(StoreError) -> TriggerOutlook {
         try await ready()
         let now = gateway.clock
         let limit = bounded(limit)
-        var slice = slice()
-        var revision: Int64 = 0
-        var due: [Trigger] = []
-        guard limit > 0 else { return [] }
         var range = KeyRange.all(under: keys.due, limit: settings.pageSize)
         range.end = keys.due(after: now).bytes
+        let later = KeyRange.all(under: keys.due, from: keys.due(after: now), limit: 1, .keysOnly)
+        let first = try await read([range, later])
+        var outlook = TriggerOutlook(due: [], next: nil, clock: now)
+        if let entry = first.answers[1].entries.first { outlook.next = try dueTime(of: entry) }
+        var slice = slice()
+        var page = first.answers[0]
         while true {
-            let page = try await read([range], at: revision)
-            revision = page.revision
-            let entries = page.answers[0].entries
-            try await load(due: entries, at: revision, into: &slice)
-            due = slice.model.dueTriggers(limit: limit, at: now)
+            try await load(due: page.entries, at: first.revision, into: &slice)
+            outlook.due = slice.model.dueTriggers(limit: limit, at: now)
             // Later pages hold later triggers only, and take no room from these.
-            guard due.count < limit, page.answers[0].hasMore, let last = entries.last else {
-                return due
+            guard outlook.due.count < limit, page.hasMore, let last = page.entries.last else {
+                return outlook
             }
             range.start = EtcdKey(last.key.bytes + [0])
+            page = try await read([range], at: first.revision).answers[0]
+        }
+    }
+
+    private func dueTime(of entry: KeyEntry) throws(StoreError) -> Instant {
+        try reading("the index of triggers") { () throws(UnreadableValue) in
+            let end = entry.key.bytes.lastIndex(of: UInt8(ascii: "/")) ?? 0
+            let time = EtcdKey(Array(entry.key.bytes[..<end]))
+            return Instant(unixMilliseconds: try keys.lastNumber(time))
         }
     }
 
@@ -174,13 +182,14 @@ extension EtcdLeaseStore {
             if slice.rooms[uid] == nil { jobs.insert(uid) }
         }
         let order = jobs.sorted()
-        let rooms = try await read(order.map { .all(under: keys.job($0)) }, at: revision)
-        for (uid, answer) in zip(order, rooms.answers) {
+        let rooms = order.map { KeyRange.all(under: keys.job($0)) }
+        let answers = try await read(rooms + places.map(KeyRange.one), at: revision).answers
+        for (uid, answer) in zip(order, answers) {
             try reading("job \(uid)") { () throws(UnreadableValue) in
                 try slice.add(job: uid, answer)
             }
         }
-        for answer in try await read(places.map(KeyRange.one), at: revision).answers {
+        for answer in answers[rooms.count...] {
             if let entry = answer.entries.first { try add(waiting: entry, in: &slice) }
         }
     }
@@ -243,24 +252,6 @@ extension EtcdLeaseStore {
             rounds += 1
             try await rest(rounds, "cancelling a start of \(job)")
         }
-    }
-
-    package func nextTrigger() async throws(StoreError) -> Instant? {
-        try await ready()
-        let now = gateway.clock
-        let first = keys.due(after: now)
-        var next: Instant?
-        try await pages(under: keys.due, from: first, size: 1, .keysOnly) {
-            entries throws(StoreError) in
-            guard let entry = entries.first else { return false }
-            next = try reading("the index of triggers") { () throws(UnreadableValue) in
-                let end = entry.key.bytes.lastIndex(of: UInt8(ascii: "/")) ?? 0
-                let instant = EtcdKey(Array(entry.key.bytes[..<end]))
-                return Instant(unixMilliseconds: try keys.lastNumber(instant))
-            }
-            return false
-        }
-        return next
     }
 
     // MARK: Pulses

@@ -11,7 +11,7 @@ import Vocabulary
 
 @testable import PeerNode
 
-@Suite(.timeLimit(.minutes(1))) final class StoreWatchTests: Sendable {
+@Suite(.timeLimit(.minutes(1))) final class TriggerWatchTests: Sendable {
     private let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
 
     deinit {
@@ -25,18 +25,27 @@ import Vocabulary
         let store = ManyTriggers(count: 1_001)
         let replica = try Replica(ReplicaSettings(path: folder + "/list.db"))
         let told = Mutex<[TriggerID]>([])
-        let watch = StoreWatch(
+        let log = DaemonLog(name: "test", lowest: .error)
+        let loop = EventLoop(name: "test")
+        defer { loop.stop() }
+        let triggers = TriggerWatch()
+        let pulses = StoreWatch(
             store: store,
             tailer: StoreTailer(store: store, list: replica),
             replica: replica,
             isTailer: { false },
-            log: DaemonLog(name: "test", lowest: .error)
+            log: log
         ) { news in
-            guard case .triggers(let triggers) = news else { return }
-            told.withLock { $0 += triggers.map(\.id) }
-            store.finish(triggers)
+            if case .triggers = news { triggers.refresh() }
         }
-        let watching = Task { await watch.run() }
+        let watching = Task {
+            async let pulsing: Void = pulses.run()
+            await triggers.run(asking: store, on: loop, log: log) { due in
+                told.withLock { $0 += due.map(\.id) }
+                store.finish(due)
+            }
+            await pulsing
+        }
         try await requireEventually { told.withLock { $0.contains(TriggerID(1_001)) } }
         watching.cancel()
         await watching.value
@@ -75,10 +84,9 @@ private final class ManyTriggers: PartialStore {
 
     func pulse() -> StorePulse { StorePulse(head: .start, triggers: 1, kills: 0) }
 
-    func dueTriggers(limit: Int) -> [Trigger] {
+    func triggerOutlook(limit: Int) -> TriggerOutlook {
         count.withLock { $0 += 1 }
-        return waiting.withLock { Array($0.prefix(limit)) }
+        let due = waiting.withLock { Array($0.prefix(limit)) }
+        return TriggerOutlook(due: due, next: nil, clock: .epoch)
     }
-
-    func nextTrigger() -> Instant? { nil }
 }

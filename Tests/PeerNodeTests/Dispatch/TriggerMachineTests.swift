@@ -1,0 +1,80 @@
+// When a node asks for triggers: no trigger is left without somebody who will ask for it.
+
+import LockLease
+import PeerNode
+import Testing
+import Vocabulary
+
+@Suite struct TriggerMachineTests {
+    private var machine = TriggerMachine()
+    /// Far from any node's wall clock, which must not matter.
+    private let clock = Instant(unixSeconds: 1_000)
+    private let trigger = Trigger(
+        id: TriggerID(1),
+        key: RunKey(job: UID("job"), instant: .epoch),
+        name: ObjectKey(tenant: "t", kind: .job, name: "job"),
+        cause: .manual(by: "ann"),
+        notBefore: .epoch
+    )
+
+    private func time(_ milliseconds: Int) -> MonotonicInstant {
+        MonotonicInstant(sinceBoot: .milliseconds(milliseconds))
+    }
+
+    private mutating func handle(
+        _ event: TriggerMachine.Event,
+        at milliseconds: Int
+    ) -> [TriggerMachine.Action] {
+        machine.handle(event, at: time(milliseconds))
+    }
+
+    private func answer(_ due: [Trigger] = [], nextIn delay: Duration? = nil)
+        -> TriggerMachine.Event
+    {
+        .answered(TriggerOutlook(due: due, next: delay.map(clock.advanced), clock: clock))
+    }
+
+    @Test mutating func `asks nothing more while nothing waits`() {
+        #expect(handle(.changed, at: 0) == [.ask])
+        #expect(handle(answer(), at: 5) == [.list([])])
+        #expect(handle(.deadlineReached, at: 60_000) == [])
+    }
+
+    @Test mutating func `asks when the next trigger is due, counted from the question`() {
+        #expect(handle(.changed, at: 100) == [.ask])
+        #expect(handle(answer(nextIn: .seconds(3)), at: 900) == [.list([]), .wake(at: time(3_100))])
+        #expect(handle(.deadlineReached, at: 3_099) == [])
+        #expect(handle(.deadlineReached, at: 3_100) == [.ask])
+    }
+
+    @Test mutating func `asks again for a trigger that came due while the answer was on its way`() {
+        #expect(handle(.changed, at: 0) == [.ask])
+        #expect(
+            handle(answer(nextIn: .milliseconds(2)), at: 50) == [.list([]), .wake(at: time(51))]
+        )
+        #expect(handle(.deadlineReached, at: 51) == [.ask])
+    }
+
+    @Test mutating func `asks once, and after the answer, for what has changed during a question`() {
+        #expect(handle(.changed, at: 0) == [.ask])
+        #expect(handle(.changed, at: 1) == [])
+        #expect(handle(.changed, at: 2) == [])
+        #expect(handle(answer(), at: 5) == [.list([]), .ask])
+        #expect(handle(answer(), at: 9) == [.list([])])
+    }
+
+    @Test mutating func `repeats a question that has failed, although nothing changes`() {
+        #expect(handle(.changed, at: 0) == [.ask])
+        #expect(handle(.failed, at: 5) == [.wake(at: time(205))])
+        #expect(handle(.deadlineReached, at: 205) == [.ask])
+    }
+
+    @Test mutating func `asks every ten seconds while anything waits`() {
+        #expect(handle(.changed, at: 0) == [.ask])
+        #expect(handle(answer(nextIn: .seconds(3_600)), at: 1).last == .wake(at: time(10_000)))
+        #expect(handle(.deadlineReached, at: 10_000) == [.ask])
+        #expect(
+            handle(answer([trigger]), at: 10_001) == [.list([trigger]), .wake(at: time(20_000))]
+        )
+    }
+}
