@@ -2,15 +2,18 @@
 
 internal import Platform
 internal import Vocabulary
+internal import Workers
 
 extension RunKeeper {
     /// Between TERM and KILL, and again until the kernel is given up on.
     private static let orphanGrace = Duration.seconds(2)
     private static let orphanPatience = Duration.seconds(10)
+    static let orphanNote = "the runner was started again; what was left of this run has been ended"
 
     /// Takes over what a previous life left: makes its reports again, ends every process of its
     /// runs, removes their cgroups, reports runs without a report as `lost`, and has the logs that
-    /// are open closed with a note, which may take until after the return.
+    /// are open closed with a note, which may take until after the return. A run in a worker
+    /// is reported only once its handler has been cancelled.
     ///
     /// Call it once, before the first ``start(_:)``. Takes no time if no process is left, 12 s at
     /// most.
@@ -48,14 +51,17 @@ extension RunKeeper {
     private func conclude(_ entry: RunJournal.Entry) {
         // A note without an order was cut short: nothing was started by it.
         guard let order = entry.order else { return journal.forget(entry.run) }
+        let isOfThisBoot = journal.isOfThisBoot(entry)
+        if case .worker(let task) = order.spec.task {
+            let death = isOfThisBoot ? SystemClock.monotonic : MonotonicInstant(sinceBoot: .zero)
+            if SystemClock.monotonic < death.advanced(by: WorkerLease.longest) {
+                return inherit(order, task, diedBy: death)
+            }
+        }
         let reason =
-            journal.isOfThisBoot(entry)
-            ? "the runner of its node was ended" : "the machine of its node was restarted"
+            isOfThisBoot ? RunMachine.runnerEndedWords : "the machine of its node was restarted"
         conclude(RunReport(order.grant, .lost, nil, reason), of: order)
-        endLog(
-            leftOpenBy: order,
-            saying: "the runner was started again; what was left of this run has been ended"
-        )
+        endLog(leftOpenBy: order, saying: Self.orphanNote)
     }
 
     private func end(_ orphans: Orphans) async {

@@ -17,6 +17,22 @@ extension RunKeeper {
         armLeaseCheck()
     }
 
+    /// Keeps a run of a former life open until its handler has stopped, or its lease has run out.
+    ///
+    /// Closed at once, it would make room for a successor beside that handler.
+    func inherit(_ order: RunOrder, _ task: WorkerTask, diedBy death: MonotonicInstant) {
+        let run = order.grant.run
+        var entry = Active(order: order, machine: RunMachine(RunMachine.Rules(order.spec)))
+        entry.lease = WorkerLease(
+            app: AppName(task.app, in: order.name.tenant),
+            fence: order.grant.fence,
+            inheritedAt: death
+        )
+        runs[run] = entry
+        handle(.inherited, for: run)
+        armLeaseCheck()
+    }
+
     /// Answers for every run of `report`; an end is in the journal before it is answered.
     func hear(_ report: WorkReport) -> WorkAnswer {
         let now = SystemClock.monotonic
@@ -26,7 +42,12 @@ extension RunKeeper {
             let run = item.run
             let isNew = runs[run]?.lease?.owner == nil
             guard let order = runs[run]?.order, !isNew || isTrusted(order),
-                let outcome = runs[run]?.lease?.hear(item, from: report.worker, at: now)
+                let outcome = runs[run]?.lease?.hear(
+                    item,
+                    from: report.worker,
+                    granting: answer.lease,
+                    at: now
+                )
             else {
                 answer.runs[run.text] = WorkAnswer.refusal
                 continue
@@ -41,13 +62,16 @@ extension RunKeeper {
                 close(run, end)
             }
             answer.runs[run.text] = outcome.answer
+            if outcome.answer != WorkAnswer.refusal, outcome.end == nil, let trust {
+                cancelledBy = trust.until.advanced(by: WorkerLease.reaction)
+            }
         }
         return answer
     }
 
     /// Ends a run that no worker has started; one that has started goes on.
     func giveBack(_ run: RunID) {
-        if let lease = runs[run]?.lease, lease.owner == nil { close(run, lease.expiry) }
+        if let lease = runs[run]?.lease, lease.isUnstarted { close(run, lease.expiry) }
     }
 
     /// Asks an application to end `run`, which stays open until it has, or this node cannot wait.
@@ -58,10 +82,13 @@ extension RunKeeper {
         entry.task?.end(signal, in: snapshotOfThisTurn())
         runs[run]?.lease?.cancel(because: reason, grace: grace)
         let isGivenUp = signal == .kill && (isStopping || !isTrusted(entry.order))
+        // A worker may not have heard yet: its run ends with its lease.
+        if isGivenUp { runs[run]?.lease?.revoke() }
+        let endsNow = isGivenUp && entry.lease == nil
         loop.call { [weak self] in
             self?.assumeIsolated {
                 $0.giveBack(run)
-                if isGivenUp { $0.handle(.ended(.told(.lost, reason)), for: run) }
+                if endsNow { $0.handle(.ended(.told(.lost, reason)), for: run) }
             }
         }
     }

@@ -49,6 +49,8 @@ package actor RunKeeper {
     var remnants: [RunID: RunLog] = [:]
     var isFlushArmed = false
     var isLeaseCheckArmed = false
+    /// By when workers have cancelled their handlers, if this runner answers no more.
+    var cancelledBy: MonotonicInstant?
     /// Processes of sendmail, whose ends are waited for.
     var mailers: Set<Int32> = []
     /// Passes what a run wants sent to the node.
@@ -334,7 +336,11 @@ package actor RunKeeper {
         report.results = logs[run]?.results(at: SystemClock.wall) ?? [:]
         if [.failed, .returned].contains(state) { report.retry = entry.retry }
         conclude(report, of: entry.order)
-        endLog(of: run)
+        if entry.lease?.isInherited == true {
+            endLog(leftOpenBy: entry.order, saying: Self.orphanNote)
+        } else {
+            endLog(of: run)
+        }
         releaseStopWaiters()
     }
 

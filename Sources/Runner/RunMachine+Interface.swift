@@ -82,6 +82,8 @@ extension RunMachine {
         /// It may start.
         case granted
         case started
+        /// Instead of these two: a former runner has started it in an application, and is gone.
+        case inherited
         case startFailed(String)
         /// The main process exited, or the request is over.
         case ended(Ending)

@@ -35,6 +35,7 @@ package struct RunMachine: Equatable, Sendable {
         case killed(by: String)
         case sessionLost
         case shutdown
+        case runnerEnded
     }
 
     private let rules: Rules
@@ -79,6 +80,10 @@ package struct RunMachine: Equatable, Sendable {
             return [.start]
         case .started:
             return started(at: now)
+        case .inherited:
+            guard phase == .idle else { return [] }
+            phase = .running
+            return end(.runnerEnded, grace: rules.grace, at: now)
         case .startFailed(let why):
             guard phase == .starting else { return [] }
             ending = .failed(why)
@@ -290,6 +295,7 @@ package struct RunMachine: Equatable, Sendable {
 
 extension RunMachine {
     static let ever = Duration.seconds(100 * 365 * 86_400)
+    static let runnerEndedWords = "the runner of its node was ended"
     private static let survivalNote = "processes of this run did not end after KILL"
 
     private var status: ExitStatus? {
@@ -333,7 +339,7 @@ extension RunMachine {
         switch stop {
         case .timeout: .timedOut
         case .killed: .killed
-        case .sessionLost, .shutdown: .lost
+        case .sessionLost, .shutdown, .runnerEnded: .lost
         }
     }
 
@@ -345,6 +351,7 @@ extension RunMachine {
         case .killed(let author): "killed by \(author)"
         case .sessionLost: "its node lost its session in the store"
         case .shutdown: "its node was stopped"
+        case .runnerEnded: Self.runnerEndedWords
         }
     }
 

@@ -1,5 +1,6 @@
 // Where a runner hears from its node: one connection at a time, the newest counts.
 
+internal import LockLease
 package import LogSink
 package import Platform
 internal import Vocabulary
@@ -18,6 +19,8 @@ package actor RunnerServer {
     private var hasGreeted = false
     /// Kept locked while there are runs.
     private var hold: (path: String, lock: FileLock)?
+    /// What was last noted beside the hold.
+    private var heldUntil: MonotonicInstant?
     private(set) var isStopping = false
     /// Every run is reported.
     private var hasStopped = false
@@ -156,9 +159,9 @@ package actor RunnerServer {
         case .settled(let run, let outcome): keeper.assumeIsolated { $0.settle(run, outcome) }
         case .work(let number, let value):
             guard let report = try? WorkReport(passedOn: value) else { return }
-            node?.send(
-                RunnerNews.worked(number, keeper.assumeIsolated { $0.hear(report) }.value).line
-            )
+            let answer = keeper.assumeIsolated { $0.hear(report) }
+            prolongHold()
+            node?.send(RunnerNews.worked(number, answer.value).line)
         case .giveBack(let run): keeper.assumeIsolated { $0.giveBack(run) }
         case .prune(let policy): prune(policy)
         case .stop(let grace): stop(grace)
@@ -196,6 +199,20 @@ package actor RunnerServer {
             let lock = try FileLock(path: path)
             guard try lock.tryLock() else { return }
             hold = (path, lock)
+            heldUntil = nil
+            prolongHold()
+        } catch {
+            log.warning("runner.no-hold", ["error": "\(error)"])
+        }
+    }
+
+    /// Has the hold outlast this process for as long as the leases that workers are given.
+    private func prolongHold() {
+        guard let hold, let end = keeper?.assumeIsolated({ $0.cancelledBy }), end != heldUntil
+        else { return }
+        heldUntil = end
+        do throws(SystemError) {
+            try HoldTerm(ofHoldFile: hold.path).prolong(until: end)
         } catch {
             log.warning("runner.no-hold", ["error": "\(error)"])
         }

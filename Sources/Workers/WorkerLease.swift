@@ -7,9 +7,12 @@ package struct WorkerLease: Sendable {
     /// After so long without a report a run is lost.
     static let silence = Duration.seconds(30)
     /// A worker gives up well before that.
-    static let longest = Duration.seconds(20)
+    package static let longest = Duration.seconds(20)
     /// A run that nobody has started goes back by itself: its node may have forgotten the offer.
     static let patience = Duration.seconds(15)
+
+    /// How long after the end of its lease a worker has to cancel the handler.
+    package static let reaction = Duration.milliseconds(500)
 
     /// How a run has ended.
     package struct End: Equatable, Sendable {
@@ -29,19 +32,47 @@ package struct WorkerLease: Sendable {
     private let fence: Fence
     private var received = 0
     private var cancellation: [String: Value] = [:]
+    /// The latest that any lease of this run ends.
+    private var grantedUntil: MonotonicInstant
+    private var isRevoked = false
+    /// Whether a runner that has died may have let a worker start.
+    package private(set) var isInherited = false
     package private(set) var owner: WorkerID?
     /// When ``expiry`` is the run's end, unless a report comes first.
     package private(set) var deadline: MonotonicInstant
 
     package init(app: AppName, fence: Fence, at now: MonotonicInstant) {
-        (self.app, self.fence, deadline) = (app, fence, now.advanced(by: Self.patience))
+        self.app = app
+        self.fence = fence
+        grantedUntil = now
+        deadline = now.advanced(by: Self.patience)
     }
 
+    /// The lease of a run whose runner had died by `death`, and took with it who has the run.
+    ///
+    /// No worker may start it. It is the first worker's who says that it has begun.
+    package init(app: AppName, fence: Fence, inheritedAt death: MonotonicInstant) {
+        self.init(app: app, fence: fence, at: death)
+        isInherited = true
+        grantedUntil = death.advanced(by: Self.longest)
+        deadline = grantedUntil.advanced(by: Self.reaction)
+    }
+
+    /// Whether it is certain that no handler has begun.
+    package var isUnstarted: Bool { owner == nil && !isInherited }
+
     package var expiry: End {
-        guard let owner else {
+        guard !isUnstarted else {
             return End(state: .returned, reason: "no worker of \(app.name) took it", retry: .zero)
         }
-        return End(state: .lost, reason: "its worker \(owner.name) has gone silent")
+        let worker = owner.map { "its worker \($0.name)" } ?? "its worker"
+        return End(state: .lost, reason: "\(worker) has gone silent")
+    }
+
+    /// Renews it no more: ``deadline`` is then when its worker has surely cancelled the handler.
+    package mutating func revoke() {
+        isRevoked = true
+        deadline = min(deadline, grantedUntil.advanced(by: Self.reaction))
     }
 
     /// Has every further answer ask the worker to stop.
@@ -50,24 +81,30 @@ package struct WorkerLease: Sendable {
     }
 
     /// Takes in what `worker` tells; after an end the lease must be dropped.
+    ///
+    /// `length`: Of the lease that the answer gives, if it says to go on.
     package mutating func hear(
         _ item: WorkReport.Item,
         from worker: WorkerID,
+        granting length: Duration = longest,
         at now: MonotonicInstant
     ) -> Outcome {
         guard worker.app == app, item.fence == fence, now < deadline else { return Outcome() }
-        if owner == nil, item.state == .started, cancellation.isEmpty { owner = worker }
+        let takesIt =
+            isInherited ? item.state != .started : item.state == .started && cancellation.isEmpty
+        if owner == nil, takesIt { owner = worker }
         guard owner?.name == worker.name else { return Outcome() }
-        deadline = now.advanced(by: Self.silence)
-        let output = Array(item.text.utf8.dropFirst(max(0, received - item.offset)))
-        if !output.isEmpty { received = item.offset + item.text.utf8.count }
-        let end = end(of: item, worker)
-        return Outcome(
-            answer: end == nil
-                ? Value.object(cancellation).with(["go": true]) : ["go": false, "taken": true],
-            output: output,
-            end: end
-        )
+        var outcome = Outcome(end: end(of: item, worker))
+        outcome.output = Array(item.text.utf8.dropFirst(max(0, received - item.offset)))
+        if !outcome.output.isEmpty { received = item.offset + item.text.utf8.count }
+        if outcome.end != nil {
+            outcome.answer = ["go": false, "taken": true]
+        } else if !isRevoked {
+            deadline = now.advanced(by: Self.silence)
+            grantedUntil = max(grantedUntil, now.advanced(by: length))
+            outcome.answer = Value.object(cancellation).with(["go": true])
+        }
+        return outcome
     }
 
     private func end(of item: WorkReport.Item, _ worker: WorkerID) -> End? {

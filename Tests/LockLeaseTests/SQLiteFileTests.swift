@@ -270,6 +270,18 @@ import Vocabulary
         #expect(try await unknowing.sessions().map(\.isGone) == [false])
     }
 
+    @Test func `a session is not gone while workers may still have leases of it`() async throws {
+        let dying = try SQLiteLeaseStore(path: path)
+        let session = try await dying.openSession(Bench.node("a"), term: .seconds(10))
+        let term = HoldTerm(ofHoldFile: try #require(await dying.holdFile(of: session)))
+        try term.prolong(until: SystemClock.monotonic.advanced(by: .seconds(3_600)))
+        await dying.crash()
+        let other = try SQLiteLeaseStore(path: path)
+        #expect(try await other.sessions().map(\.isGone) == [false])
+        try term.prolong(until: SystemClock.monotonic)
+        #expect(try await other.sessions().map(\.isGone) == [true])
+    }
+
     private func fill(
         _ store: SQLiteLeaseStore,
         objects: Int,

@@ -17,7 +17,11 @@ import Workers
         await fixture.keeper.start(order)
     }
 
-    private func say(_ state: String, _ text: String = "") async throws -> Value? {
+    private func say(
+        _ state: String,
+        _ text: String = "",
+        to life: RunFixture? = nil
+    ) async throws -> Value? {
         let item: Value = [
             "run": .string(order.grant.run.text), "fence": 41, "state": .string(state),
             "text": .string(text),
@@ -26,7 +30,14 @@ import Workers
             ["app": "billing", "worker": "web3/1/x", "runs": [item]],
             tenant: "default"
         )
-        return await fixture.keeper.hear(report).runs[order.grant.run.text]
+        return await (life ?? fixture).keeper.hear(report).runs[order.grant.run.text]
+    }
+
+    /// The runner that finds the journal of the first.
+    private func nextLife() async throws -> RunFixture {
+        let next = try RunFixture(sink: fixture.sink, folder: fixture.folder)
+        await next.keeper.adoptOrphans()
+        return next
     }
 
     @Test func `ends once, with its results, however often the end is sent`() async throws {
@@ -51,6 +62,47 @@ import Workers
         #expect(fixture.reports.isEmpty)
         _ = try await say("cancelled")
         #expect(try await fixture.report(of: order).state == .killed)
+    }
+
+    @Test func `stays open after its runner's death until its handler has stopped`() async throws {
+        _ = try await say("started")
+        let next = try await nextLife()
+        #expect(await next.keeper.activeOrders.map(\.grant.run) == [order.grant.run])
+        await next.keeper.giveBack(order.grant.run)
+        let answer = try await say("running", to: next)
+        #expect(answer?["go"] == true)
+        #expect(answer?["cancel"] == "the runner of its node was ended")
+        #expect(next.reports.isEmpty)
+        _ = try await say("cancelled", to: next)
+        let report = try await next.report(of: order)
+        #expect(report.state == .lost)
+        #expect(report.reason == "the runner of its node was ended")
+        #expect(try await next.log(of: order).last == "note \(RunKeeper.orphanNote)")
+        try await requireEventually { next.journal.isEmpty }
+    }
+
+    @Test func `is not begun after its runner's death, nor ordered again`() async throws {
+        let next = try await nextLife()
+        await next.keeper.start(order)
+        #expect(try await say("started", to: next) == ["go": false])
+        #expect(next.reports.isEmpty)
+    }
+
+    @Test func `is given up by a node that stops only when its lease has ended`() async throws {
+        let order = RunOrder.order(self.order.spec.task) { $0.killGrace = .zero }
+        let trust = SessionTrust.of(order.session, for: .seconds(2))
+        await fixture.keeper.start(order)
+        await fixture.keeper.rely(on: trust)
+        let item: Value = ["run": .string(order.grant.run.text), "fence": 41, "state": "started"]
+        let report = try WorkReport(
+            ["app": "billing", "worker": "web3/1/x", "runs": [item]],
+            tenant: "default"
+        )
+        #expect(await fixture.keeper.hear(report).runs[order.grant.run.text] == ["go": true])
+        #expect(await fixture.keeper.cancelledBy == trust.until.advanced(by: WorkerLease.reaction))
+        await fixture.keeper.stopAll(grace: .zero)
+        #expect(SystemClock.monotonic > trust.until)
+        #expect(try await fixture.report(of: order).state == .lost)
     }
 
     @Test func `is not begun under a session that is no longer trusted`() async throws {

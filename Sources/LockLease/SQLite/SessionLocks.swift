@@ -10,7 +10,8 @@ internal import Vocabulary
 /// is gone. A stopped process (SIGSTOP) still holds it: for that there is the session's term.
 ///
 /// `<id>.hold` is locked by whoever looks after the session's runs when that process is gone: while
-/// it is, the session is no more certainly dead than on any other store.
+/// it is, the session is no more certainly dead than on any other store. The same holds
+/// during its ``HoldTerm``.
 struct SessionLocks: ~Copyable {
     private let folder: String
     private var held: [SessionID: FileLock] = [:]
@@ -62,6 +63,7 @@ struct SessionLocks: ~Copyable {
             (try? FileLock.isHeld(path: file(of: session))) == false
         else { return false }
         return (try? FileLock.isHeld(path: holdFile(of: session))) != true
+            && HoldTerm(ofHoldFile: holdFile(of: session)).isOver(at: SystemClock.monotonic)
     }
 
     /// Removes the file of a session that has ended, whoever made it.
@@ -77,6 +79,7 @@ struct SessionLocks: ~Copyable {
     private func remove(_ session: SessionID) {
         FileSystemKind.remove(file(of: session))
         FileSystemKind.remove(holdFile(of: session))
+        FileSystemKind.remove(HoldTerm(ofHoldFile: holdFile(of: session)).path)
     }
 
     private func file(of session: SessionID) -> String {

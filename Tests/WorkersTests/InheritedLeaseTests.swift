@@ -1,0 +1,56 @@
+// A lease that its runner cannot go on with ends only when no handler can be left.
+
+import Testing
+import Vocabulary
+import Workers
+
+@Suite struct InheritedLeaseTests {
+    private let app = AppName("billing", in: "default")
+
+    private func time(_ milliseconds: Int) -> MonotonicInstant {
+        MonotonicInstant(sinceBoot: .milliseconds(milliseconds))
+    }
+
+    private func say(
+        _ state: String,
+        as worker: String = "a",
+        to lease: inout WorkerLease,
+        at milliseconds: Int
+    ) throws -> WorkerLease.Outcome {
+        let item: Value = ["run": "r", "fence": 1, "state": .string(state)]
+        let report = try WorkReport(
+            ["app": "billing", "worker": .string(worker), "runs": [item]],
+            tenant: "default"
+        )
+        return lease.hear(
+            report.items[0],
+            from: report.worker,
+            granting: .seconds(6),
+            at: time(milliseconds)
+        )
+    }
+
+    @Test func `without a word it lasts beyond the longest lease, and is lost, not returned`() {
+        let lease = WorkerLease(app: app, fence: Fence(1), inheritedAt: time(1_000))
+        #expect(lease.deadline == time(21_500))
+        #expect(lease.expiry.state == .lost)
+    }
+
+    @Test func `only the worker that had begun can end it`() throws {
+        var lease = WorkerLease(app: app, fence: Fence(1), inheritedAt: time(0))
+        lease.cancel(because: "gone", grace: .zero)
+        #expect(try say("started", as: "late", to: &lease, at: 1).answer == WorkAnswer.refusal)
+        #expect(try say("running", to: &lease, at: 2).answer["cancel"] == "gone")
+        #expect(try say("cancelled", as: "late", to: &lease, at: 3).end == nil)
+        #expect(try say("cancelled", to: &lease, at: 4).end?.state == .lost)
+    }
+
+    @Test func `once revoked it ends with what was last granted, whatever the worker says`() throws {
+        var lease = WorkerLease(app: app, fence: Fence(1), at: time(0))
+        #expect(try say("started", to: &lease, at: 1_000).answer == ["go": true])
+        lease.revoke()
+        #expect(try say("running", to: &lease, at: 3_000).answer == WorkAnswer.refusal)
+        #expect(lease.deadline == time(7_500))
+        #expect(try say("succeeded", to: &lease, at: 4_000).end?.state == .succeeded)
+    }
+}
