@@ -210,7 +210,7 @@ package actor RunKeeper {
     /// Lets runs go on for `grace`, ends those that are left, and returns when all are reported
     /// and their logs closed; orders that come now are reported as `lost`.
     ///
-    /// Takes at most `grace`, the longest grace between TERM and KILL, and a quarter of a minute.
+    /// Takes at most `grace`, the longest grace between TERM and KILL, and half a minute.
     /// Logs that are not closed by then are left to the next life.
     package func stopAll(grace: Duration) async {
         isStopping = true

@@ -249,7 +249,7 @@ package struct RunMachine: Equatable, Sendable {
             return [.note(note)] + kill(at: now)
         case .killing:
             survivedKill = true
-            return [.closeOutput, .note(Self.survivalNote)] + finish()
+            return [.closeOutput, .note(UnconfirmedEnd.survivalNote)] + finish()
         }
     }
 
@@ -285,8 +285,11 @@ package struct RunMachine: Equatable, Sendable {
         if case .told(.lost, _) = ending, state != .lost {
             reason += "; " + UnconfirmedEnd.handlerNote
         }
+        if state == .lost, stop != nil, rules.isRemote, hasHandlerStopped {
+            reason += "; " + UnconfirmedEnd.stoppedNote
+        }
         if let leftoverNote { reason += (reason.isEmpty ? "" : "; ") + leftoverNote }
-        if survivedKill { reason += (reason.isEmpty ? "" : "; ") + Self.survivalNote }
+        if survivedKill { reason += (reason.isEmpty ? "" : "; ") + UnconfirmedEnd.survivalNote }
         return [.finish(state, status, reason: reason)]
     }
 }
@@ -296,13 +299,21 @@ package struct RunMachine: Equatable, Sendable {
 extension RunMachine {
     static let ever = Duration.seconds(100 * 365 * 86_400)
     static let runnerEndedWords = "the runner of its node was ended"
-    private static let survivalNote = "processes of this run did not end after KILL"
 
     private var status: ExitStatus? {
         switch ending {
         case .exit(let status), .limited(let status, _): status
         case .judged(let status, failure: _): status
         case .failed, .noRows, .told, .cancelled, nil: nil
+        }
+    }
+
+    /// Whether an application has said that its handler is over, however that went.
+    private var hasHandlerStopped: Bool {
+        switch ending {
+        case .cancelled, .judged: true
+        case .told(let state, _): state != .lost
+        case .exit, .limited, .failed, .noRows, nil: false
         }
     }
 

@@ -15,6 +15,8 @@ package enum UnconfirmedEnd: String, CaseIterable, Sendable {
     package static let survivalNote = "processes of this run did not end after KILL"
     /// Part of the reason of a run that was being ended when its handler fell silent.
     package static let handlerNote = "its handler has not confirmed the end"
+    /// Part of the reason of a lost run whose application has said that the handler is over.
+    package static let stoppedNote = "its handler has stopped"
 
     /// How a runner begins the reason of a lost run, once it has ended the run's processes itself.
     private static let reasonsOfRunners = [
@@ -36,6 +38,8 @@ package enum UnconfirmedEnd: String, CaseIterable, Sendable {
             self = .survivedKill
         } else if reason.contains(Self.handlerNote) {
             self = .handlerSilent
+        } else if reason.contains(Self.stoppedNote) {
+            return nil
         } else if !isLost || reason.hasPrefix("not started") || reason.contains("has given it up") {
             return nil
         } else if task?.app != nil || reason.hasPrefix("its worker") {

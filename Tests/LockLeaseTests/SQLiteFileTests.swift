@@ -271,12 +271,16 @@ import Vocabulary
     }
 
     @Test func `a session is not gone while workers may still have leases of it`() async throws {
-        let dying = try SQLiteLeaseStore(path: path)
+        var settings = SQLiteStoreSettings()
+        settings.bootID = "boot-1"
+        let dying = try SQLiteLeaseStore(path: path, settings: settings)
         let session = try await dying.openSession(Bench.node("a"), term: .seconds(10))
-        let term = HoldTerm(ofHoldFile: try #require(await dying.holdFile(of: session)))
+        let term = HoldTerm(
+            ofHoldFile: try #require(await (dying as any LeaseStore).holdFile(of: session))
+        )
         try term.prolong(until: SystemClock.monotonic.advanced(by: .seconds(3_600)))
-        await dying.crash()
-        let other = try SQLiteLeaseStore(path: path)
+        await dying.shutDown()
+        let other = try SQLiteLeaseStore(path: path, settings: settings)
         #expect(try await other.sessions().map(\.isGone) == [false])
         try term.prolong(until: SystemClock.monotonic)
         #expect(try await other.sessions().map(\.isGone) == [true])

@@ -198,6 +198,21 @@ final class RunnerLinkTests: Sendable {
         await link.close()
     }
 
+    @Test func `a stop whose runner dies waits for the leases of its workers`() async throws {
+        let runner = try await RunnerFixture(folder: folder)
+        let link = await link()
+        await link.start(.order(.worker(WorkerTask(app: "billing", handler: "close"))))
+        try await requireEventually { await !runner.world.keeper.active.isEmpty }
+        let stopping = Task { await link.stop(grace: .seconds(3_600)) }
+        try await requireEventually { await runner.world.keeper.isStopping }
+        let trust = SessionTrust.of(SessionID(7), for: .seconds(1))
+        await link.rely(on: trust)
+        await runner.cut()
+        await stopping.value
+        #expect(SystemClock.monotonic > trust.until)
+        await runner.end()
+    }
+
     @Test func `a node that starts again hears of the runs of its former life`() async throws {
         let runner = try await RunnerFixture(folder: folder)
         let former = await link()

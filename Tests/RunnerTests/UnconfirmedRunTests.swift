@@ -33,6 +33,19 @@ import Workers
         )
     }
 
+    @Test func `that is lost with its node says whether its handler has stopped`() {
+        let lost = RunMachine.Event.sessionLost(grace: nil)
+        let reason = "its node lost its session in the store"
+        #expect(
+            end(after: [lost, .ended(.told(.lost, "silent"))])
+                == .finish(.lost, nil, reason: reason)
+        )
+        #expect(
+            end(after: [lost, .ended(.cancelled("given up"))])
+                == .finish(.lost, nil, reason: reason + "; " + UnconfirmedEnd.stoppedNote)
+        )
+    }
+
     @Test func `is killed without a doubt when its worker says that it has stopped`() async throws {
         let fixture = try RunFixture()
         let order = RunOrder.order(.worker(WorkerTask(app: "billing", handler: "close")))

@@ -1,4 +1,5 @@
 import LockLease
+import LogSink
 import Platform
 import RunnerFixtures
 import TestSupport
@@ -66,6 +67,10 @@ import Workers
 
     @Test func `stays open after its runner's death until its handler has stopped`() async throws {
         _ = try await say("started")
+        try await requireEventually {
+            (try? await fixture.sink.read(order.grant.run, from: 0, limit: 1))?.lines.isEmpty
+                == false
+        }
         let next = try await nextLife()
         #expect(await next.keeper.activeOrders.map(\.grant.run) == [order.grant.run])
         await next.keeper.giveBack(order.grant.run)
@@ -76,7 +81,7 @@ import Workers
         _ = try await say("cancelled", to: next)
         let report = try await next.report(of: order)
         #expect(report.state == .lost)
-        #expect(report.reason == "the runner of its node was ended")
+        #expect(report.reason == "the runner of its node was ended; its handler has stopped")
         #expect(try await next.log(of: order).last == "note \(RunKeeper.orphanNote)")
         try await requireEventually { next.journal.isEmpty }
     }

@@ -47,6 +47,13 @@ import Vocabulary
         }
     }
 
+    @Test func `is over when it is lost and its handler has stopped`() {
+        let task = TaskSpec.worker(WorkerTask(app: "billing", handler: "close"))
+        let reason = "the runner of its node was ended"
+        #expect(doubt(.lost, reason, task) == .handlerSilent)
+        #expect(doubt(.lost, "\(reason); \(UnconfirmedEnd.stoppedNote)", task) == nil)
+    }
+
     @Test func `is in doubt after a kill that left something`() {
         #expect(
             doubt(.killed, "killed by li; \(UnconfirmedEnd.survivalNote)", nil) == .survivedKill

@@ -45,7 +45,8 @@ import Workers
         #expect(try say("cancelled", to: &lease, at: 4).end?.state == .lost)
     }
 
-    @Test func `once revoked it ends with what was last granted, whatever the worker says`() throws {
+    @Test func `once revoked it ends with what was last granted, whatever the worker says`() throws
+    {
         var lease = WorkerLease(app: app, fence: Fence(1), at: time(0))
         #expect(try say("started", to: &lease, at: 1_000).answer == ["go": true])
         lease.revoke()

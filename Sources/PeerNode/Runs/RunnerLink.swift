@@ -6,6 +6,7 @@ internal import Messages
 package import Platform
 package import Runner
 package import Vocabulary
+internal import Workers
 
 /// Hands orders to the runner and hears how they ended, over as many connections as it takes.
 ///
@@ -297,7 +298,7 @@ package actor RunnerLink {
             for number in deliveries.keys { tried(number) }
             for number in reports.keys { worked(number, nil) }
             guard !isClosed else { return }
-            if stopGrace != nil { return stopped() }
+            if stopGrace != nil { return stopOnceLeasesHaveEnded() }
             guard wasReady else {
                 failures += 1
                 return connectLater()
@@ -363,6 +364,16 @@ package actor RunnerLink {
         known = [:]
         if let stopGrace { send(.stop(grace: stopGrace)) }
         endWaiting()
+    }
+
+    /// The node closes its session next, and with it the runs whose handlers have not heard of
+    /// this.
+    private func stopOnceLeasesHaveEnded() {
+        guard let trust = trust ?? nil, ordered.values.contains(where: { $0.spec.task.app != nil })
+        else { return stopped() }
+        loop.call(at: trust.until.advanced(by: WorkerLease.reaction)) { [weak self] in
+            self?.assumeIsolated { $0.stopped() }
+        }
     }
 
     private func stopped() {
