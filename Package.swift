@@ -330,7 +330,7 @@ let package = Package(
         // What tests of several modules need.
         .target(
             name: "TestSupport",
-            dependencies: ["Platform"],
+            dependencies: ["Platform", "Vocabulary"],
             path: "Tests/TestSupport",
             swiftSettings: settings
         ),

@@ -294,6 +294,7 @@ package struct Completion: Equatable, Sendable {
     package var isFinal = false
     /// What its task has printed with `::set`, for the jobs after it.
     package var results: [String: String] = [:]
+    package var lane = CommitLane.plain
 
     package init(
         run: RunID,

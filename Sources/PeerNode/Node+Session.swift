@@ -20,15 +20,24 @@ extension NodeParts {
     private static let forgottenInterval = Duration.seconds(30)
 
     private var forgottenRuns: ForgottenRuns {
-        let (sessions, dispatcher, newsQueue) = (sessions, dispatcher, newsQueue)
-        return ForgottenRuns(
+        ForgottenRuns(
             store: store,
             current: { await sessions.current },
-            unknown: { await dispatcher.unknown(among: $0, within: .seconds(30)) },
+            unknown: { await unknownRuns(among: $0) },
             // Behind what the runner has told: the true end of a run goes first.
             finish: { newsQueue.post(.dispatcher(.finish($0))) },
             log: log
         )
+    }
+
+    /// Those of `open` that neither run here nor have an end on its way; `nil`: not known yet.
+    private func unknownRuns(among open: [RunRecord]) async -> [RunRecord]? {
+        guard let idle = await dispatcher.unknown(among: open, within: .seconds(30)) else {
+            return nil
+        }
+        var unknown: [RunRecord] = []
+        for run in idle where await !completions.has(run.id) { unknown.append(run) }
+        return unknown
     }
 
     /// The session of this node's former life, once the store has said who it is.

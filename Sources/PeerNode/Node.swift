@@ -106,7 +106,6 @@ package struct Node: Sendable {
         await parts.tellStanding()
         await parts.runner.stop(grace: grace)
         await parts.dispatcher.allEnded(within: .seconds(5))
-        await parts.completions.finish()
         let deadline = SystemClock.monotonic.advanced(by: .seconds(5))
         while await parts.completions.count > 0, SystemClock.monotonic < deadline {
             try? await Task.sleep(for: .milliseconds(20))

@@ -53,6 +53,8 @@ struct ClaimRequest: Sendable {
     /// Whether the store may have taken it, whatever becomes of a repetition; how long that took
     /// says nothing of the store.
     var mayBeTaken = false
+    /// Whether the shell sends it in a lane of its own, where it holds up no further claim.
+    var isSetAside = false
 }
 
 /// The claims under way.
@@ -62,11 +64,16 @@ struct PendingClaims: Sendable {
     /// What the shell said, less what was started since.
     var free = 0
     var backoff = Backoff()
+    /// How long the items rest of a claim that was set aside and refused.
+    var asideBackoff = Backoff()
     /// Whether the first claim of the present burst is out.
     var isInBurst = false
 
     /// How many more runs may be planned; negative if there are fewer slots than reservations.
     var available: Int { free - requests.reduce(0) { $0 + $1.runs } }
+
+    /// How many count against ``SchedulerSettings/requestLimit``.
+    var count: Int { requests.count { !$0.isSetAside } }
 
     var workers: [WorkerNeed: Int] {
         requests.reduce([:]) { $0.merging($1.workers, uniquingKeysWith: +) }
@@ -115,6 +122,34 @@ struct PendingClaims: Sendable {
         }
         if request.items.isEmpty { requests.remove(at: index) } else { requests[index] = request }
         return withdrawn
+    }
+
+    /// Moves the items of `jobs` from a request to the end of `target`, which is made if need be.
+    ///
+    /// - Returns: Whether there was anything to move.
+    mutating func setAside(
+        _ jobs: Set<UID>,
+        from id: RequestID,
+        to target: RequestID,
+        needing workers: [UID: WorkerNeed]
+    ) -> Bool {
+        guard let sentAt = requests.first(where: { $0.id == id })?.sentAt else { return false }
+        let moved = withdraw(jobs, from: id)
+        var aside =
+            finish(target)
+            ?? ClaimRequest(id: target, items: [], subjects: [], runs: 0, sentAt: sentAt)
+        aside.isSetAside = true
+        let source = requests.firstIndex { $0.id == id }
+        for (subject, item) in moved {
+            aside.items.append(item)
+            aside.subjects.append(subject)
+            aside.runs += item.runCount
+            guard let worker = workers[item.job] else { continue }
+            aside.workers[worker, default: 0] += item.runCount
+            if let source { requests[source].workers[worker]? -= item.runCount }
+        }
+        if !aside.items.isEmpty { send(aside) }
+        return !moved.isEmpty
     }
 
     /// Whether an earlier sending of this request has an unknown outcome.

@@ -14,7 +14,7 @@ extension SchedulerMachine {
             return []
         }
         if let request = pendingClaims.takeUnknown() { return [.claim(request.id, request.items)] }
-        guard pendingClaims.requests.count < settings.requestLimit, !ready.isEmpty else {
+        guard pendingClaims.count < settings.requestLimit, !ready.isEmpty else {
             return []
         }
         var batch = ClaimBatch(room: max(0, pendingClaims.available), sentAt: now)
@@ -257,7 +257,7 @@ extension SchedulerMachine {
         if others > 1, mustLook || isOld { doubt(slot) } else { ready.insert(item) }
     }
 
-    private static func name(using random: inout SeededGenerator) -> String {
+    static func name(using random: inout SeededGenerator) -> String {
         Digest(high: random.next(), low: random.next()).description
     }
 
@@ -293,7 +293,9 @@ extension SchedulerMachine {
     ) -> [SchedulerAction] {
         guard let request = pendingClaims.finish(id) else { return [] }
         pendingClaims.backoff.succeed()
-        if !request.mayBeTaken {
+        if request.isSetAside { pendingClaims.asideBackoff.succeed() }
+        // The time that a claim has waited in its lane must not stretch the others' stagger.
+        if !request.mayBeTaken, !request.isSetAside {
             latency.add(request.sentAt.monotonic.duration(to: now.monotonic))
             measureStagger()
         }
@@ -416,8 +418,25 @@ extension SchedulerMachine {
         // What was on time when it was sent was due while the store was away.
         let since = request.sentAt.wall.advanced(by: .zero - settings.lateAfter)
         absences.begin(.refused, at: since)
+        guard !request.isSetAside else { return holdBack(request, at: now) }
         pendingClaims.backoff.fail(at: now.monotonic, settings, &random)
         giveUp(request, at: now)
+    }
+
+    /// Lets the items of a claim that was set aside rest by themselves, while others are claimed.
+    private mutating func holdBack(_ request: ClaimRequest, at now: Moment) {
+        pendingClaims.asideBackoff.fail(at: now.monotonic, settings, &random)
+        let pause = now.monotonic.duration(to: pendingClaims.asideBackoff.until ?? now.monotonic)
+        for subject in request.subjects { hold(subject, for: pause, at: now) }
+    }
+
+    private mutating func hold(_ subject: ClaimRequest.Subject, for pause: Duration, at now: Moment)
+    {
+        switch subject {
+        case .trigger(let id): triggers.wait(id, .waiting, until: now.wall.advanced(by: pause))
+        case .job(let slot, let key, _, _):
+            if jobs.holds(slot, key, in: .claiming) { hold(slot, as: .held, for: pause, at: now) }
+        }
     }
 
     mutating func unknown(_ id: RequestID, at now: Moment) {
@@ -429,13 +448,7 @@ extension SchedulerMachine {
     mutating func withdraw(_ uids: [UID], from id: RequestID, at now: Moment) {
         for (subject, item) in pendingClaims.withdraw(Set(uids), from: id) {
             refreshing.append(item.job)
-            switch subject {
-            case .trigger(let id):
-                triggers.wait(id, .waiting, until: now.wall.advanced(by: settings.holdBack))
-            case .job(let slot, let key, _, _):
-                guard jobs.holds(slot, key, in: .claiming) else { continue }
-                hold(slot, as: .held, for: settings.holdBack, at: now)
-            }
+            hold(subject, for: settings.holdBack, at: now)
         }
     }
 

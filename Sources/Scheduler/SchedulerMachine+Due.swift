@@ -363,7 +363,7 @@ extension SchedulerMachine {
             if let until = pendingClaims.backoff.until, until > now.monotonic {
                 add(until)
             } else if pendingClaims.isTrusted(at: now.monotonic),
-                pendingClaims.requests.count < settings.requestLimit
+                pendingClaims.count < settings.requestLimit
                     || pendingClaims.requests.contains(where: \.isUnknown)
             {
                 wakes.append(now.wall)

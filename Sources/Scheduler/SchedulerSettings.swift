@@ -35,7 +35,7 @@ package struct SchedulerSettings: Equatable, Sendable {
     package var firstBatch = 16
     /// Items in any further claim; at least `firstBatch`.
     package var batchLimit = 250
-    /// Claims on their way at the same time; at least 1.
+    /// Claims on their way at the same time, but for those that are set aside; at least 1.
     package var requestLimit = 2
     /// Jobs in one read of cursors; at least 1.
     package var readBatch = 500

@@ -12,7 +12,8 @@ struct TriggerWaits {
 }
 
 extension World {
-    /// A trigger that may be claimed at so many looks in a row, a second apart, has been overlooked.
+    /// A trigger that may be claimed at so many looks in a row, a second apart, has been
+    /// overlooked.
     private static let looks = 3
 
     /// Follows the triggers that the last call to the store has made.

@@ -30,7 +30,9 @@ import Testing
 
     @Test func `tell a planted mistake with its seed, its story and how to see it again`() throws {
         let find = try #require(MutationGate.find(.cursorNotCompared))
-        let drawn = Scenario(seed: find.seed).troubles.filter { ![.blackout, .flows, .quickRetries].contains($0) }
+        let drawn = Scenario(seed: find.seed).troubles.filter {
+            ![.blackout, .flows, .quickRetries].contains($0)
+        }
         let needed = MutationGate.needed(for: .cursorNotCompared)
         let scenario = Scenario(
             seed: find.seed,

@@ -78,12 +78,27 @@ struct StorePair: Sendable {
 /// A clock that moves when told to.
 final class ManualClock: Sendable {
     private let reading: Mutex<Instant>
+    private let stride = Mutex(Duration.zero)
 
     init(at start: Instant) {
         reading = Mutex(start)
     }
 
-    var now: Instant { reading.withLock { $0 } }
+    var now: Instant {
+        let step = step
+        return reading.withLock { reading in
+            defer { reading = reading.advanced(by: step) }
+            return reading
+        }
+    }
+
+    /// How far it moves on with each reading.
+    var step: Duration {
+        get { stride.withLock { $0 } }
+        set { stride.withLock { $0 = newValue } }
+    }
+
+    func set(to instant: Instant) { reading.withLock { $0 = instant } }
 
     func advance(by duration: Duration) {
         reading.withLock { $0 = $0.advanced(by: duration) }

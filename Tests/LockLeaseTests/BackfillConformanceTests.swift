@@ -192,6 +192,12 @@ import Vocabulary
         let bench = try Bench(backEnd)
         let job = try await bench.put()
         let seconds = (1...Int64(BackfillOrder.limit)).map { -60 * $0 }.sorted()
+        // A process may take ids with a write of its own, before its first trigger.
+        _ = try await bench.store.trigger(
+            bench.put("first").key,
+            id: bench.request(),
+            author: "ann"
+        )
         let before = try await bench.store.identify().writes
         let verdicts = try await bench.store.backfill(
             order(job, seconds),

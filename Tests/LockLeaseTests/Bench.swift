@@ -14,8 +14,12 @@ final class Bench: Sendable {
     private let pair: StorePair
     private let count = Atomic(0)
 
-    init(_ backEnd: BackEnd) throws {
-        pair = try backEnd.open(clock)
+    convenience init(_ backEnd: BackEnd) throws {
+        try self.init { try backEnd.open($0) }
+    }
+
+    init(opening open: (ManualClock) throws -> StorePair) throws {
+        pair = try open(clock)
         store = pair.store
         other = pair.other
     }

@@ -46,6 +46,8 @@ private struct Pair {
     var grants: [(session: SessionID, grant: Grant)] = []
     /// How far the events of both were read.
     var seen: (model: EventPosition?, real: EventPosition?)
+    /// The back end's id for each of the model's triggers: how they are numbered is its own affair.
+    var triggerIDs: [TriggerID: TriggerID] = [:]
     /// Sent again now and then, as after a lost answer.
     var lastCall: (name: String, call: Call)?
 
@@ -64,13 +66,51 @@ private struct Pair {
         real = Bool.random(using: &random) ? stores.store : stores.other
         clock.advance(by: .milliseconds(Int64.random(in: 0...20_000, using: &random)))
         if Int.random(in: 0..<15, using: &random) == 0, let (name, call) = lastCall {
-            return ("again \(name)", await answer(model, call), await answer(real, call))
+            return try await make(call, as: "again \(name)")
         }
         let (name, call) = try await next()
         lastCall = (name, call)
-        let outcomes = (name, await answer(model, call), await answer(real, call))
+        let outcomes = try await make(call, as: name)
         try await learn()
         return outcomes
+    }
+
+    private mutating func make(
+        _ call: Call,
+        as name: String
+    ) async throws -> (String, String, String) {
+        let expected = await answer(model, call)
+        let found = await answer(real, call)
+        let waiting = await model.waitingTriggers(in: nil, limit: 1_000)
+        if waiting.contains(where: { triggerIDs[$0.id] == nil }) {
+            // What one call makes has rising ids in both.
+            let known = Set(triggerIDs.values)
+            let theirs = try await real.waitingTriggers(in: nil, limit: 1_000).map(\.id)
+            let ours = waiting.map(\.id).filter { triggerIDs[$0] == nil }
+            triggerIDs.merge(zip(ours.sorted(), theirs.filter { !known.contains($0) }.sorted())) {
+                $1
+            }
+        }
+        return (name, expected, inModelIDs(found))
+    }
+
+    private func inModelIDs(_ text: String) -> String {
+        let models = Dictionary(uniqueKeysWithValues: triggerIDs.map { ($1.rawValue, $0.rawValue) })
+        guard models.contains(where: { $0 != $1 }) else { return text }
+        let digits = UInt8(ascii: "0")...UInt8(ascii: "9")
+        return text.utf8.split(separator: UInt8(ascii: " "), omittingEmptySubsequences: false).map {
+            word in
+            let number = word.prefix(while: digits.contains)
+            let id = Int64(String(decoding: number, as: UTF8.self)).flatMap { models[$0] }
+            let rest = String(decoding: id == nil ? word : word[number.endIndex...], as: UTF8.self)
+            return (id.map(String.init) ?? "") + rest
+        }.joined(separator: " ")
+    }
+
+    /// The id by which a store knows the model's trigger `id`.
+    private func naming(_ id: TriggerID) -> @Sendable (any LeaseStore) -> TriggerID {
+        let theirs = triggerIDs[id] ?? id
+        return { $0 is InMemoryLeaseStore ? id : theirs }
     }
 
     private func answer(_ store: any LeaseStore, _ call: Call) async -> String {
@@ -135,7 +175,11 @@ private struct Pair {
         let job = jobs.randomElement(using: &random)?.uid ?? UID("none")
         let waiting = await model.waitingTriggers(of: job).randomElement(using: &random)
         let id = waiting?.id ?? TriggerID(1)
-        return ("cancel \(id)", { "\(try await $0.cancel(id, of: job).map { "\($0)" } ?? "none")" })
+        let named = naming(id)
+        return (
+            "cancel \(id)",
+            { "\(try await $0.cancel(named($0), of: job).map { "\($0)" } ?? "none")" }
+        )
     }
 
     private static var retention: StoreRetention {
@@ -270,25 +314,33 @@ private struct Pair {
     }
 
     private mutating func claimTrigger() async throws -> (String, Call) {
-        let all = await model.dueTriggers(limit: 100)
+        let all = await model.triggerOutlook(limit: 100).due
         let id = TriggerID(Int64.random(in: 1...30, using: &random))
         let chosen = all.randomElement(using: &random)
         guard let job = jobs.first(where: { $0.uid == chosen?.key.job }) ?? jobs.first else {
             return claim([])
         }
         let run = RunID(self.id("run-"))
-        let item = ClaimItem(
-            job: job.uid,
-            revision: job.revision,
-            subject: .trigger(chosen?.id ?? id, run: run)
-        )
-        return claim([item])
+        let named = naming(chosen?.id ?? id)
+        return claim { store in
+            [
+                ClaimItem(
+                    job: job.uid,
+                    revision: job.revision,
+                    subject: .trigger(named(store), run: run)
+                )
+            ]
+        }
     }
 
-    private mutating func claim(_ items: [ClaimItem]) -> (String, Call) {
+    private mutating func claim(_ items: [ClaimItem]) -> (String, Call) { claim { _ in items } }
+
+    private mutating func claim(
+        items: @escaping @Sendable (any LeaseStore) -> [ClaimItem]
+    ) -> (String, Call) {
         let session = anySession()
         let request = RequestID(id("request-"))
-        return ("claim", { "\(try await $0.claim(session, id: request, items: items))" })
+        return ("claim", { "\(try await $0.claim(session, id: request, items: items($0)))" })
     }
 
     private mutating func finish() -> (String, Call) {
@@ -385,6 +437,6 @@ private struct Pair {
             parts.append("\(try await store.changes(after: floor, limit: 100))")
             return parts.joined(separator: "\n")
         }
-        return (await answer(model, call), await answer(real, call))
+        return (await answer(model, call), inModelIDs(await answer(real, call)))
     }
 }

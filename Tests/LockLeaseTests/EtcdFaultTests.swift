@@ -1,8 +1,9 @@
-import LockLease
 import Platform
 import TestSupport
 import Testing
 import Vocabulary
+
+@testable import LockLease
 
 /// Answers that are lost between etcd and us: what was done is done once.
 ///
@@ -54,6 +55,8 @@ import Vocabulary
 
     /// Two in a row: curl sends once more by itself when a kept connection breaks.
     private func unknown(_ call: () async throws -> some Sendable) async throws {
+        // Or the answer that is lost would be the one that gives out ids.
+        try await store.renewTriggerNumbers(for: 1)
         proxy.cut("request_put", times: 2)
         do {
             _ = try await call()
@@ -127,8 +130,9 @@ import Vocabulary
         )
         try await unknown { try await store.finish(session, completions: [completion]) }
         let finished = try await store.finish(session, completions: [completion])
-        #expect(finished == [.recorded(retry: TriggerID(1))])
-        #expect(try await direct.waitingTriggers(of: job.uid).count == 1)
+        let waiting = try await direct.waitingTriggers(of: job.uid)
+        #expect(waiting.count == 1)
+        #expect(finished == waiting.map { .recorded(retry: $0.id) })
 
         let edit = ObjectEdit(
             key: job.key,

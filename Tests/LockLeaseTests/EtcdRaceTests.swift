@@ -1,14 +1,15 @@
-import LockLease
 import TestSupport
 import Testing
 import Vocabulary
+
+@testable import LockLease
 
 /// What happens between a decision and its write: the request is held back until others were
 /// faster.
 ///
 /// Each holds one condition in place, and fails without it (tried): the cursor's, the gate's, the
 /// calendar's and the session's in a claim; the cursor's in a finish; the taker's session in a
-/// takeover; the version in an expiry; the head's in a commit; the counters'; and that runs are
+/// takeover; the version in an expiry; the head's in a commit; and that runs are
 /// remembered no longer than their job.
 @Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A write on its way` {
     let clock = ManualClock(at: Bench.start)
@@ -253,16 +254,17 @@ import Vocabulary
             change: .put(body: [], gate: Bench.gate())
         )
         _ = try await fast.commit([edit], id: RequestID("2"), author: "ann")
+        try await slow.renewTriggerNumbers(for: 1)
         var first: Trigger?
         let second = try await race({
             try await $0.trigger(job.key, id: RequestID("slow"), author: "ann")
         }) {
             first = try await fast.trigger(edit.key, id: RequestID("fast"), author: "ann")
         }
-        #expect(first?.id == TriggerID(1))
-        #expect(second.id == TriggerID(2))
-        #expect(try await fast.pulse().triggers == 2)
-        #expect(try await fast.dueTriggers(limit: 10).map(\.id) == [TriggerID(1), TriggerID(2)])
+        let ids = [try #require(first).id, second.id]
+        #expect(ids[0] != ids[1])
+        #expect(try await fast.pulse().triggers >= 2)
+        #expect(try await fast.dueTriggers(limit: 10).map(\.id) == ids.sorted())
     }
 
     @Test func `expires no session that has renewed by then`() async throws {

@@ -12,7 +12,11 @@ struct FlowBench {
     var sight = ClaimSight()
 
     init(_ backEnd: BackEnd, _ specs: [String: Value]) async throws {
-        bench = try Bench(backEnd)
+        try await self.init(on: Bench(backEnd), specs)
+    }
+
+    init(on bench: Bench, _ specs: [String: Value]) async throws {
+        self.bench = bench
         session = try await bench.session("n1")
         try await put(specs)
     }
@@ -89,6 +93,25 @@ struct FlowBench {
         for store in [bench.store, bench.other] {
             _ = try await store.finish(session, completions: completions)
         }
+    }
+
+    /// Ends runs as succeeded, once and by `store` alone.
+    func end(_ grants: [Grant], by store: any LeaseStore, in lane: CommitLane = .plain) async throws
+    {
+        let completions = grants.map { grant in
+            var completion = Completion(
+                run: grant.run,
+                fence: grant.fence,
+                state: .succeeded,
+                exit: nil,
+                reason: "",
+                retryDelay: .zero
+            )
+            completion.lane = lane
+            return completion
+        }
+        let outcomes = try await store.finish(session, completions: completions)
+        #expect(outcomes == grants.map { _ in .recorded(retry: nil) })
     }
 
     /// The jobs of the triggers that are due.

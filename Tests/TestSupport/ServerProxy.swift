@@ -2,8 +2,9 @@
 
 internal import Platform
 internal import Synchronization
+internal import Vocabulary
 
-/// Stands between clients and a server, and loses things on the way.
+/// Stands between clients and a server, and delays or loses things on the way.
 package final class ServerProxy: Sendable {
     private struct Pipe {
         let client: Socket
@@ -22,11 +23,13 @@ package final class ServerProxy: Sendable {
     private let loop = EventLoop(name: "proxy")
     private let listener: Socket
     private let target: SocketAddress
+    private let roundTrip: Duration
     /// Where clients find it, as `127.0.0.1:port`.
     package let place: String
 
-    /// A proxy to `target`, as in `127.0.0.1:5432`.
-    package init(to target: String) throws {
+    /// A proxy to `target`, as in `127.0.0.1:5432`, which adds `roundTrip`: half of it each way.
+    package init(to target: String, roundTrip: Duration = .zero) throws {
+        self.roundTrip = roundTrip
         guard let target = SocketAddress(target), let any = SocketAddress("127.0.0.1:0") else {
             throw SystemError(code: 22, while: "read \(target)")
         }
@@ -88,21 +91,31 @@ package final class ServerProxy: Sendable {
     private func pass(from source: Socket, to sink: Socket, of pipe: Pipe, isAnswer: Bool) {
         switch source.read(atMost: 1 << 20) {
         case .nothing: return
-        case .end, .failed: end(pipe)
+        case .end, .failed:
+            loop.unwatch(source.descriptor)
+            afterHalfATrip { $0.end(pipe) }
         case .bytes(let bytes):
             if isMute { return }
             if isLost(bytes, isAnswer: isAnswer) {
                 end(pipe)
                 return
             }
-            var rest = bytes[...]
-            while !rest.isEmpty {
-                guard let count = sink.write(rest) else {
-                    end(pipe)
-                    return
-                }
-                rest = rest.dropFirst(count)
-            }
+            afterHalfATrip { $0.write(bytes, to: sink, of: pipe) }
+        }
+    }
+
+    private func afterHalfATrip(_ work: @escaping @Sendable (ServerProxy) -> Void) {
+        guard roundTrip > .zero else { return work(self) }
+        loop.call(at: SystemClock.monotonic.advanced(by: roundTrip / 2)) { [weak self] in
+            if let self { work(self) }
+        }
+    }
+
+    private func write(_ bytes: [UInt8], to sink: Socket, of pipe: Pipe) {
+        var rest = bytes[...]
+        while !rest.isEmpty {
+            guard let count = sink.write(rest) else { return end(pipe) }
+            rest = rest.dropFirst(count)
         }
     }
 

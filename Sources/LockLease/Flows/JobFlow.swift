@@ -91,6 +91,8 @@ extension JobFlow {
 
 /// What only a node knows, and tells the store with its claim of a job that has a ``JobFlow``.
 package struct ClaimSight: Equatable, Sendable {
+    /// Whose job it is.
+    package var tenant = ""
     /// The nodes that may run the job.
     package var nodes: [NodeName] = []
     /// For each claimed instant, and each first job in ``JobLinks``: when that was last due.

@@ -18,8 +18,14 @@ enum StoreFact: Hashable {
 struct SliceFacts {
     private(set) var loaded: Set<StoreFact> = []
     fileprivate(set) var lacking: Set<StoreFact> = []
+    /// The job whose claim or end is being decided.
+    var subject: UID?
+    /// What the rules have looked at for each subject, beside that job itself.
+    private(set) var consulted: [UID?: Set<StoreFact>] = [:]
 
     mutating func add(_ facts: Set<StoreFact>) { loaded.formUnion(facts) }
+
+    mutating func consult(_ fact: StoreFact) { consulted[subject, default: []].insert(fact) }
 }
 
 extension Set<StoreFact> {
@@ -47,6 +53,7 @@ extension StoreModel {
     @discardableResult
     mutating func has(_ fact: StoreFact) -> Bool {
         isInFlow = true
+        facts?.consult(fact)
         guard facts?.loaded.contains(fact) == false else { return true }
         facts?.lacking.insert(fact)
         return false
@@ -54,8 +61,8 @@ extension StoreModel {
 
     /// Answers whether `job` has a flow.
     ///
-    /// If so, the back end makes this call take its turn among
-    /// all that change such jobs, as it does for every call that asks for a fact.
+    /// If so, the back end holds still all that the call looks at, as it does for every call that
+    /// asks for a fact.
     @discardableResult
     mutating func enterFlow(of job: JobCursor) -> Bool {
         if job.gate.flow != nil { has(.ledger(StepIndex.key(job.uid))) }
@@ -64,7 +71,7 @@ extension StoreModel {
 
     /// A job that is not deleted.
     mutating func job(_ uid: UID) -> JobCursor? {
-        if jobs[uid] == nil { has(.job(uid)) }
+        if jobs[uid] == nil { has(.job(uid)) } else { facts?.consult(.job(uid)) }
         return jobs[uid].flatMap { $0.cursor.isDeleted ? nil : $0.cursor }
     }
 
@@ -74,7 +81,7 @@ extension StoreModel {
     mutating func triggers(of job: UID) -> [Trigger] {
         has(.work(job))
         return pending.values.lazy.map(\.trigger).filter { $0.key.job == job }.sorted {
-            $0.id < $1.id
+            ($0.notBefore, $0.id) < ($1.notBefore, $1.id)
         }
     }
 

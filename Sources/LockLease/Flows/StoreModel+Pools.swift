@@ -66,9 +66,9 @@ extension StoreModel {
             guard rival.key.job != job.uid, members.contains(rival.key.job),
                 max(rival.notBefore, use.freedAt).duration(to: now) < PoolUse.precedence
             else { return false }
-            return (jobs[rival.key.job]?.cursor.flow.priority ?? 0, trigger.id) > (
-                job.flow.priority, rival.id
-            )
+            let priority = jobs[rival.key.job]?.cursor.flow.priority ?? 0
+            guard priority == job.flow.priority else { return priority > job.flow.priority }
+            return (rival.notBefore, rival.id) < (trigger.notBefore, trigger.id)
         }
         guard ahead < free else { return .early(clock: now) }
         let waiting = Set(pending.values.map(\.trigger.key.job))

@@ -4,16 +4,31 @@ internal import Postgres
 package import Vocabulary
 
 extension PostgresLeaseStore {
-    package func claim(
+    package nonisolated func claim(
         _ session: SessionID,
         id: RequestID,
         items: [ClaimItem]
-    ) throws(StoreError) -> [ClaimOutcome] {
+    ) async throws(StoreError) -> [ClaimOutcome] {
         for item in items { item.checkPlan() }
+        let tenants = Set(items.lazy.compactMap(\.lane.tenant))
+        return try await inLane(of: tenants) { lane throws(StoreError) in
+            try await lane.claim(session, id, items, inFlowsOf: tenants)
+        }
+    }
+
+    private func claim(
+        _ session: SessionID,
+        _ id: RequestID,
+        _ items: [ClaimItem],
+        inFlowsOf tenants: Set<String>
+    ) throws(StoreError) -> [ClaimOutcome] {
         let deadline = link.deadline()
-        let call = WriteCall(counter: .liveSession(session), first: .looking, items: items) {
-            model,
-            now throws(StoreError) in
+        let call = WriteCall(
+            counter: .liveSession(session),
+            first: .looking,
+            items: items,
+            tenants: tenants
+        ) { model, now throws(StoreError) in
             try model.claim(session, id: id, items: items, at: now)
         }
         if let slice = try recall(session, items, deadline) {

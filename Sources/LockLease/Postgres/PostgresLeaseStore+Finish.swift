@@ -4,12 +4,23 @@ internal import Postgres
 package import Vocabulary
 
 extension PostgresLeaseStore {
-    package func finish(
+    package nonisolated func finish(
         _ session: SessionID,
         completions: [Completion]
+    ) async throws(StoreError) -> [FinishOutcome] {
+        let tenants = Set(completions.lazy.compactMap(\.lane.tenant))
+        return try await inLane(of: tenants) { lane throws(StoreError) in
+            try await lane.finish(session, completions, inFlowsOf: tenants)
+        }
+    }
+
+    private func finish(
+        _ session: SessionID,
+        _ completions: [Completion],
+        inFlowsOf tenants: Set<String>
     ) throws(StoreError) -> [FinishOutcome] {
         let deadline = link.deadline()
-        let call = WriteCall(counter: .session(session), first: .looking) {
+        let call = WriteCall(counter: .session(session), first: .looking, tenants: tenants) {
             model,
             now throws(StoreError) in
             model.finish(session, completions: completions, at: now)

@@ -4,8 +4,22 @@ internal import Postgres
 internal import Vocabulary
 
 extension PostgresLeaseStore {
-    /// Calls that have to do with flows go one by one: none knows its jobs before it decides.
-    var flowLock: Step { Step("SELECT pg_advisory_xact_lock($1::int4, -3)", [lockSpace]) }
+    /// In the order of their numbers, which are positive: the store's other locks have none such.
+    private static let lockTenants = """
+        SELECT pg_advisory_xact_lock($1::int4, number) FROM (
+            SELECT DISTINCT (hashtext(tenant) & 1073741823) + 1 AS number
+            FROM unnest($2::text[]) AS tenant ORDER BY number) AS ordered
+        """
+
+    /// A tenant's calls that have to do with flows go one by one: none knows its jobs before it
+    /// decides. Members of 0.2.0 take the first lock for themselves, whatever the tenant.
+    func flowLocks(of tenants: Set<String>) -> [Step] {
+        guard !tenants.isEmpty else { return [] }
+        return [
+            Step("SELECT pg_advisory_xact_lock_shared($1::int4, -3)", [lockSpace]),
+            Step(Self.lockTenants, [lockSpace, .texts(tenants.sorted())]),
+        ]
+    }
 
     private static let pastRuns = """
         SELECT \(StoredRun.postgresColumns.names()) FROM closed_run WHERE uid=$1 AND instant=$2
@@ -31,7 +45,8 @@ extension PostgresLeaseStore {
         }
     }
 
-    /// One round trip, under ``flowLock``; an edit that comes between is found by the jobs' turns.
+    /// One round trip, under ``flowLocks(of:)``; an edit that comes between is found by the jobs'
+    /// turns.
     func load(
         _ facts: Set<StoreFact>,
         into slice: inout Slice,

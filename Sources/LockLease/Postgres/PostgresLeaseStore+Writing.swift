@@ -11,6 +11,8 @@ struct WriteCall<Answer> {
     var first = Holding.locking
     /// What a claim asks for.
     var items: [ClaimItem] = []
+    /// Whose flows it has to do with, as far as its caller knows.
+    var tenants: Set<String> = []
     /// What goes into the ledger if the call changes anything.
     var writes: [LedgerWrite] = []
     /// Makes the call on a slice.
@@ -24,6 +26,7 @@ private struct Decision<Answer> {
     let after: StoreModel
 
     var lacking: Set<StoreFact> { after.facts?.lacking ?? [] }
+    var isInFlow: Bool { !lacking.isEmpty || after.facts?.loaded.isEmpty == false }
 }
 
 extension PostgresLeaseStore {
@@ -40,25 +43,27 @@ extension PostgresLeaseStore {
         until deadline: Connection.Deadline,
         load: (Holding) throws(LinkFailure) -> Slice
     ) throws(StoreError) -> Answer {
-        var isInFlow = call.items.contains { $0.sight != nil }
-        var (attempt, holding) = (0, isInFlow ? .locking : call.first)
+        var locked = call.tenants
+        var holding = locked.isEmpty ? call.first : .locking
+        var attempt = 0
         while true {
             do throws(LinkFailure) {
                 try link.prepare(until: deadline)
-                link.opening = isInFlow ? flowLock : nil
+                link.opening = flowLocks(of: locked)
                 var slice = try load(holding)
                 if !call.writes.isEmpty { try lockLedger(for: call.writes, &slice, deadline) }
                 var decision = try Self.decide(call, slice)
-                while isInFlow, !decision.lacking.isEmpty {
+                while !decision.lacking.isEmpty, slice.model.tenants.isSubset(of: locked) {
                     try self.load(decision.lacking, into: &slice, deadline)
                     decision = try Self.decide(call, slice)
                 }
-                if decision.lacking.isEmpty {
+                if !decision.isInFlow || slice.model.tenants.isSubset(of: locked) {
                     return try settle(decision, call, slice, holding, deadline)
                 }
-                // Once more, with the lock of flows before any other.
+                // Once more, with the locks of these flows before any other.
                 link.rollBack()
-                (isInFlow, holding) = (true, .locking)
+                locked.formUnion(slice.model.tenants)
+                holding = .locking
             } catch {
                 if !error.isBeforeAnything { link.rollBack() }
                 guard case .collision = error, attempt < Self.attemptLimit,

@@ -18,10 +18,11 @@ package import Vocabulary
 /// - an advisory lock of the list: edits take it for themselves, and whoever decides by calendars
 ///   or names shares it.
 ///
-/// In this order: list, cursors, ledger or quotas, session, the store's own row.
+/// In this order: tenants' flows, list, cursors, ledger or quotas, session, the store's own row.
 ///
 /// Runs on a thread of its own, since it waits for the server; renewals and notifications have one
-/// each. Between BEGIN and COMMIT nothing suspends. The server is reached at the first call.
+/// each, and so has each of the ``FlowLanes``. Between BEGIN and COMMIT nothing suspends. The
+/// server is reached at the first call.
 package actor PostgresLeaseStore: LeaseStore {
     let link: ServerLink
     let settings: PostgresStoreSettings
@@ -30,6 +31,9 @@ package actor PostgresLeaseStore: LeaseStore {
     var runUpkeep = RunUpkeep()
     private let renewals: PostgresRenewalLane
     private let loop: EventLoop
+    private let url: SchemaAddress
+    private let line: StoreLine
+    private let flowLanes = FlowLanes<PostgresLeaseStore>(limit: 4)
 
     /// A store at `url`: `postgres://user@host:port,host:port/database?schema=rota`.
     ///
@@ -40,11 +44,24 @@ package actor PostgresLeaseStore: LeaseStore {
     ) throws(StoreError) {
         let url = try SchemaAddress(store: text)
         let line = StoreLine()
+        self.url = url
+        self.line = line
         self.settings = settings
         link = ServerLink(url, settings, line)
         renewals = PostgresRenewalLane(ServerLink(url, settings, line))
         pulses = PulseLane(url, settings, line)
         loop = EventLoop(name: "store")
+    }
+
+    /// The same store with a connection and a thread of its own, and all else in common.
+    private init(beside other: PostgresLeaseStore) {
+        url = other.url
+        line = other.line
+        settings = other.settings
+        link = ServerLink(other.url, other.settings, other.line)
+        renewals = other.renewals
+        pulses = other.pulses
+        loop = EventLoop(name: "store-flows")
     }
 
     deinit {
@@ -58,6 +75,7 @@ package actor PostgresLeaseStore: LeaseStore {
     /// Closes the connections, as the end of the process would; the next call opens them again.
     package func disconnect() async {
         link.close()
+        for lane in flowLanes.all { await lane.disconnect() }
         await renewals.disconnect()
         await pulses.disconnect()
     }
@@ -67,6 +85,18 @@ package actor PostgresLeaseStore: LeaseStore {
     var lockSpace: Parameter { .integer(link.lockSpace) }
 
     // MARK: What has a thread of its own
+
+    /// Makes `call` here, or, if it has to do with flows of `tenants`, where its wait for their
+    /// locks holds up no plain job.
+    nonisolated func inLane<Answer>(
+        of tenants: Set<String>,
+        _ call: (PostgresLeaseStore) async throws(StoreError) -> Answer
+    ) async throws(StoreError) -> Answer {
+        guard let tenant = tenants.min() else { return try await call(self) }
+        let (place, lane) = flowLanes.enter(for: tenant) { PostgresLeaseStore(beside: self) }
+        defer { flowLanes.leave(place, for: tenant) }
+        return try await call(lane)
+    }
 
     package func renew(_ session: SessionID) async throws(StoreError) -> Renewal {
         try await renewals.renew(session)

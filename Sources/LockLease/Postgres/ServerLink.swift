@@ -42,8 +42,8 @@ final class ServerLink {
     private(set) var types = RowTypes()
     /// What runs once on each new connection, for a lane that wants more than to ask.
     private let greeting: [Step]
-    /// Goes right behind the BEGIN with which the next round starts.
-    var opening: Step?
+    /// Go right behind the BEGIN with which the next round starts.
+    var opening: [Step] = []
 
     init(
         _ url: SchemaAddress,
@@ -85,17 +85,17 @@ final class ServerLink {
         _ steps: [Step],
         until deadline: Connection.Deadline
     ) throws(LinkFailure) -> [Rows] {
-        let opening = opening.take()
+        let opening = exchange(&opening, with: [])
         guard let connection, connection.isOpen else {
             throw .store(.unavailable("the connection was lost"))
         }
         do throws(PostgresError) {
-            guard let opening else { return try connection.run(steps, until: deadline) }
+            guard !opening.isEmpty else { return try connection.run(steps, until: deadline) }
             var answers = try connection.run(
-                steps.prefix(1) + [opening] + steps.dropFirst(),
+                Array(steps.prefix(1)) + opening + steps.dropFirst(),
                 until: deadline
             )
-            answers.remove(at: 1)
+            answers.removeSubrange(1...opening.count)
             return answers
         } catch {
             throw failure(error, isCommitSent: false)

@@ -61,6 +61,7 @@ extension StoreModel {
     ) -> ClaimOutcome {
         guard let job = jobs[item.job]?.cursor, !job.isDeleted else { return .gone }
         guard job.revision == item.revision else { return .stale(current: job.revision) }
+        facts?.subject = job.uid
         enterFlow(of: job)
         switch item.subject {
         case .instants(let from, let to, let runs, let skips):

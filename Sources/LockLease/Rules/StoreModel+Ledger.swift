@@ -42,6 +42,7 @@ extension StoreModel {
         else { return true }
         let running =
             runningByTenant[tenant] ?? openRuns.count { runs[$0]?.record.name.tenant == tenant }
+        facts?.consult(.ledger(StartWindow.key(tenant)))
         var starts = StartWindow(ledger[StartWindow.key(tenant)], at: now)
         guard running + count <= quota.running ?? .max, starts.count + count <= quota.starts ?? .max
         else { return false }

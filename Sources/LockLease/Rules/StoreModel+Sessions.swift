@@ -186,6 +186,7 @@ extension StoreModel {
     ) -> (retry: TriggerID?, hasMovedTriggers: Bool) {
         var run = run
         let key = run.record.key
+        facts?.subject = key.job
         jobs[key.job]?.cursor.open -= 1
         if let job = jobs[key.job]?.cursor, !job.isDeleted, !ending.isFinal,
             let next = run.lineage.next(

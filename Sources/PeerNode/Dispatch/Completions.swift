@@ -5,19 +5,21 @@ package import Platform
 package import Vocabulary
 
 /// Carries completions to the store; none is dropped before the store has answered for it.
+///
+/// Each ``CommitLane`` has its own queue, so an end waits only for those of its lane.
 package actor Completions {
     /// One finished run.
     package struct Item: Sendable {
         package let session: SessionID
         package let completion: Completion
-        /// Whether other runs may start once this is recorded.
-        let isAwaited: Bool
 
-        package init(session: SessionID, completion: Completion, isAwaited: Bool = false) {
-            self.isAwaited = isAwaited
+        package init(session: SessionID, completion: Completion) {
             self.session = session
             self.completion = completion
         }
+
+        /// Whether other runs may start once this is recorded.
+        var isAwaited: Bool { completion.lane != .plain || completion.state == .returned }
     }
 
     private static let batchLimit = 200
@@ -28,9 +30,10 @@ package actor Completions {
     private let log: DaemonLog
     private let recorded: @Sendable (RunID) -> Void
     private let triggered: @Sendable () -> Void
-    private var waiting: [Item] = []
-    private var wakeUp: CheckedContinuation<Void, Never>?
-    private var isStopping = false
+    /// A lane is here for as long as it is being delivered.
+    private var lanes: [CommitLane: [Item]] = [:]
+    private var waiting: Set<RunID> = []
+    private let newLanes = Mailbox<CommitLane>()
 
     /// `recorded`: Called on the loop for each run whose end the store has, or never will.
     package init(
@@ -54,53 +57,64 @@ package actor Completions {
     /// How many are not recorded yet.
     package var count: Int { waiting.count }
 
+    /// Whether an end of `run` is on its way.
+    package func has(_ run: RunID) -> Bool { waiting.contains(run) }
+
+    /// Takes an end, unless one of the same run is on its way.
     package func add(_ item: Item) {
-        waiting.append(item)
-        wakeUp?.resume()
-        wakeUp = nil
+        guard waiting.insert(item.completion.run).inserted else { return }
+        let lane = item.completion.lane
+        if lanes[lane] == nil { newLanes.post(lane) }
+        lanes[lane, default: []].append(item)
     }
 
-    /// Lets ``run()`` return once everything is recorded.
-    package func finish() {
-        isStopping = true
-        wakeUp?.resume()
-        wakeUp = nil
-    }
-
-    /// Delivers until ``finish()`` was called and nothing waits.
+    /// Delivers until the surrounding task is cancelled.
     package func run() async {
-        var failures = 0
-        while true {
-            if waiting.isEmpty {
-                if isStopping { return }
-                await withCheckedContinuation { wakeUp = $0 }
-                // What ends at the same moment goes in one commit.
-                if !waiting.contains(where: \.isAwaited) { try? await Task.sleep(for: Self.pause) }
-                continue
+        await withDiscardingTaskGroup { group in
+            for await lane in newLanes {
+                group.addImmediateTask { await self.deliverAll(of: lane) }
             }
+        }
+    }
+
+    private func deliverAll(of lane: CommitLane) async {
+        // What ends at the same moment goes in one commit.
+        if lanes[lane]?.contains(where: \.isAwaited) == false {
+            try? await Task.sleep(for: Self.pause)
+        }
+        var failures = 0
+        while let batch = nextBatch(of: lane) {
             do throws(StoreError) {
-                try await deliver()
+                try await deliver(batch)
+                lanes[lane]?.removeFirst(batch.count)
                 failures = 0
             } catch {
                 failures += 1
-                log.warning("finish.delayed", ["waiting": "\(waiting.count)", "error": "\(error)"])
+                log.warning("finish.delayed", ["waiting": "\(count)", "error": "\(error)"])
                 try? await Task.sleep(for: .milliseconds(min(5_000, 50 << min(failures, 7))))
                 if Task.isCancelled { return }
             }
         }
+        lanes[lane] = nil
     }
 
-    /// Hands over one batch; all of it belongs to one session.
-    private func deliver() async throws(StoreError) {
-        guard let session = waiting.first?.session else { return }
-        let batch = Array(waiting.prefix { $0.session == session }.prefix(Self.batchLimit))
-        let outcomes = try await store.finish(session, completions: batch.map(\.completion))
+    /// The first of a lane, all of one session; `nil`: none waits.
+    private func nextBatch(of lane: CommitLane) -> [Item]? {
+        guard let items = lanes[lane], let session = items.first?.session else { return nil }
+        return Array(items.prefix(Self.batchLimit).prefix { $0.session == session })
+    }
+
+    private func deliver(_ batch: [Item]) async throws(StoreError) {
+        let outcomes = try await store.finish(
+            batch[0].session,
+            completions: batch.map(\.completion)
+        )
         if batch.contains(where: \.isAwaited) { triggered() }
         for (item, outcome) in zip(batch, outcomes) {
             report(outcome, of: item.completion)
+            waiting.remove(item.completion.run)
             recorded(item.completion.run)
         }
-        waiting.removeFirst(batch.count)
     }
 
     private func report(_ outcome: FinishOutcome, of completion: Completion) {

@@ -11,6 +11,9 @@ internal import Documents
 ///
 /// The shell must answer every `define` with `defined`, and every `claim` with `claimed` or
 /// `failed`.
+///
+/// Jobs with a flow leave their claim for their tenant's ``CommitLane``. A lane has one claim under
+/// way, and what comes meanwhile goes together in the next.
 package struct DispatchMachine: Sendable {
     /// What happened.
     package enum Event: Sendable {
@@ -71,20 +74,26 @@ package struct DispatchMachine: Sendable {
         var definitions: [UID: JobDefinition]?
         /// Whether the store may have taken an earlier sending.
         var mayBeTaken = false
+        var lane = CommitLane.plain
     }
 
     private struct OpenRun {
         let session: SessionID
         /// How its job is tried again; `nil`: it was never started.
         let retries: RetryPolicy?
-        var hasFlow = false
+        let lane: CommitLane
     }
+
+    /// How many items make a claim that waits in its lane full.
+    private static let laneBatch = 250
 
     private let me: NodeName
     /// How many runs this node takes at once.
     package var slots: Int
     private var scheduler: SchedulerMachine
     private var requests: [RequestID: Request] = [:]
+    /// The claims of each lane of flows; the first is under way. None is empty.
+    private var lanes: [CommitLane: [RequestID]] = [:]
     /// What the jobs are of the claim whose answer is being carried out.
     private var granted: [UID: JobDefinition] = [:]
     private var openRuns: [RunID: OpenRun] = [:]
@@ -109,7 +118,10 @@ package struct DispatchMachine: Sendable {
             return uids.isEmpty ? actions : actions + [.readLastNodes(uids)]
         case .trusted(let session, let until):
             // The scheduler drops its requests with the session; none is sent again.
-            if session != self.session { requests = [:] }
+            if session != self.session || until == nil {
+                requests = [:]
+                lanes = [:]
+            }
             self.session = session
             trustedUntil = until
             return schedule(.trusted(until: until), at: now)
@@ -120,7 +132,9 @@ package struct DispatchMachine: Sendable {
             for order in orders {
                 openRuns[order.grant.run] = OpenRun(
                     session: order.session,
-                    retries: order.spec.retries
+                    retries: order.spec.retries,
+                    // An order does not tell whether other jobs follow.
+                    lane: .flows(tenant: order.name.tenant)
                 )
             }
             return schedule(.slots(free: freeSlots), at: now)
@@ -131,14 +145,20 @@ package struct DispatchMachine: Sendable {
             guard let request = requests.removeValue(forKey: id) else {
                 return schedule(.claimRefused(id), at: now)
             }
+            let next = advance(request.lane, at: now)
             granted = request.definitions ?? [:]
             defer { granted = [:] }
-            return schedule(.claimed(id, outcomes), at: now)
+            return next + schedule(.claimed(id, outcomes), at: now)
         case .failed(let id, let isUnknown):
             if isUnknown { requests[id]?.mayBeTaken = true }
+            let lane = requests[id]?.lane ?? .plain
+            var actions = dropWaiting(in: lane, at: now)
             // One that may have been taken is sent again, and must name the same items then.
-            if requests[id]?.mayBeTaken == false { requests[id] = nil }
-            return schedule(isUnknown ? .claimUnknown(id) : .claimRefused(id), at: now)
+            if requests[id]?.mayBeTaken == false {
+                requests[id] = nil
+                actions += advance(lane, at: now)
+            }
+            return actions + schedule(isUnknown ? .claimUnknown(id) : .claimRefused(id), at: now)
         }
     }
 
@@ -231,17 +251,79 @@ package struct DispatchMachine: Sendable {
         let rest = request.items.compactMap { item -> ClaimItem? in
             guard let job = found[item.job] else { return nil }
             var item = item
-            if job.hasFlow { item.sight = scheduler.sight(for: item, job.spec, job.links) }
+            if job.hasFlow {
+                item.sight = scheduler.sight(for: item, job.spec, job.links)
+                item.sight?.tenant = job.name.tenant
+            }
             if job.spec.flow.shards == .executors {
                 item.sight?.nodes = job.executors.keys.sorted().map { NodeName($0) }
             }
             return item
         }
-        requests[id]?.items = rest
-        if rest.isEmpty { requests[id] = nil }
-        let claim = rest.isEmpty ? [] : [Action.claim(id, rest, request.session)]
-        return missing.isEmpty
-            ? claim : schedule(.withdrawn(id, missing.sorted()), at: now) + claim
+        let plain = rest.filter { $0.sight == nil }
+        requests[id]?.items = plain
+        if plain.isEmpty { requests[id] = nil }
+        var actions = plain.isEmpty ? [] : [Action.claim(id, plain, request.session)]
+        if plain.count < rest.count {
+            let byTenant = Dictionary(grouping: rest, by: \.lane.tenant)
+            for tenant in byTenant.keys.compactMap(\.self).sorted() {
+                let part = Request(
+                    items: byTenant[tenant] ?? [],
+                    session: request.session,
+                    definitions: found.filter { $1.name.tenant == tenant },
+                    lane: .flows(tenant: tenant)
+                )
+                actions += enqueue(part, from: id)
+            }
+        }
+        if !missing.isEmpty { return schedule(.withdrawn(id, missing.sorted()), at: now) + actions }
+        // With nothing left of the request, the scheduler has room for its next.
+        return plain.isEmpty ? actions + schedule(.deadlineReached, at: now) : actions
+    }
+
+    // MARK: Lanes of flows
+
+    /// Makes a part of the request `id` a claim of its lane, or adds it to the one that waits
+    /// there.
+    private mutating func enqueue(_ part: Request, from id: RequestID) -> [Action] {
+        let queue = lanes[part.lane] ?? []
+        let waiting = queue.dropFirst().last.flatMap {
+            requests[$0]?.items.count ?? .max < Self.laneBatch ? $0 : nil
+        }
+        let jobs = Set(part.items.map(\.job))
+        guard let aside = scheduler.setAside(jobs, from: id, joining: waiting) else { return [] }
+        guard waiting == nil else {
+            requests[aside]?.items += part.items
+            requests[aside]?.definitions?.merge(part.definitions ?? [:]) { $1 }
+            return []
+        }
+        requests[aside] = part
+        lanes[part.lane] = queue + [aside]
+        return queue.isEmpty ? [.claim(aside, part.items, part.session)] : []
+    }
+
+    /// Sends the next claim of `lane`, whose first is answered for good.
+    private mutating func advance(_ lane: CommitLane, at now: Moment) -> [Action] {
+        guard lanes[lane] != nil else { return [] }
+        // What it won could not be started.
+        let mayClaim = isTrusted(at: now.monotonic) && !isDraining
+        let dropped = mayClaim ? [] : dropWaiting(in: lane, at: now)
+        lanes[lane]?.removeFirst()
+        guard let id = lanes[lane]?.first, let next = requests[id] else {
+            lanes[lane] = nil
+            return dropped
+        }
+        return dropped + [.claim(id, next.items, next.session)]
+    }
+
+    /// Gives the claims that wait in `lane` back to the scheduler: their plans would grow old.
+    private mutating func dropWaiting(in lane: CommitLane, at now: Moment) -> [Action] {
+        guard let queue = lanes[lane] else { return [] }
+        lanes[lane] = Array(queue.prefix(1))
+        return queue.dropFirst().flatMap { id in
+            requests[id] = nil
+            return schedule(.claimRefused(id), at: now)
+        }
     }
 
     // MARK: Runs
@@ -252,7 +334,7 @@ package struct DispatchMachine: Sendable {
         openRuns[grant.run] = OpenRun(
             session: session,
             retries: retries,
-            hasFlow: granted[grant.key.job]?.hasFlow ?? false
+            lane: granted[grant.key.job]?.lane ?? .plain
         )
     }
 
@@ -310,7 +392,7 @@ package struct DispatchMachine: Sendable {
             session: run.session,
             report: report,
             retries: run.retries ?? RetryPolicy(),
-            hasFlow: run.hasFlow || report.state == .returned
+            lane: run.lane
         )
         return [.finish(ended)] + schedule(.slots(free: freeSlots), at: now)
     }
@@ -321,8 +403,7 @@ package struct EndedRun: Sendable {
     package let session: SessionID
     package let report: RunReport
     package let retries: RetryPolicy
-    /// Whether other runs may be waiting for this end.
-    var hasFlow = false
+    var lane = CommitLane.plain
 
     /// `chance`: In `[0, 1)`; spreads what is tried again.
     package func completion(chance: Double) -> Completion {
@@ -336,6 +417,7 @@ package struct EndedRun: Sendable {
                 ?? retries.delay(beforeAttempt: report.key.attempt + 1, chance: chance)
         )
         completion.results = report.results
+        completion.lane = lane
         completion.isFinal = completion.retryDelay < .zero
         return completion
     }
@@ -387,4 +469,5 @@ extension RetryPolicy {
 
 extension JobDefinition {
     fileprivate var hasFlow: Bool { spec.needsFlows || !links.isEmpty }
+    fileprivate var lane: CommitLane { hasFlow ? .flows(tenant: name.tenant) : .plain }
 }

@@ -214,15 +214,7 @@ package actor Dispatcher: ListHolder {
                 log.warning("run.not-started", ["run": grant.run.text, "reason": why.rawValue])
             case .finish(let run):
                 let completion = run.completion(chance: .random(in: 0..<1))
-                tell(
-                    .finish(
-                        Completions.Item(
-                            session: run.session,
-                            completion: completion,
-                            isAwaited: run.hasFlow
-                        )
-                    )
-                )
+                tell(.finish(Completions.Item(session: run.session, completion: completion)))
             case .readCursors(let uids): work.post(.readCursors(uids))
             case .readLastNodes(let uids): work.post(.readLastNodes(uids))
             case .settle(let notes): tell(.settle(notes))

@@ -77,18 +77,16 @@ struct ForgottenRuns: Sendable {
         _ reason: String = "not started: its node was restarted just after claiming it"
     ) {
         log.warning("run.forgotten", ["run": record.id.text, "job": record.name.name])
-        finish(
-            Completions.Item(
-                session: session,
-                completion: Completion(
-                    run: record.id,
-                    fence: record.fence,
-                    state: .lost,
-                    exit: nil,
-                    reason: reason,
-                    retryDelay: .zero
-                )
-            )
+        var completion = Completion(
+            run: record.id,
+            fence: record.fence,
+            state: .lost,
+            exit: nil,
+            reason: reason,
+            retryDelay: .zero
         )
+        // A record does not tell whether other jobs follow.
+        completion.lane = .flows(tenant: record.name.tenant)
+        finish(Completions.Item(session: session, completion: completion))
     }
 }

@@ -28,7 +28,10 @@ import Vocabulary
         machine.handle(event, at: time(milliseconds))
     }
 
-    private func answer(_ due: [Trigger] = [], nextIn delay: Duration? = nil)
+    private func answer(
+        _ due: [Trigger] = [],
+        nextIn delay: Duration? = nil
+    )
         -> TriggerMachine.Event
     {
         .answered(TriggerOutlook(due: due, next: delay.map(clock.advanced), clock: clock))
@@ -42,7 +45,9 @@ import Vocabulary
 
     @Test mutating func `asks when the next trigger is due, counted from the question`() {
         #expect(handle(.changed, at: 100) == [.ask])
-        #expect(handle(answer(nextIn: .seconds(3)), at: 900) == [.list([]), .wake(at: time(3_100))])
+        #expect(
+            handle(answer(nextIn: .seconds(3)), at: 900) == [.list([]), .wake(at: time(3_100))]
+        )
         #expect(handle(.deadlineReached, at: 3_099) == [])
         #expect(handle(.deadlineReached, at: 3_100) == [.ask])
     }
@@ -55,7 +60,8 @@ import Vocabulary
         #expect(handle(.deadlineReached, at: 51) == [.ask])
     }
 
-    @Test mutating func `asks once, and after the answer, for what has changed during a question`() {
+    @Test mutating func `asks once, and after the answer, for what has changed during a question`()
+    {
         #expect(handle(.changed, at: 0) == [.ask])
         #expect(handle(.changed, at: 1) == [])
         #expect(handle(.changed, at: 2) == [])

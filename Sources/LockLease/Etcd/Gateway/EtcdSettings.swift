@@ -33,6 +33,8 @@ package struct EtcdSettings: Sendable {
     package var connectLimit = Duration.seconds(2)
     /// How often a call is decided anew because others were faster, before it is `unavailable`.
     package var attemptLimit = 40
+    /// How long a call may be the first in a queue before its process is taken for dead.
+    package var reservationPatience = Duration.seconds(1)
     /// The largest number of rows a single call answers.
     package var rowLimit = 10_000
     /// How many entries are read at a time.

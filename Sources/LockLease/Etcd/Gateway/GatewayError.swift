@@ -18,6 +18,8 @@ enum GatewayError: Error, Equatable {
     case refused(String)
     /// The revision to read at is gone.
     case compacted
+    /// A transaction touched a key that is not there, and so did nothing at all.
+    case noSuchKey
     case noSuchLease
     case leaseExists
     /// The token is old; a new one may do.
@@ -76,6 +78,7 @@ extension GatewayError {
         if says("database space exceeded") { return .full(said) }
         if says("corrupt cluster") { return .corrupt(said) }
         if says("required revision has been compacted") { return .compacted }
+        if says("etcdserver: key not found") { return .noSuchKey }
         if says("requested lease not found") { return .noSuchLease }
         if says("lease already exists") { return .leaseExists }
         if says("request is too large", "message larger than max") {
@@ -120,7 +123,7 @@ extension StoreError {
         case .tooLarge(let why): self = .tooLarge(why)
         case .answerTooLarge(let why), .unauthenticated(let why): self = .unavailable(why)
         case .compacted: self = .unavailable("etcd was compacted during a read")
-        case .noSuchLease, .leaseExists: self = .unavailable("\(error)")
+        case .noSuchKey, .noSuchLease, .leaseExists: self = .unavailable("\(error)")
         }
     }
 }

@@ -69,6 +69,8 @@ enum KeyCondition: Equatable, Sendable {
     /// The key was last written at another revision, or is not there.
     case changed(EtcdKey, since: Int64)
     case exists(EtcdKey)
+    /// The key is there, with this value.
+    case value(EtcdKey, [UInt8])
     /// The key was written this many times since it was made.
     case version(EtcdKey, Int64)
     /// No key is in the range.
@@ -122,7 +124,10 @@ extension EtcdTransaction {
         guard operations.count > width else { return operations }
         var groups = operations
         // The tree's levels share the budget, so its branches are narrower the deeper it is.
-        let branch = max(2, width / 4)
+        var branch = max(2, width / 4)
+        while branch > 3, branch * depth(of: operations.count, branching: branch) > width {
+            branch -= 1
+        }
         while groups.count > branch {
             groups = stride(from: 0, to: groups.count, by: branch).map { start in
                 let part = Array(groups[start..<min(start + branch, groups.count)])
@@ -130,5 +135,9 @@ extension EtcdTransaction {
             }
         }
         return groups
+    }
+
+    private static func depth(of count: Int, branching branch: Int) -> Int {
+        count <= branch ? 1 : 1 + depth(of: (count + branch - 1) / branch, branching: branch)
     }
 }

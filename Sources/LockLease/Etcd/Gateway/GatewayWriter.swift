@@ -91,6 +91,11 @@ extension GatewayWriter {
         case .exists(let key):
             write("{\"target\":\"VERSION\",\"result\":\"GREATER\",\"version\":\"0\",\"key\":")
             write(data: key.bytes)
+        case .value(let key, let value):
+            write("{\"target\":\"VALUE\",\"key\":")
+            write(data: key.bytes)
+            write(",\"value\":")
+            write(data: value)
         case .version(let key, let version):
             write("{\"target\":\"VERSION\",\"key\":")
             write(data: key.bytes)

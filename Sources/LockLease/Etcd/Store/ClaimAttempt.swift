@@ -21,8 +21,8 @@ struct ClaimParts {
         var jobs: Set<UID> = []
         var runs = 0
         let total = Set(items.map(\.job)).count
-        // A claim with a flow in it is one whole, and needs room beside its jobs' conditions.
-        let most = items.contains { $0.sight != nil } ? Self.jobs / 3 : Self.jobs
+        // Jobs with a flow need room for more conditions, and may share a pool.
+        let most = items.contains { $0.sight != nil } ? Self.jobs * 2 / 3 : Self.jobs
         let parts = max(1, (total + most - 1) / most)
         let share = (total + parts - 1) / parts
         for (index, item) in items.enumerated() {

@@ -3,7 +3,7 @@
 internal import Vocabulary
 
 /// The shape of a claim's transaction: jobs that do not stand in each other's way, and the beat
-/// that is written with them: the session's renewal, the remembered request, the counters.
+/// that is written with them: the session's renewal, the remembered request, the pulses.
 ///
 /// A claim that is lost is to write nothing. One job is simply a condition of the whole. Of
 /// several, etcd can be told to write no beat if all cursors have moved; that makes a large claim
@@ -44,7 +44,7 @@ enum ClaimForm {
             transaction.conditions += jobs.flatMap(\.conditions)
             transaction.success = EtcdTransaction.grouped(
                 beat + jobs.flatMap(\.operations),
-                width: EtcdTransaction.width - transaction.conditions.count
+                width: EtcdTransaction.width - transaction.conditions.count - EtcdSlice.pulseWidth
             )
         case .guarded:
             let width = EtcdTransaction.width - transaction.conditions.count - jobs.count

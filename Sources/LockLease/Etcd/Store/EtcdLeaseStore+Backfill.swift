@@ -11,50 +11,51 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [BackfillVerdict] {
         order.check()
         try await ready()
-        var rounds = 0
-        while true {
-            let places = requestKeys(id)
-            let object = keys.object(order.job)
-            let first = try await read(
-                [.one(object), .one(keys.counters)] + places.map(KeyRange.one)
-            )
-            var slice = slice()
-            switch try remembered(places, first.answers[2..<4], in: &slice) {
-            case .backfill(let kept): return kept
-            case .claim, .commit, .trigger:
-                throw .incompatible("request \(id) was used for something else before")
-            case nil: break
-            }
-            try add(counters: first.answers[1], in: &slice)
-            slice.revision = first.revision
-            try reading("\(order.job)") { () throws(UnreadableValue) in
-                try slice.add(object: order.job, at: object, first.answers[0])
-            }
-            if let record = slice.model.objects[order.job], !record.isDeleted {
-                try await load(order, of: record.uid, at: first.revision, into: &slice)
-            }
+        return try await withTurn("backfill of \(order.job.name)") { turn throws(StoreError) in
+            while true {
+                let places = requestKeys(id)
+                let object = keys.object(order.job)
+                let first = try await read(
+                    [.one(object), .one(keys.counters)] + places.map(KeyRange.one)
+                )
+                var slice = slice()
+                switch try remembered(places, first.answers[2..<4], in: &slice) {
+                case .backfill(let kept): return kept
+                case .claim, .commit, .trigger:
+                    throw .incompatible("request \(id) was used for something else before")
+                case nil: break
+                }
+                try add(counters: first.answers[1], in: &slice)
+                slice.revision = first.revision
+                try reading("\(order.job)") { () throws(UnreadableValue) in
+                    try slice.add(object: order.job, at: object, first.answers[0])
+                }
+                if let record = slice.model.objects[order.job], !record.isDeleted {
+                    try await load(order, of: record.uid, at: first.revision, into: &slice)
+                }
 
-            let now = gateway.clock
-            var (model, verdicts) = try await decide(on: &slice) { model throws(StoreError) in
-                try model.backfill(order, id: id, author: author, at: now)
+                let now = gateway.clock
+                var (model, verdicts) = try await decide(on: &slice) { model throws(StoreError) in
+                    try model.backfill(order, id: id, author: author, at: now)
+                }
+                guard model.counters != slice.model.counters else { return verdicts }
+                try await post(writes, &slice, &model)
+                let failed = try await write(
+                    slice,
+                    model,
+                    .whole,
+                    if: places.map(slice.unchanged),
+                    with: [.put(places[0], RememberedValue.backfill(verdicts).bytes)],
+                    in: &turn
+                )
+                if failed == [] { return verdicts }
+                try await wait(for: &turn)
             }
-            guard model.counters != slice.model.counters else { return verdicts }
-            try await post(writes, &slice, &model)
-            let failed = try await write(
-                slice,
-                model,
-                if: places.map(slice.unchanged),
-                with: [.put(places[0], RememberedValue.backfill(verdicts).bytes)],
-                together: true
-            )
-            if failed == [] { return verdicts }
-            rounds += 1
-            try await rest(rounds, "backfill of \(order.job.name)")
         }
     }
 
     /// Loads what is recorded of the order's instants: runs, triggers and skips.
-    func load(
+    private func load(
         _ order: BackfillOrder,
         of uid: UID,
         at revision: Int64,

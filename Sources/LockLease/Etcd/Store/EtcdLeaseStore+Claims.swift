@@ -69,42 +69,53 @@ extension EtcdLeaseStore {
 
     /// Decides until every item has its outcome.
     private func decide(_ attempt: inout ClaimAttempt) async throws(StoreError) {
+        let id = attempt.id
         var isCached = true
-        var rounds = 0
-        while true {
-            let places = requestKeys(attempt.id)
-            guard var slice = try await slice(for: &attempt, places, cached: isCached) else {
+        return try await withTurn("claim \(id)") { turn throws(StoreError) in
+            while true {
+                let places = requestKeys(attempt.id)
+                guard var slice = try await slice(for: &attempt, places, cached: isCached) else {
+                    isCached = false
+                    continue
+                }
+                if attempt.open.isEmpty, !attempt.items.isEmpty { return }
+                let (model, decided) = try await decide(attempt, on: &slice)
+                let winsAll = !decided.isEmpty && decided.allSatisfy(\.isWon)
+                // What is cached may be old: it is good enough to win by, since that is checked,
+                // but not to move a pulse by.
+                guard !isCached || winsAll && !slice.movesPulses(model) else {
+                    isCached = false
+                    continue
+                }
+                guard decided.contains(where: \.isWon) else {
+                    attempt.settle(decided) { _ in true }
+                    return
+                }
+                try await write(&attempt, slice, model, decided, places, in: &turn)
+                if attempt.open.isEmpty { return }
                 isCached = false
-                continue
+                try await wait(for: &turn)
             }
-            if attempt.open.isEmpty, !attempt.items.isEmpty { return }
-            let items = attempt.openItems
-            let (model, decided) = try await decide(on: &slice) { model throws(StoreError) in
-                try model.claim(
-                    attempt.session,
-                    id: attempt.id,
-                    items: items,
-                    at: gateway.clock
-                )
-            }
-            let winsAll = !decided.isEmpty && decided.allSatisfy(\.isWon)
-            // What is cached may be old: it is good enough to win by, since that is checked, but
-            // not to number triggers by.
-            guard !isCached || winsAll && !slice.movesCounters(model) else {
-                isCached = false
-                continue
-            }
-            guard decided.contains(where: \.isWon) else {
-                attempt.settle(decided) { _ in true }
-                return
-            }
-            try await write(&attempt, slice, model, decided, places)
-            if attempt.open.isEmpty { return }
-            isCached = false
-            rounds += 1
-            try await rest(rounds, "claim \(attempt.id)")
         }
     }
+
+    private func decide(
+        _ attempt: ClaimAttempt,
+        on slice: inout EtcdSlice
+    ) async throws(StoreError) -> (StoreModel, [ClaimOutcome]) {
+        let items = attempt.openItems
+        func claim(_ model: inout StoreModel) throws(StoreError) -> [ClaimOutcome] {
+            try model.claim(attempt.session, id: attempt.id, items: items, at: gateway.clock)
+        }
+        let decision = try await decide(on: &slice, claim)
+        guard slice.isInFlow, !slice.model.runningByTenant.isEmpty else { return decision }
+        // Read long before the write, a quota would always be lost to the tenant's plain jobs.
+        let quotas = try await read([quotaRange])
+        try await loadQuotas(quotas.answers[0], at: quotas.revision, into: &slice)
+        return try await decide(on: &slice, claim)
+    }
+
+    private var quotaRange: KeyRange { .all(under: keys.ledger(RunQuota.prefix), .keysOnly) }
 
     /// Writes what was decided; what others were faster with stays open.
     private func write(
@@ -112,15 +123,18 @@ extension EtcdLeaseStore {
         _ slice: EtcdSlice,
         _ model: StoreModel,
         _ decided: [ClaimOutcome],
-        _ places: [EtcdKey]
+        _ places: [EtcdKey],
+        in turn: inout Turn
     ) async throws(StoreError) {
         let delta = StoreDelta(from: slice.model, to: model)
         var jobs = slice.jobWrites(delta, to: model, keys)
         let calendars = slice.calendars(of: jobs.map(\.job), in: attempt, keys)
         let form = ClaimForm(jobs.count)
-        // What is won or lost as a whole is told by its runs, if it has any.
+        // What is won or lost as a whole is told by its runs, if it has any. But what an earlier
+        // sending has left must be replaced: it may name fences that were never given.
         let isTold =
             form == .flat && attempt.place == nil
+            && places.allSatisfy { slice.revisions[$0, default: 0] == 0 }
             && StoreModel.Remembered.claim(decided).isToldByRuns
         var transaction = EtcdTransaction(conditions: [.exists(keys.living(attempt.session))])
         if !isTold { transaction.conditions += places.map(slice.unchanged) }
@@ -140,17 +154,21 @@ extension EtcdLeaseStore {
             isTold ? [] : [.put(places[0], attempt.memory(with: decided).bytes)]
         // However many rounds it takes, a claim is one renewal.
         if attempt.place == nil { beat.append(.touch(keys.living(attempt.session))) }
-        if let (condition, operation) = slice.counterWrite(to: model, keys) {
-            transaction.conditions.append(condition)
-            beat.append(operation)
-        }
+        if let pulses = slice.pulseWrite(to: model, keys) { beat.append(pulses) }
         if slice.isInFlow {
-            transaction.success = beat + delta.ledgerOperations(keys)
-            guard let revision = try await send(transaction, wholly: jobs, of: slice) else {
-                return
-            }
-            attempt.place = (places[0], revision)
-            return attempt.settle(decided) { _ in true }
+            transaction.success = beat
+            let sent = try await send(
+                transaction,
+                with: jobs,
+                delta,
+                of: slice,
+                to: model,
+                .eachJob,
+                in: &turn
+            )
+            guard let sent else { return }
+            attempt.place = (places[0], sent.revision)
+            return attempt.settle(decided) { !sent.lost.contains($0.job) }
         }
         beat += EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 8)
         if form != .flat, let now = model.events.last?.at {
@@ -158,7 +176,7 @@ extension EtcdLeaseStore {
             beat.append(.put(keys.claimEvents, claims.bytes))
         }
         form.fill(&transaction, with: jobs, beat) { slice.isLost($0, keys) }
-        let answer = try await send(transaction)
+        let answer = try await send(transaction, movingPulsesOf: slice, to: model)
         guard answer.isSuccess else {
             cache.forget(jobs.map(\.job), session: attempt.session)
             return
@@ -208,10 +226,9 @@ extension EtcdLeaseStore {
         let items = attempt.openItems
         let jobs = Array(Set(items.map(\.job))).sorted()
         let fixed: [KeyRange] = [.one(keys.living(attempt.session)), .one(keys.counters)]
-        let quotas = KeyRange.all(under: keys.ledger(RunQuota.prefix), .keysOnly)
         let rooms = jobs.map { KeyRange.all(under: keys.job($0)) }
         let reading = try await read(
-            fixed + places.map(KeyRange.one) + [quotas] + rooms
+            fixed + places.map(KeyRange.one) + [quotaRange] + rooms
         )
         var slice = slice()
         try self.reading("session \(attempt.session)") { () throws(UnreadableValue) in

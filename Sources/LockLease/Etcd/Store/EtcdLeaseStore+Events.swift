@@ -93,7 +93,8 @@ extension EtcdLeaseStore {
         }
     }
 
-    private func epoch(_ answer: RangeAnswer) throws(StoreError) -> UInt32 {
+    /// The epoch in a read of the list's head.
+    func epoch(_ answer: RangeAnswer) throws(StoreError) -> UInt32 {
         var slice = slice()
         try reading("the list's head") { () throws(UnreadableValue) in
             try slice.add(head: keys.head, answer)

@@ -35,65 +35,71 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [FinishOutcome] {
         var outcomes = [FinishOutcome?](repeating: nil, count: completions.count)
         var isCached = true
-        var rounds = 0
-        while true {
-            let open = outcomes.indices.filter { outcomes[$0] == nil }
-            let reports = open.map { completions[$0] }
-            guard !reports.isEmpty else { return outcomes.compactMap { $0 } }
-            let cached = isCached ? cachedSlice(for: reports) : nil
-            var slice: EtcdSlice
-            if let cached { slice = cached } else { slice = try await load(for: reports) }
-            let (model, decided) = try await decide(on: &slice) { model throws(StoreError) in
-                model.finish(session, completions: reports, at: gateway.clock)
+        return try await withTurn("finish") { turn throws(StoreError) in
+            while true {
+                let open = outcomes.indices.filter { outcomes[$0] == nil }
+                let reports = open.map { completions[$0] }
+                guard !reports.isEmpty else { return outcomes.compactMap { $0 } }
+                let cached = isCached ? cachedSlice(for: reports) : nil
+                var slice: EtcdSlice
+                if let cached { slice = cached } else { slice = try await load(for: reports) }
+                let (model, decided) = try await decide(on: &slice) { model throws(StoreError) in
+                    model.finish(session, completions: reports, at: gateway.clock)
+                }
+                let endsAll = decided.allSatisfy { outcome in
+                    if case .recorded = outcome { true } else { false }
+                }
+                isCached = false
+                // What is cached may be old: it is good enough for what is checked on writing.
+                guard cached == nil || endsAll && !slice.movesPulses(model) else { continue }
+                let failed = try await write(slice, model, .eachJob, in: &turn)
+                for (index, outcome) in zip(open, decided) {
+                    let job = slice.model.runs[completions[index].run]?.record.key.job
+                    guard let failed, job.map({ !failed.contains($0) }) ?? true else { continue }
+                    outcomes[index] = outcome
+                }
+                if outcomes.contains(where: { $0 == nil }) { try await wait(for: &turn) }
             }
-            let endsAll = decided.allSatisfy { outcome in
-                if case .recorded = outcome { true } else { false }
-            }
-            isCached = false
-            // What is cached may be old: it is good enough for what is checked on writing.
-            guard cached == nil || endsAll && !slice.movesCounters(model) else { continue }
-            let failed = try await write(slice, model)
-            for (index, outcome) in zip(open, decided) {
-                let job = slice.model.runs[completions[index].run]?.record.key.job
-                guard let failed, job.map({ !failed.contains($0) }) ?? true else { continue }
-                outcomes[index] = outcome
-            }
-            rounds += 1
-            if outcomes.contains(where: { $0 == nil }) { try await rest(rounds, "finish") }
         }
     }
 
-    /// Writes what `model` has changed, each job alone, if `conditions` hold.
+    /// Writes what `model` has changed, if `conditions` hold.
     ///
     /// - Returns: The jobs of which others were faster; `nil` if nothing was written at all.
     func write(
         _ slice: EtcdSlice,
         _ model: StoreModel,
+        _ scope: WriteScope,
         if conditions: [KeyCondition] = [],
-        with operations: [KeyOperation] = []
+        with operations: [KeyOperation] = [],
+        in turn: inout Turn
     ) async throws(StoreError) -> Set<UID>? {
         let delta = StoreDelta(from: slice.model, to: model)
         if slice.isInFlow, delta.isEmpty, operations.isEmpty { return [] }
         let jobs = slice.jobWrites(delta, to: model, keys)
         var transaction = EtcdTransaction(
             conditions: conditions + slice.ledgerConditions,
-            success: operations
-                + (slice.isInFlow
-                    ? delta.ledgerOperations(keys)
-                    : EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 64))
+            success: operations + [slice.pulseWrite(to: model, keys)].compactMap(\.self)
         )
-        if let (condition, operation) = slice.counterWrite(to: model, keys) {
-            transaction.conditions.append(condition)
-            transaction.success.append(operation)
-        }
         if slice.isInFlow {
-            return try await send(transaction, wholly: jobs, of: slice) == nil ? nil : []
+            return try await send(
+                transaction,
+                with: jobs,
+                delta,
+                of: slice,
+                to: model,
+                scope,
+                in: &turn
+            )?.lost
         }
+        // The jobs' conditions on the outside as well: then nothing else is written without them.
+        if scope == .whole { transaction.conditions += jobs.flatMap(\.conditions) }
+        transaction.success += EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 64)
         let first = transaction.success.count
         let width = EtcdTransaction.width - max(transaction.conditions.count, first + jobs.count)
         transaction.success += jobs.map { $0.nested(width: width) }
         guard !transaction.success.isEmpty else { return [] }
-        let answer = try await send(transaction)
+        let answer = try await send(transaction, movingPulsesOf: slice, to: model)
         guard answer.isSuccess else {
             cache.forget(jobs.map(\.job), session: nil)
             return nil
@@ -172,34 +178,40 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [RunRecord] {
         try await ready()
         var lost: [RunRecord] = []
-        var rounds = 0
-        while true {
-            var slice = try await load(openRunsOf: dead, limit: min(90, limit - lost.count))
-            let living = try await read([.one(keys.living(session)), .one(keys.dead(dead))])
-            try reading("session \(session)") { () throws(UnreadableValue) in
-                try slice.add(session: session, living.answers[0].entries.first)
-                if session != dead || slice.sessions[dead] == nil {
-                    try slice.add(session: dead, living.answers[1].entries.first)
+        return try await withTurn("takeover of \(dead)") { turn throws(StoreError) in
+            while true {
+                var slice = try await load(openRunsOf: dead, limit: min(90, limit - lost.count))
+                let living = try await read([.one(keys.living(session)), .one(keys.dead(dead))])
+                try reading("session \(session)") { () throws(UnreadableValue) in
+                    try slice.add(session: session, living.answers[0].entries.first)
+                    if session != dead || slice.sessions[dead] == nil {
+                        try slice.add(session: dead, living.answers[1].entries.first)
+                    }
                 }
-            }
-            let (model, taken) = try await decide(on: &slice) { model throws(StoreError) in
-                try model.takeOver(
-                    dead,
-                    by: session,
-                    limit: limit - lost.count,
-                    at: gateway.clock
+                let (model, taken) = try await decide(on: &slice) { model throws(StoreError) in
+                    try model.takeOver(
+                        dead,
+                        by: session,
+                        limit: limit - lost.count,
+                        at: gateway.clock
+                    )
+                }
+                guard !taken.isEmpty else { return lost.sorted { $0.id < $1.id } }
+                let failed = try await write(
+                    slice,
+                    model,
+                    .eachJob,
+                    if: [.exists(keys.living(session))],
+                    in: &turn
                 )
+                let closed = taken.filter { run in
+                    failed.map { !$0.contains(run.key.job) } ?? false
+                }
+                lost += closed
+                if lost.count >= limit { return lost.sorted { $0.id < $1.id } }
+                guard closed.count < taken.count else { continue }
+                try await wait(for: &turn)
             }
-            guard !taken.isEmpty else { return lost.sorted { $0.id < $1.id } }
-            let failed = try await write(slice, model, if: [.exists(keys.living(session))])
-            let closed = taken.filter { run in
-                failed.map { !$0.contains(run.key.job) } ?? false
-            }
-            lost += closed
-            if lost.count >= limit { return lost.sorted { $0.id < $1.id } }
-            guard closed.count < taken.count else { continue }
-            rounds += 1
-            try await rest(rounds, "takeover of \(dead)")
         }
     }
 
@@ -228,38 +240,41 @@ extension EtcdLeaseStore {
         try await ready()
         let nonce = random.next()
         var isOurs = false
-        var rounds = 0
-        while true {
-            var slice = try await load(openRunsOf: session, limit: 90)
-            let states = try await read([.one(keys.living(session)), .one(keys.dead(session))])
-            guard let entry = (states.answers[0].entries + states.answers[1].entries).first else {
-                throw .sessionLost
+        return try await withTurn("end of \(session)") { turn throws(StoreError) in
+            while true {
+                var slice = try await load(openRunsOf: session, limit: 90)
+                let states = try await read([.one(keys.living(session)), .one(keys.dead(session))])
+                guard let entry = (states.answers[0].entries + states.answers[1].entries).first
+                else {
+                    throw .sessionLost
+                }
+                let value = try reading("session \(session)") { () throws(UnreadableValue) in
+                    try SessionValue(entry.value)
+                }
+                if let end = value.end {
+                    // What an expired session left open is for whoever takes over.
+                    isOurs = isOurs || end.nonce == nonce
+                    guard isOurs, !slice.model.openRuns.isEmpty else { return }
+                }
+                var living = value
+                living.end = nil
+                slice.add(session: session, living, beat: Beat(entry.version - 1))
+                let (model, _) = try await decide(on: &slice) { model throws(StoreError) in
+                    try model.closeSession(session, at: gateway.clock)
+                }
+                let beat = Beat(entry.version - 1)
+                let failed = try await write(
+                    slice,
+                    model,
+                    .eachJob,
+                    if: value.end == nil ? [.exists(keys.living(session))] : [],
+                    with: value.end == nil
+                        ? end(session, value, beat: beat, at: gateway.clock, nonce: nonce) : [],
+                    in: &turn
+                )
+                if failed != nil { isOurs = true }
+                if failed != [] { try await wait(for: &turn) }
             }
-            let value = try reading("session \(session)") { () throws(UnreadableValue) in
-                try SessionValue(entry.value)
-            }
-            if let end = value.end {
-                // What an expired session left open is for whoever takes over.
-                isOurs = isOurs || end.nonce == nonce
-                guard isOurs, !slice.model.openRuns.isEmpty else { return }
-            }
-            var living = value
-            living.end = nil
-            slice.add(session: session, living, beat: Beat(entry.version - 1))
-            let (model, _) = try await decide(on: &slice) { model throws(StoreError) in
-                try model.closeSession(session, at: gateway.clock)
-            }
-            let beat = Beat(entry.version - 1)
-            let failed = try await write(
-                slice,
-                model,
-                if: value.end == nil ? [.exists(keys.living(session))] : [],
-                with: value.end == nil
-                    ? end(session, value, beat: beat, at: gateway.clock, nonce: nonce) : []
-            )
-            if failed != nil { isOurs = true }
-            rounds += 1
-            if failed != [] { try await rest(rounds, "end of \(session)") }
         }
     }
 }

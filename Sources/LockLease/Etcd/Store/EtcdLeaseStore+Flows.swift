@@ -1,4 +1,4 @@
-// What the rules of flows ask for, in etcd, and how what they decide is written as a whole.
+// What the rules of flows ask for, in etcd, and how what they decide is written.
 
 internal import Vocabulary
 
@@ -8,17 +8,19 @@ extension EtcdLeaseStore {
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> [String] {
         try await ready()
-        var rounds = 0
-        while true {
-            let first = try await read([.one(keys.counters)])
-            var slice = slice()
-            try add(counters: first.answers[0], in: &slice)
-            slice.revision = first.revision
-            var (model, names) = try await decide(on: &slice) { $0.steer(order, at: gateway.clock) }
-            try await post(writes, &slice, &model)
-            if try await write(slice, model) == [] { return names }
-            rounds += 1
-            try await rest(rounds, "steering a chain")
+        return try await withTurn("steering a chain") { turn throws(StoreError) in
+            while true {
+                let first = try await read([.one(keys.counters)])
+                var slice = slice()
+                try add(counters: first.answers[0], in: &slice)
+                slice.revision = first.revision
+                var (model, names) = try await decide(on: &slice) {
+                    $0.steer(order, at: gateway.clock)
+                }
+                try await post(writes, &slice, &model)
+                if try await write(slice, model, .whole, in: &turn) == [] { return names }
+                try await wait(for: &turn)
+            }
         }
     }
 
@@ -28,75 +30,135 @@ extension EtcdLeaseStore {
         _ call: (inout StoreModel) throws(StoreError) -> Answer
     ) async throws(StoreError) -> (StoreModel, Answer) {
         while true {
+            slice.model.counters.triggers = triggerNumbers.last
             var model = slice.model
             let answer = try call(&model)
-            guard let lacking = model.facts?.lacking, !lacking.isEmpty else {
+            let count = model.counters.triggers - slice.model.counters.triggers
+            if let lacking = model.facts?.lacking, !lacking.isEmpty {
+                try await load(lacking, into: &slice)
+            } else if triggerNumbers.take(count) {
                 return (model, answer)
+            } else {
+                try await renewTriggerNumbers(for: count)
             }
-            try await load(lacking, into: &slice)
         }
     }
 
+    /// Two round trips at most, however many the facts, unless a job has very many runs.
     private func load(_ facts: Set<StoreFact>, into slice: inout EtcdSlice) async throws(StoreError)
     {
-        let (names, jobs, revision) = (
-            facts.ledgerKeys, facts.jobs(besides: slice.model), slice.revision
-        )
-        let single = ([keys.head] + names.map(keys.ledger)).map(KeyRange.one)
-        let answers = try await read(single + jobs.map { .all(under: keys.job($0)) }, at: revision)
-            .answers
-        slice.add(keys.head, answers[0])
-        for (name, answer) in zip(names, answers[1...]) {
-            slice.model.ledger[name] = answer.entries.first?.value
+        let names = facts.ledgerKeys
+        let jobs = facts.jobs(besides: slice.model)
+        let works = facts.works
+        let pasts = Dictionary(grouping: facts.pasts, by: \.job).sorted { $0.key < $1.key }
+        var ranges = slice.isInFlow ? [] : [reservationRange]
+        ranges += names.map { .one(keys.ledger($0)) }
+        ranges += jobs.map { .all(under: keys.job($0)) }
+        ranges += works.map { .all(under: keys.waiting(of: $0)) }
+        ranges += pasts.map { .all(under: keys.closed(of: $0.key), limit: settings.pageSize) }
+        var answers = try await read(ranges, at: slice.revision).answers[...]
+        func next(_ count: Int) -> [RangeAnswer] {
+            defer { answers = answers.dropFirst(count) }
+            return Array(answers.prefix(count))
         }
-        try add(jobs, Array(answers[single.count...]), in: &slice)
-        var open: [RunID] = []
-        for job in facts.works { open += try await openRuns(of: job, in: slice, at: revision) }
-        try await load(runs: open, at: revision, into: &slice)
-        let queues = facts.works.filter { slice.rooms[$0]?.cursor?.waiting ?? 0 > 0 }.map {
-            KeyRange.all(under: keys.waiting(of: $0))
+        if !slice.isInFlow { slice.reservations = next(1).flatMap(\.entries).map(Reservation.init) }
+        for (name, answer) in zip(names, next(names.count)) {
+            let entry = slice.add(keys.ledger(name), answer)
+            slice.model.ledger[name] = entry?.value
         }
-        if !queues.isEmpty {
-            for entry in try await read(queues, at: revision).answers.flatMap(\.entries) {
-                try add(waiting: entry, in: &slice)
-            }
+        try add(jobs, next(jobs.count), in: &slice)
+        for entry in next(works.count).flatMap(\.entries) { try add(waiting: entry, in: &slice) }
+        var runs: [RunID] = []
+        for job in works { runs += try await openRuns(of: job, in: slice, at: slice.revision) }
+        for ((job, wanted), page) in zip(pasts, next(pasts.count)) {
+            let instants = Set(wanted.map(\.instant))
+            runs += try await closedRuns(of: job, for: instants, from: page, at: slice.revision)
         }
-        for key in facts.pasts {
-            guard let name = slice.rooms[key.job]?.gate?.name else { continue }
-            try await load(
-                BackfillOrder(job: name, instants: [key.instant]),
-                of: key.job,
-                at: revision,
-                into: &slice
-            )
-        }
+        let unread = runs.filter { slice.model.runs[$0] == nil }
+        try await load(runs: unread, at: slice.revision, into: &slice)
         slice.model.facts?.add(facts)
     }
 
-    /// Sends `transaction` with the writes of `jobs`, all or nothing; answers its revision.
+    /// The closed runs of `instants`; `page` is the first of the job's index.
+    private func closedRuns(
+        of job: UID,
+        for instants: Set<Instant>,
+        from page: RangeAnswer,
+        at revision: Int64
+    ) async throws(StoreError) -> [RunID] {
+        var entries = page.entries
+        if page.hasMore, let last = entries.last {
+            let rest = EtcdKey(last.key.bytes + [0])
+            try await pages(under: keys.closed(of: job), from: rest, at: revision, size: 1_000) {
+                entries += $0
+                return true
+            }
+        }
+        var runs: [RunID] = []
+        for entry in entries {
+            let (run, mark) = try closedRun(entry)
+            if instants.contains(mark.instant) { runs.append(run) }
+        }
+        return runs
+    }
+
+    /// Sends `transaction` with what `model` has changed, group by group or as a whole.
     ///
-    /// etcd takes too few conditions to compare all that was read. But every change to a job with a
-    /// flow moves the counters, which `transaction` compares, and every edit moves the head.
+    /// A group is written if nothing has changed that was read of it, and nobody waits for it.
+    ///
+    /// - Returns: The jobs of the groups that were not, and the revision; `nil`: nothing was
+    ///   written.
     func send(
         _ transaction: EtcdTransaction,
-        wholly jobs: [JobWrite],
-        of slice: EtcdSlice
-    ) async throws(StoreError) -> Int64? {
-        var whole = transaction
-        whole.conditions.append(slice.unchanged(keys.head))
-        for write in jobs where write.after.gate?.gate.flow == nil {
-            whole.conditions.append(
-                .modified(keys.cursor(write.job), at: slice.rooms[write.job]?.cursorRevision ?? 0)
-            )
+        with jobs: [JobWrite],
+        _ delta: StoreDelta,
+        of slice: EtcdSlice,
+        to model: StoreModel,
+        _ scope: WriteScope,
+        in turn: inout Turn
+    ) async throws(StoreError) -> (lost: Set<UID>, revision: Int64)? {
+        let facts = model.facts ?? SliceFacts()
+        let changed = jobs.map(\.job)
+        let groups =
+            switch scope {
+            case .eachJob: facts.groups(changing: changed)
+            case .whole: [facts.whole(changing: changed)]
+            }
+        let (all, others) = slice.groupWrites(groups, jobs, delta, keys)
+        var lost: Set<UID> = []
+        var writes: [GroupWrite] = []
+        for write in all {
+            if turn.reservations(before: write.group, among: slice.reservations).isEmpty {
+                writes.append(write)
+            } else {
+                turn.yield(write.group)
+                lost.formUnion(write.group.jobs)
+            }
         }
-        whole.success = EtcdTransaction.grouped(
-            whole.success + jobs.flatMap(\.operations),
-            width: max(2, EtcdTransaction.width - whole.conditions.count)
-        )
-        cache.forget(jobs.map(\.job), session: nil)
-        let answer = try await send(whole)
-        return answer.isSuccess ? answer.header.revision ?? 0 : nil
+        guard !writes.isEmpty || all.isEmpty else { return nil }
+        var transaction = transaction
+        transaction.success += EtcdTransaction.grouped(others, width: 16)
+        transaction.add(writes, keys)
+        cache.forget(changed, session: nil)
+        let answer = try await send(transaction, movingPulsesOf: slice, to: model)
+        guard answer.isSuccess else {
+            for write in writes { turn.lose(write.group) }
+            return nil
+        }
+        for (write, step) in zip(writes, answer.answers.suffix(writes.count)) {
+            if case .nested(isSuccess: true, _) = step { continue }
+            turn.lose(write.group)
+            lost.formUnion(write.group.jobs)
+        }
+        return (lost, answer.header.revision ?? 0)
     }
+}
+
+/// How much of a call's writes stands or falls together.
+enum WriteScope {
+    /// Each job, or each ``JobGroup``.
+    case eachJob
+    case whole
 }
 
 extension EtcdSlice {

@@ -113,6 +113,7 @@ extension EtcdLeaseStore {
         }
         for uid in jobs { try await accept(uid, of: epoch, at: now) }
         try await beginEpoch(beyond: past)
+        triggerNumbers = TriggerNumbers()
         return try await identify()
     }
 
@@ -187,18 +188,17 @@ extension EtcdLeaseStore {
             }
             var model = slice.model
             _ = model.acceptHistory(beyond: past, at: gateway.clock)
-            var transaction = EtcdTransaction(
-                conditions: [slice.unchanged(keys.head), slice.unchanged(keys.sessionCount)],
+            var counters = slice.raising(slice.counters, as: model)
+            counters.triggers = max(counters.triggers, model.counters.triggers)
+            let transaction = EtcdTransaction(
+                conditions: [keys.head, keys.sessionCount, keys.counters].map(slice.unchanged),
                 success: [
                     .put(keys.head, slice.headValue(of: model).bytes),
                     .put(keys.sessionCount, countBytes(model.counters.sessions)),
+                    .put(keys.counters, counters.bytes),
                     .delete(keys.accepting),
                 ]
             )
-            if let (condition, operation) = slice.counterWrite(to: model, keys) {
-                transaction.conditions.append(condition)
-                transaction.success.append(operation)
-            }
             if try await send(transaction).isSuccess { return }
             attempt += 1
             try await rest(attempt, "the list's head")

@@ -23,13 +23,15 @@ extension EtcdLeaseStore {
 
     package func post(_ writes: [LedgerWrite]) async throws(StoreError) {
         try await ready()
-        for round in 1... {
-            var slice = slice()
-            var model = slice.model
-            model.count()
-            try await post(writes, &slice, &model)
-            if try await write(slice, model) != nil { return }
-            try await rest(round, "writing the ledger")
+        try await withTurn("writing the ledger") { turn throws(StoreError) in
+            while true {
+                var slice = slice()
+                var model = slice.model
+                model.count()
+                try await post(writes, &slice, &model)
+                if try await write(slice, model, .whole, in: &turn) != nil { return }
+                try await wait(for: &turn)
+            }
         }
     }
 

@@ -133,10 +133,7 @@ extension EtcdLeaseStore {
             .put(keys.batch(batch.position.revision.sequence), batch.bytes),
             .put(places[0], memory.bytes),
         ]
-        if let (condition, operation) = slice.counterWrite(to: model, keys) {
-            transaction.conditions.append(condition)
-            operations.append(operation)
-        }
+        if let pulses = slice.pulseWrite(to: model, keys) { operations.append(pulses) }
         operations += delta.objects.put.map { .put(keys.object($0.key), $0.value.bytes) }
         for uid in compared where comparesAll || slice.isRemade(uid, in: delta) {
             transaction.conditions.append(
@@ -148,8 +145,13 @@ extension EtcdLeaseStore {
         guard width >= 16 else {
             throw .tooLarge("a commit may delete and remake at most 100 jobs. Do it in parts")
         }
-        transaction.success = EtcdTransaction.grouped(operations, width: width)
-        guard try await send(transaction).isSuccess else { return false }
+        transaction.success = EtcdTransaction.grouped(
+            operations,
+            width: width - EtcdSlice.pulseWidth
+        )
+        guard try await send(transaction, movingPulsesOf: slice, to: model).isSuccess else {
+            return false
+        }
         for entry in delta.cursors.put { cache.forget(entry.key) }
         for entry in delta.objects.put { cache.forget(calendar: keys.object(entry.key)) }
         return true
@@ -266,7 +268,12 @@ extension EtcdSlice {
             guard var cursor = rooms[uid]?.cursor else { continue }
             cursor.waiting = 0
             cursor.special = []
-            operations.append(.put(keys.cursor(uid), cursor.bytes))
+            // A large commit does not compare it, and must not undo the end of a run.
+            let write = EtcdTransaction(
+                conditions: [.modified(keys.cursor(uid), at: rooms[uid]?.cursorRevision ?? 0)],
+                success: [.put(keys.cursor(uid), cursor.bytes)]
+            )
+            operations.append(.nested(write))
         }
         return operations
     }

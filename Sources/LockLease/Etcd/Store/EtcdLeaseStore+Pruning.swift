@@ -15,6 +15,7 @@ extension EtcdLeaseStore {
         count += try await pruneTombstones(jobs, before: oldest)
         count += try await pruneBatches(keeping: retention.batches)
         try await forgetRequests()
+        try await forgetReservations()
         return count
     }
 

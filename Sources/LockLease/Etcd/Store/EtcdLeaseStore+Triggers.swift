@@ -1,6 +1,5 @@
 // Triggers and kills: runs by hand, what waits to be claimed, and orders to end.
 
-internal import Platform
 package import Vocabulary
 
 extension EtcdLeaseStore {
@@ -12,43 +11,44 @@ extension EtcdLeaseStore {
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger {
         try await ready()
-        var rounds = 0
-        while true {
-            let places = requestKeys(id)
-            let object = keys.object(job)
-            let first = try await read(
-                [.one(object), .one(keys.counters)] + places.map(KeyRange.one)
-            )
-            var slice = slice()
-            switch try remembered(places, first.answers[2..<4], in: &slice) {
-            case .trigger(let kept): return kept
-            case .claim, .commit, .backfill:
-                throw .incompatible("request \(id) was used for something else before")
-            case nil: break
+        return try await withTurn("trigger of \(job.name)") { turn throws(StoreError) in
+            while true {
+                let places = requestKeys(id)
+                let object = keys.object(job)
+                let first = try await read(
+                    [.one(object), .one(keys.counters)] + places.map(KeyRange.one)
+                )
+                var slice = slice()
+                switch try remembered(places, first.answers[2..<4], in: &slice) {
+                case .trigger(let kept): return kept
+                case .claim, .commit, .backfill:
+                    throw .incompatible("request \(id) was used for something else before")
+                case nil: break
+                }
+                try add(counters: first.answers[1], in: &slice)
+                slice.revision = first.revision
+                try reading("\(job)") { () throws(UnreadableValue) in
+                    try slice.add(object: job, at: object, first.answers[0])
+                }
+                let now = gateway.clock
+                if let record = slice.model.objects[job], !record.isDeleted, job.kind == .job {
+                    try await load(for: record.uid, at: now, revision: first.revision, into: &slice)
+                }
+                var (model, trigger) = try await decide(on: &slice) { model throws(StoreError) in
+                    try model.trigger(job, id: id, author: author, inputs: inputs, at: now)
+                }
+                try await post(writes, &slice, &model)
+                let failed = try await write(
+                    slice,
+                    model,
+                    .whole,
+                    if: places.map(slice.unchanged),
+                    with: [.put(places[0], RememberedValue.trigger(trigger).bytes)],
+                    in: &turn
+                )
+                if failed == [] { return trigger }
+                try await wait(for: &turn)
             }
-            try add(counters: first.answers[1], in: &slice)
-            slice.revision = first.revision
-            try reading("\(job)") { () throws(UnreadableValue) in
-                try slice.add(object: job, at: object, first.answers[0])
-            }
-            let now = gateway.clock
-            if let record = slice.model.objects[job], !record.isDeleted, job.kind == .job {
-                try await load(for: record.uid, at: now, revision: first.revision, into: &slice)
-            }
-            var (model, trigger) = try await decide(on: &slice) { model throws(StoreError) in
-                try model.trigger(job, id: id, author: author, inputs: inputs, at: now)
-            }
-            try await post(writes, &slice, &model)
-            let failed = try await write(
-                slice,
-                model,
-                if: places.map(slice.unchanged),
-                with: [.put(places[0], RememberedValue.trigger(trigger).bytes)],
-                together: true
-            )
-            if failed == [] { return trigger }
-            rounds += 1
-            try await rest(rounds, "trigger of \(job.name)")
         }
     }
 
@@ -87,48 +87,30 @@ extension EtcdLeaseStore {
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> RunRecord? {
         try await ready()
-        var rounds = 0
-        while true {
-            let first = try await read([.one(keys.run(order.run)), .one(keys.counters)])
-            guard let entry = first.answers[0].entries.first else { return nil }
-            let run = try reading("run \(order.run)") { () throws(UnreadableValue) in
-                try StoredRun(order.run, entry.value)
+        return try await withTurn("kill of \(order.run)") { turn throws(StoreError) in
+            while true {
+                let first = try await read([.one(keys.run(order.run)), .one(keys.counters)])
+                guard let entry = first.answers[0].entries.first else { return nil }
+                let run = try reading("run \(order.run)") { () throws(UnreadableValue) in
+                    try StoredRun(order.run, entry.value)
+                }
+                var slice = slice()
+                try add(counters: first.answers[1], in: &slice)
+                slice.revision = first.revision
+                let uid = run.record.key.job
+                let room = try await read([.all(under: keys.job(uid))], at: first.revision)
+                try add([uid], room.answers, in: &slice)
+                guard slice.model.jobs[uid] != nil else { return run.record }
+                try await load(runs: [order.run], at: first.revision, into: &slice)
+                if (slice.rooms[uid]?.cursor?.waiting ?? 0) > 0 {
+                    try await load(allWaitingFor: uid, at: first.revision, into: &slice)
+                }
+                var (model, record) = try await decide(on: &slice) { $0.kill(order) }
+                try await post(writes, &slice, &model)
+                if try await write(slice, model, .whole, in: &turn) == [] { return record }
+                try await wait(for: &turn)
             }
-            var slice = slice()
-            try add(counters: first.answers[1], in: &slice)
-            slice.revision = first.revision
-            let uid = run.record.key.job
-            let room = try await read([.all(under: keys.job(uid))], at: first.revision)
-            try add([uid], room.answers, in: &slice)
-            guard slice.model.jobs[uid] != nil else { return run.record }
-            try await load(runs: [order.run], at: first.revision, into: &slice)
-            if (slice.rooms[uid]?.cursor?.waiting ?? 0) > 0 {
-                try await load(allWaitingFor: uid, at: first.revision, into: &slice)
-            }
-            var (model, record) = try await decide(on: &slice) { $0.kill(order) }
-            try await post(writes, &slice, &model)
-            if try await write(slice, model, together: true) == [] { return record }
-            rounds += 1
-            try await rest(rounds, "kill of \(order.run)")
         }
-    }
-
-    /// Writes what `model` has changed of one job, all of it or nothing.
-    func write(
-        _ slice: EtcdSlice,
-        _ model: StoreModel,
-        if conditions: [KeyCondition] = [],
-        with operations: [KeyOperation] = [],
-        together: Bool
-    ) async throws(StoreError) -> Set<UID>? {
-        let jobs = slice.jobWrites(StoreDelta(from: slice.model, to: model), to: model, keys)
-        // The job's conditions on the outside as well: then nothing else is written without it.
-        return try await write(
-            slice,
-            model,
-            if: conditions + (slice.isInFlow ? [] : jobs.flatMap(\.conditions)),
-            with: operations
-        )
     }
 
     // MARK: What waits
@@ -232,66 +214,25 @@ extension EtcdLeaseStore {
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger? {
         try await ready()
-        var rounds = 0
-        while true {
-            let first = try await read([.all(under: keys.job(job)), .one(keys.counters)])
-            var slice = slice()
-            try add([job], [first.answers[0]], in: &slice)
-            try add(counters: first.answers[1], in: &slice)
-            slice.revision = first.revision
-            guard slice.model.jobs[job] != nil else { return nil }
-            try await load(allWaitingFor: job, at: first.revision, into: &slice)
-            var (model, found) = try await decide(on: &slice) {
-                $0.cancel(trigger, of: job, at: gateway.clock)
+        return try await withTurn("cancelling a start of \(job)") { turn throws(StoreError) in
+            while true {
+                let first = try await read([.all(under: keys.job(job)), .one(keys.counters)])
+                var slice = slice()
+                try add([job], [first.answers[0]], in: &slice)
+                try add(counters: first.answers[1], in: &slice)
+                slice.revision = first.revision
+                guard slice.model.jobs[job] != nil else { return nil }
+                try await load(allWaitingFor: job, at: first.revision, into: &slice)
+                var (model, found) = try await decide(on: &slice) {
+                    $0.cancel(trigger, of: job, at: gateway.clock)
+                }
+                guard let cancelled = found else {
+                    return nil
+                }
+                try await post(writes, &slice, &model)
+                if try await write(slice, model, .whole, in: &turn) == [] { return cancelled }
+                try await wait(for: &turn)
             }
-            guard let cancelled = found else {
-                return nil
-            }
-            try await post(writes, &slice, &model)
-            if try await write(slice, model, together: true) == [] { return cancelled }
-            rounds += 1
-            try await rest(rounds, "cancelling a start of \(job)")
         }
-    }
-
-    // MARK: Pulses
-
-    package func pulse() async throws(StoreError) -> StorePulse {
-        try await ready()
-        return try await readPulse().pulse
-    }
-
-    private func readPulse() async throws(StoreError) -> (pulse: StorePulse, revision: Int64) {
-        let reading = try await read([.one(keys.head), .one(keys.counters)])
-        var slice = slice()
-        try self.reading("the store's own keys") { () throws(UnreadableValue) in
-            try slice.add(head: keys.head, reading.answers[0])
-            try slice.add(counters: keys.counters, reading.answers[1])
-        }
-        let pulse = StorePulse(
-            head: slice.head.head,
-            triggers: slice.counters.triggerPulse,
-            kills: slice.counters.killPulse
-        )
-        return (pulse, reading.revision)
-    }
-
-    /// How long a call waits that etcd tells nothing: a watch may be refused, or break.
-    private static let pollInterval = Duration.milliseconds(200)
-
-    /// Has etcd tell when a key moves; if that breaks, what is there is asked for all the same.
-    package func pulse(
-        after seen: StorePulse,
-        within limit: Duration
-    ) async throws(StoreError) -> StorePulse {
-        try await ready()
-        let (pulse, revision) = try await readPulse()
-        guard pulse == seen, limit > .zero else { return pulse }
-        let began = SystemClock.monotonic
-        if await !gateway.watch(keys.meta, after: revision, within: limit) {
-            let left = limit - began.duration(to: SystemClock.monotonic)
-            if left > .zero { try? await Task.sleep(for: min(left, Self.pollInterval)) }
-        }
-        return try await readPulse().pulse
     }
 }

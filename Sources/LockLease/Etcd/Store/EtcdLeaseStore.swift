@@ -9,8 +9,8 @@ package import Vocabulary
 /// No decision is made here: a call reads the slice of the store that it needs, has
 /// ``StoreModel`` decide by it, and writes the difference under the condition that what was read
 /// still holds (`docs/decisions/0030-etcd-layout.md`). If that fails, it reads and decides again.
-/// What is written is one transaction of etcd's, with one inside of it for each job, so that jobs
-/// do not stand in each other's way.
+/// What is written is one transaction of etcd's, with one inside of it for each job or
+/// ``JobGroup``, so that they do not stand in each other's way.
 ///
 /// Nothing here blocks, so it has no thread of its own, which would cost a single claim a sixth
 /// of its speed; renewals have one, and connections of their own. Nothing is sent before the
@@ -24,6 +24,7 @@ package actor EtcdLeaseStore: LeaseStore {
     var identity: IdentityValue?
     var random = SeededGenerator(seed: SecureRandom.seed())
     var housekeeping = Housekeeping()
+    var triggerNumbers = TriggerNumbers()
     private let renewals: EtcdRenewals
 
     /// A store that is reached at the first call.
@@ -43,6 +44,7 @@ package actor EtcdLeaseStore: LeaseStore {
         gateway.forgetHistory()
         renewals.forgetHistory()
         cache.forgetAll()
+        triggerNumbers = TriggerNumbers()
         identity = nil
     }
 
@@ -118,11 +120,25 @@ package actor EtcdLeaseStore: LeaseStore {
     func send(_ transaction: EtcdTransaction) async throws(StoreError) -> TransactionAnswer {
         do throws(GatewayError) {
             return try await gateway.transact(transaction)
+        } catch .noSuchKey {
+            // One of its `assertions` does not hold.
+            return TransactionAnswer()
         } catch .full(let why) {
             let isDone = await isDone(transaction)
             throw reach.failed(isDone ? .lost(why) : .full(why))
         } catch {
             throw reach.failed(error)
+        }
+    }
+
+    /// Carries out `steps`, which prepare a call: whatever becomes of them, the call is not done.
+    ///
+    /// - Returns: What their reads have found.
+    func sendAside(_ steps: [KeyOperation]) async throws(StoreError) -> [RangeAnswer] {
+        do throws(GatewayError) {
+            return try await gateway.transact(EtcdTransaction(success: steps)).ranges
+        } catch {
+            throw reach.failed(error.ofRead)
         }
     }
 
@@ -143,11 +159,16 @@ package actor EtcdLeaseStore: LeaseStore {
 
     /// A random wait before a decision is made anew, longer the more often others were faster.
     func rest(_ attempt: Int, _ what: String) async throws(StoreError) {
+        try check(attempt, what)
+        let bound = Int64(min(200, 2 << min(attempt, 7)))
+        try? await Task.sleep(for: .milliseconds(Int64.random(in: 0...bound, using: &random)))
+    }
+
+    /// Throws once others have been faster too often.
+    func check(_ attempt: Int, _ what: String) throws(StoreError) {
         guard attempt < settings.attemptLimit else {
             throw .unavailable("\(what): others were faster \(attempt) times; try again later")
         }
-        let bound = Int64(min(200, 2 << min(attempt, 7)))
-        try? await Task.sleep(for: .milliseconds(Int64.random(in: 0...bound, using: &random)))
     }
 
     /// What `read` makes of stored bytes, or that the store is damaged.

@@ -23,6 +23,8 @@ struct EtcdSlice {
     var revisions: [EtcdKey: Int64] = [:]
     /// What must still be so in the ledger.
     var ledgerConditions: [KeyCondition] = []
+    /// Who waits for a turn; read with the first fact of a flow.
+    var reservations: [Reservation] = []
 
     init(storeID: String, settings: EtcdSettings) {
         model = StoreModel(
@@ -60,7 +62,6 @@ extension EtcdSlice {
 
     mutating func add(counters key: EtcdKey, _ answer: RangeAnswer) throws(UnreadableValue) {
         if let entry = add(key, answer) { counters = try CounterValue(entry.value) }
-        model.counters.triggers = counters.triggers
         model.counters.triggerPulse = counters.triggerPulse
         model.counters.killPulse = counters.killPulse
     }

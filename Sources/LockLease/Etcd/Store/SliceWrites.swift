@@ -65,10 +65,7 @@ extension EtcdSlice {
         else { preconditionFailure("job \(uid) was changed and not read") }
         var write = JobWrite(
             job: uid,
-            conditions: [
-                .modified(keys.cursor(uid), at: room.cursorRevision),
-                .modified(keys.gate(uid), at: room.gateRevision),
-            ],
+            conditions: unchanged(job: uid, keys),
             operations: [],
             after: room
         )
@@ -146,19 +143,6 @@ extension EtcdSlice {
         cursor.special.removeAll { $0 == trigger.id }
         write.operations.append(.delete(keys.waiting(trigger.id, of: trigger.key.job)))
         write.operations.append(.delete(keys.due(trigger.id, at: trigger.notBefore)))
-    }
-
-    /// Whether a call has numbered triggers or moved a pulse.
-    func movesCounters(_ after: StoreModel) -> Bool { CounterValue(after.counters) != counters }
-
-    /// The counters' condition and write, if the call has moved them.
-    func counterWrite(
-        to after: StoreModel,
-        _ keys: StoreKeys
-    ) -> (condition: KeyCondition, operation: KeyOperation)? {
-        let value = CounterValue(after.counters)
-        guard value != counters else { return nil }
-        return (unchanged(keys.counters), .put(keys.counters, value.bytes))
     }
 }
 

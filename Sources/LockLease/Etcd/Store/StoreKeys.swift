@@ -22,6 +22,9 @@ struct StoreKeys: Sendable {
     var identity: EtcdKey { key("m/store") }
     var head: EtcdKey { key("m/head") }
     var counters: EtcdKey { key("m/counters") }
+    /// Their versions count the moves of each pulse that ``counters`` has not counted.
+    var triggerPulse: EtcdKey { key("m/pulse/triggers") }
+    var killPulse: EtcdKey { key("m/pulse/kills") }
     var sessionCount: EtcdKey { key("m/sessions") }
     /// There while a history is being accepted.
     var accepting: EtcdKey { key("m/accepting") }
@@ -31,6 +34,15 @@ struct StoreKeys: Sendable {
     /// reads what is true, also where etcd's own reads are not to be trusted: 3.4.23 can answer old
     /// states after a pause of its process and around a change of leader (etcd PR 21385, 21423).
     var nothing: EtcdKey { key("m/nothing") }
+    /// Never there either; a transaction may name a key only once.
+    func nothing(_ number: Int) -> EtcdKey { key("m/nothing/", hex(Int64(number))) }
+
+    /// Its version counts the blocks of trigger ids that were given out.
+    var triggerBlocks: EtcdKey { key("c/triggers") }
+
+    /// Calls that wait for their turn at some jobs.
+    var reservations: EtcdKey { key("u/") }
+    func reservation(_ nonce: UInt64) -> EtcdKey { key("u/", hex(nonce)) }
 
     // MARK: The list
 

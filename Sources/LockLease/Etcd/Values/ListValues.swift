@@ -148,12 +148,6 @@ extension CounterValue {
         triggerPulse = try reader.number()
         killPulse = try reader.number()
     }
-
-    init(_ counters: StoreCounters) {
-        triggers = counters.triggers
-        triggerPulse = counters.triggerPulse
-        killPulse = counters.killPulse
-    }
 }
 
 /// Whose prefix this is; the first key written and never changed.

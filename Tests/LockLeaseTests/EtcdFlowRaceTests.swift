@@ -1,0 +1,258 @@
+// What happens to a commit of flows on etcd while others commit.
+
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import LockLease
+
+@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct EtcdFlowRaceTests {
+    private static let first: Value = ["schedule": "* * * * *", "overlap": "allow"]
+    private static let pairs: [String: Value] = [
+        "a": first, "b": ["after": "a", "overlap": "allow"],
+        "x": first, "y": ["after": "x", "overlap": "allow"],
+    ]
+
+    private let server: EtcdServer
+    private let proxy: CuttingProxy
+    private let settings: EtcdSettings
+
+    init() throws {
+        server = try EtcdServer.share()
+        proxy = try CuttingProxy(to: server.endpoint)
+        var settings = server.settings()
+        settings.reservationPatience = .seconds(100)
+        self.settings = settings
+    }
+
+    /// A bench, and a process behind the proxy that decides at most `rounds` times.
+    private func open(
+        _ specs: [String: Value],
+        rounds: Int = 40
+    ) async throws -> (FlowBench, slow: EtcdLeaseStore) {
+        var settings = settings
+        let bench = try Bench { clock in
+            settings.clock = { clock.now }
+            return StorePair(store: EtcdLeaseStore(settings), other: EtcdLeaseStore(settings))
+        }
+        settings.endpoints = [proxy.endpoint]
+        settings.callLimit = .seconds(60)
+        settings.attemptLimit = rounds
+        let slow = EtcdLeaseStore(settings)
+        _ = try await slow.identify()
+        return (try await FlowBench(on: bench, specs), slow)
+    }
+
+    /// Only a commit has a transaction inside of it; reservations and blocks of ids have none.
+    private func holdNextCommit() { proxy.cut("request_txn", to: .hold) }
+
+    /// Makes `call`, and `others` while its commit is held back.
+    private func race<Answer: Sendable>(
+        _ call: @escaping @Sendable () async throws -> Answer,
+        against others: () async throws -> Void
+    ) async throws -> Answer {
+        holdNextCommit()
+        async let answer = call()
+        try await requireEventually { proxy.done == 1 }
+        try await others()
+        proxy.release()
+        return try await answer
+    }
+
+    private func reservations(in store: EtcdLeaseStore) async throws -> Int {
+        try await store.read([store.reservationRange]).answers[0].entries.count
+    }
+
+    @Test func `an end is not decided anew for other chains, retries and edits`() async throws {
+        let (flows, slow) = try await open(Self.pairs, rounds: 1)
+        let plain = try await flows.bench.put("plain", gate: Bench.gate(retries: 1))
+        let ours = try await flows.tick("a")
+        try await race({ try await flows.end(ours, by: slow) }) {
+            try await flows.end(flows.tick("x"))
+            let run = try await flows.bench.run(flows.session, plain)
+            try await flows.bench.finish(flows.session, run, as: .failed)
+            _ = try await flows.bench.put("another")
+        }
+        #expect(try await flows.due() == ["b", "plain", "y"])
+        #expect(Set(try await flows.bench.due().map(\.id)).count == 3)
+    }
+
+    @Test func `of a batch only the chain is left out that somebody else has moved`() async throws {
+        let (flows, slow) = try await open(Self.pairs, rounds: 1)
+        let ours = try await flows.tick("a") + flows.tick("x")
+        await expectFailure(\.isUnavailable) {
+            try await race({ try await flows.end(ours, by: slow) }) {
+                try await flows.tick("x", minute: 2)
+            }
+        }
+        #expect(try await flows.due() == ["b"])
+        try await flows.end(ours, by: slow)
+        #expect(try await flows.due() == ["b", "y"])
+    }
+
+    @Test func `a claim that was written in part answers the same from then on`() async throws {
+        let (flows, slow) = try await open(Self.pairs, rounds: 1)
+        flows.bench.advance(to: 60)
+        let items = try ["a", "x"].map {
+            flows.bench.item(try #require(flows.jobs[$0]), runs: [60])
+        }
+        let id = RequestID("claim")
+        await expectFailure(\.isUnknown) {
+            try await race({ try await slow.claim(flows.session, id: id, items: items) }) {
+                // Takes the fence that the claim has in mind.
+                _ = try await flows.bench.store.trigger(
+                    Bench.key("x"),
+                    id: flows.bench.request(),
+                    author: "ann"
+                )
+                try await flows.take("x")
+            }
+        }
+        let second = try await flows.bench.other.claim(flows.session, id: id, items: items)
+        #expect(second.flatMap(\.grants).map(\.fence) == [Fence(1), Fence(2)])
+        #expect(try await flows.bench.other.claim(flows.session, id: id, items: items) == second)
+    }
+
+    @Test func `a deletion of many jobs undoes no end that comes between`() async throws {
+        let names = (0..<100).map { "j\($0)" }
+        let (flows, slow) = try await open(
+            Dictionary(uniqueKeysWithValues: names.map { ($0, Self.first) })
+        )
+        let running = try await flows.tick("j0")
+        _ = try await flows.bench.store.trigger(
+            Bench.key("j0"),
+            id: flows.bench.request(),
+            author: "ann"
+        )
+        let edits = names.map {
+            ObjectEdit(key: Bench.key($0), expecting: .any, uid: UID("unused"), change: .delete)
+        }
+        _ = try await race({ try await slow.commit(edits, id: RequestID("delete"), author: "ann") })
+        {
+            try await flows.end(running)
+        }
+        #expect(try await slow.allJobs()[UID("uid-j0")]?.cursor?.open.count == 0)
+    }
+
+    @Test func `two parents that end at once start their follower once`() async throws {
+        let (flows, slow) = try await open([
+            "a": Self.first, "b": ["after": "a"], "c": ["after": "a"], "d": ["after": ["b", "c"]],
+        ])
+        try await flows.end(flows.tick("a"))
+        let ours = try await flows.take("b")
+        let theirs = try await flows.take("c")
+        try await race({ try await flows.end(ours, by: slow) }) { try await flows.end(theirs) }
+        #expect(try await flows.due() == ["d"])
+    }
+
+    @Test(arguments: [1, 150])
+    func `a follower that is paused meanwhile is not started, among however many`(
+        _ count: Int
+    ) async throws {
+        var specs = Self.pairs
+        for number in 0..<count { specs["f\(number)"] = ["after": "a"] }
+        let (flows, slow) = try await open(specs)
+        let ours = try await flows.tick("a") + flows.tick("x")
+        let last = try #require(flows.jobs["f\(count - 1)"])
+        try await race({ try await flows.end(ours, by: slow) }) {
+            // Its gate alone, so that no other key that the end has read is written.
+            var slice = await slow.slice()
+            let fast = try #require(flows.bench.other as? EtcdLeaseStore)
+            try await fast.load([last.uid], everythingOf: false, into: &slice)
+            var gate = try #require(slice.model.jobs[last.uid]?.cursor.gate)
+            gate.flow?.pausedUntil = .endOfTime
+            let edit = ObjectEdit(
+                key: last.key,
+                expecting: .any,
+                uid: last.uid,
+                change: .put(body: [], gate: gate)
+            )
+            _ = try await fast.commit([edit], id: flows.bench.request(), author: "ann")
+        }
+        let due = try await flows.bench.store.dueTriggers(limit: 1_000).map(\.name.name)
+        #expect(due.count == count + 1 && !due.contains(last.key.name))
+        #expect(try await flows.skips(last.key.name) == [.paused])
+    }
+
+    @Test func `two jobs do not both get the last place of their pool`() async throws {
+        let member: Value = ["schedule": "* * * * *", "pool": "db"]
+        let (flows, slow) = try await open(["a": member, "b": member])
+        let pool = ObjectKey(tenant: "default", kind: .pool, name: "db")
+        try await flows.bench.store.post([PoolLimit.write(1, for: pool)])
+        try await flows.tick("a")
+        try await flows.tick("b")
+        // Beyond the time for which a place is kept for the older start.
+        flows.bench.clock.advance(by: .seconds(10))
+        let trigger = try #require(try await flows.bench.due().first { $0.name.name == "a" })
+        let item = flows.bench.item(try #require(flows.jobs["a"]), trigger)
+        let outcomes = try await race({
+            try await slow.claim(flows.session, id: RequestID("slow"), items: [item])
+        }) {
+            let theirs = try await flows.take("b")
+            #expect(theirs.count == 1)
+        }
+        #expect(outcomes.flatMap(\.grants).isEmpty)
+    }
+
+    @Test func `an end that has lost twice goes before all that comes later`() async throws {
+        let (flows, slow) = try await open(Self.pairs, rounds: 3)
+        let fast = try #require(flows.bench.store as? EtcdLeaseStore)
+        let ours = try await flows.tick("a")
+        holdNextCommit()
+        async let ended: Void = flows.end(ours, by: slow)
+        for minute: Int64 in 2...3 {
+            try await requireEventually { proxy.done == 1 }
+            try await flows.tick("a", minute: minute)
+            holdNextCommit()
+            proxy.release()
+        }
+        try await requireEventually { proxy.done == 1 }
+        async let later = flows.tick("a", minute: 4)
+        try await requireEventually { try await reservations(in: fast) == 2 }
+        // Another chain is not held up by the queue.
+        #expect(try await flows.tick("x").count == 1)
+        flows.bench.advance(to: 240)
+        proxy.release()
+        try await ended
+        #expect(try await later.count == 1)
+        #expect(try await flows.due() == ["b"])
+        #expect(try await reservations(in: fast) == 0)
+    }
+
+    @Test func `the reservation of a dead process is taken away`() async throws {
+        let (flows, _) = try await open(Self.pairs)
+        let ours = try await flows.tick("a")
+        var impatient = settings
+        impatient.reservationPatience = .milliseconds(20)
+        let store = EtcdLeaseStore(impatient)
+        let reservation = Reservation.bytes(for: JobGroup(jobs: [UID("uid-b")]))
+        _ = try await store.sendAside([.put(store.keys.reservation(1), reservation)])
+        try await flows.end(ours, by: store)
+        #expect(try await reservations(in: store) == 0)
+        _ = try await store.sendAside([.put(store.keys.reservation(2), reservation)])
+        _ = try await store.prune(StoreRetention())
+        #expect(try await reservations(in: store) == 0)
+    }
+
+    @Test func `members of 0.2.0 notice a commit that has raced with another`() async throws {
+        let (flows, slow) = try await open(Self.pairs, rounds: 1)
+        let fast = try #require(flows.bench.other as? EtcdLeaseStore)
+        func counters() async throws -> KeyEntry {
+            try #require(try await fast.read([.one(fast.keys.counters)]).answers[0].entries.first)
+        }
+        let ours = try await flows.tick("a")
+        var before = KeyEntry()
+        try await race({ try await flows.end(ours, by: slow) }) {
+            try await flows.end(flows.tick("x"))
+            before = try await counters()
+        }
+        let after = try await counters()
+        // Once within the commit, which fails theirs that are under way, and once for the number.
+        #expect(after.version == before.version + 2)
+        let number = try CounterValue(before.value).triggerPulse
+        #expect(try CounterValue(after.value).triggerPulse == number + 1)
+        // They number their triggers from here.
+        #expect(try CounterValue(after.value).triggers == 0)
+        #expect(try await flows.bench.due().allSatisfy { $0.id.rawValue > 1_500_000_000_000 })
+    }
+}

@@ -1,0 +1,110 @@
+// Flows at a store that is some milliseconds away, as it is in every real fleet.
+
+import Postgres
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import LockLease
+
+@Suite(.tags(.integration), .timeLimit(.minutes(3))) struct FarStoreTests {
+    private static let servers = BackEnd.real.filter { $0 != .sqlite }
+
+    /// One store as two processes see it, 5 ms away from both.
+    private func farBench(_ backEnd: BackEnd) throws -> Bench {
+        try Bench { clock in
+            guard backEnd == .postgres else {
+                var settings = try EtcdServer.share().settings()
+                let relay = try ServerProxy(to: settings.endpoints[0], roundTrip: .milliseconds(5))
+                settings.endpoints = [relay.place]
+                settings.clock = { clock.now }
+                settings.callLimit = .seconds(60)
+                return StorePair(
+                    store: EtcdLeaseStore(settings),
+                    other: EtcdLeaseStore(settings),
+                    holding: relay
+                )
+            }
+            let near = try PostgresServer.freshURL()
+            let place = try #require(near.split(separator: "@").last?.split(separator: "/").first)
+            let relay = try ServerProxy(to: String(place), roundTrip: .milliseconds(5))
+            let url = near.replacing(place, with: relay.place)
+            var settings = PostgresStoreSettings()
+            settings.clock = { clock.now }
+            settings.callLimit = .seconds(60)
+            settings.lockLimit = .seconds(60)
+            return StorePair(
+                store: try PostgresLeaseStore(url: url, settings: settings),
+                other: try PostgresLeaseStore(url: url, settings: settings),
+                holding: relay
+            )
+        }
+    }
+
+    @Test(arguments: servers)
+    func `racing claimants start each follower once, and never overfill their pool`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let chains = 0..<6
+        let minutes: ClosedRange<Int64> = 1...3
+        var specs: [String: Value] = [:]
+        for chain in chains {
+            specs["a\(chain)"] = ["schedule": "* * * * *", "overlap": "allow"]
+            specs["b\(chain)"] = ["after": .string("a\(chain)"), "overlap": "allow", "pool": "db"]
+        }
+        let flows = try await FlowBench(on: farBench(backEnd), specs)
+        let bench = flows.bench
+        let pool = ObjectKey(tenant: "default", kind: .pool, name: "db")
+        try await bench.store.post([PoolLimit.write(2, for: pool)])
+        bench.advance(to: 60 * minutes.upperBound)
+        let started = Starts()
+        let total = chains.count * minutes.count
+        try await withThrowingDiscardingTaskGroup { group in
+            for chain in chains {
+                let store = chain.isMultiple(of: 2) ? bench.store : bench.other
+                let job = try #require(flows.jobs["a\(chain)"])
+                group.addTask {
+                    for minute in minutes {
+                        let item = bench.item(job, from: minute * 60 - 60, runs: [minute * 60])
+                        let won = try await store.claim(
+                            flows.session,
+                            id: bench.request(),
+                            items: [item]
+                        )
+                        try await flows.end([won[0].grant()], by: store)
+                    }
+                }
+            }
+            for store in [bench.store, bench.other, bench.other] {
+                group.addTask {
+                    while await started.keys.count < total {
+                        let grants = try await take(by: store, in: flows)
+                        await started.add(grants)
+                        var open = RunFilter()
+                        open.states = [.open]
+                        let running = try await store.runs(open).count { $0.cause == .after }
+                        #expect(running <= 2)
+                        if !grants.isEmpty { try await flows.end(grants, by: store) }
+                    }
+                }
+            }
+        }
+        let keys = await started.keys
+        #expect(keys.count == total && Set(keys).count == total)
+        #expect(try await flows.due().isEmpty)
+    }
+
+    private func take(by store: any LeaseStore, in flows: FlowBench) async throws -> [Grant] {
+        let items = try await store.dueTriggers(limit: 100).map {
+            flows.bench.item(try #require(flows.jobs[$0.name.name]), $0)
+        }
+        return try await store.claim(flows.session, id: flows.bench.request(), items: items)
+            .flatMap(\.grants)
+    }
+}
+
+private actor Starts {
+    private(set) var keys: [RunKey] = []
+
+    func add(_ grants: [Grant]) { keys += grants.map(\.key) }
+}

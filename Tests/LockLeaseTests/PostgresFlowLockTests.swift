@@ -1,0 +1,116 @@
+// Whom a commit of flows holds up in PostgreSQL.
+
+import Postgres
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import LockLease
+
+@Suite(.tags(.integration), .timeLimit(.minutes(2)))
+struct PostgresFlowLockTests {
+    private let postgres: PostgresBench
+    private let flows: FlowBench
+    /// Stands for a member that is in the middle of a commit.
+    private let member: Connection
+
+    init() async throws {
+        let postgres = try PostgresBench {
+            $0.lockLimit = .seconds(60)
+            $0.callLimit = .seconds(60)
+        }
+        var settings = await postgres.other.settings
+        let bench = try Bench { clock in
+            settings.clock = { clock.now }
+            let store = try PostgresLeaseStore(url: postgres.url, settings: settings)
+            return StorePair(store: store, other: store)
+        }
+        self.postgres = postgres
+        flows = try await FlowBench(
+            on: bench,
+            ["a": ["schedule": "* * * * *"], "b": ["after": "a"]]
+        )
+        member = try postgres.connection()
+    }
+
+    private func hold(_ steps: [Step]) throws {
+        _ = try member.run([Step("BEGIN")] + steps, until: PostgresBench.soon)
+    }
+
+    private func locks(of tenant: String) async throws -> [Step] {
+        _ = try await postgres.other.identify()
+        return await postgres.other.flowLocks(of: [tenant])
+    }
+
+    /// Ends `grants`, which must wait for the member; `meanwhile` must not.
+    private func endWaiting(
+        _ grants: [Grant],
+        in lane: CommitLane,
+        meanwhile: () async throws -> Void = {}
+    ) async throws {
+        let flows = flows
+        async let ended: Void = flows.end(grants, by: flows.bench.store, in: lane)
+        let waiters = Step(
+            """
+            SELECT count(*) FROM pg_locks
+            WHERE NOT granted AND pg_backend_pid()=ANY(pg_blocking_pids(pid))
+            """
+        )
+        try await requireEventually {
+            try member.run([waiters], until: PostgresBench.soon)[0].first?.integer(0) == 1
+        }
+        try await meanwhile()
+        _ = try member.run([Step("COMMIT")], until: PostgresBench.soon)
+        try await ended
+        #expect(try await flows.due() == ["b"])
+    }
+
+    @Test func `another tenant's commit holds up no chain`() async throws {
+        try hold(await locks(of: "shop"))
+        try await flows.end(flows.tick("a"), by: flows.bench.store, in: .flows(tenant: "default"))
+        #expect(try await flows.due() == ["b"])
+    }
+
+    @Test func `a chain that waits for its tenant holds up no plain job of its process`()
+        async throws
+    {
+        let grants = try await flows.tick("a")
+        try hold(await locks(of: "default"))
+        try await endWaiting(grants, in: .flows(tenant: "default")) {
+            let plain = try await flows.bench.put("plain")
+            flows.bench.advance(to: 120)
+            let item = flows.bench.item(plain, from: 60, runs: [120])
+            let run = try await flows.bench.claim(flows.session, item).grant()
+            #expect(try await flows.bench.finish(flows.session, run) == .recorded(retry: nil))
+        }
+    }
+
+    @Test(arguments: [CommitLane.plain, .flows(tenant: "shop")])
+    func `an end in the wrong lane still takes its own tenant's lock`(
+        _ lane: CommitLane
+    ) async throws {
+        let grants = try await flows.tick("a")
+        try hold(await locks(of: "default"))
+        try await endWaiting(grants, in: lane)
+    }
+
+    @Test func `a commit of a member of 0.2.0 holds up every chain`() async throws {
+        let grants = try await flows.tick("a")
+        _ = try await postgres.other.identify()
+        try hold([
+            Step("SELECT pg_advisory_xact_lock($1::int4, -3)", [await postgres.other.lockSpace])
+        ])
+        try await endWaiting(grants, in: .flows(tenant: "default"))
+    }
+}
+
+@Suite struct FlowLanesTests {
+    @Test func `a tenant keeps its lane, and others share one only beyond the limit`() {
+        let lanes = FlowLanes<Int>(limit: 2)
+        func enter(_ tenant: String) -> Int { lanes.enter(for: tenant) { 0 }.place }
+        #expect(["a", "a", "b", "c"].map(enter) == [0, 0, 1, 1])
+        for _ in 0..<2 { lanes.leave(0, for: "a") }
+        #expect(enter("d") == 0)
+        #expect(lanes.all.count == 2)
+    }
+}

@@ -1,0 +1,213 @@
+// Claims and ends of plain jobs wait for no chain, and no tenant's chains for another's.
+
+import CronEval
+import JobList
+import LockLease
+import Platform
+import Runner
+import Scheduler
+import Synchronization
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import PeerNode
+
+@Suite struct ClaimLaneTests {
+    private struct Claim: Equatable {
+        let id: RequestID
+        let jobs: [String]
+    }
+
+    private let start = Instant(unixSeconds: 1_780_272_000)
+    private var machine: DispatchMachine
+    private var definitions: [UID: JobDefinition] = [:]
+    private var started: [String] = []
+
+    /// Each job is due at its own second of every minute, but for the first three.
+    init() {
+        let me = NodeName("n1")
+        let scheduler = SchedulerMachine(
+            me: me,
+            settings: SchedulerSettings(),
+            zones: ZoneCatalog(load: ZoneInfoFiles.bytes(named:)),
+            seed: 1
+        )
+        machine = DispatchMachine(me: me, scheduler: scheduler, slots: 8)
+        let seconds = [
+            "plain-1": 1, "shop-1": 1, "bank-1": 1, "shop-2": 2, "shop-3": 3, "plain-4": 4,
+        ]
+        var entries: [JobEntry] = []
+        for (name, second) in seconds.sorted(by: <) {
+            var spec = JobSpec(
+                task: .shell(ShellTask(command: "true")),
+                schedule: "\(second) * * * * *"
+            )
+            let tenant = String(name.dropLast(2))
+            if tenant != "plain" { spec.flow.pool = "db" }
+            let key = ObjectKey(tenant: tenant, kind: .job, name: name)
+            definitions[UID(name)] = JobDefinition(name: key, digest: .zero, spec: spec)
+            entries.append(
+                JobEntry(
+                    uid: UID(name),
+                    name: key,
+                    revision: .zero,
+                    job: Job(spec: spec),
+                    createdAt: start
+                )
+            )
+        }
+        _ = at(0, .began)
+        _ = at(0, .trusted(SessionID(7), until: MonotonicInstant(sinceBoot: .seconds(10))))
+        _ = at(0, .heard(.members([Candidate(name: me)])))
+        _ = at(0, .heard(.put(entries)))
+        _ = at(0, .heard(.cursors(cursors)))
+    }
+
+    private var cursors: [UID: Instant] { definitions.mapValues { _ in start } }
+
+    /// The claims that are sent, so many seconds after the start.
+    private mutating func at(_ seconds: Int, _ event: DispatchMachine.Event) -> [Claim] {
+        let elapsed = Duration.seconds(seconds)
+        let now = Moment(
+            wall: start.advanced(by: elapsed),
+            monotonic: MonotonicInstant(sinceBoot: elapsed)
+        )
+        var claims: [Claim] = []
+        for action in machine.handle(event, at: now) {
+            if case .define(let id, _) = action { claims += at(seconds, .defined(id, definitions)) }
+            if case .claim(let id, let items, _) = action {
+                claims.append(Claim(id: id, jobs: items.map(\.job.text)))
+            }
+            if case .start(let order) = action { started.append(order.name.name) }
+        }
+        return claims
+    }
+
+    private func win(_ claim: Claim) -> DispatchMachine.Event {
+        let outcomes = claim.jobs.map { job in
+            let key = RunKey(job: UID(job), instant: start)
+            let grant = Grant(
+                run: RunID(job),
+                key: key,
+                cause: .schedule,
+                fence: Fence(1),
+                digest: .zero
+            )
+            return ClaimOutcome.won([grant])
+        }
+        return .claimed(claim.id, outcomes)
+    }
+
+    /// The claim of the shop, which is under way while two more of its jobs come due.
+    private mutating func stallShop() throws -> Claim {
+        let first = at(1, .heard(.deadlineReached))
+        try #require(first.map(\.jobs) == [["plain-1"], ["bank-1"], ["shop-1"]])
+        #expect(at(1, win(first[0])) == [])
+        #expect(at(2, .heard(.deadlineReached)) == [])
+        #expect(at(3, .heard(.deadlineReached)) == [])
+        return first[2]
+    }
+
+    @Test mutating func `plain jobs are claimed and started while chains wait`() throws {
+        _ = try stallShop()
+        #expect(started == ["plain-1"])
+        #expect(at(4, .heard(.deadlineReached)).map(\.jobs) == [["plain-4"]])
+    }
+
+    @Test mutating func `what has waited in a lane goes in one claim, and is started`() throws {
+        let shop = try stallShop()
+        let next = at(3, win(shop))
+        try #require(next.map(\.jobs) == [["shop-2", "shop-3"]])
+        #expect(at(3, win(next[0])) == [])
+        #expect(started == ["plain-1", "shop-1", "shop-2", "shop-3"])
+    }
+
+    @Test mutating func `what has waited is not sent once the node drains`() throws {
+        let shop = try stallShop()
+        #expect(at(3, .draining(true)) == [])
+        #expect(at(3, win(shop)) == [])
+    }
+
+    @Test mutating func `a lane that is refused holds no plain job back, and is tried again`()
+        throws
+    {
+        let shop = try stallShop()
+        #expect(at(4, .failed(shop.id, isUnknown: false)).map(\.jobs) == [["plain-4"]])
+        let again = at(5, .heard(.deadlineReached)) + at(5, .heard(.cursors(cursors)))
+        #expect(again.flatMap(\.jobs).contains("shop-1"))
+    }
+
+    @Test mutating func `a claim of unknown outcome is sent again as it was`() throws {
+        let shop = try stallShop()
+        #expect(at(3, .failed(shop.id, isUnknown: true)) == [])
+        #expect(machine.scheduling.claims == 2)
+        #expect(at(4, .heard(.deadlineReached)) == [shop])
+    }
+
+    @Test mutating func `what has waited is not sent once the session is no longer trusted`() throws
+    {
+        let shop = try stallShop()
+        #expect(at(11, .claimed(shop.id, [.taken(cursor: start)])) == [])
+        #expect(machine.scheduling.claims == 1)
+    }
+}
+
+@Suite(.timeLimit(.minutes(1))) struct CompletionLaneTests {
+    private func item(
+        _ run: String,
+        _ lane: CommitLane,
+        as state: RunState = .succeeded
+    ) -> Completions.Item {
+        var completion = Completion(
+            run: RunID(run),
+            fence: Fence(1),
+            state: state,
+            exit: nil,
+            reason: "",
+            retryDelay: .zero
+        )
+        completion.lane = lane
+        return Completions.Item(session: SessionID(7), completion: completion)
+    }
+
+    @Test func `an end waits for those of its own lane only, and is sent once`() async throws {
+        let loop = EventLoop(name: "test")
+        defer { loop.stop() }
+        let store = StalledShop()
+        let recorded = Mutex<Set<String>>([])
+        let completions = Completions(
+            loop: loop,
+            store: store,
+            log: DaemonLog(name: "test", lowest: .error)
+        ) { run in
+            _ = recorded.withLock { $0.insert(run.text) }
+        }
+        let running = Task { await completions.run() }
+        await completions.add(item("shop-1", .flows(tenant: "shop")))
+        await completions.add(item("shop-2", .flows(tenant: "shop")))
+        await completions.add(item("plain", .plain))
+        await completions.add(item("bank", .flows(tenant: "bank")))
+        try await requireEventually { recorded.withLock { $0 } == ["plain", "bank"] }
+        // As from somebody who takes the run for forgotten.
+        #expect(await completions.has(RunID("shop-1")))
+        await completions.add(item("shop-1", .plain, as: .lost))
+        store.gate.open()
+        try await requireEventually { await completions.count == 0 }
+        #expect(store.states.withLock { $0 } == Array(repeating: .succeeded, count: 4))
+        running.cancel()
+        await running.value
+    }
+}
+
+/// Answers no end of the tenant `shop` before it is let go.
+private final class StalledShop: PartialStore {
+    let gate = Gate()
+    let states = Mutex<[RunState]>([])
+
+    func finish(_ session: SessionID, completions: [Completion]) async -> [FinishOutcome] {
+        if completions.contains(where: { $0.lane.tenant == "shop" }) { await gate.opened() }
+        states.withLock { $0 += completions.map(\.state) }
+        return completions.map { _ in .recorded(retry: nil) }
+    }
+}
