@@ -27,13 +27,58 @@ store_kind() {
 start_store() {
     case $(store_kind) in
         sqlite) echo "sqlite://$dir/store.db" ;;
-        *) "$root/testnet/$(store_kind)" start "$dir/store" ;;
+        *)
+            local url
+            url=$("$root/testnet/$(store_kind)" start "$dir/store") || return
+            if [ -n "$(store_delay)" ]; then start_relay "$url"; else echo "$url"; fi
+            ;;
     esac
+}
+
+# What the relay before the store adds to a round trip, as in 5ms; nothing without a relay.
+store_delay() {
+    cat "$dir/relay/delay" 2>/dev/null || true
+}
+
+relay_pid() {
+    local pid
+    pid=$(cat "$dir/relay/pid" 2>/dev/null) && grep -qsF testnet/relay "/proc/$pid/cmdline" && echo "$pid"
+}
+
+# Starts the relay before the store at a URL, unless it runs; prints the URL that leads through it.
+start_relay() {
+    local port delay deadline=$((SECONDS + 20))
+    port=$(cat "$dir/relay/port")
+    delay=$(store_delay)
+    [[ $1 =~ 127\.0\.0\.1:([0-9]+) ]] || fail "The store is not on loopback, so the relay cannot stand before it."
+    if ! relay_pid >/dev/null; then
+        setsid "$root/testnet/relay" "$port" "${BASH_REMATCH[1]}" "${delay%ms}" >>"$dir/relay/log" 2>&1 </dev/null 7>&- 8>&- &
+        echo $! >"$dir/relay/pid"
+    fi
+    until (exec 9<>"/dev/tcp/127.0.0.1/$port") 2>/dev/null; do
+        [ $SECONDS -lt $deadline ] || fail "The relay does not listen on port $port; its log is $dir/relay/log."
+        sleep 0.05
+    done
+    echo "${1/${BASH_REMATCH[0]}/127.0.0.1:$port}"
+}
+
+end_relay() {
+    local pid
+    pid=$(relay_pid) || return 0
+    kill "$pid"
+    while relay_pid >/dev/null; do sleep 0.02; done
 }
 
 # The store's server as host:port.
 store_address() {
     sed -E 's,^[a-z]+://([^@/]*@)?([^/]*).*,\2,' "$dir/store.url"
+}
+
+# The same, with how far away it is.
+store_place() {
+    local delay
+    delay=$(store_delay)
+    echo "$(store_address)${delay:+ ($delay away)}"
 }
 
 # Whether a command is about the store's server.

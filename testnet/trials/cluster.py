@@ -25,10 +25,12 @@ Part = Callable[..., None]
 class Cluster:
     """Starts on entering `with`, and leaves nothing behind."""
 
-    def __init__(self, store="sqlite", nodes=1, masters=1):
+    def __init__(self, store="sqlite", nodes=1, masters=1, store_delay=None):
         self.folder = Path(tempfile.mkdtemp(prefix="rota-trial-"))
         self.folder.chmod(0o755)
         self.shape = ["--store", store, "--nodes", nodes, "--masters", masters]
+        if store_delay:
+            self.shape += ["--store-delay", store_delay]
         self.session = requests.Session()
 
     def __enter__(self):
