@@ -82,7 +82,7 @@ import Testing
         let server = try HTTPServer(settings: HTTPServerSettings()) { request in
             asked.withLock { $0 += 1 }
             return request.path == "/away"
-                ? HTTPResponse(status: 302, headers: [("Location", "http://169.254.169.254/")])
+                ? HTTPResponse(status: 302, headers: [("Location", "http://127.0.0.2:1/")])
                 : HTTPResponse(status: 200)
         }
         let client = HTTPClient()
@@ -104,8 +104,8 @@ import Testing
         #expect(asked.withLock { $0 } == 1)
         var away = HTTPCall(url: "http://127.0.0.1:\(server.port)/away", proxy: .none)
         away.redirectLimit = 3
-        away.addresses = AddressRule()
-        #expect(await problem(away, client) == .forbiddenAddress("169.254.169.254"))
+        away.addresses = try AddressRule("deny 127.0.0.2")
+        #expect(await problem(away, client) == .forbiddenAddress("127.0.0.2"))
         server.stop()
     }
 

@@ -109,16 +109,19 @@ import Vocabulary
             asked.withLock { $0 += 1 }
             return HTTPResponse(
                 status: 302,
-                headers: [("Location", "http://169.254.169.254/latest/meta-data/")]
+                headers: [("Location", "http://127.0.0.2:1/")]
             )
         }
-        let world = try RunFixture()
-        let direct = try await world.run(.http(HTTPTask(url: "http://169.254.169.254/")))
+        // On loopback, so that a broken rule sends nothing to anybody else.
+        #expect(!TaskHost().addresses.allows([169, 254, 169, 254]))
+        let host = TaskHost(addresses: try AddressRule("deny 127.0.0.2"))
+        let world = try RunFixture(host: host)
+        let direct = try await world.run(.http(HTTPTask(url: "http://127.0.0.2:1/")))
         #expect(direct.state == .failed)
-        #expect(direct.reason.contains("this node may not reach 169.254.169.254"))
+        #expect(direct.reason.contains("this node may not reach 127.0.0.2"))
         let url = "http://127.0.0.1:\(server.port)/"
         let redirected = try await world.run(.http(HTTPTask(url: url)))
-        #expect(redirected.reason.contains("this node may not reach 169.254.169.254"))
+        #expect(redirected.reason.contains("this node may not reach 127.0.0.2"))
         #expect(asked.withLock { $0 } == 1)
         server.stop()
     }
