@@ -9,6 +9,8 @@ enum Running {
     /// Between two looks at something that is waited for.
     private static let pace = Duration.milliseconds(250)
     private static let lostLooks = 120
+    /// One in so many looks for a run also asks whether its start still waits.
+    private static let looksPerCheck = 8
 
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
@@ -110,6 +112,8 @@ enum Running {
     /// The id of the run that a trigger becomes once a node has claimed it.
     ///
     /// `nil`: the job has no parts this time, and so has gone well without a run.
+    ///
+    /// - Throws: That no run will come of it.
     private static func runID(
         of trigger: Value,
         job: String,
@@ -120,19 +124,30 @@ enum Running {
         guard let instant = trigger["instant"]?.string else {
             throw Failure(.failed, "The master did not say which run it will be")
         }
+        let attempt = trigger["attempt"]?.integer ?? 1
+        let search = AttemptSearch(job: job, instant: instant, attempt: attempt)
         var asking = PatientAsking(session, deadline)
-        var rounds = 0
+        var looks = 0
         while true {
-            let found = try await asking.get(JobEditing.path(job) + "/runs", [("instant", instant)])
-            let run = found?["items"]?.array?.first {
-                $0["attempt"]?.integer ?? 1 >= trigger["attempt"]?.integer ?? 1
+            looks += 1
+            var finding = AttemptSearch.Finding.unknown
+            do throws(Failure) {
+                finding =
+                    looks % looksPerCheck == 0
+                    ? try await search.everywhere(&asking) : try await search.amongRuns(&asking)
+            } catch {
+                guard error.code == .notFound else { throw error }
+                // This throws if the job is deleted; if not, the master is too old to list starts.
+                _ = try await asking.get(JobEditing.path(job))
             }
-            if let id = run?["id"]?.string { return id }
-            if rounds == 0 { session.note("waiting for a node to start it") }
-            rounds += 1
-            if rounds % 8 == 0, try await Chains.isOverWithoutRun(job, at: instant, session) {
-                return nil
+            switch finding {
+            case .run(let id): return id
+            case .nothing:
+                let graph = try await asking.get(JobEditing.path(job) + "/graph", [("at", instant)])
+                if let graph, try Chains.isOverWithoutRun(job, in: graph, session) { return nil }
+            case .start, .unknown: break
             }
+            if looks == 1 { session.note("waiting for a node to start it") }
             try await asking.pause(pace, while: "no node has started it: rota why \(job)")
         }
     }
@@ -144,40 +159,32 @@ enum Running {
         _ session: Session
     ) async throws(Failure) -> String? {
         guard RunState(rawValue: run.text("state"))?.wentWell != true else { return nil }
-        let (job, number) = (run.text("job"), run["attempt"]?.integer ?? 0)
-        func later(at path: String, _ query: [(String, String)]) async throws(Failure) -> Value? {
-            do throws(Failure) {
-                let answer = try await asking.get(path, query)
-                return answer?["items"]?.array?.first { other in
-                    other["instant"] == run["instant"] && (other["attempt"]?.integer ?? 0) > number
-                }
-            } catch {
+        let number = run["attempt"]?.integer ?? 1
+        let search = AttemptSearch(
+            job: run.text("job"),
+            instant: run.text("instant"),
+            attempt: number + 1
+        )
+        var asking = PatientAsking(session, deadline)
+        var hasTold = false
+        while true {
+            let finding: AttemptSearch.Finding
+            do throws(Failure) { finding = try await search.everywhere(&asking) } catch {
                 // The job is deleted, or the master too old to tell.
                 guard error.code == .notFound else { throw error }
                 return nil
             }
-        }
-        var asking = PatientAsking(session, deadline)
-        var (hasTold, misses) = (false, 0)
-        // A start becomes a run between two looks: who has seen neither looks once more.
-        while misses < 2 {
-            let query = [("instant", run.text("instant"))]
-            if let next = try await later(at: JobEditing.path(job) + "/runs", query) {
-                return next.text("id")
-            }
-            guard let start = try await later(at: "/v1/triggers", [("job", job)]) else {
-                misses += 1
-                continue
-            }
-            misses = 0
-            if !hasTold {
+            switch finding {
+            case .run(let id): return id
+            case .nothing: return nil
+            case .start(let start) where !hasTold:
                 let end = "\(run.text("state")), \(RunReading.exit(of: run))"
                 session.note("attempt \(number) \(end); waiting \(start.text("waits"))".plain)
                 hasTold = true
+            case .start, .unknown: break
             }
             try await asking.pause(pace, while: "attempt \(number + 1) has not begun")
         }
-        return nil
     }
 
     /// The run once it is no longer open.

@@ -40,7 +40,8 @@ struct Patience {
 struct PatientAsking {
     private let session: Session
     private let deadline: Deadline
-    private var patience = Patience(.reached)
+    /// By path, so that a question which is answered does not hide one that never is.
+    private var patience: [String: Patience] = [:]
     private var hasFailed = false
 
     init(_ session: Session, _ deadline: Deadline) {
@@ -55,11 +56,11 @@ struct PatientAsking {
     ) async throws(Failure) -> Value? {
         do throws(Failure) {
             let answer = try await session.api.get(path, query, until: deadline)
-            patience.renew()
+            patience[path] = nil
             hasFailed = false
             return answer
         } catch {
-            try patience.bear(error)
+            try patience[path, default: Patience(.reached)].bear(error)
             hasFailed = true
             return nil
         }

@@ -75,16 +75,25 @@ enum Chains {
         }
     }
 
-    /// Whether an instant has gone well without any run; throws why it has failed without one.
+    /// Whether an instant for which no start waits has gone well without any run.
+    ///
+    /// - Returns: `false` while `graph` says that more will come of it.
+    /// - Throws: Why it has failed without a run, or that its start was cancelled.
     static func isOverWithoutRun(
         _ job: String,
-        at instant: String,
+        in graph: Value,
         _ session: Session
-    ) async throws(Failure) -> Bool {
-        let graph = try? await session.api.get(JobEditing.path(job) + "/graph", [("at", instant)])
-        guard let step = graph?["items"]?.array?.first(where: { $0.text("name") == job }),
-            step["run"] == .null, let state = RunState(rawValue: step.text("state"))
-        else { return false }
+    ) throws(Failure) -> Bool {
+        let step = graph.items("items").first { $0.text("name") == job } ?? .null
+        if ["waiting", RunState.runningWord].contains(step.text("state")) { return false }
+        // A run that the graph shows is an earlier attempt.
+        guard step["run"] == .null, let state = RunState(rawValue: step.text("state")) else {
+            throw Failure(
+                .runFailed,
+                "job/\(job) did not run: its start was cancelled before a node claimed it",
+                next: "rota job run \(job)"
+            )
+        }
         let words = "job/\(job) \(state.rawValue) without a run: \(step.text("note"))"
         guard state.wentWell else { throw Failure(.runFailed, words) }
         session.report(words, revision: nil, object: step, as: ["job/\(job)"])

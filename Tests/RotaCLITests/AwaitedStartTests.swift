@@ -1,0 +1,101 @@
+import CLISession
+import RotaCLI
+import Synchronization
+import Testing
+
+/// `rota job run --wait` while its start, or the retry of its run, is not a run yet.
+@Suite struct `Starts that are waited for` {
+    private static let runs = "GET /v1/jobs/etl/runs"
+    private static let starts = "GET /v1/triggers"
+    private static let graph = "GET /v1/jobs/etl/graph"
+    private static let second = "01JD8ZQ4V0000000000000000B"
+
+    private let away = Canned.problem(503, "The store cannot be reached")
+    private let empty = Canned.json(Canned.list())
+    private let first = Canned.json(Canned.list(Canned.run("failed")))
+    private let retried = Canned.json(Canned.list(Canned.run("succeeded", id: second, attempt: 2)))
+
+    /// Gives each route's answers in turn, the last one for ever.
+    private func master(_ answers: [String: [APIAnswer]]) -> FakeWorld {
+        let always = [
+            "POST /v1/jobs/etl/runs": [
+                Canned.json(#"{"trigger":7,"instant":"2026-11-20T11:55:00Z"}"#, status: 201)
+            ],
+            "GET /v1/runs/\(Canned.runID)": [Canned.json(Canned.run("failed"))],
+            "GET /v1/runs/\(Self.second)": [Canned.json(Canned.run("succeeded", id: Self.second))],
+        ]
+        let left = Mutex(always.merging(answers) { $1 })
+        return FakeWorld(answer: { call throws(APITransportError) in
+            let route =
+                "\(call.method) \(call.url.dropFirst("http://m1".count).prefix { $0 != "?" })"
+            return left.withLock { left in
+                guard let answers = left[route] else { return Canned.missing }
+                if answers.count > 1 { left[route] = Array(answers.dropFirst()) }
+                return answers[0]
+            }
+        })
+    }
+
+    private func wait(_ world: FakeWorld) async -> ExitCode {
+        await world.rota("job", "run", "etl", "--wait", "--timeout", "10m")
+    }
+
+    private func step(_ state: String) -> APIAnswer {
+        Canned.json(Canned.list(#"{"name":"etl","state":"\#(state)","run":null}"#))
+    }
+
+    @Test func `a question that got no answer does not rule a retry out`() async {
+        let noRuns = master([
+            Self.runs: [first, away, away, away, retried], Self.starts: [empty],
+        ])
+        #expect(await wait(noRuns) == .done)
+        let noStarts = master([
+            Self.runs: [first, first, first, first, retried], Self.starts: [away],
+        ])
+        #expect(await wait(noStarts) == .done)
+    }
+
+    @Test func `patience ends though another question is answered`() async {
+        #expect(await wait(master([Self.runs: [first], Self.starts: [away]])) == .unreachable)
+    }
+
+    @Test func `a start that was cancelled ends the wait`() async {
+        let world = master([
+            Self.runs: [empty], Self.starts: [empty], Self.graph: [step("not-run")],
+        ])
+        #expect(await wait(world) == .runFailed)
+        #expect(world.errors.contains("its start was cancelled"))
+    }
+
+    @Test func `so does the deletion of its job`() async {
+        #expect(await wait(master([Self.runs: [empty]])) == .notFound)
+    }
+
+    @Test func `a job without parts has gone well, also if that is learned late`() async {
+        let world = master([
+            Self.runs: [empty], Self.starts: [empty], Self.graph: [away, step("succeeded")],
+        ])
+        #expect(await wait(world) == .done)
+    }
+
+    @Test func `a start that may still wait is not taken for cancelled`() async {
+        let listed = Canned.list(#"{"id":7,"instant":"2026-11-20T11:55:00Z","attempt":1}"#)
+        let cut = #"{"items":[{"id":6,"instant":"2026-11-20T11:00:00Z"}],"more":true}"#
+        let doubts: [[String: [APIAnswer]]] = [
+            [Self.starts: [Canned.json(listed)]],
+            [Self.starts: [Canned.json(cut)]],
+            [Self.starts: [away]],
+            [Self.starts: [empty], Self.graph: [step("waiting")]],
+            // Release 0.1.0 lists no starts.
+            ["GET /v1/jobs/etl": [Canned.json(Canned.job("etl"))]],
+        ]
+        let late = [
+            Self.runs: Array(repeating: empty, count: 30) + [retried],
+            Self.graph: [step("not-run")],
+        ]
+        for doubt in doubts {
+            let world = master(late.merging(doubt) { $1 })
+            #expect(await wait(world) == .done, "\(world.errors)")
+        }
+    }
+}
