@@ -13,7 +13,9 @@ extension Channel {
             Int($0)
         }
         if verdict == .later {
-            attempt.pause = (asked ?? seconds).map { .seconds(min(max(1, $0), 3_600)) }
+            attempt.pause = (asked ?? seconds).map {
+                min(.seconds(max(1, $0)), ChannelQueue.longestWait)
+            }
         }
         let paths =
             spec["id"]?.string.map { [$0] } ?? [

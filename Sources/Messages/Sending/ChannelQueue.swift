@@ -8,6 +8,8 @@ package import Vocabulary
 package struct ChannelQueue: Sendable {
     /// The most that wait.
     package static let limit = 10_000
+    /// No back-off, pause or policy's `group` is longer; a time further ahead is a wrong clock's.
+    static let longestWait = Duration.seconds(3_600)
     private static let digestLimit = 250
     private static let backoff = [5, 30, 120, 600, 1_800, 3_600]
     /// A provider's minute begins when a request arrives, which is a little later than ours.
@@ -35,7 +37,16 @@ package struct ChannelQueue: Sendable {
 
     /// Whether its pace holds nothing back any more.
     package func isRested(at now: Instant) -> Bool {
-        restsUntil <= now && starts.allSatisfy { $0.advanced(by: Self.minute) <= now }
+        !Self.holds(until: restsUntil, at: now) && !starts.contains { Self.counts($0, at: now) }
+    }
+
+    private static func holds(until end: Instant, at now: Instant) -> Bool {
+        now < end && end <= now.advanced(by: longestWait)
+    }
+
+    /// Whether a request that began at `start` counts towards the rate.
+    private static func counts(_ start: Instant, at now: Instant) -> Bool {
+        now < start.advanced(by: minute) && start <= now.advanced(by: minute)
     }
 
     /// The messages of the request that is under way.
@@ -45,9 +56,8 @@ package struct ChannelQueue: Sendable {
     ///
     /// An alert takes along the others for its recipient, also those that are not due yet.
     package mutating func start(_ channel: Channel, at now: Instant) -> Delivery? {
-        starts.removeAll {
-            $0.advanced(by: Self.minute) <= now || $0 > now.advanced(by: Self.minute)
-        }
+        starts.removeAll { !Self.counts($0, at: now) }
+        if !Self.holds(until: restsUntil, at: now) { restsUntil = .epoch }
         // Chats also count by the second.
         let isTooSoon =
             channel.type.medium == .chat && channel.rate <= 60
@@ -71,8 +81,12 @@ package struct ChannelQueue: Sendable {
         var threads: Set<String> = []
         return messages.firstIndex {
             $0.alert != nil && threads.insert($0.thread + $0.address.recipient).inserted
-                && $0.due <= now
-        } ?? messages.firstIndex { $0.alert == nil && $0.due <= now }
+                && !Self.holds(until: $0.due, at: now)
+        }
+            ?? messages.firstIndex {
+                // Until the first try, `due` is only the time on its poster's clock.
+                $0.alert == nil && ($0.tries == 0 || !Self.holds(until: $0.due, at: now))
+            }
     }
 
     /// As many alerts for `address` as can all be named; a telephone only hears how many they are.
