@@ -29,8 +29,11 @@ package protocol CourierHost: Sendable {
 
 /// Takes over whenever the former courier's session has ended.
 ///
-/// Without channels it asks the store nothing.
+/// Without channels it only looks now and then for messages that are left, to refuse them.
 package struct Courier {
+    /// Between two looks for messages while there is no channel.
+    private static let leftoverPause = Duration.seconds(5)
+
     private let host: any CourierHost
 
     package init(_ host: any CourierHost) { self.host = host }
@@ -42,9 +45,10 @@ package struct Courier {
         var rules = RuleWatch(host: host)
         // A node that starts again keeps its session, so nobody relieves it, whatever its rank.
         var mayBeCourier = true
+        var nextLook = SystemClock.monotonic
         while !Task.isCancelled {
             do {
-                if host.rank < 3 || mayBeCourier, try await !rules.current().channels.isEmpty {
+                if host.rank < 3 || mayBeCourier, try await hasWork(&rules, nextLook: &nextLook) {
                     let record = try await host.store.ledger(MessageKeys.courier)
                     mayBeCourier =
                         host.rank < 3
@@ -58,6 +62,22 @@ package struct Courier {
             try? await Task.sleep(for: .milliseconds(500))
         }
         await alarm
+    }
+
+    /// Whether there is a channel, or a message that has outlived the last one.
+    private func hasWork(
+        _ rules: inout RuleWatch,
+        nextLook: inout MonotonicInstant
+    ) async throws -> Bool {
+        guard try await rules.current().channels.isEmpty else { return true }
+        guard SystemClock.monotonic >= nextLook else { return false }
+        for prefix in [MessageKeys.inbox, MessageKeys.outbox] {
+            let left = try await host.store.ledger(in: LedgerRange(under: prefix), limit: 1)
+            // A copy of the list that is behind may only lack the channels.
+            if !left.isEmpty, case .current = await host.tailer.catchUp() { return true }
+        }
+        nextLook = SystemClock.monotonic.advanced(by: Self.leftoverPause)
+        return false
     }
 }
 

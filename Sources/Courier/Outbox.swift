@@ -39,9 +39,12 @@ struct Outbox {
         let ids = try await host.store.ledger(under: MessageKeys.outbox).map {
             String($0.key.dropFirst(MessageKeys.outbox.count))
         }
-        for message in try await MessageLog(host.store).messages(ids, withDocuments: true).sorted(
-            by: Self.isEarlier
-        ) {
+        let messages = try await MessageLog(host.store).messages(ids, withDocuments: true)
+        // What the log no longer keeps would count as waiting for ever.
+        writes += Set(ids).subtracting(messages.map(\.id)).prefix(Self.writeLimit / 2).map {
+            .remove(MessageKeys.outbox + $0)
+        }
+        for message in messages.sorted(by: Self.isEarlier) {
             queue(message)
             guard message.state == .sending else { continue }
             answers.byChannel.withLock {
