@@ -226,7 +226,12 @@ package actor UpcomingJobs {
         while let name = tables[tenant]?.passed(at: now) {
             guard SystemClock.monotonic < deadline else { return false }
             let key = ObjectKey(tenant: tenant, kind: .job, name: name)
-            if let record = try? await replica.record(key) {
+            let record: ObjectRecord?
+            do throws(ReplicaError) { record = try await replica.record(key) } catch {
+                // The job stays passed, so the next question reads it again.
+                return false
+            }
+            if let record {
                 await put(record, at: now)
             } else {
                 tables[tenant]?.remove(name)
