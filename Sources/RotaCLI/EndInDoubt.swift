@@ -20,9 +20,11 @@ struct EndInDoubt {
             hint = told.text("hint").plain
         } else {
             // A master of release 0.2.0 does not tell which lost runs are confirmed.
-            guard state == RunState.lost.rawValue else { return nil }
-            detail = UnconfirmedEnd.nodeSilent.detail(on: run.text("node").plain)
-            hint = UnconfirmedEnd.nodeSilent.hint(on: run.text("node").plain)
+            let noted = UnconfirmedEnd(notedIn: run.text("reason"))
+            guard noted != nil || state == RunState.lost.rawValue else { return nil }
+            let doubt = noted ?? .nodeSilent
+            detail = doubt.detail(on: run.text("node").plain)
+            hint = doubt.hint(on: run.text("node").plain)
         }
     }
 

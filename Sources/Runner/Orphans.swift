@@ -24,6 +24,11 @@ struct Orphans {
         (runs.isEmpty || snapshot.isWhole) && living(in: snapshot) == 0
     }
 
+    /// Those of one run.
+    func only(_ entry: RunJournal.Entry) -> Self {
+        Self(runs: [entry], groups: groups.filter { $0.name == entry.run.text }, journal: journal)
+    }
+
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
         for group in groups where group.isPopulated { group.end(signal) }
         ProcessTree.signal(signal, runs.flatMap { journal.members(of: $0, in: snapshot) })

@@ -8,12 +8,18 @@ extension RunKeeper {
     /// Between TERM and KILL, and again until the kernel is given up on.
     private static let orphanGrace = Duration.seconds(2)
     private static let orphanPatience = Duration.seconds(10)
-    static let orphanNote = "the runner was started again; what was left of this run has been ended"
+
+    /// The last line of the log of a run that a previous life began, and that ends with `reason`.
+    static func orphanNote(for reason: String) -> String {
+        "the runner was started again; "
+            + (UnconfirmedEnd(notedIn: reason)?.note ?? "what was left of this run has been ended")
+    }
 
     /// Takes over what a previous life left: makes its reports again, ends every process of its
     /// runs, removes their cgroups, reports runs without a report as `lost`, and has the logs that
-    /// are open closed with a note, which may take until after the return. A run in a worker
-    /// is reported only once its handler has been cancelled.
+    /// are open closed with a note, which may take until after the return.
+    ///
+    /// A run in a worker is reported only once its handler has been cancelled.
     ///
     /// Call it once, before the first ``start(_:)``. Takes no time if no process is left, 12 s at
     /// most.
@@ -27,9 +33,10 @@ extension RunKeeper {
         for entry in entries {
             guard let order = entry.order, let report = entry.report else { continue }
             keep(report, of: order)
+            let doubt = UnconfirmedEnd(notedIn: report.reason)?.note.map { "; " + $0 } ?? ""
             endLog(
                 leftOpenBy: order,
-                saying: "the runner was ended before it had written all of this log"
+                saying: "the runner was ended before it had written all of this log" + doubt
             )
         }
         let open = entries.filter { $0.report == nil }
@@ -41,14 +48,19 @@ extension RunKeeper {
         )
         let snapshot = takeOrphanSnapshot()
         let living = orphans.living(in: snapshot)
-        if !orphans.areGone(in: snapshot) { await end(orphans) }
+        var survivors: Set<RunID> = []
+        if !orphans.areGone(in: snapshot) {
+            await end(orphans)
+            let last = takeOrphanSnapshot()
+            survivors = Set(open.filter { !orphans.only($0).areGone(in: last) }.map(\.run))
+        }
         for group in groups { group.folder.remove() }
-        for entry in open { conclude(entry) }
+        for entry in open { conclude(entry, hasSurvivors: survivors.contains(entry.run)) }
         log.info("runs.adopted", ["journal": "\(entries.count)", "living": "\(living)"])
         return living
     }
 
-    private func conclude(_ entry: RunJournal.Entry) {
+    private func conclude(_ entry: RunJournal.Entry, hasSurvivors: Bool) {
         // A note without an order was cut short: nothing was started by it.
         guard let order = entry.order else { return journal.forget(entry.run) }
         let isOfThisBoot = journal.isOfThisBoot(entry)
@@ -58,10 +70,22 @@ extension RunKeeper {
                 return inherit(order, task, diedBy: death)
             }
         }
-        let reason =
+        var reason =
             isOfThisBoot ? RunMachine.runnerEndedWords : "the machine of its node was restarted"
+        let doubt = hasSurvivors ? .survivedKill : Self.doubt(ofOrphan: order.spec.task)
+        if let note = doubt?.note { reason += "; " + note }
         conclude(RunReport(order.grant, .lost, nil, reason), of: order)
-        endLog(leftOpenBy: order, saying: Self.orphanNote)
+        endLog(leftOpenBy: order, saying: Self.orphanNote(for: reason))
+    }
+
+    /// Who may go on with `task` when its runner and all its processes are gone.
+    private static func doubt(ofOrphan task: TaskSpec) -> UnconfirmedEnd? {
+        switch task {
+        case .worker, .executor: .handlerSilent
+        case .sql: .serverSilent
+        case .http(let request): request.isAsynchronous ? .serverSilent : nil
+        case .shell, .approval, .message, .ping: nil
+        }
     }
 
     private func end(_ orphans: Orphans) async {

@@ -337,7 +337,7 @@ package actor RunKeeper {
         if [.failed, .returned].contains(state) { report.retry = entry.retry }
         conclude(report, of: entry.order)
         if entry.lease?.isInherited == true {
-            endLog(leftOpenBy: entry.order, saying: Self.orphanNote)
+            endLog(leftOpenBy: entry.order, saying: Self.orphanNote(for: reason))
         } else {
             endLog(of: run)
         }

@@ -75,6 +75,8 @@ extension RunMachine {
         case told(RunState, String)
         /// An application has said that it stopped the handler; a told `lost` leaves that open.
         case cancelled(String)
+        /// A request or statement was given up, and its server may go on with the work.
+        case abandoned(String)
     }
 
     /// What happened to the run.

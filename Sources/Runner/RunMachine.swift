@@ -281,16 +281,15 @@ package struct RunMachine: Equatable, Sendable {
     private mutating func finish() -> [Action] {
         phase = .finished
         var (state, reason) = verdict
-        // A lost run says by its state that its handler may go on; a killed one would not.
-        if case .told(.lost, _) = ending, state != .lost {
-            reason += "; " + UnconfirmedEnd.handlerNote
-        }
+        if let doubtNote { reason += "; " + doubtNote }
         if state == .lost, stop != nil, rules.isRemote, hasHandlerStopped {
             reason += "; " + UnconfirmedEnd.stoppedNote
         }
         if let leftoverNote { reason += (reason.isEmpty ? "" : "; ") + leftoverNote }
         if survivedKill { reason += (reason.isEmpty ? "" : "; ") + UnconfirmedEnd.survivalNote }
-        return [.finish(state, status, reason: reason)]
+        // Also in the log: after a takeover the store takes no reason.
+        let notes = doubtNote.map { [Action.note($0)] } ?? []
+        return notes + [.finish(state, status, reason: reason)]
     }
 }
 
@@ -304,7 +303,16 @@ extension RunMachine {
         switch ending {
         case .exit(let status), .limited(let status, _): status
         case .judged(let status, failure: _): status
-        case .failed, .noRows, .told, .cancelled, nil: nil
+        case .failed, .noRows, .told, .cancelled, .abandoned, nil: nil
+        }
+    }
+
+    /// What is said of work on another machine that may go on.
+    private var doubtNote: String? {
+        switch ending {
+        case .told(let state, _): state == .lost ? UnconfirmedEnd.handlerNote : nil
+        case .abandoned: UnconfirmedEnd.serverNote
+        case .exit, .limited, .failed, .judged, .noRows, .cancelled, nil: nil
         }
     }
 
@@ -313,7 +321,7 @@ extension RunMachine {
         switch ending {
         case .cancelled, .judged: true
         case .told(let state, _): state != .lost
-        case .exit, .limited, .failed, .noRows, nil: false
+        case .exit, .limited, .failed, .noRows, .abandoned, nil: false
         }
     }
 
@@ -340,7 +348,7 @@ extension RunMachine {
         case .told(let state, let why): (state, why)
         case .cancelled(let why): (.lost, why)
         case .limited(_, let why): (.failed, why)
-        case .failed(let why): (.failed, why)
+        case .failed(let why), .abandoned(let why): (.failed, why)
         case .judged(_, failure: let why): (why == nil ? .succeeded : .failed, why ?? "")
         case nil: (.failed, "it was never started")
         }

@@ -8,12 +8,16 @@ package enum UnconfirmedEnd: String, CaseIterable, Sendable {
     case nodeSilent = "node-silent"
     /// Its worker or executor has not said that its handler has returned.
     case handlerSilent = "handler-silent"
+    /// A request or statement was given up, and its server has not said that the work is over.
+    case serverSilent = "server-silent"
     /// The kernel has not ended all of its processes, as when they wait for a disk.
     case survivedKill = "survived-kill"
 
     /// Part of the reason of a run whose processes were still there after KILL.
     package static let survivalNote = "processes of this run did not end after KILL"
-    /// Part of the reason of a run that was being ended when its handler fell silent.
+    /// Part of the reason of a run whose server may go on with the work.
+    package static let serverNote = "its server has not confirmed the end"
+    /// Part of the reason of a run whose handler fell silent.
     package static let handlerNote = "its handler has not confirmed the end"
     /// Part of the reason of a lost run whose application has said that the handler is over.
     package static let stoppedNote = "its handler has stopped"
@@ -23,6 +27,29 @@ package enum UnconfirmedEnd: String, CaseIterable, Sendable {
         "its node lost its session", "its node was stopped", "the runner of its node was ended",
         "the machine of its node was restarted",
     ]
+
+    /// The doubt that a runner has noted in `text`, a run's reason or a line of its log.
+    package init?(notedIn text: String) {
+        if text.contains(Self.survivalNote) {
+            self = .survivedKill
+        } else if text.contains(Self.handlerNote) {
+            self = .handlerSilent
+        } else if text.contains(Self.serverNote) {
+            self = .serverSilent
+        } else {
+            return nil
+        }
+    }
+
+    /// What a runner writes for ``init(notedIn:)`` to find; `nil`: only others can doubt this.
+    package var note: String? {
+        switch self {
+        case .nodeSilent: nil
+        case .handlerSilent: Self.handlerNote
+        case .serverSilent: Self.serverNote
+        case .survivedKill: Self.survivalNote
+        }
+    }
 
     /// What the record of `run` leaves in doubt; `nil` if it runs, or is known to be over.
     ///
@@ -34,10 +61,8 @@ package enum UnconfirmedEnd: String, CaseIterable, Sendable {
     ///   - task: That of its job; `nil` if the job is gone.
     package init?(of run: RunRecord, isLost: Bool, task: TaskSpec?) {
         let reason = run.reason
-        if reason.contains(Self.survivalNote) {
-            self = .survivedKill
-        } else if reason.contains(Self.handlerNote) {
-            self = .handlerSilent
+        if let noted = Self(notedIn: reason) {
+            self = noted
         } else if reason.contains(Self.stoppedNote) {
             return nil
         } else if !isLost || reason.hasPrefix("not started") || reason.contains("has given it up") {
@@ -56,6 +81,8 @@ package enum UnconfirmedEnd: String, CaseIterable, Sendable {
         switch self {
         case .nodeSilent: "Node \(node) has not confirmed that the run's processes are gone."
         case .handlerSilent: "The application has not confirmed that the run's handler has ended."
+        case .serverSilent:
+            "The run's server or database has not confirmed that the work has ended."
         case .survivedKill: "Processes of the run were still there on \(node) after KILL."
         }
     }
@@ -66,6 +93,7 @@ package enum UnconfirmedEnd: String, CaseIterable, Sendable {
         case .nodeSilent:
             "start rota-node on \(node), which ends them, and ask again; or end them there yourself"
         case .handlerSilent: "end or restart the application's process; rota worker list names it"
+        case .serverSilent: "look on that server whether the work goes on, and end it there"
         case .survivedKill: "look on \(node) for what they wait for: ps -eo pid,stat,wchan,cmd"
         }
     }

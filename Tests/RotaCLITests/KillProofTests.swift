@@ -2,6 +2,7 @@ import CLISession
 import Synchronization
 import TestSupport
 import Testing
+import Vocabulary
 
 @Suite struct `A kill that is waited for` {
     private static let doubt =
@@ -50,6 +51,18 @@ import Testing
         #expect(await old.rota("kill", id, "--wait") == .unconfirmed)
         #expect(old.errors.contains("Node n2 has not confirmed"))
         #expect(await master(run("killed", unconfirmed: nil)).rota("kill", id, "--wait") == .done)
+    }
+
+    @Test(arguments: [
+        (UnconfirmedEnd.survivalNote, "still there on n2"),
+        (UnconfirmedEnd.handlerNote, "application has not confirmed"),
+    ])
+    func `goes by the reason if the master is too old to`(note: String, words: String) async {
+        let killed = run("killed", unconfirmed: nil)
+            .replacing(#""reason":"""#, with: #""reason":"killed by li; \#(note)""#)
+        let old = master(killed)
+        #expect(await old.rota("kill", id, "--wait") == .unconfirmed)
+        #expect(old.errors.contains(words))
     }
 
     @Test func `is ordered for a lost run that nobody has taken over yet`() async {

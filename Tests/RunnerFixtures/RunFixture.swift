@@ -28,6 +28,7 @@ package final class RunFixture: Sendable {
         host: TaskHost = TaskHost(),
         folder: String? = nil,
         snapshot: @escaping @Sendable () -> ProcessSnapshot = { ProcessSnapshot() },
+        orphans: @escaping @Sendable () -> ProcessSnapshot = { .forLeftovers() },
         also hear: @escaping @Sendable (RunReport) -> Void = { _ in }
     ) throws {
         self.sink = sink
@@ -42,6 +43,7 @@ package final class RunFixture: Sendable {
             host: host,
             dataFolder: self.folder,
             takeSnapshot: snapshot,
+            takeOrphanSnapshot: orphans,
             log: DaemonLog(name: "test", lowest: .error)
         ) { report in
             received.add(report)

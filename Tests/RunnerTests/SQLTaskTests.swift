@@ -221,7 +221,7 @@ import Vocabulary
         ) { $0.timeout = .milliseconds(200) }
         let report = try await world.run(order)
         #expect(report.state == .timedOut)
-        #expect(report.reason.contains("was sent KILL"))
+        #expect(report.reason.hasSuffix("was sent KILL; its server has not confirmed the end"))
         silent.stop()
     }
 }

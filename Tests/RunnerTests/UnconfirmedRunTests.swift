@@ -1,6 +1,7 @@
 import Foundation
 import LockLease
 import LogSink
+import Platform
 import TestSupport
 import Testing
 import Vocabulary
@@ -29,7 +30,8 @@ import Workers
                 == .finish(.killed, nil, reason: "killed by li; " + UnconfirmedEnd.handlerNote)
         )
         #expect(
-            end(after: [.ended(.told(.lost, "silent"))]) == .finish(.lost, nil, reason: "silent")
+            end(after: [.ended(.told(.lost, "silent"))])
+                == .finish(.lost, nil, reason: "silent; " + UnconfirmedEnd.handlerNote)
         )
     }
 
@@ -38,7 +40,7 @@ import Workers
         let reason = "its node lost its session in the store"
         #expect(
             end(after: [lost, .ended(.told(.lost, "silent"))])
-                == .finish(.lost, nil, reason: reason)
+                == .finish(.lost, nil, reason: reason + "; " + UnconfirmedEnd.handlerNote)
         )
         #expect(
             end(after: [lost, .ended(.cancelled("given up"))])
@@ -75,6 +77,49 @@ import Workers
         try await requireEventually {
             (try? await fixture.sink.read(order.grant.run, from: 0, limit: 1))?.isComplete == true
         }
+    }
+
+    @Test(
+        arguments: [
+            (.executor(ExecutorTask(app: "billing", handler: "close")), "its handler"),
+            (.sql(SQLTask(connection: "DSN=shop", statement: "SELECT 1")), "its server"),
+        ] as [(TaskSpec, String)]
+    )
+    func `says in reason and log that work elsewhere may go on`(
+        task: TaskSpec,
+        who: String
+    ) async throws {
+        let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
+        defer { try? FileManager.default.removeItem(atPath: folder) }
+        let order = RunOrder.order(task)
+        try RunJournal(dataFolder: folder).intend(order)
+        let fixture = try RunFixture(folder: folder)
+        await fixture.keeper.adoptOrphans()
+        let note = "\(who) has not confirmed the end"
+        #expect(try await fixture.report(of: order).reason.hasSuffix(note))
+        #expect(try await fixture.log(of: order).last?.hasSuffix(note) == true)
+    }
+
+    @Test(.tags(.integration))
+    func `says in reason and log that its processes were given up on`() async throws {
+        let first = try RunFixture()
+        let order = RunOrder.shell("echo up; exec sleep 50")
+        await first.keeper.start(order)
+        try await requireEventually {
+            (try? await first.sink.read(order.grant.run, from: 0, limit: 9))?.end == 3
+        }
+        // No test can make a process that outlives KILL; a picture that never changes shows one.
+        let leader = try #require(RunJournal(dataFolder: first.folder).entries.first?.processID)
+        let frozen = [getpid(), leader].compactMap(ProcessTable.entry(of:))
+        let second = try RunFixture(
+            folder: first.folder,
+            orphans: { ProcessSnapshot(reaper: getpid(), mark: { _ in nil }, entries: { frozen }) }
+        )
+        #expect(await second.keeper.adoptOrphans() == 1)
+        let note = UnconfirmedEnd.survivalNote
+        #expect(try await second.report(of: order).reason.hasSuffix(note))
+        #expect(try await second.log(of: order).last?.hasSuffix(note) == true)
+        _ = try await first.report(of: order)
     }
 }
 

@@ -82,7 +82,9 @@ import Workers
         let report = try await next.report(of: order)
         #expect(report.state == .lost)
         #expect(report.reason == "the runner of its node was ended; its handler has stopped")
-        #expect(try await next.log(of: order).last == "note \(RunKeeper.orphanNote)")
+        #expect(
+            try await next.log(of: order).last == "note \(RunKeeper.orphanNote(for: report.reason))"
+        )
         try await requireEventually { next.journal.isEmpty }
     }
 

@@ -180,6 +180,8 @@ export default {
     '{0} 尚未确认进程已结束。请重新启动该节点，或在该主机上手动结束进程。',
   'The application has not confirmed that the handler has ended. End or restart its process.':
     '应用尚未确认处理函数已结束。请结束或重启应用进程。',
+  'The server has not confirmed that the work has ended. Look there whether it goes on.':
+    '服务器尚未确认工作已结束。请在该服务器上查看它是否仍在进行。',
   'Processes were still there after KILL. Look on {0} for what they wait for.':
     '发送 KILL 后仍有进程存在。请在 {0} 上查看它们在等待什么。',
   'Lost with its node {0}': '随节点 {0} 丢失',

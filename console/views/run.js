@@ -44,6 +44,7 @@ function doubt({ unconfirmed, node }) {
   const texts = {
     'node-silent': t`${node} has not confirmed that the processes are gone. Start its node again, or end them there.`,
     'handler-silent': t`The application has not confirmed that the handler has ended. End or restart its process.`,
+    'server-silent': t`The server has not confirmed that the work has ended. Look there whether it goes on.`,
     'survived-kill': t`Processes were still there after KILL. Look on ${node} for what they wait for.`,
   };
   return h('p.banner', { role: 'status' }, texts[unconfirmed.cause] ?? unconfirmed.detail);

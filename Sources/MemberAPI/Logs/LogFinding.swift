@@ -98,13 +98,14 @@ struct LogFinding {
         return try? await copy(of: run)?.log.facts(of: run.id)
     }
 
-    /// Whether the node that ran `run` says within a second that its log is closed.
+    /// What the log of the lost `run` leaves in doubt, by the word of the node that ran it.
     ///
     /// Copies are not asked: they are closed when they are old, too.
-    func isClosedByItsNode(_ run: RunRecord) async -> Bool {
-        guard let log = try? await holder(of: run) else { return false }
-        let page = try? await log.stored(run.id, from: 0, limit: 1, patience: .seconds(1))
-        return page?.isComplete == true
+    func doubtInLog(of run: RunRecord) async -> UnconfirmedEnd? {
+        guard let log = try? await holder(of: run) else { return .nodeSilent }
+        return await LogClosing.doubt { offset, limit in
+            try? await log.stored(run.id, from: offset, limit: limit, patience: .seconds(1))
+        }
     }
 
     static func problem(_ error: LogError, of run: RunRecord) -> Problem {

@@ -7,18 +7,18 @@ package import Vocabulary
 extension LogOrigin {
     /// The field `unconfirmed` of a run: null, or its `cause` with a `detail` and a `hint`.
     ///
-    /// The store refuses what a lost node reports later. But a runner closes a run's log only when
-    /// the run's processes are gone, so a closed log is that node's confirmation.
+    /// The store refuses what a lost node reports later. So that node confirms the end by the way
+    /// it closes the run's log; see `LogClosing`.
     ///
     /// `isLost`: Also if the run is still open and its session is gone.
     package func unconfirmedEnd(of run: RunRecord, isLost: Bool) async throws(Problem) -> Value {
         let task = isLost ? try await task(of: run) : nil
-        guard let doubt = UnconfirmedEnd(of: run, isLost: isLost, task: task) else { return .null }
+        var doubt = UnconfirmedEnd(of: run, isLost: isLost, task: task)
         // Of a job that is gone nobody knows whether its work was done in the runner.
-        if doubt == .nodeSilent, task != nil, await LogFinding(origin: self).isClosedByItsNode(run)
-        {
-            return .null
+        if doubt == .nodeSilent, task != nil {
+            doubt = await LogFinding(origin: self).doubtInLog(of: run)
         }
+        guard let doubt else { return .null }
         return [
             "cause": .string(doubt.rawValue), "detail": .string(doubt.detail(on: run.node.text)),
             "hint": .string(doubt.hint(on: run.node.text)),

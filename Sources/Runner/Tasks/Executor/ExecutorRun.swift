@@ -17,6 +17,8 @@ final class ExecutorRun: ProcesslessTask {
 
     /// Executors repeat a callback every 30 s, and count as gone after 90.
     private static let patience = Duration.seconds(90)
+    /// How long one that is idle after a kill has for its callback.
+    private static let killPatience = Duration.seconds(3)
 
     private let call: ExecutorCall
     private let tell: TaskReceiver
@@ -60,7 +62,9 @@ final class ExecutorRun: ProcesslessTask {
     }
 
     private func follow(at executor: ExecutorCall.Executor) async -> RunMachine.Ending {
-        var (line, isKilled, lastBusy) = (1, false, SystemClock.monotonic)
+        var line = 1
+        var isKilled = false
+        var lastBusy = SystemClock.monotonic
         while lastBusy.duration(to: SystemClock.monotonic) < Self.patience {
             let pause = Task<Void, Never> { try? await Task.sleep(for: .seconds(1)) }
             let known = state.withLock {
@@ -69,6 +73,7 @@ final class ExecutorRun: ProcesslessTask {
             }
             if known.isCancelled, known.outcome == nil, !isKilled {
                 isKilled = await call.send("kill", to: executor) != nil
+                if isKilled { lastBusy = SystemClock.monotonic }
             }
             if known.isReleased { break }
             for _ in 0..<(known.outcome == nil ? 5 : 200) {
@@ -83,8 +88,11 @@ final class ExecutorRun: ProcesslessTask {
             if let answer = await call.send("idleBeat", to: executor) {
                 if answer["code"] != 200 {
                     lastBusy = SystemClock.monotonic
-                } else if isKilled {
-                    return .cancelled("\(executor.address) is idle after the kill")
+                } else if isKilled, state.withLock(\.outcome) == nil,
+                    lastBusy.duration(to: SystemClock.monotonic) >= Self.killPatience
+                {
+                    // A kill only interrupts the thread, and takes it off the executor's table.
+                    break
                 }
             }
             await pause.value

@@ -36,6 +36,8 @@ final class HTTPRun: RunningTask {
         var waiting: HTTPPlan?
         /// What a callback said before the answer was complete.
         var early: CallbackOutcome?
+        /// It was told to end.
+        var isEnding = false
         var isOver = false
     }
 
@@ -97,6 +99,7 @@ final class HTTPRun: RunningTask {
     var processID: Int32? { nil }
 
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
+        state.withLock { $0.isEnding = true }
         let (request, plan, location) = state.withLock { ($0.request, $0.waiting, $0.location) }
         request?.cancel()
         if signal == .terminate, let plan {
@@ -299,6 +302,11 @@ extension HTTPRun {
         }
         guard isFirst else { return }
         receive(.outputClosed)
-        receive(.ended(ending))
+        // Once the request is sent, the work may go on without it; only a callback tells its end.
+        if case .failed(let why) = ending, task.isAsynchronous, state.withLock(\.isEnding) {
+            receive(.ended(.abandoned(why)))
+        } else {
+            receive(.ended(ending))
+        }
     }
 }

@@ -90,7 +90,7 @@ final class SQLRun: RunningTask, SQLWatch {
         room.open()
         if isFirst { cancel() }
         // Not from within the call: the keeper is in the middle of its actions.
-        if signal == .kill { loop.call { self.finish(.failed("the statement was given up")) } }
+        if signal == .kill { loop.call { self.finish(.abandoned("the statement was given up")) } }
     }
 
     func isGone(in snapshot: ProcessSnapshot) -> Bool { state.withLock { $0.isOver } }

@@ -1,0 +1,43 @@
+import LogSink
+import Testing
+import Vocabulary
+
+@testable import MemberAPI
+
+@Suite struct `The log of a lost run` {
+    private func doubt(
+        _ lines: [(LogStream, String)],
+        isClosed: Bool = true,
+        keep: Retention = Retention()
+    ) async throws -> UnconfirmedEnd? {
+        let sink = InMemoryLogSink()
+        let run = RunID("01RUN0000000000000000000A")
+        try await sink.open(run, job: UID("u"), keep: keep)
+        for (stream, text) in lines {
+            let line = LogLine(stream: stream, at: .epoch, text: Array(text.utf8))
+            _ = try await sink.append([line], to: run)
+        }
+        if isClosed { try await sink.close(run) }
+        return await LogClosing.doubt { try? await sink.read(run, from: $0, limit: $1) }
+    }
+
+    @Test func `proves the end once it is closed, whatever the task has printed`() async throws {
+        #expect(try await doubt([]) == nil)
+        #expect(try await doubt([(.out, UnconfirmedEnd.survivalNote)]) == nil)
+        #expect(try await doubt([(.out, "up")], isClosed: false) == .nodeSilent)
+        #expect(await LogClosing.doubt { _, _ in nil } == .nodeSilent)
+    }
+
+    @Test(arguments: [UnconfirmedEnd.survivedKill, .handlerSilent, .serverSilent])
+    func `proves nothing if its runner has noted a doubt`(noted: UnconfirmedEnd) async throws {
+        let note = try #require(noted.note)
+        let long = String(repeating: "x", count: 9_000)
+        #expect(try await doubt([(.out, long), (.note, note), (.err, "rest")]) == noted)
+    }
+
+    @Test func `proves nothing if its limit has dropped its end`() async throws {
+        var keep = Retention()
+        keep.logBytes = 0
+        #expect(try await doubt([(.note, UnconfirmedEnd.survivalNote)], keep: keep) == .nodeSilent)
+    }
+}

@@ -1,0 +1,105 @@
+// Kills of work that another machine does: only its own word proves the end.
+
+import HTTPClient
+import LockLease
+import LogSink
+import Platform
+import Synchronization
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Runner
+@testable import RunnerFixtures
+
+@Suite(.timeLimit(.minutes(1))) struct `A kill of work elsewhere` {
+    /// Agrees to everything: as an executor it is idle, and other requests it takes with a 202.
+    private final class Server: HTTPSending {
+        let asked = Mutex<[String]>([])
+        /// Whether the 202 never comes.
+        let isMute: Bool
+
+        init(isMute: Bool = false) { self.isMute = isMute }
+
+        func wasAsked(_ path: String) -> Bool {
+            asked.withLock { $0.contains { $0.hasSuffix(path) } }
+        }
+
+        func send(_ call: HTTPCall) async throws(HTTPClientError) -> HTTPAnswer {
+            asked.withLock { $0.append(call.url) }
+            return HTTPAnswer(status: 200, headers: [], body: Array(#"{"code":200}"#.utf8))
+        }
+
+        func stream(
+            _ call: HTTPCall,
+            receive: @escaping @Sendable (HTTPStreamEvent) -> Void
+        ) async throws(HTTPClientError) {
+            asked.withLock { $0.append(call.url) }
+            if isMute {
+                // Until the request is cancelled.
+                let (silence, feed) = AsyncStream.makeStream(of: Int.self)
+                for await _ in silence {}
+                feed.finish()
+            } else {
+                receive(.head(status: 202, headers: []))
+            }
+        }
+    }
+
+    @Test(arguments: [false, true])
+    func `is confirmed by an executor's callback, not by its being idle`(
+        callsBack: Bool
+    ) async throws {
+        let server = Server()
+        let fixture = try RunFixture(http: server)
+        let plain = RunOrder.order(.executor(ExecutorTask(app: "billing", handler: "close")))
+        var grant = plain.grant
+        grant.inputs = [ExecutorTask.executorsInput: #"{"http://executor.example":""}"#]
+        let order = RunOrder(
+            grant: grant,
+            name: plain.name,
+            spec: plain.spec,
+            node: plain.node,
+            session: plain.session
+        )
+        await fixture.keeper.start(order)
+        try await requireEventually { server.wasAsked("/run") }
+        await fixture.keeper.kill(order.kill())
+        try await requireEventually { server.wasAsked("/kill") }
+        if callsBack {
+            let outcome = CallbackOutcome(succeeded: false, message: "interrupted")
+            _ = await fixture.keeper.callback(
+                grant.run,
+                token: CallbackAddress.vouched,
+                outcome: outcome
+            )
+        }
+        let report = try await fixture.report(of: order)
+        #expect(report.state == .killed)
+        #expect(report.reason.contains(UnconfirmedEnd.handlerNote) == !callsBack)
+        let last = try await fixture.log(of: order).last
+        #expect(last?.hasSuffix(UnconfirmedEnd.handlerNote) == !callsBack)
+    }
+
+    @Test(arguments: [false, true])
+    func `is not confirmed for an asynchronous request, answered or not`(isMute: Bool) async throws
+    {
+        let server = Server(isMute: isMute)
+        let fixture = try RunFixture(http: server)
+        await fixture.keeper.nodeCame(servingAt: "n1:8471")
+        var task = HTTPTask(url: "https://a.example/start")
+        task.isAsynchronous = true
+        let order = RunOrder.http(task)
+        await fixture.keeper.start(order)
+        try await requireEventually { server.wasAsked("/start") }
+        if !isMute {
+            try await requireEventually {
+                let page = try? await fixture.sink.read(order.grant.run, from: 0, limit: 1)
+                return page?.lines.isEmpty == false
+            }
+        }
+        await fixture.keeper.kill(order.kill(grace: .seconds(30)))
+        let report = try await fixture.report(of: order)
+        #expect(report.reason == "killed by ann; its server has not confirmed the end")
+    }
+}
