@@ -138,6 +138,7 @@ enum CronicleEvent {
         for holder in [event, plugin] {
             missing.names.formUnion((holder?["env"]?.object ?? [:]).keys)
         }
+        missing.isScript = true
         missing.unlisted = [("JOB_", "Cronicle")]
         return missing
     }

@@ -10,11 +10,16 @@ struct MissingVariables {
     var unlisted: [(prefix: String, source: String)] = []
     /// Those that the job has all the same.
     var kept: Set<String> = []
+    /// Whether a text goes to a shell as it is, so that what it sets counts.
+    ///
+    /// Kubernetes and systemd fill in variables before any shell has set them.
+    var isScript = false
 
     /// Why a job cannot have `texts`; `nil` if none of them names a missing variable.
     func refusal(of texts: [String]) -> String? {
         let uses = texts.map(VariableUses.init)
-        let named = Set(uses.flatMap(\.all)).intersection(names).subtracting(kept)
+        let named = Set(uses.flatMap { isScript ? $0.needed : $0.read })
+            .intersection(names).subtracting(kept)
         if !named.isEmpty { return Self.sentence(named, "which the job would not have") }
         let inherited = Set(uses.flatMap(\.inherited)).subtracting(kept)
         for (prefix, source) in unlisted {

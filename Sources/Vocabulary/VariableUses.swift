@@ -14,17 +14,18 @@ package struct VariableUses: Sendable {
         "cat", "date", "hostname", "id", "ls", "mktemp", "nproc", "pwd", "uname", "uuidgen",
         "whoami",
     ]
-    /// What may stand before an assignment in its statement.
-    private static let keywords: Set<Substring> = [
-        "(", "{", "declare", "do", "else", "export", "if", "local", "readonly", "then", "until",
-        "while",
+    /// Words after which programs name the variable that they look up.
+    private static let lookups: Set = [
+        "ENV", "ENVIRON", "Getenv", "_ENV", "env", "environ", "getenv", "printenv",
     ]
 
     private let text: String
-    /// As in `$X`, `${X}`, `${X:-y}`, `${#X}`, `${!X}`, `$(X)` and `$((X + 1))`.
+    /// As in `$X`, `${X}`, `${X:-y}`, `${#X}`, `${!X}`, `$(X)`, `$((X + 1))` and `getenv("X")`.
     private var expanded: Set<String> = []
     /// Every word that could name a variable.
     private var words: Set<String> = []
+    /// Those that stand somewhere else than before the `=` of an assignment.
+    private var mentioned: Set<String> = []
 
     /// - Complexity: O(bytes of `text`).
     package init(in text: String) {
@@ -32,13 +33,25 @@ package struct VariableUses: Sendable {
         let bytes = Array(text.utf8)
         var isInArithmetic = false
         var place = 0
+        var former = (word: "", end: 0)
         while place < bytes.count {
             let rest = bytes[place...]
             let word = rest.prefix(while: Self.isOfName)
             if let first = word.first, !Self.isDigit(first) {
                 let name = String(decoding: word, as: UTF8.self)
                 words.insert(name)
-                if isInArithmetic || Self.beginsExpansion(bytes[..<place]) { expanded.insert(name) }
+                let after = rest.dropFirst(word.count)
+                if !after.starts(with: "=".utf8) || after.starts(with: "==".utf8) {
+                    mentioned.insert(name)
+                }
+                if isInArithmetic || Self.beginsExpansion(bytes[..<place])
+                    || Self.isLookedUp(name, by: former.word, over: bytes[former.end..<place])
+                {
+                    expanded.insert(name)
+                }
+                // `environ.get("X")` and `ENV.fetch("X")` look up as `environ["X"]` does.
+                if name != "get", name != "fetch" { former.word = name }
+                former.end = word.endIndex
             } else if rest.starts(with: "$((".utf8) {
                 isInArithmetic = true
             } else if rest.starts(with: "))".utf8) {
@@ -61,26 +74,49 @@ package struct VariableUses: Sendable {
     /// The names that the text names, in order; see ``contains(_:)``.
     package var all: [String] { words.union(expanded).filter(contains).sorted() }
 
-    /// The variables that the text expands before it has set them, but for those of every task.
+    /// Those of ``all`` that it may read: `env X=1 program` only sets X.
+    package var read: [String] { expanded.union(mentioned).filter(contains).sorted() }
+
+    /// Those of ``read`` that a script may read where it has not surely set them.
+    package var needed: [String] {
+        var scope = ShellScope()
+        var found: Set<String> = []
+        for statement in ShellStatement.all(in: text) {
+            scope.enter(statement)
+            let uses = Self(in: String(statement.text))
+            let assigned = statement.assigned
+            let read = uses.read.filter { uses.expanded.contains($0) || !assigned.contains($0) }
+            found.formUnion(read.filter { !scope.has($0) })
+            scope.set(assigned)
+        }
+        return found.sorted()
+    }
+
+    /// The variables that the text expands or looks up before it has set them anywhere, but for
+    /// those of every task.
     package var inherited: [String] {
         var own = Self.given
         var found: Set<String> = []
-        for statement in text.split(whereSeparator: { $0.isNewline || ";&|".contains($0) }) {
-            found.formUnion(Self(in: String(statement)).expanded.filter { !own.contains($0) })
-            own.formUnion(Self.assigned(by: statement))
+        for statement in ShellStatement.all(in: text) {
+            found.formUnion(Self(in: String(statement.text)).expanded.filter { !own.contains($0) })
+            own.formUnion(statement.assigned)
         }
         let called = Self.programs.filter { !text.contains("$\($0)") && !text.contains("${\($0)") }
         return found.subtracting(called).filter { !$0.hasPrefix("ROTA_") }.sorted()
     }
 
-    /// What `X=1`, `for X in …` and `read X Y` set.
-    private static func assigned(by statement: Substring) -> [String] {
-        let words = statement.split(whereSeparator: \.isWhitespace).drop(while: keywords.contains)
-        guard let first = words.first else { return [] }
-        if first == "for" { return words.dropFirst().prefix(1).map(String.init) }
-        let command = words.drop { $0.hasPrefix("IFS=") }
-        if command.first == "read" { return command.dropFirst().map(String.init) }
-        return first.firstIndex(of: "=").map { [String(first[..<$0])] } ?? []
+    /// Whether `name` is looked up, if `gap` is all that stands between it and the word `lookup`.
+    private static func isLookedUp(
+        _ name: String,
+        by lookup: String,
+        over gap: ArraySlice<UInt8>
+    ) -> Bool {
+        guard lookups.contains(lookup), gap.allSatisfy(#"([{.'"\ "#.utf8.contains) else {
+            return false
+        }
+        let isOperand = gap.first == UInt8(ascii: " ")
+        guard isOperand == (lookup == "printenv") else { return false }
+        return !name.contains(where: \.isLowercase) || gap.contains(where: "'\"".utf8.contains)
     }
 
     private static func beginsExpansion(_ before: ArraySlice<UInt8>) -> Bool {

@@ -72,7 +72,10 @@ import Vocabulary
     @Test(arguments: [
         ("rm $DIR", "", true), ("rm $(dir)", "", true), ("rm $DB_DIR", "DB_", true),
         ("rm $DIR", "DB_", false), ("rm $LEVEL $HOME $(date)", "", false),
-        ("d=/tmp; rm $d", "", false),
+        ("d=/tmp; rm $d", "", false), ("clear(os.getenv(\"DIR\"))", "", true),
+        ("clear(os.environ[\"DIR\"])", "", true), ("printenv DIR", "", true),
+        ("DIR=/x prepare; rm -r \"$DIR/\"", "", true), ("printenv LEVEL", "", false),
+        ("curl -X POST a && echo DONE", "", false),
     ])
     func `takes any unset variable for one of envFrom`(
         script: String,
@@ -126,6 +129,14 @@ import Vocabulary
         #expect(try timer("\(line)\nExecStart=/bin/echo $OPTIONS").refusal == nil)
     }
 
+    @Test func `takes a service that only sets a variable of systemd's`() throws {
+        let line = "ExecStart=/usr/bin/env XDG_RUNTIME_DIR=/run/user/1000 notify-send hi"
+        #expect(try timer(line).refusal == nil)
+        // systemd fills this in before any shell has set it.
+        let filled = "ExecStart=/bin/sh -c 'true; MAINPID=1; kill ${MAINPID}'"
+        #expect(try timer(filled).refusal != nil)
+    }
+
     @Test(arguments: ["RootImage", "RootDirectory"])
     func `pauses a service that had a root of its own`(key: String) throws {
         #expect(try timer("\(key)=/srv/jail\nExecStart=/bin/true").lostImage == "/srv/jail")
@@ -135,6 +146,12 @@ import Vocabulary
     @Test(arguments: [
         ("echo $JOB_NOW", "JOB_NOW"), ("echo ${JOB_ODD}", "JOB_ODD"), ("rm $MODE", "MODE"),
         ("rm $SHOP", "SHOP"), ("JOB_OWN=1; echo $JOB_OWN $OTHER JSON", nil),
+        ("JOB_ID=$(submit); echo $JOB_ID", nil), ("echo $JOB_ID; JOB_ID=1", "JOB_ID"),
+        ("for a in b; do JOB_ID=$(submit $a); echo $JOB_ID; done", nil),
+        ("for JOB_ID in 1 2; do echo $JOB_ID; done", nil), ("SHOP=/x prepare; rm $SHOP", "SHOP"),
+        ("if test -d /x; then SHOP=/x; fi; rm $SHOP", "SHOP"),
+        ("if test -d /x; then SHOP=/x; else rm $SHOP; fi", "SHOP"),
+        ("test -d /x && SHOP=/x; rm $SHOP", "SHOP"), ("cd / && SHOP=/x && rm $SHOP", nil),
     ])
     func `refuses a script that names a variable of Cronicle's`(
         script: String,

@@ -21,10 +21,21 @@ import Vocabulary
     @Test func `need no dollar if they are in capitals`() {
         let uses = VariableUses(in: #"python -c 'os.environ["DIR"]'; printenv TOKEN $(a.b-c)"#)
         #expect(uses.all == ["DIR", "TOKEN", "a.b-c"])
-        #expect(uses.inherited == ["a.b-c"])
+        #expect(uses.inherited == ["DIR", "TOKEN", "a.b-c"])
     }
 
     @Test(arguments: [
+        "os.getenv('DIR')", "os.environ.get( \"DIR\", 1)", "process.env.DIR", "ENV.fetch('DIR')",
+        "ENV['DIR']", "ENVIRON[\"DIR\"]", "os.Getenv(\"DIR\")", "/usr/bin/printenv DIR",
+    ])
+    func `are found where a program looks them up`(text: String) {
+        #expect(VariableUses(in: text).inherited == ["DIR"])
+    }
+
+    @Test(arguments: [
+        ("A=/x prepare; rm $A", ["A"]), ("A='x y' B=$(date +%F) # why\n$A $B", []),
+        ("A=$(ls | wc -l); $A", []), ("export A=1 B=2; $A $B", []), ("A=\"x y\" go; $A", ["A"]),
+        ("os.environ.copy(); env A=1 go; echo DONE", []),
         ("A=1; echo $A $B", ["B"]), ("export A=$(date)\necho $A", []), ("A=${A:-x}; $A", ["A"]),
         ("echo $A; A=1", ["A"]), ("A=1 echo $A", ["A"]), ("curl -d A=1 && rm $A", ["A"]),
         ("for f in *; do rm $f; done", []), ("ls | while IFS= read -r a b; do $a $b; done", []),
