@@ -264,8 +264,8 @@ actor WorkLoop {
         }
         do {
             try await worker.perform(run)
-            // A cancelled loop or stream ends without an error, and with its work half done.
-            return end(Task.isCancelled ? "cancelled" : "succeeded")
+            // Also after a cancellation: it may have done all its work, which must not be repeated.
+            return end("succeeded")
         } catch let skip as Skip { return end("skipped", skip.reason) } catch let failed as Failed {
             return end("failed", failed.reason, retry: failed.retry)
         } catch { return end(Task.isCancelled ? "cancelled" : "failed", "\(error)") }

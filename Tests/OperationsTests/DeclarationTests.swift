@@ -48,8 +48,8 @@ import Vocabulary
         #expect(try await run(("acs", build), (other, build), minutes: 6) == "")
     }
 
-    @Test(arguments: [("b", 0), ("", 0), ("b", 7), ("", 7), ("s", 7)])
-    func `do so however long the other is down`(other: String, build: Int) async throws {
+    @Test(arguments: [("b", 7), ("", 7), ("s", 7)])
+    func `do so in a numbered build while one is down`(other: String, build: Int) async throws {
         try await run(("as", build), (other, build))
         #expect(try await run((other, build), minutes: 10) == "")
     }
@@ -90,7 +90,16 @@ import Vocabulary
 
     @Test func `pause what an app without build numbers has dropped`() async throws {
         try await run(("ab", 0), ("c", 0))
-        #expect(try await run(("a", 0), minutes: 4) == "b")
+        #expect(try await run(("a", 0), ("c", 0), minutes: 4) == "b")
+    }
+
+    @Test(arguments: ["b", ""])
+    func `pause the only job of such an app once it is renamed or gone`(next: String) async throws {
+        try await run(("a", 0))
+        #expect(try await run((next, 0), minutes: 2) == "")
+        #expect(try await run((next, 0), minutes: 2) == "a")
+        try await run(("a", 0))
+        #expect(try await paused() == "")
     }
 
     @Test func `do not bring back a job of the other that somebody has deleted`() async throws {

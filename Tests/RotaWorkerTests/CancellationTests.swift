@@ -2,13 +2,15 @@ import Testing
 
 @testable import RotaWorker
 
-@Suite struct `A handler that returns` {
+@Suite struct `A handler that is cancelled` {
     @Test(arguments: [(false, "succeeded"), (true, "cancelled")])
-    func `has succeeded only if it was not cancelled`(isCancelled: Bool, state: String) async throws
-    {
+    func `has succeeded if it returns, and not if it throws`(checks: Bool, state: String) async {
         let (pages, feed) = AsyncStream.makeStream(of: Int.self)
         let worker = Worker("billing") {
-            On("close") { run in for await page in pages { run.progress(page) } }
+            On("close") { run in
+                for await page in pages { run.progress(page) }
+                if checks { try Task.checkCancellation() }
+            }
         }
         let offer = Offer(
             run: "A",
@@ -23,7 +25,7 @@ import Testing
         )
         let run = Run(offer)
         let task = Task { await WorkLoop.end(of: run, in: worker) }
-        if isCancelled { task.cancel() } else { feed.finish() }
+        task.cancel()
         #expect(await task.value["state"] == .text(state))
         feed.finish()
     }

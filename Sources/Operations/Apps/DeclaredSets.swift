@@ -82,9 +82,8 @@ struct DeclaredSets: Equatable {
         }
         let since = since
         entries.removeAll { entry in
-            // An app that numbers no builds has no other sign of new code than a changed set.
-            let isOutdated =
-                entry.build != build || build == 0 && !entry.names.isDisjoint(with: names)
+            // An app that numbers no builds has no other sign of new code than silence.
+            let isOutdated = entry.build != build || build == 0
             return isOutdated && max(since, entry.seen).duration(to: now) >= Self.patience
         }
     }
