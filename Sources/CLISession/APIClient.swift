@@ -111,7 +111,7 @@ package final class APIClient: Sendable {
             do throws(APITransportError) {
                 answer = try await transport.stream(call, receive: receive)
             } catch {
-                reasons.append("\(url): \(error.reason)")
+                reasons.append("\(url.withoutCredentials): \(error.reason)")
                 if case .cut = error { return nil }
                 continue
             }
@@ -144,11 +144,11 @@ package final class APIClient: Sendable {
             do throws(APITransportError) {
                 answer = try await send(call)
             } catch {
-                reasons.append("\(url): \(error.reason)")
+                reasons.append("\(url.withoutCredentials): \(error.reason)")
                 if case .cut(let reason) = error, method != "GET" {
                     throw Failure(
                         .unreachable,
-                        "The connection to \(url) was lost before it answered",
+                        "The connection to \(url.withoutCredentials) was lost before it answered",
                         why: "\(reason). The change may have been made or not.",
                         next: "look before you ask again"
                     )
@@ -235,7 +235,8 @@ package final class APIClient: Sendable {
             throw Failure(
                 .failed,
                 "The master's answer is no JSON",
-                why: "Is \(settings.cluster.urls.joined(separator: ", ")) a rota-master?",
+                why: "Is \(settings.cluster.urls.map(\.withoutCredentials).joined(separator: ", "))"
+                    + " a rota-master?",
                 next: "rota context show"
             )
         }

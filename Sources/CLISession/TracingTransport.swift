@@ -28,7 +28,7 @@ struct TracingTransport: APITransport {
         _ call: APICall,
         _ request: () async throws(APITransportError) -> APIAnswer
     ) async throws(APITransportError) -> APIAnswer {
-        write("> \(call.method) \(call.url)")
+        write("> \(call.method) \(call.url.withoutCredentials)")
         let began = world.clock.monotonic
         var outcome = ""
         defer {

@@ -23,6 +23,16 @@ import Testing
         )
     }
 
+    @Test func `shows no password of an address, also if nobody answers there`() async {
+        let fake = FakeWorld(
+            environment: ["ROTA_URL": "https://li:hid@den@m1", "ROTA_TOKEN": "secret-token"],
+            answer: { _ throws(APITransportError) in throw .unreachable("refused") }
+        )
+        #expect(await fake.rota(line: "job pause etl -v") != .done)
+        #expect(fake.errors.hasPrefix("> POST https://m1/v1/jobs/etl:pause\n"))
+        #expect(!fake.errors.contains("hid@") && !fake.errors.contains("den@"))
+    }
+
     @Test func `prints the same data as any other`() async {
         await fake.rota(line: "job show etl -o json")
         let plain = fake.output
