@@ -3,6 +3,9 @@
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 dir=${ROTA_TESTNET:-$root/.testnet}
+# ROTA_PROGRAMS=FOLDER takes programs that are built already, where they lie.
+programs=${ROTA_PROGRAMS:-bin}
+[[ $programs == /* ]] || programs=$root/$programs
 
 fail() {
     echo "✕ $1" >&2

@@ -13,6 +13,7 @@ from pathlib import Path
 import requests
 
 ROOT = Path(__file__).resolve().parents[2]
+PROGRAMS = (ROOT / (os.environ.get("ROTA_PROGRAMS") or "bin")).resolve()
 # Below the ports that the kernel, the stores' scripts and the Swift tests choose. A cluster also gossips a thousand above its own.
 CLUSTER_PORTS = range(6700, 7400, 20)
 SINGLE_PORTS = range(9100, 9400)
@@ -56,7 +57,7 @@ class Cluster:
         return "http://127.0.0.1:" + (self.folder / member / "port").read_text().strip()
 
     def testnet(self, script, *words, may_fail=False):
-        environment = os.environ | {"ROTA_TESTNET": str(self.folder), "ROTA_PROGRAMS": str(ROOT / "bin")}
+        environment = os.environ | {"ROTA_TESTNET": str(self.folder), "ROTA_PROGRAMS": str(PROGRAMS)}
         subprocess.run([ROOT / "testnet" / script, *map(str, words)], env=environment, check=not may_fail, stdout=subprocess.DEVNULL)
 
     def add_flags(self, member, *flags):
@@ -78,7 +79,7 @@ class Cluster:
     def rota(self, *words, text=None, codes=(0,)):
         """What the command line prints."""
         environment = os.environ | {"ROTA_URL": self.url, "ROTA_TOKEN": self.token}
-        done = subprocess.run([ROOT / "bin/rota", *words], env=environment, input=text, text=True, capture_output=True)
+        done = subprocess.run([PROGRAMS / "rota", *words], env=environment, input=text, text=True, capture_output=True)
         assert done.returncode in codes, f"rota {words}: {done.stdout}{done.stderr}"
         return done.stdout
 

@@ -9,7 +9,7 @@ from pathlib import Path
 
 import requests
 
-from cluster import ROOT, Cluster, check, eventually, free_port
+from cluster import PROGRAMS, ROOT, Cluster, check, eventually, free_port
 
 
 def runs(cluster, job, state, count=1):
@@ -143,7 +143,7 @@ def imports(cluster):
     files = [path for path in sorted((ROOT / "examples/imports").glob("*/*")) if path.suffix != ".service"]
     environment = {"ROTA_URL": cluster.url, "ROTA_TOKEN": cluster.token, "HOME": str(cluster.folder)}
     for path in files * 2:
-        words = [ROOT / "bin/rota", "job", "import", path.parent.name, path, "--prefix", "old/"]
+        words = [PROGRAMS / "rota", "job", "import", path.parent.name, path, "--prefix", "old/"]
         done = subprocess.run(words, env=environment, text=True, capture_output=True)
         assert done.returncode == ("refused:" in done.stdout) and "✓" in done.stdout, done.stdout + done.stderr
     jobs = list(cluster.all("jobs", q="old/"))

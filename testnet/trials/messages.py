@@ -14,7 +14,7 @@ from xml.etree import ElementTree
 import openpyxl
 import requests
 
-from cluster import ROOT, Cluster, check, choose, eventually
+from cluster import PROGRAMS, ROOT, Cluster, check, choose, eventually
 from providers import SECRET, Providers, courier
 
 HOSTILE = [
@@ -25,7 +25,7 @@ HOSTILE = [
 
 def rota(*words, code=0, text=None):
     settings = {"ROTA_URL": cluster.url, "ROTA_TOKEN": cluster.token, "HOME": str(cluster.folder)}
-    done = subprocess.run([ROOT / "bin/rota", *words], env=os.environ | settings, input=text or "", capture_output=True, text=True)
+    done = subprocess.run([PROGRAMS / "rota", *words], env=os.environ | settings, input=text or "", capture_output=True, text=True)
     assert done.returncode == code, (words, done.returncode, done.stdout, done.stderr)
     return done.stdout + done.stderr
 
