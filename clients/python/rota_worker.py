@@ -14,7 +14,9 @@ A handler may also be `async def`. docs/workers.md is the manual, and docs/worke
 from __future__ import annotations
 
 import asyncio
+import concurrent.futures
 import contextlib
+import contextvars
 import http.client
 import inspect
 import json
@@ -216,12 +218,26 @@ def _exit(status: int) -> NoReturn:
         os._exit(status)
 
 
+class _Executor(concurrent.futures.ThreadPoolExecutor):
+    """Serves `asyncio.to_thread`, and notes each call for the run that made it: cancelling the await does not stop the thread."""
+
+    calls: contextvars.ContextVar[set[concurrent.futures.Future[Any]]] = contextvars.ContextVar("calls")
+
+    def submit(self, call: Callable[..., Any], /, *args: Any, **kwargs: Any) -> concurrent.futures.Future[Any]:
+        future = super().submit(call, *args, **kwargs)
+        calls = self.calls.get(set())
+        calls.add(future)
+        future.add_done_callback(calls.discard)
+        return future
+
+
 class _LoopThread(threading.Thread):
     """The one event loop of a worker's async handlers, so that they can share clients, pools and locks."""
 
     def __init__(self) -> None:
         super().__init__(name="rota-async", daemon=True)
         self.loop = asyncio.new_event_loop()
+        self.loop.set_default_executor(_Executor())
         self.start()
 
     def run(self) -> None:
@@ -232,8 +248,10 @@ class _LoopThread(threading.Thread):
                 self.loop.run_forever()
 
     def wait_for(self, awaitable: Awaitable[object], run: Run) -> object:
-        """Awaits in a task that the run's cancellation cancels; returns or raises once that task has ended."""
-        outcome, error = asyncio.run_coroutine_threadsafe(self._await(awaitable, run), self.loop).result()
+        """Awaits in a task that the run's cancellation cancels; returns or raises once that task and its threads have ended."""
+        calls: set[concurrent.futures.Future[Any]] = set()
+        outcome, error = asyncio.run_coroutine_threadsafe(self._await(awaitable, run, calls), self.loop).result()
+        concurrent.futures.wait(calls.copy())
         if isinstance(error, asyncio.CancelledError) and run.cancelled.is_set():
             raise Cancelled
         if error is not None:
@@ -241,7 +259,8 @@ class _LoopThread(threading.Thread):
         return outcome
 
     @staticmethod
-    async def _await(awaitable: Awaitable[object], run: Run) -> tuple[object, BaseException | None]:
+    async def _await(awaitable: Awaitable[object], run: Run, calls: set[concurrent.futures.Future[Any]]) -> tuple[object, BaseException | None]:
+        _Executor.calls.set(calls)
         with run._lock:
             run._task = asyncio.current_task()
             if run._task and run.cancelled.is_set():

@@ -104,6 +104,21 @@ async def sleep_later(run: Run) -> None:
         run.log("cleaned")
 
 
+@worker.on("to-thread")
+async def wait_in_a_thread(run: Run) -> None:
+    """Its thread goes on until the file is there that the payload names."""
+
+    def work() -> None:
+        run.log("waiting")
+        while not Path(run.payload).exists():
+            time.sleep(0.01)
+
+    try:
+        await asyncio.to_thread(work)
+    finally:
+        run.log("no longer awaited")
+
+
 @worker.on("cancelled-before-await")
 def await_after_cancellation(run: Run) -> Awaitable[None]:
     run.log("waiting")

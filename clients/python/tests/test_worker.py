@@ -145,6 +145,17 @@ class Cancellation(WorkerCase):
         (self.folder / "done").touch()
         self.assert_ends(run, "cancelled", log="cleaned")
 
+    def test_a_killed_run_stays_open_while_a_thread_that_it_awaited_goes_on(self) -> None:
+        self.start()
+        run = self.waiting("to-thread", str(self.folder / "done"))
+        run.word = KILL
+        run.wait_for_log("no longer awaited")
+        before = run.reports
+        eventually(lambda: run.end or run.reports > before + 5, "further reports")
+        self.assertIsNone(run.end)
+        (self.folder / "done").touch()
+        self.assert_ends(run, "cancelled")
+
     def test_a_run_that_the_node_has_taken_away_is_cancelled(self) -> None:
         self.start()
         self.waiting("async-sleep").word = {"go": False}
