@@ -53,8 +53,10 @@ struct ClaimRequest: Sendable {
     /// Whether the store may have taken it, whatever becomes of a repetition; how long that took
     /// says nothing of the store.
     var mayBeTaken = false
-    /// Whether the shell sends it in a lane of its own, where it holds up no further claim.
-    var isSetAside = false
+    /// The tenant in whose lane the shell sends it, where it holds up no further claim.
+    var lane: String?
+
+    var isSetAside: Bool { lane != nil }
 }
 
 /// The claims under way.
@@ -64,8 +66,6 @@ struct PendingClaims: Sendable {
     /// What the shell said, less what was started since.
     var free = 0
     var backoff = Backoff()
-    /// How long the items rest of a claim that was set aside and refused.
-    var asideBackoff = Backoff()
     /// Whether the first claim of the present burst is out.
     var isInBurst = false
 
@@ -74,6 +74,10 @@ struct PendingClaims: Sendable {
 
     /// How many count against ``SchedulerSettings/requestLimit``.
     var count: Int { requests.count { !$0.isSetAside } }
+
+    func reserved(byLaneOf tenant: String) -> Int {
+        requests.reduce(0) { $0 + ($1.lane == tenant ? $1.runs : 0) }
+    }
 
     var workers: [WorkerNeed: Int] {
         requests.reduce([:]) { $0.merging($1.workers, uniquingKeysWith: +) }
@@ -129,6 +133,7 @@ struct PendingClaims: Sendable {
     /// - Returns: Whether there was anything to move.
     mutating func setAside(
         _ jobs: Set<UID>,
+        of tenant: String,
         from id: RequestID,
         to target: RequestID,
         needing workers: [UID: WorkerNeed]
@@ -138,7 +143,7 @@ struct PendingClaims: Sendable {
         var aside =
             finish(target)
             ?? ClaimRequest(id: target, items: [], subjects: [], runs: 0, sentAt: sentAt)
-        aside.isSetAside = true
+        aside.lane = tenant
         let source = requests.firstIndex { $0.id == id }
         for (subject, item) in moved {
             aside.items.append(item)

@@ -23,6 +23,16 @@ extension SchedulerMachine {
             let item = ready.popFirst()
         {
             if quotaWaits.hold(item) { continue }
+            let isForLane = isForLane(item)
+            let room = batch.room
+            if isForLane, room > 0,
+                laneRoom(of: item.tenant, free: room, planned: batch.laneRuns[item.tenant] ?? 0)
+                    <= 0
+            {
+                lanes.waiting[item.tenant, default: BinaryHeap()].insert(item)
+                continue
+            }
+            defer { if isForLane { batch.laneRuns[item.tenant, default: 0] += room - batch.room } }
             switch item.subject {
             case .job(let slot, let key):
                 guard jobs.holds(slot, key, in: .ready) else { continue }
@@ -192,7 +202,7 @@ extension SchedulerMachine {
         }
     }
 
-    private mutating func retry(_ item: ReadyItem, at now: Moment) {
+    mutating func retry(_ item: ReadyItem, at now: Moment) {
         switch item.subject {
         case .trigger(let id): if triggers.entries[id] != nil { ready.insert(item) }
         case .job(let slot, let key):
@@ -253,7 +263,7 @@ extension SchedulerMachine {
     ) {
         let audience = jobs.plan(of: slot).map { plans.audience(of: $0) }
         let others = audience.map { ranking.count($0) } ?? 0
-        let isOld = item.instant.duration(to: now.wall) > stagger
+        let isOld = item.instant.duration(to: now.wall) > stagger(for: slot)
         if others > 1, mustLook || isOld { doubt(slot) } else { ready.insert(item) }
     }
 
@@ -275,7 +285,8 @@ extension SchedulerMachine {
         guard until > now.monotonic else { return }
         absences.end(.untrusted, at: now.wall)
         guard !wasTrusted else { return }
-        for item in ready.removeAll() + starved.removeAll() + paced.removeAll() {
+        let waiting = starved.removeAll() + paced.removeAll() + lanes.removeAllWaiting()
+        for item in ready.removeAll() + waiting {
             switch item.subject {
             case .trigger: ready.insert(item)
             case .job(let slot, let key):
@@ -293,10 +304,10 @@ extension SchedulerMachine {
     ) -> [SchedulerAction] {
         guard let request = pendingClaims.finish(id) else { return [] }
         pendingClaims.backoff.succeed()
-        if request.isSetAside { pendingClaims.asideBackoff.succeed() }
-        // The time that a claim has waited in its lane must not stretch the others' stagger.
-        if !request.mayBeTaken, !request.isSetAside {
-            latency.add(request.sentAt.monotonic.duration(to: now.monotonic))
+        if request.isSetAside { lanes.backoff.succeed() }
+        if !request.mayBeTaken {
+            let time = request.sentAt.monotonic.duration(to: now.monotonic)
+            if request.isSetAside { lanes.latency.add(time) } else { latency.add(time) }
             measureStagger()
         }
         absences.end(.refused, at: now.wall)
@@ -425,8 +436,8 @@ extension SchedulerMachine {
 
     /// Lets the items of a claim that was set aside rest by themselves, while others are claimed.
     private mutating func holdBack(_ request: ClaimRequest, at now: Moment) {
-        pendingClaims.asideBackoff.fail(at: now.monotonic, settings, &random)
-        let pause = now.monotonic.duration(to: pendingClaims.asideBackoff.until ?? now.monotonic)
+        lanes.backoff.fail(at: now.monotonic, settings, &random)
+        let pause = now.monotonic.duration(to: lanes.backoff.until ?? now.monotonic)
         for subject in request.subjects { hold(subject, for: pause, at: now) }
     }
 
@@ -471,6 +482,8 @@ private struct ClaimBatch {
     let sentAt: Moment
     /// Instants looked at so far.
     var examined = 0
+    /// By tenant: the runs that the shell will set aside.
+    var laneRuns: [String: Int] = [:]
     private(set) var items: [ClaimItem] = []
     private var subjects: [ClaimRequest.Subject] = []
     private var runs = 0

@@ -160,7 +160,7 @@ extension SchedulerMachine {
                 slot,
                 at: isPatient
                     ? now.wall.advanced(by: settings.catchUpPatience)
-                    : turn(due: due, rank: left, at: now),
+                    : turn(of: slot, due: due, rank: left, at: now),
                 &jobs
             )
             return
@@ -239,7 +239,7 @@ extension SchedulerMachine {
             let count = passed(slot, due: due, before: rank)
             guard count > 0 else { continue }
             if count < rank {
-                let turn = turn(due: due, rank: rank - count, at: now)
+                let turn = turn(of: slot, due: due, rank: rank - count, at: now)
                 let time = min(turn, fires.alarm(of: slot, jobs) ?? turn)
                 fires.remove(slot, &jobs)
                 fires.alarm(slot, at: time, &jobs)
@@ -272,7 +272,7 @@ extension SchedulerMachine {
     /// For what is long due, the staggers count from now. From the third on all nodes try at about
     /// the same time. Jobs due at the same instant share the random part, so that one read serves
     /// them all.
-    mutating func turn(due: Instant, rank: Int, at now: Moment) -> Instant {
+    mutating func turn(of slot: JobSlot, due: Instant, rank: Int, at now: Moment) -> Instant {
         let base = due.duration(to: now.wall) > stagger ? now.wall : due
         if jitters?.base != base {
             let short = stagger.milliseconds / 4
@@ -286,7 +286,7 @@ extension SchedulerMachine {
         }
         let step = min(rank, 3)
         let jitter = jitters?.delays[step - 1] ?? .zero
-        return base.advanced(by: stagger * step + jitter)
+        return base.advanced(by: stagger(for: slot) * step + jitter)
     }
 
     // MARK: Triggers
@@ -305,7 +305,7 @@ extension SchedulerMachine {
             return triggers.wait(id, .waiting, until: now.wall.advanced(by: stagger * 4))
         }
         if case .waiting = entry.step, rank > 0 {
-            let turn = turn(due: entry.at, rank: rank, at: now)
+            let turn = turn(of: slot, due: entry.at, rank: rank, at: now)
             return triggers.wait(id, .turn, until: turn)
         }
         makeReady(entry.trigger)
@@ -355,7 +355,7 @@ extension SchedulerMachine {
         if let retry = quotaWaits.nextRetry { add(retry) }
         if !paced.isEmpty, ready.isEmpty, let next = budget.nextHandful { add(next) }
         if !ready.isEmpty || !starved.isEmpty || !pendingClaims.requests.isEmpty || readingCount > 0
-            || !readWishes.isEmpty || unreadSlot != nil
+            || !readWishes.isEmpty || unreadSlot != nil || !lanes.waiting.isEmpty
         {
             wakes.append(now.wall.advanced(by: .seconds(1)))
         }

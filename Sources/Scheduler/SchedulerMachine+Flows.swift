@@ -44,24 +44,6 @@ extension SchedulerMachine {
         return sight
     }
 
-    /// Takes the items of `jobs` out of a claim that is not sent yet, into one that holds up no
-    /// other.
-    ///
-    /// They keep their order, behind those of `joining` if that is given: a claim that was set
-    /// aside and is not sent yet either. The shell answers the new claim as any other.
-    ///
-    /// - Returns: The claim that has them now; `nil` if `id` has none of them.
-    package mutating func setAside(
-        _ uids: Set<UID>,
-        from id: RequestID,
-        joining other: RequestID?
-    ) -> RequestID? {
-        let target = other ?? RequestID(Self.name(using: &random))
-        var workers: [UID: WorkerNeed] = [:]
-        for uid in uids { workers[uid] = jobs.slot(of: uid).flatMap(worker) }
-        return pendingClaims.setAside(uids, from: id, to: target, needing: workers) ? target : nil
-    }
-
     /// Which of its job's present schedules is the first to name the instant of `key`.
     package func schedule(naming key: RunKey) -> Int? {
         stretches(of: key.job).last?.schedule?.alternative(naming: key.instant)

@@ -15,6 +15,7 @@ extension SchedulerMachine {
                 remove(slot)
                 return refuse(entry.uid)
             }
+            lanes.jobs.remove(slot)
             return redefine(slot, plan, entry.revision, at: now)
         }
         guard let plan = plans.acquire(outline, &library, &ranking, &calendars),
@@ -81,6 +82,7 @@ extension SchedulerMachine {
         fires.remove(slot, &jobs)
         catchUps[slot] = nil
         lastNodes[slot] = nil
+        lanes.jobs.remove(slot)
         if let plan = jobs.plan(of: slot) { plans.release(plan, &library, &ranking, &calendars) }
         jobs.remove(slot)
     }
@@ -341,6 +343,7 @@ extension SchedulerMachine {
     mutating func measureStagger() {
         let measured = max((latency.p99 ?? .zero) * 4, ranking.clockSpread * 2)
         stagger = min(max(settings.stagger, measured), settings.staggerLimit)
+        lanes.stagger = min((lanes.latency.p99 ?? .zero) * 4, settings.staggerLimit)
     }
 
     /// Up to when notes have settled the job; they speak for jobs that any node may run.

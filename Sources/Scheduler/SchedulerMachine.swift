@@ -67,6 +67,7 @@ package struct SchedulerMachine: Sendable {
     var paced = FairQueue()
     var quotaWaits = QuotaWaits()
     var workerWaits = WorkerWaits()
+    var lanes = Lanes()
     var budget: CatchUpBudget
     var latency = ClaimLatency()
     /// How much later each next node tries: what is set, stretched to what is measured.
@@ -143,6 +144,7 @@ package struct SchedulerMachine: Sendable {
         findDue(at: now)
         audit(at: now)
         feedStarved(at: now)
+        feedLanes(at: now)
         feedWorkers(at: now)
         feedPaced(at: now)
         retryQuotas(at: now)
@@ -169,7 +171,7 @@ package struct SchedulerMachine: Sendable {
         SchedulerStatus(
             jobs: jobs.count,
             schedules: library.count,
-            due: ready.count + starved.count + paced.count + quotaWaits.count,
+            due: ready.count + starved.count + paced.count + quotaWaits.count + lanes.waitingCount,
             waitingForSlots: starved.count,
             catchingUp: paced.count,
             stagger: stagger,

@@ -273,7 +273,7 @@ package struct DispatchMachine: Sendable {
                     definitions: found.filter { $1.name.tenant == tenant },
                     lane: .flows(tenant: tenant)
                 )
-                actions += enqueue(part, from: id)
+                actions += enqueue(part, of: tenant, from: id)
             }
         }
         if !missing.isEmpty { return schedule(.withdrawn(id, missing.sorted()), at: now) + actions }
@@ -285,13 +285,19 @@ package struct DispatchMachine: Sendable {
 
     /// Makes a part of the request `id` a claim of its lane, or adds it to the one that waits
     /// there.
-    private mutating func enqueue(_ part: Request, from id: RequestID) -> [Action] {
+    private mutating func enqueue(
+        _ part: Request,
+        of tenant: String,
+        from id: RequestID
+    ) -> [Action] {
         let queue = lanes[part.lane] ?? []
         let waiting = queue.dropFirst().last.flatMap {
             requests[$0]?.items.count ?? .max < Self.laneBatch ? $0 : nil
         }
         let jobs = Set(part.items.map(\.job))
-        guard let aside = scheduler.setAside(jobs, from: id, joining: waiting) else { return [] }
+        guard let aside = scheduler.setAside(jobs, of: tenant, from: id, joining: waiting) else {
+            return []
+        }
         guard waiting == nil else {
             requests[aside]?.items += part.items
             requests[aside]?.definitions?.merge(part.definitions ?? [:]) { $1 }

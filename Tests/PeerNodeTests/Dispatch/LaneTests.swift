@@ -138,6 +138,34 @@ import Vocabulary
         #expect(again.flatMap(\.jobs).contains("shop-1"))
     }
 
+    @Test mutating func `a lane leaves as many slots as it holds, and goes on when it can`() throws
+    {
+        let shop = try stallShop()
+        let triggers = (1...20).map { number in
+            Trigger(
+                id: TriggerID(number),
+                key: RunKey(
+                    job: UID("shop-1"),
+                    instant: start,
+                    shard: Shard(index: Int(number), of: 20)
+                ),
+                name: ObjectKey(tenant: "shop", kind: .job, name: "shop-1"),
+                cause: .part(on: nil),
+                notBefore: start
+            )
+        }
+        #expect(at(3, .heard(.triggers(triggers))) == [])
+        #expect(at(4, .heard(.deadlineReached)).map(\.jobs) == [["plain-4"]])
+        var claims = [shop]
+        var parts = 0
+        for _ in 0..<30 {
+            guard let claim = claims.popLast() else { break }
+            parts += claim == shop ? 0 : claim.jobs.count { $0 == "shop-1" }
+            claims += at(4, .claimed(claim.id, claim.jobs.map { _ in .won([]) }))
+        }
+        #expect(parts == 20)
+    }
+
     @Test mutating func `a claim of unknown outcome is sent again as it was`() throws {
         let shop = try stallShop()
         #expect(at(3, .failed(shop.id, isUnknown: true)) == [])
