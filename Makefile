@@ -85,6 +85,10 @@ soak-runner: packages ; ROTA_NODE_KILLS=$${ROTA_NODE_KILLS:-1000} ./testnet/test
 soak-store: packages ; ./Benchmarks/store/race soak sqlite postgres etcd
 # Ten minutes of a graph of twelve jobs on each store, while members and the store are killed.
 soak-chains: packages ; ./testnet/trials/run chains_soak
+# A hundred kills of the runner under a worker's job that forbids overlap.
+soak-overlap: packages ; ./testnet/trials/run runner_kills
+# Two thousand retries with back-offs of milliseconds, on a busy machine.
+soak-retries: packages ; ./testnet/trials/run quick_retries
 # A thousand kills of workers, nodes and runners, and a worker that is frozen past its lease.
 soak-workers: packages ; ./testnet/trials/run workers_soak
 # The memory of an overview that stays open for an hour.
@@ -120,6 +124,8 @@ bench-tenants: packages ; ./testnet/trials/run tenants
 bench-api: packages ; ./testnet/trials/run jobs_page
 # How fast the console is, beside its goals.
 bench-console: packages ; ./testnet/trials/run console_figures
+# Plain jobs beside 12 and 50 chains and beside none, with etcd and PostgreSQL 5 ms away.
+bench-far-store: packages ; ./testnet/trials/run far_store
 # How soon a chain goes on, and 10,000 parts beside as many jobs.
 bench-chains: packages ; ./testnet/trials/run chains_figures
 # How soon an alert leaves, and a thousand failures while couriers are killed, on each store.

@@ -14,7 +14,6 @@ A handler may also be `async def`. docs/workers.md is the manual, and docs/worke
 from __future__ import annotations
 
 import asyncio
-import concurrent.futures
 import contextlib
 import contextvars
 import http.client
@@ -33,6 +32,7 @@ import traceback
 import urllib.parse
 import uuid
 from collections.abc import Awaitable, Callable, Iterator
+from concurrent.futures import Future, ThreadPoolExecutor, wait
 from typing import Any, Literal, NoReturn, TypeVar
 
 BACKLOG_BYTES = 4 << 20
@@ -218,12 +218,12 @@ def _exit(status: int) -> NoReturn:
         os._exit(status)
 
 
-class _Executor(concurrent.futures.ThreadPoolExecutor):
+class _Executor(ThreadPoolExecutor):
     """Serves `asyncio.to_thread`, and notes each call for the run that made it: cancelling the await does not stop the thread."""
 
-    calls: contextvars.ContextVar[set[concurrent.futures.Future[Any]]] = contextvars.ContextVar("calls")
+    calls: contextvars.ContextVar[set[Future[Any]]] = contextvars.ContextVar("calls")
 
-    def submit(self, call: Callable[..., Any], /, *args: Any, **kwargs: Any) -> concurrent.futures.Future[Any]:
+    def submit(self, call: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Future[Any]:
         future = super().submit(call, *args, **kwargs)
         calls = self.calls.get(set())
         calls.add(future)
@@ -249,9 +249,9 @@ class _LoopThread(threading.Thread):
 
     def wait_for(self, awaitable: Awaitable[object], run: Run) -> object:
         """Awaits in a task that the run's cancellation cancels; returns or raises once that task and its threads have ended."""
-        calls: set[concurrent.futures.Future[Any]] = set()
+        calls: set[Future[Any]] = set()
         outcome, error = asyncio.run_coroutine_threadsafe(self._await(awaitable, run, calls), self.loop).result()
-        concurrent.futures.wait(calls.copy())
+        wait(calls.copy())
         if isinstance(error, asyncio.CancelledError) and run.cancelled.is_set():
             raise Cancelled
         if error is not None:
@@ -259,7 +259,7 @@ class _LoopThread(threading.Thread):
         return outcome
 
     @staticmethod
-    async def _await(awaitable: Awaitable[object], run: Run, calls: set[concurrent.futures.Future[Any]]) -> tuple[object, BaseException | None]:
+    async def _await(awaitable: Awaitable[object], run: Run, calls: set[Future[Any]]) -> tuple[object, BaseException | None]:
         _Executor.calls.set(calls)
         with run._lock:
             run._task = asyncio.current_task()

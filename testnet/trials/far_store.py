@@ -26,6 +26,12 @@ def between(earlier: str, later: str) -> float:
     return (datetime.fromisoformat(later) - datetime.fromisoformat(earlier)).total_seconds() * 1000
 
 
+def is_at_rest(cluster: Cluster) -> bool:
+    """An end makes a trigger, and a trigger a run, so a second look finds what has slipped through the first."""
+    lists = [("runs", {"state": "running"}), ("triggers", {})] * 2
+    return not any(cluster.ask("GET", path, **query)["items"] for path, query in lists)
+
+
 def run_for(cluster: Cluster, pairs: int, seconds: int) -> dict[tuple[str, str], Any]:
     """Has the jobs be due for so long, and answers all their runs, by job and instant, once nothing is left to do."""
     first = int(time.time()) + 4
@@ -45,10 +51,11 @@ def run_for(cluster: Cluster, pairs: int, seconds: int) -> dict[tuple[str, str],
     for job in jobs:
         eventually(lambda: is_done(job), 180, f"{job} has run for its last instant")
     cluster.rota("job", "pause", *[job for job in jobs if not job.startswith("b")])
-    eventually(lambda: not any(cluster.ask("GET", path, **query)["items"] for path, query in [("triggers", {}), ("runs", {"state": "running"})] * 2), 180)
+    eventually(lambda: is_at_rest(cluster), 180, "nothing runs or waits")
     runs = [run for run in cluster.all("runs") if first <= datetime.fromisoformat(run["instant"]).timestamp() < first + seconds]
     by_instant = {(run["job"], run["instant"]): run for run in runs}
-    check(f"all {len(runs)} runs have succeeded, none twice", len(by_instant) == len(runs) and all(run["state"] == "succeeded" for run in runs))
+    check(f"all {len(runs)} runs have succeeded", all(run["state"] == "succeeded" for run in runs))
+    check("no instant has run twice", len(by_instant) == len(runs))
     return by_instant
 
 

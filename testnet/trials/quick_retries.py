@@ -35,7 +35,8 @@ def main(count: str = "2000", store: str = "sqlite") -> None:
             # A retry waits from half its back-off to all of it.
             found += delays(cluster, f"again{number}", backoff=2 + number * 7 % 19)
     check(f"all {len(found)} retries have begun", len(found) >= int(count))
-    print(f"  late by {median(found):.0f} ms (median), at most {max(found):.0f} ms; {sum(delay > 1000 for delay in found)} by over a second")
+    late = sum(delay > 1000 for delay in found)
+    print(f"  late by {median(found):.0f} ms (median), at most {max(found):.0f} ms; {late} by over a second")
 
 
 main(*sys.argv[1:])
