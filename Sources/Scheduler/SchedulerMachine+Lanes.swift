@@ -7,7 +7,7 @@ package import Vocabulary
 struct Lanes: Sendable {
     /// The jobs that were set aside when they were last claimed; the index does not tell.
     var jobs: Set<JobSlot> = []
-    /// By tenant: what may be claimed once its lane has reserved fewer slots. None is empty.
+    /// By tenant: what may be claimed once its lane has reserved fewer slots; none is empty.
     var waiting: [String: BinaryHeap<ReadyItem>] = [:]
     var latency = ClaimLatency()
     /// As ``SchedulerMachine/stagger``, by the time that claims take in lanes.

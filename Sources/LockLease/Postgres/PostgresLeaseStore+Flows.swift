@@ -12,7 +12,9 @@ extension PostgresLeaseStore {
         """
 
     /// A tenant's calls that have to do with flows go one by one: none knows its jobs before it
-    /// decides. Members of 0.2.0 take the first lock for themselves, whatever the tenant.
+    /// decides.
+    ///
+    /// Members of 0.2.0 take the first lock for themselves, whatever the tenant.
     func flowLocks(of tenants: Set<String>) -> [Step] {
         guard !tenants.isEmpty else { return [] }
         return [

@@ -92,7 +92,7 @@ package struct DispatchMachine: Sendable {
     package var slots: Int
     private var scheduler: SchedulerMachine
     private var requests: [RequestID: Request] = [:]
-    /// The claims of each lane of flows; the first is under way. None is empty.
+    /// The claims of each lane of flows that has any; the first is under way.
     private var lanes: [CommitLane: [RequestID]] = [:]
     /// What the jobs are of the claim whose answer is being carried out.
     private var granted: [UID: JobDefinition] = [:]

@@ -35,8 +35,7 @@ package struct TriggerMachine: Sendable {
     private static let pauseAfterFailure = Duration.milliseconds(200)
     /// After an answer that could not hold all: the rest comes up as these are done with.
     private static let pauseAfterFullAnswer = Duration.seconds(1)
-    /// While any trigger waits. Nothing tells of a step of the store's clock, so this bounds its
-    /// cost.
+    /// While any trigger waits, since nothing tells of a step of the store's clock.
     private static let longestPause = Duration.seconds(10)
 
     private var phase = Phase.idle(alarm: nil)
