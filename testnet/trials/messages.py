@@ -82,8 +82,10 @@ def first_steps():
     run("backup", 6)
     check("a first channel hears of a failure", re.search("FAILED backup: exit 3.*disk is full", world.wait("slack")[0].text))
     check("a simulation counts the same", cluster.ask("GET", "policies:simulate")["items"][0]["messages"] == 1)
-    for words in ["add"], ["use", "2"], ["rm", "1", "--yes"]:
-        rota("cluster", "key", *words)
+    rota("cluster", "key", "add")
+    # Each step is refused, with 5, until all members have followed the one before.
+    for words in ["use", "2"], ["rm", "1", "--yes"]:
+        eventually(lambda: "✓" in cluster.rota("cluster", "key", *words, codes=(0, 5)), what=f"key {words[0]}")
     shown = rota("channel", "test", "ops") + rota("message", "list") + rota("incident", "list") + rota("policy", "simulate")
     exported = rota("export", "channel")
     check("its address outlives the cluster's key, and shows nowhere", SECRET not in shown + exported + rota("audit", "list"))
