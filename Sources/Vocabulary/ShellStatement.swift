@@ -16,10 +16,52 @@ struct ShellStatement {
     let words: [Substring]
 
     static func all(in script: String) -> [Self] {
-        script.split { $0.isNewline || $0 == ";" }.flatMap { list in
-            list.split { $0 == "&" || $0 == "|" }.enumerated().map {
-                Self(text: $1, isChained: $0 > 0, words: words(of: $1))
+        var statements: [Self] = []
+        var documentEnd: Substring?
+        var goesOn = false
+        for line in script.split(whereSeparator: \.isNewline) {
+            if let end = documentEnd {
+                // A here-document expands variables, and sets none.
+                statements.append(Self(text: line, isChained: goesOn, words: []))
+                if line.trimmed == end { documentEnd = nil }
+                continue
             }
+            let first = statements.count
+            for list in line.split(separator: ";") {
+                for (index, text) in list.split(whereSeparator: "&|".contains).enumerated() {
+                    let isChained = index > 0 || goesOn && statements.count == first
+                    statements.append(
+                        Self(text: text, isChained: isChained, words: words(of: text))
+                    )
+                }
+            }
+            let code = words(of: line)
+            guard let last = code.last else { continue }
+            goesOn = last.hasSuffix("&&") || last.hasSuffix("|") || last == "\\"
+            documentEnd = endOfDocument(openedBy: code)
+        }
+        return statements
+    }
+
+    /// The word that ends a here-document, if a line's `words` open one.
+    private static func endOfDocument(openedBy words: [Substring]) -> Substring? {
+        for (word, next) in zip(words, words.dropFirst() + [""]) {
+            guard let sign = word.firstRange(of: "<<"), !word.contains("<<<"),
+                !word[..<sign.lowerBound].contains(where: "\"'(".contains)
+            else { continue }
+            let rest = word[sign.upperBound...].drop { $0 == "-" }
+            let end = (rest.isEmpty ? next : rest).filter { !"\"'\\".contains($0) }
+            return end.prefix { !";&|<>)".contains($0) }
+        }
+        return nil
+    }
+
+    /// How many more brackets it opens than it closes.
+    var bracketBalance: Int {
+        words.reduce(0) { sum, word in
+            let bare = word.split(omittingEmptySubsequences: false, whereSeparator: "\"'".contains)
+                .enumerated().filter { $0.offset.isMultiple(of: 2) }.flatMap(\.element)
+            return sum + bare.count { $0 == "(" } - bare.count { $0 == ")" }
         }
     }
 
@@ -64,12 +106,22 @@ struct ShellStatement {
 
 /// The variables that a script has surely set when it comes to a statement.
 struct ShellScope {
-    private static let openers: Set<Substring> = ["(", "{", "case", "for", "if", "until", "while"]
-    private static let closers: Set<Substring> = [")", "}", "done", "esac", "fi"]
+    private static let openers: Set<Substring> = ["{", "case", "for", "if", "until", "while"]
+    private static let closers: Set<Substring> = ["}", "done", "esac", "fi"]
+
+    /// A condition, a loop, a function or a subshell, with the variables that it has set first.
+    private struct Block {
+        var isSubshell = false
+        var names: [String] = []
+    }
 
     private var lasting: Set<String> = []
-    /// What each open block has set, the whole script first.
-    private var blocks: [[String]] = [[]]
+    /// Those that are open, the whole script first.
+    private var blocks = [Block()]
+    /// How many subshells end with the statement that was entered last.
+    private var endingSubshells = 0
+    /// How many begin within it.
+    private var comingSubshells = 0
     /// What was set behind `&&` or `|`, which holds for the rest of that list only.
     private var chained: Set<String> = []
     private var isChained = false
@@ -80,23 +132,45 @@ struct ShellScope {
         isChained = statement.isChained
         if !isChained { chained = [] }
         guard let first = statement.words.first else { return }
-        let isBranch = first == "else" || first == "elif"
+        let balance = statement.bracketBalance
+        // A bracket that closes no subshell ends a pattern of `case`.
+        let isPattern = balance < 0 && blocks.last?.isSubshell == false
+        let isBranch = first == "else" || first == "elif" || isPattern && first != "case"
         if blocks.count > 1, isBranch || Self.closers.contains(first) {
-            lasting.subtract(blocks.removeLast())
-            if isBranch { blocks.append([]) }
+            leaveBlock()
+            if isBranch { blocks.append(Block()) }
         }
+        // In `X=$(a | b)` the subshell begins behind what is set.
+        let isInside = statement.words.contains { $0.first == "(" }
+        if isInside { openSubshells(balance) }
+        comingSubshells = isInside ? 0 : balance
+        endingSubshells = isPattern ? 0 : max(0, -balance)
         let command = statement.words.first { !["do", "else", "then"].contains($0) }
         if command.map(Self.openers.contains) == true || statement.words.last == "{" {
-            blocks.append([])
+            blocks.append(Block())
             isChained = false
         }
     }
 
     /// Notes what the statement that was entered last assigns.
     mutating func set(_ names: Set<String>) {
-        if isChained { return chained.formUnion(names) }
-        let new = names.filter { !lasting.contains($0) }
-        blocks[blocks.count - 1] += new
-        lasting.formUnion(names)
+        if isChained {
+            chained.formUnion(names)
+        } else {
+            blocks[blocks.count - 1].names += names.filter { !lasting.contains($0) }
+            lasting.formUnion(names)
+        }
+        openSubshells(comingSubshells)
+        while endingSubshells > 0, blocks.last?.isSubshell == true {
+            endingSubshells -= 1
+            leaveBlock()
+            chained = []
+        }
     }
+
+    private mutating func openSubshells(_ count: Int) {
+        blocks += repeatElement(Block(isSubshell: true), count: max(0, count))
+    }
+
+    private mutating func leaveBlock() { lasting.subtract(blocks.removeLast().names) }
 }

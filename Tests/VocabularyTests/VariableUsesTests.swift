@@ -25,6 +25,28 @@ import Vocabulary
     }
 
     @Test(arguments: [
+        "cat >.env <<EOF\nA=/x\nEOF\nrm $A", "cat <<- 'END' | tee f\n\tA=/x\n\tEND\nrm $A",
+        "cat <<EOF\n$A\nEOF", "(cd /x; A=/y); rm $A", "( cd /x; A=/y ); rm $A",
+        "(\nA=/y\n)\nrm $A", "(cd /x && A=/y) && rm $A", "test -d /x &&\nA=/x\nrm $A",
+        "test -d /x ||\n# else\nA=/x\nrm $A", "test -d /x && \\\n A=/x\nrm $A",
+        "case $1 in\na)\nA=/x\n;;\nb)\nrm $A\n;;\nesac", "case $1 in a)\nA=/x;;\nesac\nrm $A",
+    ])
+    func `are needed where an assignment does not reach`(script: String) {
+        #expect(VariableUses(in: script).needed.contains("A"))
+    }
+
+    @Test(arguments: [
+        "cat <<END\nx\nEND\nA=/x\nrm $A", "(cd /x; A=/y; rm $A)", "(cd /x; ls)\nA=/y\nrm $A",
+        "sleep 1 &\nA=/x\nrm $A", "case $1 in\na)\nA=/x\nrm $A\n;;\nesac",
+        "A=/x\ncase $1 in a) ls;; b) rm $A;; esac\nrm $A",
+        "echo \"a << b (\"\nA=$((1 << 2))\nrm $A",
+        "A=$(ls | wc -l)\nrm $A", "read A <<< x\nrm $A",
+    ])
+    func `are not needed where it does`(script: String) {
+        #expect(!VariableUses(in: script).needed.contains("A"))
+    }
+
+    @Test(arguments: [
         "os.getenv('DIR')", "os.environ.get( \"DIR\", 1)", "process.env.DIR", "ENV.fetch('DIR')",
         "ENV['DIR']", "ENVIRON[\"DIR\"]", "os.Getenv(\"DIR\")", "/usr/bin/printenv DIR",
     ])
