@@ -29,7 +29,7 @@ extension SchedulerMachine {
                 laneRoom(of: item.tenant, free: room, planned: batch.laneRuns[item.tenant] ?? 0)
                     <= 0
             {
-                lanes.waiting[item.tenant, default: BinaryHeap()].insert(item)
+                lanes.hold(item)
                 continue
             }
             defer { if isForLane { batch.laneRuns[item.tenant, default: 0] += room - batch.room } }
@@ -186,7 +186,17 @@ extension SchedulerMachine {
     mutating func feedStarved(at now: Moment) {
         guard !starved.isEmpty, ready.isEmpty else { return }
         var room = pendingClaims.available
+        var planned: [String: Int] = [:]
         while room > 0, let item = starved.popFirst() {
+            if isForLane(item) {
+                // Or the slot would stay empty, and what comes behind would go on waiting.
+                guard laneRoom(of: item.tenant, free: room, planned: planned[item.tenant] ?? 0) > 0
+                else {
+                    lanes.hold(item)
+                    continue
+                }
+                planned[item.tenant, default: 0] += 1
+            }
             room -= 1
             retry(item, at: now)
         }

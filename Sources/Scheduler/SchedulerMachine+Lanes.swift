@@ -17,6 +17,10 @@ struct Lanes: Sendable {
 
     var waitingCount: Int { waiting.values.reduce(0) { $0 + $1.count } }
 
+    mutating func hold(_ item: ReadyItem) {
+        waiting[item.tenant, default: BinaryHeap()].insert(item)
+    }
+
     mutating func removeAllWaiting() -> [ReadyItem] {
         defer { waiting = [:] }
         return waiting.sorted { $0.key < $1.key }.flatMap(\.value.all)

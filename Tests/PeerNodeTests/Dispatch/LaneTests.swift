@@ -36,6 +36,7 @@ import Vocabulary
         machine = DispatchMachine(me: me, scheduler: scheduler, slots: 8)
         let seconds = [
             "plain-1": 1, "shop-1": 1, "bank-1": 1, "shop-2": 2, "shop-3": 3, "plain-4": 4,
+            "shop-p": 30,
         ]
         var entries: [JobEntry] = []
         for (name, second) in seconds.sorted(by: <) {
@@ -44,7 +45,7 @@ import Vocabulary
                 schedule: "\(second) * * * * *"
             )
             let tenant = String(name.dropLast(2))
-            if tenant != "plain" { spec.flow.pool = "db" }
+            if tenant != "plain", name != "shop-p" { spec.flow.pool = "db" }
             let key = ObjectKey(tenant: tenant, kind: .job, name: name)
             definitions[UID(name)] = JobDefinition(name: key, digest: .zero, spec: spec)
             entries.append(
@@ -85,10 +86,10 @@ import Vocabulary
     }
 
     private func win(_ claim: Claim) -> DispatchMachine.Event {
-        let outcomes = claim.jobs.map { job in
+        let outcomes = claim.jobs.enumerated().map { index, job in
             let key = RunKey(job: UID(job), instant: start)
             let grant = Grant(
-                run: RunID(job),
+                run: RunID("\(job)/\(index)"),
                 key: key,
                 cause: .schedule,
                 fence: Fence(1),
@@ -97,6 +98,18 @@ import Vocabulary
             return ClaimOutcome.won([grant])
         }
         return .claimed(claim.id, outcomes)
+    }
+
+    private func parts(_ numbers: ClosedRange<Int>, of job: String) -> [Trigger] {
+        numbers.map { number in
+            Trigger(
+                id: TriggerID(Int64(number)),
+                key: RunKey(job: UID(job), instant: start, shard: Shard(index: number, of: 99)),
+                name: ObjectKey(tenant: String(job.dropLast(2)), kind: .job, name: job),
+                cause: .part(on: nil),
+                notBefore: start
+            )
+        }
     }
 
     /// The claim of the shop, which is under way while two more of its jobs come due.
@@ -141,29 +154,35 @@ import Vocabulary
     @Test mutating func `a lane leaves as many slots as it holds, and goes on when it can`() throws
     {
         let shop = try stallShop()
-        let triggers = (1...20).map { number in
-            Trigger(
-                id: TriggerID(number),
-                key: RunKey(
-                    job: UID("shop-1"),
-                    instant: start,
-                    shard: Shard(index: Int(number), of: 20)
-                ),
-                name: ObjectKey(tenant: "shop", kind: .job, name: "shop-1"),
-                cause: .part(on: nil),
-                notBefore: start
-            )
-        }
+        let triggers = parts(1...20, of: "shop-1")
         #expect(at(3, .heard(.triggers(triggers))) == [])
         #expect(at(4, .heard(.deadlineReached)).map(\.jobs) == [["plain-4"]])
         var claims = [shop]
-        var parts = 0
+        var count = 0
         for _ in 0..<30 {
             guard let claim = claims.popLast() else { break }
-            parts += claim == shop ? 0 : claim.jobs.count { $0 == "shop-1" }
+            count += claim == shop ? 0 : claim.jobs.count { $0 == "shop-1" }
             claims += at(4, .claimed(claim.id, claim.jobs.map { _ in .won([]) }))
         }
-        #expect(parts == 20)
+        #expect(count == 20)
+    }
+
+    @Test mutating func `a freed slot goes past what waits for a full lane`() throws {
+        _ = try stallShop()
+        let filling = try #require(at(3, .heard(.triggers(parts(1...3, of: "plain-4")))).first)
+        try #require(filling.jobs.count == 3)
+        #expect(at(3, win(filling)) == [])
+        let waiting = parts(4...40, of: "shop-1") + parts(41...41, of: "shop-p")
+        #expect(at(3, .heard(.triggers(waiting))) == [])
+        let end = RunReport(
+            run: RunID("plain-1/0"),
+            key: RunKey(job: UID("plain-1"), instant: start),
+            fence: Fence(1),
+            state: .succeeded,
+            exit: nil,
+            reason: ""
+        )
+        #expect(at(3, .ended(end)).map(\.jobs) == [["shop-p"]])
     }
 
     @Test mutating func `a claim of unknown outcome is sent again as it was`() throws {
