@@ -507,7 +507,7 @@ let package = Package(
             on: [
                 "Vocabulary", "Platform", "HTTPService", "Documents", "CronEval", "Gossip",
                 "LockLease", "LogSink", "Scheduler", "Manifests", "JobList", "Runner",
-                "RunnerFixtures", "Membership", "MemberAPI",
+                "RunnerFixtures", "Membership", "MemberAPI", "Courier",
             ]
         ),
         tests(

@@ -43,17 +43,16 @@ package struct Courier {
         let host = host
         async let alarm: Void = StoreAlarm.run(host)
         var rules = RuleWatch(host: host)
-        // A node that starts again keeps its session, so nobody relieves it, whatever its rank.
-        var mayBeCourier = true
+        var candidacy = Candidacy()
         var nextLook = SystemClock.monotonic
         while !Task.isCancelled {
             do {
-                if host.rank < 3 || mayBeCourier, try await hasWork(&rules, nextLook: &nextLook) {
+                let isCandidate = try await candidacy.holds(atRank: host.rank) {
+                    isOwn(try await host.store.ledger(MessageKeys.courier))
+                }
+                if isCandidate, try await hasWork(&rules, nextLook: &nextLook) {
                     let record = try await host.store.ledger(MessageKeys.courier)
-                    mayBeCourier =
-                        host.rank < 3
-                        || (try? JSON.parse(record ?? []))?.text("node") == host.name.text
-                    if mayBeCourier, var shift = try await Shift.begin(host, after: record) {
+                    if var shift = try await Shift.begin(host, after: record) {
                         host.log.info("courier.began")
                         try await shift.run()
                     }
@@ -62,6 +61,10 @@ package struct Courier {
             try? await Task.sleep(for: .milliseconds(500))
         }
         await alarm
+    }
+
+    private func isOwn(_ record: [UInt8]?) -> Bool {
+        (try? JSON.parse(record ?? []))?.text("node") == host.name.text
     }
 
     /// Whether there is a channel, or a message that has outlived the last one.
