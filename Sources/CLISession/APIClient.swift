@@ -235,8 +235,7 @@ package final class APIClient: Sendable {
             throw Failure(
                 .failed,
                 "The master's answer is no JSON",
-                why: "Is \(settings.cluster.urls.map(\.withoutCredentials).joined(separator: ", "))"
-                    + " a rota-master?",
+                why: "Is \(settings.cluster.shownURLs.joined(separator: ", ")) a rota-master?",
                 next: "rota context show"
             )
         }

@@ -10,6 +10,9 @@ extension ClusterContext {
     /// Tells clusters and tenants apart where something is kept for them.
     package var key: String { "\(tenant ?? "")@\(urls.sorted().joined(separator: ","))" }
 
+    /// The masters' addresses as they may be printed: without users and passwords.
+    package var shownURLs: [String] { urls.map(\.withoutCredentials) }
+
     /// Masters in `text`, divided by commas, without slashes at their ends.
     package static func urls(in text: String) throws(Failure) -> [String] {
         let urls = text.split(separator: ",").map { part in
@@ -21,7 +24,8 @@ extension ClusterContext {
         where !url.hasPrefix("http://") && !url.hasPrefix("https://")
             || url.unicodeScalars.contains(where: \.isInvisible)
         {
-            throw .usage("\(url.quoted) is no URL of a master. Write http://host:8470")
+            let shown = url.withoutCredentials.quoted
+            throw .usage("\(shown) is no URL of a master. Write http://host:8470")
         }
         guard !urls.isEmpty else {
             throw .usage("there is no URL of a master. Write http://host:8470")

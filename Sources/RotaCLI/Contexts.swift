@@ -30,7 +30,7 @@ enum Contexts {
             table.rows.append([
                 Cell(name == file.current ? "*" : " ", .good), Cell(name, .bold),
                 Cell(context.tenant ?? "-"), Cell(signIn(context)),
-                Cell(context.urls.joined(separator: ",")),
+                Cell(context.shownURLs.joined(separator: ",")),
             ])
         }
         session.print(table)
@@ -120,7 +120,7 @@ enum Contexts {
         }
         let lines = [
             ("context", settings.contextName ?? "none"),
-            ("masters", settings.cluster.urls.joined(separator: ", ")),
+            ("masters", settings.cluster.shownURLs.joined(separator: ", ")),
             ("tenant", settings.cluster.tenant ?? "the token's own"),
             ("sign-in", token == nil ? "no token" : "by token"),
             ("file", ContextFile.path(in: session.world)),
@@ -146,6 +146,7 @@ enum Contexts {
     private static func shown(_ name: String, _ context: ClusterContext) -> Value {
         var visible = context
         visible.token = nil
+        visible.urls = context.shownURLs
         var members = visible.value.object ?? [:]
         members["kind"] = "context"
         members["name"] = .string(name)

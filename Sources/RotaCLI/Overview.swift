@@ -13,7 +13,7 @@ enum Overview {
     static func status(_ session: Session) async throws(Failure) -> ExitCode {
         let cluster = try await session.api.get("/v1/cluster")
         let context =
-            session.settings.contextName ?? session.settings.cluster.urls.first?.withoutCredentials
+            session.settings.contextName ?? session.settings.cluster.shownURLs.first
         let title = "cluster/\(context ?? "")"
         if let text = session.settings.format.text(of: cluster, as: [title]) {
             session.print(text)
@@ -191,7 +191,7 @@ enum Overview {
         let alive = nodes["alive"]?.integer ?? 0
         let all = nodes.values.compactMap(\.integer).reduce(0, +)
         let attention = cluster["attention"]?.array?.count ?? 0
-        let place = [settings.cluster.tenant, settings.cluster.urls.first?.withoutCredentials]
+        let place = [settings.cluster.tenant, settings.cluster.shownURLs.first]
             .compactMap { $0 }
         let needs =
             attention == 0 ? "all is well" : "\(attention) need\(attention == 1 ? "s" : "") you"

@@ -144,7 +144,7 @@ enum CompletionAnswer {
         if kind == "context" {
             let file = try ContextFile.read(in: world)
             return file.contexts.sorted { $0.key < $1.key }
-                .map { CompletionWord($0.key, $0.value.urls.joined(separator: ",")) }
+                .map { CompletionWord($0.key, $0.value.shownURLs.joined(separator: ",")) }
         }
         let session = try Session(plain, world: world)
         switch kind {

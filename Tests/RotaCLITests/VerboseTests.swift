@@ -33,6 +33,18 @@ import Testing
         #expect(!fake.errors.contains("hid@") && !fake.errors.contains("den@"))
     }
 
+    @Test(arguments: [
+        "context list", "context list -o json", "context show", "context show -o yaml",
+        "context add us --url htp://li:hidden@m1",
+    ])
+    func `shows no password of a context's address`(line: String) async {
+        let plain = FakeWorld(environment: ["ROTA_URL": "https://li:hidden@m1"])
+        await plain.rota(line: "context add eu --url https://li:hidden@m1")
+        await plain.rota(line: line)
+        #expect((plain.output + plain.errors).contains("://m1"))
+        #expect(!(plain.output + plain.errors).contains("hidden"))
+    }
+
     @Test func `prints the same data as any other`() async {
         await fake.rota(line: "job show etl -o json")
         let plain = fake.output
