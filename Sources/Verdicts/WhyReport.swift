@@ -86,7 +86,7 @@ package struct WhyReport: Equatable, Sendable {
             let words =
                 isHeld
                 ? "for \(facts.job.spec.flow.afterWords) until \(trigger.notBefore)"
-                : trigger.wait()
+                : trigger.wait(at: facts.now)
             lines.append("waiting   \(words)")
             if facts.runs.isEmpty { verdict = .waiting }
         }
@@ -313,11 +313,14 @@ package struct WhyReport: Equatable, Sendable {
 
 extension Trigger {
     /// What it waits for, in words; `isDue`: whether any node may take it now.
-    package func wait(isDue: Bool = true) -> String {
+    package func wait(at now: Instant, isDue: Bool = true) -> String {
         switch cause {
         case .manual where !isDue: "for the run under way to end"
         case .queued, .replacement, .catchUp: "for the run under way to end (\(cause.word))"
-        case .retry, .nodeLoss: "until \(notBefore) for attempt \(key.attempt)"
+        case .retry, .nodeLoss:
+            notBefore > now
+                ? "until \(notBefore) for attempt \(key.attempt)"
+                : "for its turn as attempt \(key.attempt)"
         case .backfill(let author): "for its turn in the backfill of \(author)"
         case .after where !isDue: "for the jobs before it, or for the run under way to end"
         case .part(let node): "for \(node?.text ?? "a node") to take part \(key.shard)"

@@ -83,6 +83,12 @@ import Vocabulary
         )
     }
 
+    @Test func `a retry whose delay is over waits for its turn, and for no time gone by`() {
+        let retry = trigger(.retry(of: RunID("01R1")), attempt: 2)
+        #expect(retry.wait(at: at(20)) == "until 2026-01-01T00:21:00Z for attempt 2")
+        #expect(retry.wait(at: at(21)) == "for its turn as attempt 2")
+    }
+
     /// Every verdict there is, as people read it.
     @Test func `has a text for each verdict`() throws {
         var text = ""

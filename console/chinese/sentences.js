@@ -73,6 +73,7 @@ export default {
   "it waited for its tenant's quota until start_deadline ({0}){1}":
     '等待租户配额，直到超过 start_deadline（{0}）或下一次到期',
   'for the run under way to end{0}': '等待正在进行的运行结束',
+  'for its turn as attempt {0}': '等待轮到第 {0} 次尝试',
   'until {0} for attempt {1}': '等到 {0} 进行第 {1} 次尝试',
   'for its turn in the backfill of {0}': '在 {0} 发起的补跑中排队',
   'for a node to take it': '等待节点接手',

@@ -28,7 +28,7 @@ struct TriggerRoutes: Sendable {
             ) {
                 call async throws(Problem) in
                 let expectation = try Conditions(call.request).expectation
-                return Self.answer(
+                return answer(
                     try await master.operations.cancelStarts(
                         of: call.capture("name"),
                         expecting: expectation,
@@ -42,7 +42,7 @@ struct TriggerRoutes: Sendable {
                 .to(.cancelStarts),
                 .does("Cancels a waiting start", ["items": .list(.trigger)])
             ) { call async throws(Problem) in
-                Self.answer(
+                answer(
                     try await master.operations.cancelStart(
                         call.capture("id"),
                         as: master.caller(call)
@@ -70,12 +70,14 @@ struct TriggerRoutes: Sendable {
         let due = try await master.ask { store async throws(StoreError) in
             Set(try await store.dueTriggers(limit: .max).map(\.id))
         }
-        let items = found.map { Views.trigger($0, isDue: due.contains($0.id)) }
+        let now = master.clock.now
+        let items = found.map { Views.trigger($0, isDue: due.contains($0.id), at: now) }
         return .json(["items": .array(items), "next": .null, "more": .bool(hasMore)])
     }
 
-    private static func answer(_ triggers: [Trigger]) -> HTTPResponse {
-        .json(["items": .array(triggers.map { Views.trigger($0, isDue: true) })])
+    private func answer(_ triggers: [Trigger]) -> HTTPResponse {
+        let now = master.clock.now
+        return .json(["items": .array(triggers.map { Views.trigger($0, isDue: true, at: now) })])
     }
 
     private func waiting(of job: UID) async throws(Problem) -> [Trigger] {
