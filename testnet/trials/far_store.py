@@ -42,6 +42,8 @@ def run_for(cluster: Cluster, pairs: int, seconds: int) -> dict[tuple[str, str],
         jobs[f"b{number}"] = JOB | {"after": f"a{number}"}
     cluster.add(jobs)
     last = datetime.fromtimestamp(first + seconds - 1).astimezone()
+    # The master closes a connection that is idle for a minute, which may be just when it is used again.
+    cluster.session.close()
     # The load itself: asking meanwhile would add to it.
     time.sleep(max(0, first + seconds - time.time()))
 
