@@ -475,8 +475,8 @@ let package = Package(
         tests(
             of: "Runner",
             on: [
-                "Documents", "HTTPClient", "HTTPService", "LockLease", "LogSink", "Platform",
-                "RunnerFixtures", "Vocabulary", "Workers",
+                "Documents", "HTTPClient", "HTTPService", "LockLease", "LogSink", "Messages",
+                "Platform", "RunnerFixtures", "Vocabulary", "Workers",
             ]
         ),
         tests(
@@ -507,7 +507,7 @@ let package = Package(
             on: [
                 "Vocabulary", "Platform", "HTTPService", "Documents", "CronEval", "Gossip",
                 "LockLease", "LogSink", "Scheduler", "Manifests", "JobList", "Runner",
-                "RunnerFixtures", "Membership", "MemberAPI", "Courier",
+                "RunnerFixtures", "Membership", "MemberAPI", "Courier", "Messages",
             ]
         ),
         tests(

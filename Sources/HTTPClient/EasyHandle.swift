@@ -81,7 +81,15 @@ struct EasyHandle: ~Copyable {
             set(CURLOPT_SSL_VERIFYHOST, 0)
         }
         if let file = identity.certificate { set(CURLOPT_SSLCERT, file) }
-        if let file = identity.key ?? identity.certificate { set(CURLOPT_SSLKEY, file) }
+        if let text = identity.keyText {
+            unsafe ccurl_set_blob(pointer, CURLOPT_SSLKEY_BLOB, text)
+            // libcurl shares these by the certificate alone, which anybody may name.
+            set(CURLOPT_FRESH_CONNECT, 1)
+            set(CURLOPT_FORBID_REUSE, 1)
+            set(CURLOPT_SSL_SESSIONID_CACHE, 0)
+        } else if let file = identity.key ?? identity.certificate {
+            set(CURLOPT_SSLKEY, file)
+        }
     }
 
     private func setMethod(_ call: HTTPCall) {

@@ -63,6 +63,8 @@ package struct HTTPIdentity: Hashable, Sendable {
     package var certificate: String?
     /// The certificate's private key; `nil`: it is in the same file.
     package var key: String?
+    /// The same as text rather than as a file; such a call shares no connection and no session.
+    package var keyText: String?
 
     package init(authorities: String? = nil, certificate: String? = nil, key: String? = nil) {
         self.authorities = authorities

@@ -21,6 +21,16 @@ package struct HTTPClientError: Error, Equatable, Sendable {
         /// The connection broke, or what came was no HTTP.
         case broken(String)
         case cancelled
+
+        /// Whether no server can have got the request.
+        package var isBeforeSending: Bool {
+            switch self {
+            case .malformedURL, .unsupportedScheme, .unsendable, .cannotResolve, .cannotConnect,
+                .connectTimedOut, .forbiddenAddress, .notTrusted, .unusableCertificate:
+                true
+            case .timedOut, .tooLarge, .tooManyRedirects, .broken, .cancelled: false
+            }
+        }
     }
 
     /// Without user, password, query and fragment: webhooks carry their secret there.

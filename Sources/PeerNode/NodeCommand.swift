@@ -43,7 +43,9 @@ package enum NodeCommand {
 
     /// Runs the program; answers its exit code.
     package static func main(_ words: [String]) async -> Int32 {
-        await MemberProgram.node.main(words, table: table) { invocation in
+        // Nothing for people to type, so the table does not have it.
+        if words == [SQLProcess.word] { return await SQLProcess.run() }
+        return await MemberProgram.node.main(words, table: table) { invocation in
             switch invocation.path.first {
             case "join": try await JoinCommand.run(invocation, as: .node)
             case RunnerCommand.word: try await RunnerCommand.run(invocation)
@@ -126,8 +128,8 @@ package enum NodeCommand {
             }
             tags[String(parts[0])] = String(parts[1])
         }
-        guard tags[ZoneDataWatch.tag] == nil else {
-            throw MemberError("--tag \(ZoneDataWatch.tag)= is the node's own word; use another")
+        for own in [ZoneDataWatch.tag, ServedTenants.tag] where tags[own] != nil {
+            throw MemberError("--tag \(own)= is the node's own word; use another")
         }
         guard tags.count < 32 else { throw MemberError("More than 31 tags; leave some out") }
         return tags

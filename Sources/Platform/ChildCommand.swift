@@ -16,6 +16,8 @@ package struct ChildCommand: Equatable, Sendable {
     package var directory: String?
     /// Bytes for standard input; `nil`: `/dev/null`.
     package var input: [UInt8]?
+    /// A descriptor that is its standard input in place of ``input``; the caller closes it.
+    package var inputDescriptor: Int32?
     /// `nil`: as this process.
     package var identity: HostUser?
     /// Bits that are taken from the modes of new files.

@@ -33,6 +33,9 @@ package enum EndSignal: Sendable, Hashable {
     /// SIGTERM, and SIGCONT so that a stopped process hears of it.
     case terminate
     case kill
+
+    /// As a process's end reports it.
+    package var number: Int32 { self == .kill ? SIGKILL : SIGTERM }
 }
 
 /// A running child and everything it starts.

@@ -20,6 +20,7 @@ package final class LineChannel: Sendable {
         var unsent: [UInt8] = []
         var sent = 0
         var isBlocked = false
+        var isPaused = false
         var isClosed = false
         var receive: (@Sendable (Event) -> Void)?
         var writeWatch: WriteWatch?
@@ -27,6 +28,7 @@ package final class LineChannel: Sendable {
 
     /// The longest line that is taken from the other side.
     package static let lineLimit = 8 << 20
+    private static let readSize = 262_144
 
     private let socket: Socket
     private let loop: EventLoop
@@ -55,6 +57,26 @@ package final class LineChannel: Sendable {
         if mayWrite { write() }
     }
 
+    /// Stops reading, or goes on: the other side is held up once the socket is full.
+    package func setPaused(_ isPaused: Bool) {
+        let hasChanged = state.withLock {
+            !$0.isClosed && exchange(&$0.isPaused, with: isPaused) != isPaused
+        }
+        guard hasChanged else { return }
+        guard !isPaused else { return loop.unwatch(socket.descriptor) }
+        loop.watch(socket.descriptor) { self.read() }
+    }
+
+    /// Hands over the lines that have arrived, paused or not, and ends the connection.
+    package func drain() {
+        // A socket holds less than these reads take, unless somebody goes on writing.
+        for _ in 0..<64 where !state.withLock(\.isClosed) {
+            guard case .bytes(let bytes) = socket.read(atMost: Self.readSize) else { break }
+            receive(bytes)
+        }
+        close()
+    }
+
     /// Ends the connection; no event follows.
     package func close() {
         let (wasOpen, watch) = state.withLock { state in
@@ -71,7 +93,7 @@ package final class LineChannel: Sendable {
     }
 
     private func read() {
-        switch socket.read(atMost: 262_144) {
+        switch socket.read(atMost: Self.readSize) {
         case .nothing: break
         case .bytes(let bytes): receive(bytes)
         case .end, .failed: end()

@@ -12,6 +12,8 @@ package enum SecretFile {
         case unreadable(SystemError)
         /// Where it really is, once links are followed.
         case elsewhere(String)
+        /// It is in a folder that is kept for others.
+        case reserved
         case notAFile
         /// Its mode, as in 0644.
         case openToAll(UInt32)
@@ -26,23 +28,25 @@ package enum SecretFile {
     ///
     /// What counts is the file that was opened, not its name: a link that leads out of `folders`,
     /// now or a moment later, leads nowhere. Folders that are not there allow nothing.
-    package static func read(_ path: String, below folders: [String]) throws(Refusal) -> String {
+    /// Nothing is read below one of `reserved`, unless one of `folders` lies between the two.
+    package static func read(
+        _ path: String,
+        below folders: [String],
+        reserved: [String] = []
+    ) throws(Refusal) -> String {
         // Opening alone can do something: rewind a tape, mount a folder, feed a watchdog.
-        guard folders.contains(where: { isWritten(path, below: $0) }) else {
-            throw .elsewhere(path)
-        }
+        try check(path, below: folders, reserved: reserved)
         // Without NONBLOCK, opening a pipe would wait for a writer.
         let descriptor = unsafe open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK | O_NOCTTY)
         guard descriptor >= 0 else {
             throw .unreadable(.last(while: "open \(path)"))
         }
         defer { close(descriptor) }
-        let place = try linkTarget("/proc/self/fd/\(descriptor)")
-        let isBelow = folders.contains { folder in
-            guard let name = FileStore.realPath(folder) else { return false }
-            return place.hasPrefix(name == "/" ? name : name + "/")
-        }
-        guard isBelow else { throw .elsewhere(place) }
+        try check(
+            try linkTarget("/proc/self/fd/\(descriptor)"),
+            below: folders.compactMap(FileStore.realPath),
+            reserved: reserved.compactMap(FileStore.realPath)
+        )
         var status = stat()
         guard unsafe fstat(descriptor, &status) == 0 else {
             throw .unreadable(.last(while: "look at \(path)"))
@@ -52,11 +56,21 @@ package enum SecretFile {
         return try text(of: descriptor, path)
     }
 
-    private static func isWritten(_ path: String, below folder: String) -> Bool {
-        let steps = path.split(separator: "/")
-        let start = folder.split(separator: "/")
-        return path.hasPrefix("/") && steps.count > start.count && steps.starts(with: start)
-            && !steps.contains("..")
+    /// Of all folders that hold `path`, the innermost decides.
+    private static func check(
+        _ path: String,
+        below folders: [String],
+        reserved: [String]
+    ) throws(Refusal) {
+        let steps = path.split(separator: "/").filter { $0 != "." }
+        func depth(among folders: [String]) -> Int? {
+            folders.map { $0.split(separator: "/").filter { $0 != "." } }
+                .filter { steps.count > $0.count && steps.starts(with: $0) }.map(\.count).max()
+        }
+        guard path.hasPrefix("/"), !steps.contains(".."), let own = depth(among: folders) else {
+            throw .elsewhere(path)
+        }
+        if let others = depth(among: reserved), others > own { throw .reserved }
     }
 
     private static func text(of descriptor: Int32, _ path: String) throws(Refusal) -> String {

@@ -28,6 +28,20 @@ extension Socket {
         return Socket(descriptor)
     }
 
+    /// Two connected sockets, for this process and for a child; the child's blocks.
+    package static func pair() throws(SystemError) -> (own: Socket, childs: Socket) {
+        var ends: [Int32] = [-1, -1]
+        let type = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue)
+        guard unsafe socketpair(AF_UNIX, type, 0, &ends) == 0 else {
+            throw .last(while: "make a pair of sockets")
+        }
+        _ = clinux_set_nonblocking(ends[0])
+        return (Socket(ends[0]), Socket(ends[1]))
+    }
+
+    /// The child's end of a ``pair()`` that this process has got as its standard input.
+    package static let standardInput = Socket(STDIN_FILENO)
+
     /// Whether the other end of a local socket is this user or root.
     package var isOwnUser: Bool {
         let user = clinux_local_user(descriptor)

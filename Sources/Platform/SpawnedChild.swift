@@ -15,7 +15,10 @@ struct SpawnedChild {
     init(_ command: ChildCommand) throws(SpawnError) {
         try command.checkText()
         var owned = OwnedDescriptors()
-        let input = try owned.makeInput(command.input)
+        let input =
+            if let given = command.inputDescriptor { given } else {
+                try owned.makeInput(command.input)
+            }
         let output = try owned.makePipe()
         let errors = try owned.makePipe()
         let cgroup = try owned.openFolder(of: command.cgroup)

@@ -54,6 +54,11 @@ package enum Terminal {
         _ = signal(SIGINT) { _ in _exit(130) }
     }
 
+    /// Ends the process without running what libraries have left to be done at its exit.
+    package static func exitAtOnce(_ code: Int32) -> Never {
+        _exit(code)
+    }
+
     /// Ends the process.
     package static func exit(_ code: Int32) -> Never {
         Glibc.exit(code)

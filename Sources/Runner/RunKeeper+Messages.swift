@@ -4,11 +4,12 @@ internal import Vocabulary
 
 extension RunKeeper {
     var sender: Sender {
-        Sender(host: host, loop: loop) { [weak self] process, isRunning in
+        let mailer = Mailer(host: host, loop: loop) { [weak self] process, isRunning in
             self?.assumeIsolated {
                 if isRunning { $0.mailers.insert(process) } else { $0.mailers.remove(process) }
             }
         }
+        return Sender(host: host, mailer: mailer)
     }
 
     /// The runs that wait for their messages.

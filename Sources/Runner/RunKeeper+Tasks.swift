@@ -8,6 +8,7 @@ extension RunKeeper {
     /// `nil` for a run in a worker.
     func makeTask(
         _ order: RunOrder,
+        at tenantHost: TenantHost,
         _ secrets: [String: String]
     ) throws(SpawnError) -> (any RunningTask)? {
         let run = order.grant.run
@@ -18,7 +19,7 @@ extension RunKeeper {
             return try ShellRun(
                 TaskVariables.giving(values, to: task, of: order.spec),
                 for: order,
-                at: host,
+                at: tenantHost,
                 secrets: secrets,
                 on: loop,
                 receive: receive
@@ -28,6 +29,7 @@ extension RunKeeper {
                 task,
                 for: order,
                 values: values,
+                privateKey: try tenantHost.privateKey(of: task),
                 callback: makeCallback(of: run),
                 addresses: host.addresses,
                 through: http,
@@ -35,12 +37,12 @@ extension RunKeeper {
                 receive: receive
             )
         case .message(let task):
-            return MessageRun(
+            return try MessageRun(
                 task,
                 for: order,
                 values: values,
-                rules: host.rules,
-                on: loop,
+                at: tenantHost,
+                children: sqlChildren,
                 hand: handMessages,
                 receive: receive
             )
@@ -55,14 +57,8 @@ extension RunKeeper {
             note("waits for a person: rota run approve \(run), or refuse", in: run)
             return ApprovalWait(loop: loop, receive: receive)
         case .sql(let task):
-            return SQLRun(
-                task,
-                for: order,
-                values: values,
-                rules: host.rules,
-                on: loop,
-                receive: receive
-            )
+            let request = try SQLRequest(task, for: order, values: values, rule: tenantHost.rule)
+            return try SQLRun(request, at: tenantHost, children: sqlChildren, receive: receive)
         }
     }
 

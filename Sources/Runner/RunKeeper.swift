@@ -35,6 +35,7 @@ package actor RunKeeper {
     let sink: any LogSink
     let http: any HTTPSending
     let host: TaskHost
+    let sqlChildren: SQLChildren
     let journal: RunJournal
     let log: DaemonLog
     private let report: @Sendable (RunReport) -> Void
@@ -104,6 +105,7 @@ package actor RunKeeper {
         self.sink = sink
         self.http = http
         self.host = host
+        sqlChildren = SQLChildren(program: host.sqlProgram, on: loop)
         self.log = log
         self.report = report
         self.reapsStrays = reapsStrays
@@ -222,6 +224,9 @@ package actor RunKeeper {
         }
     }
 
+    /// Ends the processes that wait for statements, and returns when their cgroups are removed.
+    package func dismissSpares() async { await sqlChildren.dismissSpares() }
+
     /// The node is here, and serves at `host:port`, or at `https://host:port`.
     package func nodeCame(servingAt address: String) {
         nodeAddress = address.isEmpty ? nil : address
@@ -272,9 +277,11 @@ package actor RunKeeper {
             handle(.startFailed("\(error); a run is not started without a note of it"), for: run)
             return
         }
+        let tenantHost: TenantHost
         let secrets: [String: String]
-        do throws(SecretResolver.Failure) {
-            secrets = try host.secrets.values(of: order.spec.secrets)
+        do {
+            tenantHost = try host.serving(order.name.tenant)
+            secrets = try tenantHost.secrets.values(of: order.spec.secrets)
         } catch {
             return handle(.startFailed("\(error)"), for: run)
         }
@@ -288,7 +295,7 @@ package actor RunKeeper {
         }
         logs[run]?.hide(secrets.values.map { Array($0.utf8) })
         do throws(SpawnError) {
-            let task = try makeTask(order, secrets)
+            let task = try makeTask(order, at: tenantHost, secrets)
             runs[run]?.task = task
             if let task { recordLeader(of: run, task) }
             log.debug("run.started", ["run": run.text, "job": order.name.description])
@@ -407,7 +414,7 @@ extension RunKeeper {
         if reapsStrays, nextReaping.map({ begin >= $0 }) ?? true {
             // A zombie costs nothing but its number; a snapshot of all processes costs much.
             nextReaping = begin.advanced(by: .seconds(1))
-            var leaders = mailers
+            var leaders = mailers.union(sqlChildren.spareIDs)
             for entry in runs.values { entry.task?.processID.map { _ = leaders.insert($0) } }
             ChildReaper.reapStrays(in: snapshot, sparing: leaders)
         }

@@ -67,6 +67,7 @@ package enum RunnerProcess {
             group.cancelAll()
         }
         await door.close()
+        await keeper.dismissSpares()
         log.info("runner.stopped", ["unrecorded": "\(await keeper.reported.count)"])
         return 0
     }

@@ -31,6 +31,8 @@ package final class RunFixture: Sendable {
         orphans: @escaping @Sendable () -> ProcessSnapshot = { .forLeftovers() },
         also hear: @escaping @Sendable (RunReport) -> Void = { _ in }
     ) throws {
+        var host = host
+        host.sqlProgram = try Repository.programs().appending(path: "rota-node").path
         self.sink = sink
         ownsFolder = folder == nil
         self.folder = folder ?? NSTemporaryDirectory() + "rota-" + UUID().uuidString
@@ -153,6 +155,7 @@ extension RunOrder {
         _ task: TaskSpec,
         shard: Shard = .whole,
         fence: Int64 = 41,
+        tenant: String = "default",
         _ change: (inout JobSpec) -> Void = { _ in }
     ) -> Self {
         let number = count.withLock { number in
@@ -177,7 +180,7 @@ extension RunOrder {
         )
         return Self(
             grant: grant,
-            name: ObjectKey(tenant: "default", kind: .job, name: "nightly"),
+            name: ObjectKey(tenant: tenant, kind: .job, name: "nightly"),
             spec: spec,
             node: NodeName("n1"),
             session: SessionID(7)

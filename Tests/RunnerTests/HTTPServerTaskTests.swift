@@ -131,7 +131,8 @@ import Vocabulary
     {
         let authority = try await PrivateAuthority()
         let server = try await SecureServer(authority)
-        let world = try RunFixture()
+        let secrets = SecretResolver(folders: [authority.folder])
+        let world = try RunFixture(host: TaskHost(secrets: secrets))
         var task = HTTPTask(url: server.url)
         task.files.authorities = authority.file("ca.pem")
         task.files.certificate = authority.file("client.pem")

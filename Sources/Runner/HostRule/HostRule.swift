@@ -24,8 +24,43 @@ package struct HostRule: Equatable, Sendable {
     package var lowestNiceness = 0
     /// Whether programs may gain rights by their set-user-id bit or by file capabilities.
     package var allowsNewPrivileges = true
+    /// Whose runs this host takes.
+    package var served = ServedTenants.all
+    /// What tenants have for themselves, by their names.
+    package var tenants: [String: TenantRule] = [:]
+    /// Users that other tenants have for themselves; see ``narrowed(to:)``.
+    private var reservedUsers: Set<String> = []
 
     package init() {}
+
+    /// What one tenant has on this host, and no other.
+    package struct TenantRule: Equatable, Sendable {
+        /// As whom its tasks may run; those that name nobody run as the first.
+        package var users: [String] = []
+        /// Where its secrets are.
+        package var secretFolders: [String] = []
+
+        package init() {}
+    }
+
+    /// The rule as it holds for the tasks of `tenant`.
+    ///
+    /// - Throws: ``HostRefusal`` if this host does not serve it.
+    package func narrowed(to tenant: String) throws(HostRefusal) -> Self {
+        guard served.contains(tenant) else {
+            throw refusal(
+                "tasks of the tenant \(tenant)",
+                "let the host's owner write `serve \(tenant)` into it"
+            )
+        }
+        var rule = self
+        if let own = tenants[tenant]?.users, !own.isEmpty {
+            rule.users = own
+        } else {
+            rule.reservedUsers = Set(tenants.values.flatMap(\.users))
+        }
+        return rule
+    }
 
     /// What a task that may be started is to have.
     package struct Permit: Equatable, Sendable {
@@ -67,17 +102,25 @@ extension HostRule {
         return Permit(user: user, limits: task.limits.within(limits))
     }
 
-    private func check(user: String, own: String) throws(HostRefusal) {
-        let allowed = users ?? [own]
+    /// `own`: As whom tasks run that name no user.
+    func check(user: String, own: String) throws(HostRefusal) {
+        guard !reservedUsers.contains(user) else {
+            throw refusal(
+                "tasks as the user \(user), who is another tenant's",
+                "let the host's owner write `tenant NAME user USER` for this one"
+            )
+        }
+        let allowed = (users ?? [own]).filter { !reservedUsers.contains($0) }
         guard !allowed.contains(user) else { return }
         let mend =
-            users == nil
+            users == nil || allowed.isEmpty
             ? "leave user out, or let the host's owner write `user \(user)` into its rule"
             : "write one of \(allowed.joined(separator: ", "))"
         throw refusal("tasks as the user \(user)", mend)
     }
 
-    private func check(program: String) throws(HostRefusal) {
+    /// `mend`: What to do about a refusal, where nobody can choose another program.
+    func check(program: String, mend: String? = nil) throws(HostRefusal) {
         guard let programs else { return }
         let isAllowed =
             Self.isPlain(program)
@@ -86,7 +129,10 @@ extension HostRule {
             }
         guard !isAllowed else { return }
         let all = programs.joined(separator: ", ")
-        throw refusal("the program \(program)", "write one of \(all), as argv if it is no shell")
+        throw refusal(
+            "the program \(program)",
+            mend ?? "write one of \(all), as argv if it is no shell"
+        )
     }
 
     /// Programs that may be chosen are no choice if something else can be loaded into them.

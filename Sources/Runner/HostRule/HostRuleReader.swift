@@ -23,9 +23,37 @@ extension HostRuleError: CustomStringConvertible {
 /// What is not known is an error: a rule that is half understood allows too much.
 package struct HostRuleReader {
     package static let limit = 65_536
-    private static let words = [
-        "user", "program", "directory", "database", "limit", "nice", "new-privileges",
-    ]
+
+    /// What a line begins with.
+    private enum Word: String, CaseIterable {
+        case user, program, directory, database, limit, nice
+        case newPrivileges = "new-privileges"
+        case serve, tenant
+
+        /// What to write behind it.
+        var form: String {
+            switch self {
+            case .user: "write names of users, such as user backup www-data"
+            case .program:
+                "write paths such as /usr/bin/rsync, or of folders, which end with /: /opt/jobs/"
+            case .directory: "write paths of folders such as /srv"
+            case .limit:
+                "write limit, then memory, cpu, processes, files or file_size, then the most of it"
+            case .database:
+                "write names of data sources in /etc/odbc.ini, such as database warehouse"
+            case .nice: "write the lowest niceness a task may have, such as nice -5"
+            case .newPrivileges: "write new-privileges no"
+            case .serve: "write names of tenants, such as serve shop bank"
+            case .tenant:
+                "write tenant shop user rota-shop, or tenant shop secrets /etc/rota/secrets/shop"
+            }
+        }
+
+        /// Whether it shows, among the values of a line, that two lines have become one.
+        ///
+        /// Users and data sources may have the other names.
+        var isTelltale: Bool { ![.user, .serve, .tenant].contains(self) }
+    }
 
     /// What some programs take for the end of a line, and others do not.
     private static let lineEnds: Set<Unicode.Scalar> = [
@@ -64,55 +92,92 @@ package struct HostRuleReader {
         throw error("there is \(String(odd).showingTheInvisible) in this line; type the line anew")
     }
 
-    private mutating func apply(_ word: String, _ values: [String]) throws(HostRuleError) {
-        guard Self.words.contains(word) else {
-            let nearest = Self.words.min { $0.editDistance(to: word) < $1.editDistance(to: word) }
-            let meant = nearest.flatMap { $0.editDistance(to: word) <= 2 ? $0 : nil }
+    private mutating func apply(_ first: String, _ values: [String]) throws(HostRuleError) {
+        guard let word = Word(rawValue: first) else {
+            let words = Word.allCases.map(\.rawValue)
+            let nearest = words.min { $0.editDistance(to: first) < $1.editDistance(to: first) }
+            let meant = nearest.flatMap { $0.editDistance(to: first) <= 2 ? $0 : nil }
             let advice =
-                meant.map { "did you mean \($0)?" }
-                ?? "write \(Self.words.joined(separator: ", "))"
-            throw error("there is no rule \"\(word)\": \(advice)")
+                meant.map { "did you mean \($0)?" } ?? "write \(words.joined(separator: ", "))"
+            throw error("there is no rule \"\(first)\": \(advice)")
         }
-        guard !values.isEmpty else { throw error("\(word) says nothing; \(Self.form(of: word))") }
-        // As when two lines have become one. A user may be called `user`, and often is.
-        if let second = values.dropLast().first(where: { $0 != "user" && Self.words.contains($0) })
+        guard !values.isEmpty else { throw error("\(first) says nothing; \(word.form)") }
+        if word != .serve, word != .tenant,
+            let second = values.dropLast().first(where: { Word(rawValue: $0)?.isTelltale == true })
         {
-            throw error("\(second) stands behind \(word); begin a new line with it")
+            throw error("\(second) stands behind \(first); begin a new line with it")
         }
         switch word {
-        case "user": rule.users = (rule.users ?? []) + (try names(values))
-        case "program": rule.programs = (rule.programs ?? []) + (try paths(word, values))
-        case "directory": try takeDirectories(values)
-        case "database": rule.databases = (rule.databases ?? []) + values
-        case "limit": try takeLimit(values)
-        case "nice": rule.lowestNiceness = try number(word, values, in: -20...19)
-        case _: try takePrivileges(values)
+        case .user: rule.users = (rule.users ?? []) + (try users(values))
+        case .program: rule.programs = (rule.programs ?? []) + (try paths(word, values))
+        case .directory: rule.directories = (rule.directories ?? []) + (try folders(word, values))
+        case .database: rule.databases = (rule.databases ?? []) + values
+        case .limit: try takeLimit(values)
+        case .nice: rule.lowestNiceness = try number(first, values, in: -20...19)
+        case .newPrivileges: try takePrivileges(values)
+        case .serve: try takeServed(values)
+        case .tenant: try takeTenant(values)
         }
     }
 
-    private func names(_ values: [String]) throws(HostRuleError) -> [String] {
+    private func users(_ values: [String]) throws(HostRuleError) -> [String] {
         let odd = values.first { $0.contains { "/:,*!".contains($0) } }
         guard let odd else { return values }
-        throw error("\"\(odd)\" is no name of a user; \(Self.form(of: "user"))")
+        throw error("\"\(odd)\" is no name of a user; \(Word.user.form)")
     }
 
-    private mutating func takeDirectories(_ values: [String]) throws(HostRuleError) {
-        let trimmed = values.map { $0.count > 1 && $0.hasSuffix("/") ? String($0.dropLast()) : $0 }
-        rule.directories = (rule.directories ?? []) + (try paths("directory", trimmed))
+    private func folders(_ word: Word, _ values: [String]) throws(HostRuleError) -> [String] {
+        try paths(word, values.map { $0.count > 1 && $0.hasSuffix("/") ? "\($0.dropLast())" : $0 })
     }
 
-    private func paths(_ word: String, _ values: [String]) throws(HostRuleError) -> [String] {
+    private func paths(_ word: Word, _ values: [String]) throws(HostRuleError) -> [String] {
         for value in values {
-            let isFolder = word == "program" && value.hasSuffix("/")
+            let isFolder = word == .program && value.hasSuffix("/")
             guard value == "/" || HostRule.isPlain(isFolder ? String(value.dropLast()) : value)
-            else { throw error("\(word) is \"\(value)\"; \(Self.form(of: word))") }
+            else { throw error("\(word.rawValue) is \"\(value)\"; \(word.form)") }
         }
         return values
     }
 
+    private func check(tenant: String, behind word: Word) throws(HostRuleError) {
+        guard !ObjectKey.isValid(name: tenant) else { return }
+        throw error("\"\(tenant)\" is no name of a tenant; \(word.form)")
+    }
+
+    private mutating func takeServed(_ values: [String]) throws(HostRuleError) {
+        for name in values { try check(tenant: name, behind: .serve) }
+        guard let served = ServedTenants(only: (rule.served.names ?? []).union(values)) else {
+            throw error(
+                "the tenants behind serve have more than \(ServedTenants.byteLimit) bytes, which "
+                    + "is all that a node can tell the others; name fewer"
+            )
+        }
+        rule.served = served
+    }
+
+    private mutating func takeTenant(_ values: [String]) throws(HostRuleError) {
+        guard values.count >= 3, ["user", "secrets"].contains(values[1]) else {
+            let said = values.joined(separator: " ")
+            throw error("tenant is \"\(said)\"; \(Word.tenant.form)")
+        }
+        let name = values[0]
+        let given = Array(values.dropFirst(2))
+        try check(tenant: name, behind: .tenant)
+        var own = rule.tenants[name] ?? HostRule.TenantRule()
+        if values[1] == "secrets" {
+            own.secretFolders += try folders(.tenant, given)
+        } else if given.dropLast().contains("secrets") {
+            throw error("secrets stands behind user; begin a new line with tenant \(name) secrets")
+        } else {
+            own.users += try users(given)
+        }
+        rule.tenants[name] = own
+    }
+
     private mutating func takeLimit(_ values: [String]) throws(HostRuleError) {
-        guard values.count == 2 else { throw error("limit takes two words; \(Self.limitForm)") }
-        let (name, value) = (values[0], values[1])
+        guard values.count == 2 else { throw error("limit takes two words; \(Word.limit.form)") }
+        let name = values[0]
+        let value = values[1]
         switch name {
         case "memory": rule.limits.memory = try size(name, value)
         case "file_size": rule.limits.fileSize = try size(name, value)
@@ -126,7 +191,7 @@ package struct HostRuleReader {
             }
             rule.limits.cpuTime = time
         case _:
-            throw error("there is no limit \"\(name)\"; \(Self.limitForm)")
+            throw error("there is no limit \"\(name)\"; \(Word.limit.form)")
         }
     }
 
@@ -163,21 +228,5 @@ package struct HostRuleReader {
 
     private func error(_ problem: String) -> HostRuleError {
         HostRuleError(path: path, line: line, problem: problem)
-    }
-
-    private static let limitForm =
-        "write limit, then memory, cpu, processes, files or file_size, then the most of it"
-
-    private static func form(of word: String) -> String {
-        switch word {
-        case "user": "write names of users, such as user backup www-data"
-        case "program":
-            "write paths such as /usr/bin/rsync, or of folders, which end with /: /opt/jobs/"
-        case "directory": "write paths of folders such as /srv"
-        case "limit": limitForm
-        case "database": "write names of data sources in /etc/odbc.ini, such as database warehouse"
-        case "nice": "write the lowest niceness a task may have, such as nice -5"
-        case _: "write new-privileges no"
-        }
     }
 }

@@ -10,11 +10,24 @@ package struct SecretResolver: Equatable, Sendable {
     /// Where secrets may be, unless the owner says otherwise.
     package static let standardFolder = "/etc/rota/secrets"
 
-    private let folders: [String]
+    private var folders: [String]
+    /// Other tenants' folders, which may lie within these.
+    private var reserved: [String] = []
 
     /// - Parameter folders: Absolute paths; none: this node has no secrets for jobs.
     package init(folders: [String] = [standardFolder]) {
         self.folders = folders
+    }
+
+    /// What a tenant sees: its `own` folders if it has any, else these; none of `reserved`.
+    func narrowed(to own: [String], besides reserved: [String]) -> Self {
+        var narrowed = Self(folders: own.isEmpty ? folders : own)
+        narrowed.reserved = reserved.filter { !own.contains($0) }
+        // A folder that is a tenant's is no longer everybody's.
+        guard own.isEmpty else { return narrowed }
+        let shared = Set(reserved.map { FileStore.realPath($0) ?? $0 })
+        narrowed.folders.removeAll { shared.contains(FileStore.realPath($0) ?? $0) }
+        return narrowed
     }
 
     /// Why a run cannot have its secrets, with what to do about it.
@@ -29,17 +42,18 @@ package struct SecretResolver: Equatable, Sendable {
         var values: [String: String] = [:]
         for (name, reference) in secrets.sorted(by: { $0.key < $1.key }) {
             switch reference {
-            case .file(let path): values[name] = try value(name, path)
+            case .file(let path): values[name] = try value(of: path, called: "secret \(name)")
             }
         }
         return values
     }
 
-    private func value(_ name: String, _ path: String) throws(Failure) -> String {
+    /// What the file at `path` holds; a failure begins with `name`.
+    func value(of path: String, called name: String) throws(Failure) -> String {
         do throws(SecretFile.Refusal) {
-            return try SecretFile.read(path, below: folders)
+            return try SecretFile.read(path, below: folders, reserved: reserved)
         } catch {
-            throw Failure(description: "secret \(name): \(words(for: error, path))")
+            throw Failure(description: "\(name): \(words(for: error, path))")
         }
     }
 
@@ -52,6 +66,7 @@ package struct SecretResolver: Equatable, Sendable {
             return folders.isEmpty
                 ? "this node has no folder of secrets for jobs"
                 : "\(way) is not below \(allowed), where this node's owner keeps secrets for jobs"
+        case .reserved: return "\(path) is in a folder that this host keeps for another tenant"
         case .notAFile: return "\(path) is no file; write a file's path"
         case .openToAll(let mode):
             return "\(path) has the mode 0\(String(mode, radix: 8)), so anybody may use it; "

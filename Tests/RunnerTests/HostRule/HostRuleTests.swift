@@ -179,7 +179,7 @@ import Vocabulary
             (
                 "allow all",
                 ", line 1: there is no rule \"allow\": write user, program, directory, database, "
-                    + "limit, nice, new-privileges"
+                    + "limit, nice, new-privileges, serve, tenant"
             ),
             (
                 "user # nobody",

@@ -24,6 +24,7 @@ struct HTTPPlan {
         _ task: HTTPTask,
         for order: RunOrder,
         values: [String: String],
+        privateKey: String?,
         callback: String?,
         addresses: AddressRule
     ) throws(TaskTemplate.Flaw) {
@@ -60,10 +61,10 @@ struct HTTPPlan {
             maximumResponse: 1 << 40,
             identity: HTTPIdentity(
                 authorities: task.files.authorities,
-                certificate: task.files.certificate,
-                key: task.files.key
+                certificate: task.files.certificate
             )
         )
+        call.identity.keyText = privateKey
         call.addresses = addresses
         // Who asks for a coding wants to see it.
         call.unpacksBody = !headers.contains { $0.name.lowercased() == "accept-encoding" }
@@ -114,7 +115,7 @@ struct HTTPPlan {
             }
             call.headers = harmless
             call.identity.certificate = nil
-            call.identity.key = nil
+            call.identity.keyText = nil
         }
         call.url = redirect.url
     }

@@ -20,31 +20,36 @@ final class MessageRun: RunningTask {
     private struct State {
         var query: SQLRun?
         var order: MessageOrder?
+        var isEnding = false
         var isOver = false
     }
+
+    private static let unsent = "not all of its messages were sent"
 
     private let loop: EventLoop
     private let receive: TaskReceiver
     private let state = Mutex(State())
 
     /// `hand` is called on the loop, once the rows are there.
+    ///
+    /// - Throws: ``SpawnError`` if its statement cannot be started.
     init(
         _ task: MessageTask,
         for order: RunOrder,
         values: [String: String],
-        rules: RuleSource,
-        on loop: EventLoop,
+        at host: TenantHost,
+        children: SQLChildren,
         hand: @escaping @Sendable (MessageOrder) -> Void,
         receive: @escaping TaskReceiver
-    ) {
-        (self.loop, self.receive) = (loop, receive)
-        let rows = RowTable()
+    ) throws(SpawnError) {
+        loop = children.loop
+        self.receive = receive
         let post: @Sendable () -> Void = { [self] in
             state.withLock {
                 $0.order = MessageOrder(
                     run: order.grant.run,
                     values: TaskVariables.values(for: order, secrets: [:]),
-                    table: rows.all
+                    table: $0.query?.table ?? []
                 )
             }
             waiting.map(hand)
@@ -53,18 +58,14 @@ final class MessageRun: RunningTask {
             loop.call(post)
             return
         }
-        let query = SQLRun(
-            statement,
-            for: order,
-            values: values,
-            rules: rules,
-            into: rows,
-            on: loop
-        ) { [self] event in
+        var request = try SQLRequest(statement, for: order, values: values, rule: host.rule)
+        request.wantsTable = true
+        let query = try SQLRun(request, at: host, children: children) { [self] event in
             switch event {
             case .output: receive(event)
             case .outputClosed: break
-            case .ended(.judged(_, failure: nil)): post()
+            case .ended(.judged(_, failure: nil)) where !state.withLock(\.isEnding): post()
+            case .ended(.judged(_, failure: nil)): finish(.failed(Self.unsent))
             case .ended(let ending): finish(ending)
             }
         }
@@ -86,18 +87,24 @@ final class MessageRun: RunningTask {
         receive(.ended(ending))
     }
 
-    var processID: Int32? { nil }
+    private var query: SQLRun? { state.withLock(\.query) }
+
+    var processID: Int32? { query?.processID }
 
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
-        if let query = state.withLock({ $0.order == nil ? $0.query : nil }) {
-            return query.end(signal, in: snapshot)
-        }
-        loop.call { self.finish(.failed("not all of its messages were sent")) }
+        state.withLock { $0.isEnding = true }
+        query?.end(signal, in: snapshot)
+        // Otherwise the statement's end is the run's.
+        guard state.withLock({ $0.order != nil || $0.query == nil }) else { return }
+        loop.call { self.finish(.failed(Self.unsent)) }
     }
 
-    func isGone(in snapshot: ProcessSnapshot) -> Bool { state.withLock(\.isOver) }
-    func pauseOutput() {}
-    func resumeOutput() {}
+    func isGone(in snapshot: ProcessSnapshot) -> Bool {
+        state.withLock(\.isOver) && query?.isGone(in: snapshot) != false
+    }
+
+    func pauseOutput() { query?.pauseOutput() }
+    func resumeOutput() { query?.resumeOutput() }
     func closeOutput() {}
     func release() { state.withLock { exchange(&$0, with: State(isOver: true)) }.query?.release() }
 }

@@ -4,19 +4,16 @@ internal import HTTPClient
 internal import Messages
 internal import Platform
 internal import Spreadsheet
-internal import Synchronization
 internal import Vocabulary
 
 /// The shell around a channel's two functions.
 ///
-/// The host's rules about secrets and addresses hold.
+/// The host's rules about secrets, programs and addresses hold, as for a task of the same tenant.
 struct Sender: Sendable {
-    private static let patience = Duration.seconds(20)
+    static let patience = Duration.seconds(20)
 
     let host: TaskHost
-    let loop: EventLoop
-    /// Told of a mailer's process, and again of its end.
-    let watch: @Sendable (Int32, _ isRunning: Bool) -> Void
+    let mailer: Mailer
 
     /// One try, which takes at most 20 s.
     @concurrent
@@ -31,19 +28,24 @@ struct Sender: Sendable {
             let files = Channel.secretFields.compactMap { name in
                 SecretReference(text: channel.spec.text(name)).map { (name, $0) }
             }
-            let values = try host.secrets.values(of: Dictionary(uniqueKeysWithValues: files))
-            channel.spec = channel.spec.with(values.mapValues(Value.string))
+            // What needs nothing of this host is sent whatever its rule is: it may tell of that.
+            if !files.isEmpty {
+                let values = try host.serving(message.tenant).secrets
+                    .values(of: Dictionary(uniqueKeysWithValues: files))
+                channel.spec = channel.spec.with(values.mapValues(Value.string))
+            }
             if message.document.attachment.hasSuffix(".xlsx") {
                 sheet = try Spreadsheet.bytes(of: message.document.table)
             }
         } catch {
-            return Attempt(error is SecretResolver.Failure ? .later : .refused, "\(error)")
+            let isTheHosts = error is SecretResolver.Failure || error is SpawnError
+            return Attempt(isTheHosts ? .later : .refused, "\(error)")
         }
         let now = SystemClock.wall
         let request = channel.request(message, at: now, sheet: sheet)
         var attempt =
             channel.type == .sendmail
-            ? await mail(request.body, to: message.address.recipient)
+            ? await mailer.send(request.body, of: message)
             : await call(request, channel, to: message.address.recipient)
         if message.isTest { attempt.request = channel.masked.request(message, at: now).text }
         return attempt
@@ -94,63 +96,5 @@ struct Sender: Sendable {
                 "\(HTTPClientError(error.problem, url: Channel.origin(of: request.url)))"
             )
         }
-    }
-
-    /// As cron calls it; sendmail(8).
-    private func mail(_ text: [UInt8], to recipient: String) async -> Attempt {
-        let folders =
-            (ProcessVariables.value(of: "PATH") ?? "").split(separator: ":").filter {
-                $0.hasPrefix("/")
-            } + ["/usr/sbin"]
-        guard let program = folders.map({ "\($0)/sendmail" }).first(where: FileStore.exists) else {
-            return Attempt(
-                .refused,
-                "this host has no sendmail; install one, or add a channel of type mail"
-            )
-        }
-        let command = ChildCommand(
-            program: program,
-            arguments: ["-i", recipient],
-            environment: ["PATH": "/usr/sbin:/usr/bin:/bin"],
-            input: text.filter { $0 != 0x0D }
-        )
-        return await withCheckedContinuation { continuation in
-            loop.call { run(command) { continuation.resume(returning: $0) } }
-        }
-    }
-
-    private func run(_ command: ChildCommand, done: @escaping @Sendable (Attempt) -> Void) {
-        let state = Mutex<(child: ChildProcess?, said: [UInt8])>((nil, []))
-        do throws(SpawnError) {
-            let child = try ChildProcess.spawn(command, on: loop) { event in
-                if case .output(_, let bytes) = event {
-                    state.withLock { $0.said = ($0.said + bytes).suffix(400) }
-                }
-                guard case .exited(let exit) = event,
-                    let child = state.withLock({ $0.child.take() })
-                else { return }
-                child.closeOutput()
-                // It may have left a process that delivers.
-                child.leave()
-                child.release()
-                watch(child.processID, false)
-                guard case .code(let code) = exit else {
-                    return done(Attempt(.unknown, "sendmail did not end by itself"))
-                }
-                done(
-                    Channel.sendmail.outcome(
-                        ChannelAnswer(
-                            status: Int(code),
-                            body: String(decoding: state.withLock(\.said), as: UTF8.self)
-                        )
-                    )
-                )
-            }
-            state.withLock { $0.child = child }
-            watch(child.processID, true)
-            loop.call(at: SystemClock.monotonic.advanced(by: Self.patience)) {
-                state.withLock(\.child)?.endTree(.kill)
-            }
-        } catch { done(Attempt(.later, "\(error)")) }
     }
 }

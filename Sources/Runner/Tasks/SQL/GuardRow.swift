@@ -31,6 +31,22 @@ struct GuardRow: Equatable {
         run = grant.run.text
     }
 
+    /// `nil` for what is no ``value``.
+    init?(_ value: Value) {
+        guard let fence = value["fence"]?.integer else { return nil }
+        self.fence = fence
+        job = value.text("job")
+        instant = value.text("instant")
+        run = value.text("run")
+    }
+
+    var value: Value {
+        [
+            "job": .string(job), "instant": .string(instant), "fence": .integer(fence),
+            "run": .string(run),
+        ]
+    }
+
     /// What is to be done in view of the row that is there already.
     enum Finding: Equatable {
         /// The effect is there, and nobody newer has to be heeded.

@@ -2,22 +2,21 @@
 
 internal import Documents
 internal import ODBC
-internal import Synchronization
 internal import Vocabulary
 
 /// The last answer of a statement, whole or not at all: half a list of customers helps nobody.
-final class RowTable: Sendable {
-    private static let byteLimit = 4 << 20
+enum RowTable {
+    /// Of all rows, as JSON.
+    static let byteLimit = 4 << 20
 
-    private let rows = Mutex<[[String]]>([])
-
-    /// The header, and then the rows; NULL is an empty text.
-    var all: [[String]] { rows.withLock(\.self) }
-
-    /// Reads the rows of `statement`, and answers how many they are.
-    func read(_ statement: Statement, limit: Int, _ watch: some SQLWatch) throws(SQLFailure) -> Int
-    {
-        var (table, size) = ([statement.header.map(\.name)], 0)
+    /// The header of `statement`, and then its rows; NULL is an empty text.
+    static func read(
+        _ statement: Statement,
+        limit: Int,
+        _ watch: some SQLWatch
+    ) throws(SQLFailure) -> [[String]] {
+        var table = [statement.header.map(\.name)]
+        var size = 0
         while try SQLFailure.wrap({ () throws(ODBCError) in try statement.advance() }) {
             try watch.check()
             guard table.count <= limit else {
@@ -41,7 +40,6 @@ final class RowTable: Sendable {
             }
             table.append(row)
         }
-        rows.withLock { $0 = table }
-        return table.count - 1
+        return table
     }
 }

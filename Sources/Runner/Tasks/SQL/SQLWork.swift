@@ -1,61 +1,43 @@
-// What an SQL task does on its thread, from connecting to the end of its transaction.
+// What an SQL task does in its process, from connecting to the end of its transaction.
 
-internal import LockLease
 internal import ODBC
 internal import Vocabulary
 
-/// One SQL task with everything filled in.
+/// Carries out one request.
 ///
 /// Blocks its thread throughout. Before each step it asks `watch` whether it may go on, and it
 /// hands `watch` what ends the step that comes.
 struct SQLWork {
     private let task: SQLTask
     private let connection: ConnectionText
-    private let parameters: [String?]
     private let guardRow: GuardRow?
-    /// Takes the rows in the place of the log.
-    private let table: RowTable?
+    private let wantsTable: Bool
     private let connectPatience = Duration.seconds(30)
 
-    /// - Throws: What has no value on this node, or is not allowed on this host.
-    init(
-        _ task: SQLTask,
-        for order: RunOrder,
-        values: [String: String],
-        rule: HostRule,
-        into table: RowTable? = nil
-    ) throws(TaskTemplate.Flaw) {
-        self.table = table
-        self.task = task
-        let address = try TaskTemplate(task.connection).filled(with: values)
-        // What was filled in has not been looked at yet.
-        if let why = rule.refusal(ofConnection: address) { throw TaskTemplate.Flaw(detail: why) }
-        connection = ConnectionText(
-            address,
-            password: try task.password.map { text throws(TaskTemplate.Flaw) in
-                try TaskTemplate(text).filled(with: values)
-            }
-        )
-        parameters = try task.parameters.map { text throws(TaskTemplate.Flaw) in
-            try text.map { text throws(TaskTemplate.Flaw) in
-                try TaskTemplate(text).filled(with: values)
-            }
-        }
-        guardRow = task.once ? GuardRow(order.grant) : nil
+    init(_ request: SQLRequest) {
+        task = request.task
+        connection = ConnectionText(task.connection, password: task.password)
+        guardRow = request.guardRow
+        wantsTable = request.wantsTable
     }
 
     /// Does it, and answers how it ended.
-    func run(_ watch: some SQLWatch) -> RunMachine.Ending {
+    func run(_ watch: some SQLWatch) -> SQLEnd {
+        var table: [[String]] = []
         do throws(SQLFailure) {
-            return try perform(watch) == 0 && task.skipsWithoutRows
-                ? .noRows : .judged(nil, failure: nil)
+            let rows = try perform(watch, table: &table)
+            for row in table { watch.send(.row(row)) }
+            return rows == 0 && task.skipsWithoutRows ? .noRows : .succeeded
         } catch {
-            return .judged(nil, failure: error.words)
+            return .failed(error.words)
         }
     }
 
     /// Answers how many rows it has found and changed; `nil`: an earlier attempt has done it.
-    private func perform(_ watch: some SQLWatch) throws(SQLFailure) -> Int? {
+    private func perform(
+        _ watch: some SQLWatch,
+        table: inout [[String]]
+    ) throws(SQLFailure) -> Int? {
         try watch.check()
         let session = try SQLFailure.wrap { () throws(ODBCError) in
             try Connection(to: connection, within: connectPatience)
@@ -63,7 +45,7 @@ struct SQLWork {
         try watch.check()
         guard task.isTransaction else {
             try SQLFailure.wrap { () throws(ODBCError) in try session.commitEachStatement() }
-            return try runStatement(on: session, watch)
+            return try runStatement(on: session, watch, table: &table)
         }
         if let guardRow {
             if let word = DefinitionWords.first(in: task.statement), !session.undoesDefinitions {
@@ -77,7 +59,7 @@ struct SQLWork {
         }
         let rows: Int
         do throws(SQLFailure) {
-            rows = try runStatement(on: session, watch)
+            rows = try runStatement(on: session, watch, table: &table)
             try watch.check()
         } catch {
             rollBack(session, watch)
@@ -92,21 +74,23 @@ struct SQLWork {
 
     private func runStatement(
         on session: Connection,
-        _ watch: some SQLWatch
+        _ watch: some SQLWatch,
+        table: inout [[String]]
     ) throws(SQLFailure) -> Int {
         let statement = try SQLFailure.wrap { () throws(ODBCError) in try session.statement() }
         try watch.begin(statement.canceller)
         defer { watch.endStatement() }
         try SQLFailure.wrap { () throws(ODBCError) in
-            try statement.run(task.statement, parameters)
+            try statement.run(task.statement, task.parameters)
         }
         var rows = 0
         repeat {
             if statement.header.isEmpty {
                 rows += statement.changedRows ?? 0
                 if let count = statement.changedRows { watch.note(Self.rows(count) + " changed") }
-            } else if let table {
-                rows += try table.read(statement, limit: task.rowLimit, watch)
+            } else if wantsTable {
+                table = try RowTable.read(statement, limit: task.rowLimit, watch)
+                rows += table.count - 1
             } else {
                 rows += try printRows(of: statement, watch)
             }
@@ -270,5 +254,10 @@ protocol SQLWatch {
     func endStatement()
     /// Takes output; may wait until there is room for more.
     func print(_ bytes: [UInt8])
-    func note(_ text: String)
+    /// Passes on what has been printed, and then `reply`.
+    func send(_ reply: SQLReply)
+}
+
+extension SQLWatch {
+    func note(_ text: String) { send(.note(text)) }
 }

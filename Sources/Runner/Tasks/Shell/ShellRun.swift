@@ -1,5 +1,6 @@
 // Shell tasks: a command with everything it starts.
 
+internal import LockLease
 internal import LogSink
 internal import Platform
 internal import Synchronization
@@ -17,36 +18,32 @@ final class ShellRun: RunningTask {
     init(
         _ task: ShellTask,
         for order: RunOrder,
-        at host: TaskHost,
+        at host: TenantHost,
         secrets: [String: String],
         on loop: EventLoop,
         receive: @escaping TaskReceiver
     ) throws(SpawnError) {
-        let (command, permit) = try host.command(for: task, of: order, secrets: secrets)
-        let cgroup = command.cgroup
-        let memoryLimit = permit.limits.memory
+        let command = try host.command(for: task, of: order, secrets: secrets)
         let open = Mutex(ChildStream.allCases.count)
-        cgroups = host.cgroups
-        do throws(SpawnError) {
-            child = try ChildProcess.spawn(command, on: loop) { event in
-                switch event {
-                case .output(.out, let bytes): receive(.output(.out, bytes))
-                case .output(.err, let bytes): receive(.output(.err, bytes))
-                case .closed:
-                    let left = open.withLock { count in
-                        count -= 1
-                        return count
-                    }
-                    if left == 0 { receive(.outputClosed) }
-                case .exited(let exit):
-                    receive(.ended(Self.ending(exit, in: cgroup, memoryLimit: memoryLimit)))
+        let spawned = try host.spawn(command, named: order.grant.run.text, on: loop) {
+            event,
+            cgroup in
+            switch event {
+            case .output(.out, let bytes): receive(.output(.out, bytes))
+            case .output(.err, let bytes): receive(.output(.err, bytes))
+            case .closed:
+                let left = open.withLock { count in
+                    count -= 1
+                    return count
                 }
+                if left == 0 { receive(.outputClosed) }
+            case .exited(let exit):
+                receive(.ended(Self.ending(exit, in: cgroup, memoryLimit: command.limits.memory)))
             }
-        } catch {
-            cgroup?.remove()
-            throw error
         }
-        self.cgroup = cgroup
+        child = spawned.child
+        cgroup = spawned.cgroup
+        cgroups = host.cgroups
     }
 
     private static func ending(

@@ -1,0 +1,94 @@
+// Hands mail to the host's sendmail, with no more rights than the tenant's tasks have.
+
+internal import Messages
+internal import Platform
+internal import Synchronization
+internal import Vocabulary
+
+/// Calls sendmail(8) as cron does.
+struct Mailer: Sendable {
+    private static let count = Atomic(0)
+
+    let host: TaskHost
+    let loop: EventLoop
+    /// Told of a mailer's process, and again of its end.
+    let watch: @Sendable (Int32, _ isRunning: Bool) -> Void
+    /// Where sendmail is looked for.
+    var folders =
+        (ProcessVariables.value(of: "PATH") ?? "").split(separator: ":").map(String.init)
+        .filter { $0.hasPrefix("/") } + ["/usr/sbin"]
+
+    /// One try to hand over `text`, the whole mail for the recipient of `message`.
+    func send(_ text: [UInt8], of message: Message) async -> Attempt {
+        guard let program = folders.map({ "\($0)/sendmail" }).first(where: FileStore.exists) else {
+            return Attempt(
+                .refused,
+                "this host has no sendmail; install one, or add a channel of type mail"
+            )
+        }
+        return await withCheckedContinuation { continuation in
+            loop.call {
+                do throws(SpawnError) {
+                    let tenantHost = try host.serving(message.tenant)
+                    var command = try Self.command(program, for: message, at: tenantHost)
+                    command.input = text.filter { $0 != 0x0D }
+                    try run(command, at: tenantHost) { continuation.resume(returning: $0) }
+                } catch {
+                    continuation.resume(returning: Attempt(.later, "\(error)"))
+                }
+            }
+        }
+    }
+
+    private static func command(
+        _ program: String,
+        for message: Message,
+        at host: TenantHost
+    ) throws(SpawnError) -> ChildCommand {
+        try SpawnError.forbidding { () throws(HostRefusal) in
+            try host.rule.check(
+                program: program,
+                mend: "let the host's owner write `program \(program)` into it"
+            )
+        }
+        return try host.command(
+            running: program,
+            ["-i", message.address.recipient],
+            environment: ["PATH": "/usr/sbin:/usr/bin:/bin"]
+        )
+    }
+
+    private func run(
+        _ command: ChildCommand,
+        at host: TenantHost,
+        done: @escaping @Sendable (Attempt) -> Void
+    ) throws(SpawnError) {
+        let running = Mutex<ChildProcess?>(nil)
+        let said = Mutex<[UInt8]>([])
+        let name = "mail-\(Machine.processID)-\(Self.count.add(1, ordering: .relaxed).newValue)"
+        let child = try host.spawn(command, named: name, on: loop) { event, cgroup in
+            if case .output(_, let bytes) = event {
+                said.withLock { $0 = ($0 + bytes).suffix(400) }
+            }
+            guard case .exited(let exit) = event, let child = running.withLock({ $0.take() }) else {
+                return
+            }
+            child.closeOutput()
+            // It may have left a process that delivers.
+            child.leave()
+            child.release()
+            if let cgroup { host.cgroups?.letGo(cgroup) }
+            watch(child.processID, false)
+            guard case .code(let code) = exit else {
+                return done(Attempt(.unknown, "sendmail did not end by itself"))
+            }
+            let words = String(decoding: said.withLock(\.self), as: UTF8.self)
+            done(Channel.sendmail.outcome(ChannelAnswer(status: Int(code), body: words)))
+        }.child
+        running.withLock { $0 = child }
+        watch(child.processID, true)
+        loop.call(at: SystemClock.monotonic.advanced(by: Sender.patience)) {
+            running.withLock(\.self)?.endTree(.kill)
+        }
+    }
+}

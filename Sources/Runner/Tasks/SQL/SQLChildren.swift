@@ -1,0 +1,201 @@
+// The runner's processes for statements: one for each, started ahead where that is likely to pay.
+
+internal import Platform
+internal import Synchronization
+internal import Vocabulary
+
+/// One ``SQLProcess``, from the runner's side; used on the runner's loop only.
+final class SQLChild: Sendable {
+    enum Event: Sendable {
+        case channel(LineChannel.Event)
+        case process(ChildEvent)
+    }
+
+    /// Takes the events of the child, which may come before anybody wants them.
+    private final class Inbox: Sendable {
+        let receive = Mutex<(@Sendable (Event) -> Void)?>(nil)
+
+        func post(_ event: Event) { receive.withLock(\.self)?(event) }
+    }
+
+    let process: ChildProcess
+    let channel: LineChannel
+    let cgroup: CgroupFolder?
+    /// In bytes.
+    let memoryLimit: Int?
+    private let inbox = Inbox()
+
+    fileprivate init(
+        _ command: ChildCommand,
+        named name: String,
+        at host: TenantHost,
+        on loop: EventLoop
+    ) throws(SpawnError) {
+        let sockets: (own: Socket, childs: Socket)
+        do throws(SystemError) {
+            sockets = try Socket.pair()
+        } catch {
+            throw .system(error)
+        }
+        defer { withExtendedLifetime(sockets.childs) {} }
+        var command = command
+        command.inputDescriptor = sockets.childs.descriptor
+        let spawned = try host.spawn(command, named: name, on: loop) { [inbox] event, _ in
+            inbox.post(.process(event))
+        }
+        process = spawned.child
+        cgroup = spawned.cgroup
+        memoryLimit = command.limits.memory
+        channel = LineChannel(sockets.own, on: loop)
+        channel.start { [inbox] in inbox.post(.channel($0)) }
+    }
+
+    /// Has `receive` get all events from now on.
+    func listen(_ receive: @escaping @Sendable (Event) -> Void) {
+        inbox.receive.withLock { $0 = receive }
+    }
+
+    /// Gives back what it held; no more events.
+    func release() {
+        inbox.receive.withLock { $0 = nil }
+        channel.close()
+        process.release()
+        cgroup?.remove()
+    }
+}
+
+/// Hands out a fresh process for each statement; used on the runner's loop only.
+///
+/// Loading the program takes longer than many a statement. So each one that is handed out is
+/// followed by a spare with the same tenant, user and limits, which waits for that tenant's next.
+final class SQLChildren: Sendable {
+    private struct Spare {
+        let tenant: String
+        let command: ChildCommand
+        let child: SQLChild
+    }
+
+    private struct State {
+        /// The oldest first.
+        var spares: [Spare] = []
+        /// Spares that were sent KILL, until they have exited.
+        var leaving: Set<Int32> = []
+        var started = 0
+        var isClosed = false
+    }
+
+    private static let spareLimit = 8
+    private static let spareLife = Duration.seconds(600)
+    /// What drivers read of the runner's variables; others may hold the store's password.
+    private static let variables: Set = [
+        "FREETDSCONF", "KRB5_CONFIG", "LANG", "LC_ALL", "LD_LIBRARY_PATH", "NLS_LANG", "ODBCINI",
+        "ODBCINSTINI", "ODBCSYSINI", "ORACLE_HOME", "PATH", "PGSSLMODE", "PGSSLROOTCERT",
+        "TNS_ADMIN", "TZ",
+    ]
+
+    let loop: EventLoop
+    private let program: String
+    private let state = Mutex(State())
+
+    /// `program` becomes an ``SQLProcess`` when it is given that word.
+    init(program: String, on loop: EventLoop) {
+        self.program = program
+        self.loop = loop
+    }
+
+    /// The processes whose ends are waited for here.
+    var spareIDs: Set<Int32> {
+        state.withLock { $0.leaving.union($0.spares.map(\.child.process.processID)) }
+    }
+
+    /// A process that has had no request, which the caller releases.
+    ///
+    /// - Throws: ``SpawnError`` if none can be started, also because the host does not allow it.
+    func take(at host: TenantHost) throws(SpawnError) -> SQLChild {
+        var environment = Terminal.environment.filter { Self.variables.contains($0.key) }
+        environment["LIBDISPATCH_LOG"] = "NO"
+        environment["SWIFT_BACKTRACE"] = "enable=no"
+        let command = try host.command(
+            running: program,
+            [SQLProcess.word],
+            environment: environment
+        )
+        let spare = state.withLock { state in
+            state.spares.firstIndex { $0.tenant == host.tenant }.map { state.spares.remove(at: $0) }
+        }
+        let child: SQLChild
+        if let spare, spare.command == command {
+            child = spare.child
+        } else {
+            // The rule has changed since.
+            if let spare { dismiss(spare.child) }
+            child = try start(command, at: host)
+        }
+        // Later, so that it does not compete with the statement for a processor.
+        loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(50))) { [weak self] in
+            self?.addSpare(command, at: host)
+        }
+        return child
+    }
+
+    /// Ends all spares and starts no more; returns when they have exited, or after a second.
+    func dismissSpares() async {
+        let spares = state.withLock { state in
+            state.isClosed = true
+            return exchange(&state.spares, with: [])
+        }
+        for spare in spares { dismiss(spare.child) }
+        for _ in 0..<100 where !spareIDs.isEmpty { await loop.sleep(for: .milliseconds(10)) }
+    }
+
+    private func start(_ command: ChildCommand, at host: TenantHost) throws(SpawnError) -> SQLChild
+    {
+        let number = state.withLock { state in
+            state.started += 1
+            return state.started
+        }
+        return try SQLChild(
+            command,
+            named: "sql-\(Machine.processID)-\(number)",
+            at: host,
+            on: loop
+        )
+    }
+
+    private func addSpare(_ command: ChildCommand, at host: TenantHost) {
+        let isWanted = state.withLock { state in
+            !state.isClosed && !state.spares.contains { $0.tenant == host.tenant }
+        }
+        // The next statement will say what is wrong.
+        guard isWanted, let child = try? start(command, at: host) else { return }
+        child.listen { [weak self] event in
+            guard case .process(.exited) = event else { return }
+            _ = self?.withdraw(child)
+            child.release()
+        }
+        let surplus = state.withLock { state in
+            state.spares.append(Spare(tenant: host.tenant, command: command, child: child))
+            return state.spares.count > Self.spareLimit ? state.spares.removeFirst() : nil
+        }
+        if let surplus { dismiss(surplus.child) }
+        loop.call(at: SystemClock.monotonic.advanced(by: Self.spareLife)) {
+            [weak self, weak child] in
+            if let self, let child, withdraw(child) { dismiss(child) }
+        }
+    }
+
+    /// Answers whether `child` was a spare; it is none now.
+    private func withdraw(_ child: SQLChild) -> Bool {
+        state.withLock { state in
+            state.leaving.remove(child.process.processID)
+            let index = state.spares.firstIndex { $0.child === child }
+            return index.map { state.spares.remove(at: $0) } != nil
+        }
+    }
+
+    /// Its listener releases it once it has exited.
+    private func dismiss(_ child: SQLChild) {
+        state.withLock { _ = $0.leaving.insert(child.process.processID) }
+        child.process.endTree(.kill)
+    }
+}

@@ -1,0 +1,121 @@
+// The process that carries out one statement, with no more rights than its task.
+
+internal import Documents
+internal import ODBC
+internal import Platform
+internal import Synchronization
+internal import Vocabulary
+
+/// `rota-node sql`, as a runner starts it: it reads one ``SQLRequest`` from the socket that is its
+/// standard input, and answers there with ``SQLReply``s.
+///
+/// A driver's crash or hunger ends this process alone. TERM cancels the statement, and what it did
+/// is rolled back.
+package enum SQLProcess {
+    /// Its only argument.
+    package static let word = "sql"
+
+    /// Between two words to the database: the first may come before the statement has reached it.
+    private static let cancelInterval = Duration.milliseconds(200)
+
+    /// Ends the process when the statement has ended; returns only with the code of a failure.
+    package static func run() async -> Int32 {
+        let stopping = StopSignals()
+        let watch = Watch()
+        do throws(SystemError) {
+            try DetachedThread.start("rota-sql") {
+                guard let request = readRequest() else { Terminal.exitAtOnce(2) }
+                watch.send(.ended(SQLWork(request).run(watch)))
+                Terminal.exitAtOnce(0)
+            }
+        } catch {
+            watch.send(.ended(.failed("\(error)")))
+            return 1
+        }
+        for await _ in stopping.requests { break }
+        repeat { watch.cancel() } while (try? await Task.sleep(for: cancelInterval)) != nil
+        return 1
+    }
+
+    /// `nil` if the runner has gone, or there is none.
+    private static func readRequest() -> SQLRequest? {
+        var line: [UInt8] = []
+        while line.last != 0x0A {
+            switch Socket.standardInput.read(atMost: 65_536) {
+            case .bytes(let bytes): line += bytes
+            case .nothing: continue
+            case .end, .failed: return nil
+            }
+        }
+        return (try? JSON.parse(line, limit: line.count)).map { SQLRequest($0) }
+    }
+
+    /// Passes on what the statement's thread says, and waits while the runner takes no more.
+    private final class Watch: SQLWatch, Sendable {
+        private struct State {
+            var canceller: Canceller?
+            var isEnding = false
+            var output: [UInt8] = []
+            var flushedAt = SystemClock.monotonic
+        }
+
+        private static let batch = 65_536
+        private static let flushDelay = Duration.milliseconds(100)
+
+        private let state = Mutex(State())
+
+        /// Blocks while the driver tells the database.
+        func cancel() {
+            let canceller = state.withLock { state in
+                state.isEnding = true
+                return state.canceller
+            }
+            canceller?.cancel()
+        }
+
+        func check() throws(SQLFailure) {
+            if state.withLock(\.isEnding) { throw SQLFailure("it was ended before it was done") }
+        }
+
+        func begin(_ canceller: Canceller) throws(SQLFailure) {
+            state.withLock { $0.canceller = canceller }
+            try check()
+        }
+
+        func endStatement() { state.withLock { $0.canceller = nil } }
+
+        func print(_ bytes: [UInt8]) {
+            let now = SystemClock.monotonic
+            let isDue = state.withLock { state in
+                state.output += bytes
+                return state.output.count >= Self.batch
+                    || state.flushedAt.advanced(by: Self.flushDelay) <= now
+            }
+            if isDue { flush() }
+        }
+
+        func send(_ reply: SQLReply) {
+            flush()
+            write(reply)
+        }
+
+        private func flush() {
+            let output = state.withLock { state in
+                state.flushedAt = SystemClock.monotonic
+                return exchange(&state.output, with: [])
+            }
+            for start in stride(from: 0, to: output.count, by: Self.batch) {
+                write(.output(Array(output[start...].prefix(Self.batch))))
+            }
+        }
+
+        private func write(_ reply: SQLReply) {
+            var rest = (reply.line + [0x0A])[...]
+            while !rest.isEmpty {
+                // Without a runner nothing may go on; the database rolls back by itself.
+                guard let count = Socket.standardInput.write(rest) else { Terminal.exitAtOnce(1) }
+                rest = rest.dropFirst(count)
+            }
+        }
+    }
+}

@@ -1,0 +1,66 @@
+// What the process of a statement tells the runner.
+
+internal import Sealing
+
+/// One line from ``SQLProcess``: a letter for its kind, and its bytes in base64.
+enum SQLReply: Equatable, Sendable {
+    case output([UInt8])
+    case note(String)
+    /// The header or the next row of the table that was asked for.
+    case row([String])
+    /// The last reply.
+    case ended(SQLEnd)
+
+    private enum Kind: Unicode.Scalar {
+        case output = "o"
+        case note = "n"
+        case row = "r"
+        case succeeded = "s"
+        case noRows = "0"
+        case failed = "f"
+    }
+
+    /// Ends each cell of a row: no UTF-8 has this byte.
+    private static let cellEnd: UInt8 = 0xFF
+
+    /// `nil` for what is no ``line``: a driver may have written it.
+    init?(line: [UInt8]) {
+        guard let kind = line.first.flatMap({ Kind(rawValue: Unicode.Scalar($0)) }),
+            let bytes = Base64.bytes(String(decoding: line.dropFirst(), as: UTF8.self))
+        else { return nil }
+        switch kind {
+        case .output: self = .output(bytes)
+        case .note: self = .note(String(decoding: bytes, as: UTF8.self))
+        case .row:
+            let cells = bytes.split(separator: Self.cellEnd, omittingEmptySubsequences: false)
+            self = .row(cells.dropLast().map { String(decoding: $0, as: UTF8.self) })
+        case .succeeded: self = .ended(.succeeded)
+        case .noRows: self = .ended(.noRows)
+        case .failed: self = .ended(.failed(String(decoding: bytes, as: UTF8.self)))
+        }
+    }
+
+    /// Without its newline.
+    var line: [UInt8] {
+        switch self {
+        case .output(let bytes): Self.line(.output, bytes)
+        case .note(let text): Self.line(.note, Array(text.utf8))
+        case .row(let cells): Self.line(.row, cells.flatMap { Array($0.utf8) + [Self.cellEnd] })
+        case .ended(.succeeded): Self.line(.succeeded, [])
+        case .ended(.noRows): Self.line(.noRows, [])
+        case .ended(.failed(let why)): Self.line(.failed, Array(why.utf8))
+        }
+    }
+
+    private static func line(_ kind: Kind, _ bytes: [UInt8]) -> [UInt8] {
+        [UInt8(ascii: kind.rawValue)] + Base64.text(bytes).utf8
+    }
+}
+
+/// How a statement has ended, by its own account.
+enum SQLEnd: Equatable, Sendable {
+    case succeeded
+    /// It has found and changed no row, and its job calls that nothing to do.
+    case noRows
+    case failed(String)
+}

@@ -1,0 +1,163 @@
+// Every process and every secret of a tenant's work comes from here.
+
+internal import LockLease
+internal import Platform
+internal import Vocabulary
+
+/// What a host gives one tenant, by its rule as it was at one moment.
+struct TenantHost: Sendable {
+    /// The most that a file of certificates may have; Debian's list of all authorities has a fifth.
+    private static let certificateBytes = 1 << 20
+
+    let tenant: String
+    let rule: HostRule
+    /// As whom tasks run that name no user; `nil`: as the runner's own.
+    let taskUser: String?
+    let secrets: SecretResolver
+    /// `nil`: runs have no cgroups of their own.
+    let cgroups: CgroupRoot?
+
+    /// What to start for a shell task, with the limits that it has in all.
+    ///
+    /// - Throws: ``SpawnError`` if it may not be started here.
+    func command(
+        for spec: ShellTask,
+        of order: RunOrder,
+        secrets: [String: String]
+    ) throws(SpawnError) -> ChildCommand {
+        var task = spec
+        task.user = spec.user ?? taskUser
+        if spec.directory == ShellTask.home {
+            // Where that is only this host knows; its rule judges what it is.
+            let home = (try task.user.map(Self.lookUp) ?? .own).home
+            task.directory = home.isEmpty ? "/" : home
+        }
+        let permit = try SpawnError.forbidding { () throws(HostRefusal) in
+            try rule.permit(task, secrets: Array(secrets.keys), own: taskUser ?? HostUser.own.name)
+        }
+        let user = try task.user.map(Self.lookUp)
+        var command = command(task.executable, task.arguments, as: user)
+        command.environment = TaskVariables.environment(
+            for: order,
+            task: task,
+            user: user,
+            secrets: secrets
+        )
+        command.directory = task.directory ?? command.directory
+        command.input = task.input.map { Array($0.utf8) }
+        command.umask = task.umask
+        command.niceness = task.niceness
+        command.limits = permit.limits
+        return command
+    }
+
+    /// What to start for work that Rota does for the tenant: as its user, within the rule's limits.
+    ///
+    /// - Throws: ``SpawnError`` if the rule does not allow that user.
+    func command(
+        running program: String,
+        _ arguments: [String],
+        environment: [String: String]
+    ) throws(SpawnError) -> ChildCommand {
+        let user = try taskUser.map(Self.lookUp)
+        let actual = user ?? .own
+        try SpawnError.forbidding { () throws(HostRefusal) in
+            try rule.check(user: actual.name, own: actual.name)
+        }
+        var command = command(program, arguments, as: user)
+        let home = user?.home ?? ProcessVariables.value(of: "HOME") ?? ""
+        command.environment = environment
+        command.environment["HOME"] = home.isEmpty ? "/" : home
+        command.environment["USER"] = actual.name
+        command.environment["LOGNAME"] = actual.name
+        return command
+    }
+
+    /// Starts `command` so that all that comes out of it is found by `name`, and ended with it.
+    ///
+    /// - Returns: The child, and the cgroup that was made for it, which the caller removes.
+    func spawn(
+        _ command: ChildCommand,
+        named name: String,
+        on loop: EventLoop,
+        receive: @escaping @Sendable (ChildEvent, CgroupFolder?) -> Void
+    ) throws(SpawnError) -> (child: ChildProcess, cgroup: CgroupFolder?) {
+        var command = command
+        command.mark = ProcessMark(name)
+        if let cgroups {
+            do throws(SystemError) {
+                command.cgroup = try cgroups.makeFolder(named: name, limits: command.limits)
+            } catch {
+                throw .cgroupRefused(cgroups.path, error)
+            }
+            command.limits = cgroups.limitsOfProcesses(command.limits)
+        }
+        let cgroup = command.cgroup
+        do throws(SpawnError) {
+            return (try ChildProcess.spawn(command, on: loop) { receive($0, cgroup) }, cgroup)
+        } catch {
+            cgroup?.remove()
+            throw error
+        }
+    }
+
+    /// The private key that an HTTP task names, which is a secret like any other; `nil` if none.
+    ///
+    /// - Throws: ``SpawnError/forbidden(_:)``, also for certificates that are no small files:
+    ///   reading a device or a pipe would hold up everybody's requests.
+    func privateKey(of task: HTTPTask) throws(SpawnError) -> String? {
+        let files = task.files
+        for path in [files.authorities, files.key == nil ? nil : files.certificate] {
+            do throws(SystemError) {
+                if let path { _ = try TrustedFile.read(path, limit: Self.certificateBytes) }
+            } catch {
+                throw .forbidden("tls: \(error)")
+            }
+        }
+        guard let path = files.key ?? files.certificate else { return nil }
+        do throws(SecretResolver.Failure) {
+            return try secrets.value(of: path, called: "tls.key")
+        } catch {
+            throw .forbidden("\(error)")
+        }
+    }
+
+    private func command(
+        _ program: String,
+        _ arguments: [String],
+        as user: HostUser?
+    ) -> ChildCommand {
+        var command = ChildCommand(program: program, arguments: arguments)
+        command.directory = user == nil ? nil : "/"
+        // Who is it already need not become it, and could not without being root.
+        command.identity = user?.userID == HostUser.ownID ? nil : user
+        command.limits = rule.limits
+        command.isWithoutNewPrivileges = !rule.allowsNewPrivileges
+        command.endsWithItsStarter = true
+        return command
+    }
+
+    private static func lookUp(_ name: String) throws(SpawnError) -> HostUser {
+        let own = HostUser.own
+        if name == own.name { return own }
+        do throws(SystemError) {
+            if let user = try HostUser.named(name) { return user }
+        } catch {
+            throw .userRefused(name, error)
+        }
+        throw .forbidden(
+            "there is no user \(name) on this node. Make one, or name one that is there"
+        )
+    }
+}
+
+extension SpawnError {
+    /// What `ask` answers; the host's refusal becomes ``forbidden(_:)``.
+    static func forbidding<Answer>(_ ask: () throws(HostRefusal) -> Answer) throws(Self) -> Answer {
+        do throws(HostRefusal) {
+            return try ask()
+        } catch {
+            throw .forbidden("\(error)")
+        }
+    }
+}

@@ -1,0 +1,62 @@
+// The host's sendmail is started as the tenant's tasks are.
+
+import Foundation
+import Messages
+import Platform
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Runner
+
+@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `The mailer` {
+    private let folder: TestFolder
+
+    init() throws {
+        folder = try TestFolder()
+        let spool = try folder.make("spool", mode: 0o777) + "/mail"
+        let script = "#!/bin/sh\n{ id -un; ulimit -n; echo \"$@\"; cat; } >\(spool)\n"
+        try folder.write(script, to: "bin/sendmail", mode: 0o755)
+        try folder.make("bin")
+    }
+
+    private func send(for tenant: String, under text: String) async throws -> Attempt {
+        let loop = EventLoop(name: "mailer")
+        defer { loop.stop() }
+        let host = TaskHost(rules: .fixed(try HostRuleReader.read(text, path: "host.rule")))
+        var mailer = Mailer(host: host, loop: loop) { _, _ in }
+        mailer.folders = [folder.path("bin")]
+        let message = Message(
+            key: [],
+            tenant: tenant,
+            to: MessageAddress(channel: "mail", recipient: "ada"),
+            MessageDocument(),
+            at: .epoch
+        )
+        return await mailer.send(Array("Subject: hi\r\n".utf8), of: message)
+    }
+
+    @Test(.enabled(if: geteuid() == 0)) func `runs as the tenant's user`() async throws {
+        let attempt = try await send(for: "shop", under: "tenant shop user nobody")
+        #expect(attempt.outcome == .sent, "\(attempt.answer)")
+        #expect(folder.read("spool/mail")?.hasPrefix("nobody\n") == true)
+    }
+
+    @Test func `has the rule's limits`() async throws {
+        #expect(try await send(for: "shop", under: "limit files 77").outcome == .sent)
+        #expect(folder.read("spool/mail") == "\(HostUser.own.name)\n77\n-i ada\nSubject: hi\n")
+    }
+
+    @Test(arguments: [
+        ("program /opt/jobs/", "bin/sendmail` into it"), ("serve bank", "`serve shop`"),
+        ("user backup", "does not allow tasks as the user"),
+    ])
+    func `is not started against the rule, and may be once that is mended`(
+        rule: String,
+        words: String
+    ) async throws {
+        let attempt = try await send(for: "shop", under: rule)
+        #expect(attempt.outcome == .later && attempt.answer.contains(words), "\(attempt.answer)")
+        #expect(folder.read("spool/mail") == nil)
+    }
+}

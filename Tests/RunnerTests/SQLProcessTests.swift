@@ -1,0 +1,183 @@
+// Statements run apart from the runner: what their processes get, and what they cannot do to it.
+
+import Foundation
+import Glibc
+import LockLease
+import Platform
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Runner
+@testable import RunnerFixtures
+
+@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct `The process of a statement` {
+    private static let counting = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
+    private static let endless = counting + ") SELECT count(*) FROM n"
+
+    private func task(_ statement: String) -> SQLTask {
+        SQLTask(connection: "Driver=SQLite3;Database=:memory:", statement: statement)
+    }
+
+    /// Starts a statement that never ends, and answers its process.
+    private func begin(_ order: RunOrder, in world: RunFixture) async throws -> Int32 {
+        await world.keeper.start(order)
+        try await requireEventually { await world.keeper.process(of: order) != nil }
+        let process = await world.keeper.process(of: order)
+        return try #require(process)
+    }
+
+    private func spare(in world: RunFixture) async throws -> Int32 {
+        #expect(try await world.run(.sql(task("SELECT 1"))).state == .succeeded)
+        try await requireEventually { await world.keeper.sqlChildren.spareIDs.count == 1 }
+        return try #require(await world.keeper.sqlChildren.spareIDs.first)
+    }
+
+    @Test func `ends its own run when its driver crashes, and no other`() async throws {
+        let world = try RunFixture()
+        let other = RunOrder.shell("sleep 60")
+        await world.keeper.start(other)
+        let order = RunOrder.sql(task(Self.endless))
+        kill(try await begin(order, in: world), SIGKILL)
+        let report = try await world.report(of: order)
+        #expect(report.state == .failed)
+        #expect(report.reason.hasPrefix("its driver's process has ended (signal 9"))
+        #expect(report.reason.contains("Nobody knows whether it took effect"))
+        #expect(await world.keeper.active == [other.grant.run])
+        await world.keeper.kill(other.kill())
+        #expect(try await world.report(of: other).state == .killed)
+    }
+
+    @Test func `has no more memory than the host's rule gives a task`() async throws {
+        let hungry = task("SELECT length(hex(zeroblob(100000000)))")
+        #expect(try await RunFixture().run(.sql(hungry)).state == .succeeded)
+        var rule = HostRule()
+        rule.limits.memory = 192 << 20
+        let world = try RunFixture(host: TaskHost(rules: .fixed(rule)))
+        let report = try await world.run(.sql(hungry))
+        #expect(report.state == .failed && report.reason.contains("memory"), "\(report.reason)")
+        #expect(try await world.run(.sql(task("SELECT 1"))).state == .succeeded)
+    }
+
+    @Test func `is not started as a user whom the rule does not allow`() async throws {
+        var rule = HostRule()
+        rule.users = ["backup"]
+        let world = try RunFixture(host: TaskHost(rules: .fixed(rule)))
+        let reason = try await world.run(.sql(task("SELECT 1"))).reason
+        #expect(reason.contains("does not allow tasks as the user \(HostUser.own.name)"))
+    }
+
+    @Test func `gets only those of the runner's variables that drivers need`() async throws {
+        let world = try RunFixture()
+        let process = try await spare(in: world)
+        // The kernel shows them a moment after it has let the parent go on.
+        try await requireEventually { ProcessTable.variable("PATH", of: process) != nil }
+        try #require(ProcessVariables.value(of: "PWD") != nil)
+        #expect(ProcessTable.variable("PWD", of: process) == nil)
+        await world.keeper.dismissSpares()
+    }
+
+    @Test func `is started ahead for the same tenant, and serves no other`() async throws {
+        let world = try RunFixture()
+        let spare = try await spare(in: world)
+        let foreign = RunOrder.order(.sql(task(Self.endless)), tenant: "bank")
+        let own = RunOrder.sql(task(Self.endless))
+        #expect(try await begin(foreign, in: world) != spare)
+        #expect(try await begin(own, in: world) == spare)
+        for order in [foreign, own] {
+            await world.keeper.kill(order.kill())
+            #expect(try await world.report(of: order).state == .killed)
+        }
+        try await requireEventually { await world.keeper.sqlChildren.spareIDs.count == 2 }
+        let spares = await world.keeper.sqlChildren.spareIDs
+        await world.keeper.dismissSpares()
+        await eventually("they are gone") { spares.allSatisfy { kill($0, 0) != 0 } }
+    }
+
+    @Test func `that was started ahead is not used once the rule has changed`() async throws {
+        let folder = try TestFolder()
+        var host = RunnerHost()
+        host.rulePath = try folder.write("", to: "rule")
+        let world = try RunFixture(host: TaskHost(rules: .host(host)))
+        let spare = try await spare(in: world)
+        try folder.write("limit files 99", to: "rule")
+        let order = RunOrder.sql(task(Self.endless))
+        let process = try await begin(order, in: world)
+        let limits = try String(contentsOfFile: "/proc/\(process)/limits", encoding: .utf8)
+        #expect(limits.contains(#/Max open files +99 /#))
+        await eventually("the former is gone") { kill(spare, 0) != 0 }
+        await world.keeper.kill(order.kill())
+        #expect(try await world.report(of: order).state == .killed)
+    }
+
+    @Test func `that was started ahead and has died is replaced`() async throws {
+        let world = try RunFixture()
+        kill(try await spare(in: world), SIGKILL)
+        try await requireEventually { await world.keeper.sqlChildren.spareIDs.isEmpty }
+        #expect(try await world.run(.sql(task("SELECT 1"))).state == .succeeded)
+    }
+
+    @Test func `takes a request, and gives rows, beyond what its socket holds`() async throws {
+        let world = try RunFixture()
+        var many = task(
+            Self.counting + " WHERE i < 900) SELECT length(?), hex(zeroblob(500)) FROM n"
+        )
+        many.parameters = [String(repeating: "x", count: 1_000_000)]
+        let order = RunOrder.sql(many)
+        #expect(try await world.run(order).state == .succeeded)
+        let log = try await world.log(of: order)
+        let row = "out 1000000\t" + String(repeating: "0", count: 1_000)
+        #expect(log.count == 902 && log.count { $0 == row } == 900 && log.last == "note 900 rows")
+    }
+
+    @Test func `hands a message its rows, and is gone when that run is killed`() async throws {
+        let world = try RunFixture()
+        var message = MessageTask(channel: "ops", template: .null)
+        message.query = task("SELECT 'Ada' AS name, NULL AS none UNION ALL SELECT '☂', 'a\nb'")
+        let order = RunOrder.order(.message(message))
+        let process = try await begin(order, in: world)
+        try await requireEventually { await !world.keeper.messageOrders.isEmpty }
+        let table = await world.keeper.messageOrders.first?.table
+        #expect(table == [["name", "none"], ["Ada", ""], ["☂", "a\nb"]])
+        await world.keeper.kill(order.kill())
+        #expect(try await world.report(of: order).state == .killed)
+        #expect(kill(process, 0) != 0)
+    }
+
+    @Test(arguments: [
+        SQLReply.output([0, 10, 255]), .output([]), .note("a\nb"), .row([""]), .row(["", "☂", ""]),
+        .ended(.succeeded), .ended(.noRows), .ended(.failed("no\nway")),
+    ])
+    func `is understood by the runner, a line for each reply`(reply: SQLReply) {
+        #expect(!reply.line.contains(0x0A) && SQLReply(line: reply.line) == reply)
+    }
+
+    @Test(arguments: ["", "x", "o!!", "Segmentation fault"])
+    func `is not understood if something else writes to its socket`(line: String) {
+        #expect(SQLReply(line: Array(line.utf8)) == nil)
+    }
+
+    @Test func `gets every field of its task`() throws {
+        var task = task("CALL a(?, ?)")
+        task.password = "{{job}}"
+        task.parameters = ["{{attempt}}", nil]
+        task.once = true
+        task.skipsWithoutRows = true
+        task.isTransaction = false
+        task.rowLimit = 7
+        // A field that is added to the task has to be set above, and to travel.
+        #expect(Mirror(reflecting: task).children.count == 8)
+        let order = RunOrder.sql(task)
+        let values = TaskVariables.values(for: order, secrets: [:])
+        var request = try SQLRequest(task, for: order, values: values, rule: HostRule())
+        request.wantsTable = true
+        #expect(SQLRequest(request.value) == request)
+        #expect(request.task.password == "nightly" && request.task.parameters == ["2", nil])
+    }
+}
+
+extension RunKeeper {
+    fileprivate func process(of order: RunOrder) -> Int32? {
+        runs[order.grant.run]?.task?.processID
+    }
+}
