@@ -136,6 +136,7 @@ struct Patrol {
             let app = WorkerNeed(of: job.spec.task, in: record.key.tenant)?.app
             let hasNode = nodes.contains { node in
                 job.spec.selector.matches(name: node.name, tags: node.tags)
+                    && ServedTenants(tags: node.tags).contains(record.key.tenant)
                     && app.map { node.tags[$0.tag] != nil } ?? true
             }
             if hasNode { alerts.close(topic(.noNode), at: now) }

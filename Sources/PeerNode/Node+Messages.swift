@@ -16,7 +16,14 @@ extension NodeParts: CourierHost {
     var vault: Vault { keys.keys.ring.vault }
     var members: [Member] { gossip.members }
 
-    func deliver(_ delivery: Delivery) async -> Attempt { await runner.deliver(delivery) }
+    func deliver(_ delivery: Delivery) async -> Attempt {
+        if !tenants.served.contains(delivery.message.tenant),
+            let attempt = await DeliveryRelay(node: self).pass(delivery)
+        {
+            return attempt
+        }
+        return await runner.deliver(delivery)
+    }
 
     func output(of run: RunRecord, limit: Int) async -> String {
         await origin.output(of: run, limit: limit)

@@ -25,6 +25,7 @@ extension NodeParts {
             await tellMissingZones(&missingZones)
             compare(members, &zoneData)
             lookAtDisk()
+            await lookAtTenants()
             await loop.run {
                 await tellStanding()
                 await enter(members)
@@ -61,6 +62,7 @@ extension NodeParts {
         )
         if let me = candidates.firstIndex(where: { $0.name == name }) {
             candidates[me].tags.merge(await broker.tags.all) { $1 }
+            candidates[me].tags[ServedTenants.tag] = tenants.served.tagValue
         }
         await dispatcher.members(candidates)
     }

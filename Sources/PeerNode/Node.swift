@@ -171,7 +171,7 @@ extension NodeParts {
         switch news {
         case .gossip(let news): await carry(news)
         case .apps:
-            await gossip.setTags(broker.tags.gossiped(with: settings.ownTags))
+            await tellTags()
             await enter(gossip.members)
         case .session(let news): await carry(news)
         case .runner(.known(let orders)):

@@ -26,7 +26,9 @@ extension NodeParts {
         let address = server.address
         let loop = EventLoop(name: "rota-node")
         let newsQueue = Mailbox<NodeNews>()
-        let services = try await MemberServices.open(plan(settings, address: address), log: log) {
+        let tenants = TenantWatch(settings.host)
+        let plan = plan(settings, address: address, serving: tenants.served)
+        let services = try await MemberServices.open(plan, log: log) {
             newsQueue.post(.gossip($0))
         }
         let (store, gossip) = (services.store, services.gossip)
@@ -45,11 +47,7 @@ extension NodeParts {
             recorded: { run in runner.assumeIsolated { $0.recorded(run) } }
         )
         let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
-        let operations = Operations(
-            services,
-            zones: zones,
-            clock: EditClock(gossip)
-        )
+        let operations = Operations(services, zones: zones, clock: EditClock(gossip))
         let broker = WorkerBroker(loop: loop, runner: runner, registry: operations.apps) {
             newsQueue.post(.apps)
         }
@@ -80,7 +78,8 @@ extension NodeParts {
             client: client,
             broker: broker,
             operations: operations,
-            compat: CompatAPI(settings.member, services, operations, client: client)
+            compat: CompatAPI(settings.member, services, operations, client: client),
+            tenants: tenants
         )
     }
 
@@ -176,12 +175,16 @@ extension NodeParts {
         }
     }
 
-    private static func plan(_ settings: NodeSettings, address: String) -> MemberServices.Plan {
+    private static func plan(
+        _ settings: NodeSettings,
+        address: String,
+        serving served: ServedTenants
+    ) -> MemberServices.Plan {
         MemberServices.Plan(
             settings.member,
             role: .node,
             httpAddress: address,
-            tags: settings.ownTags
+            tags: settings.ownTags(serving: served)
         )
     }
 
@@ -232,12 +235,5 @@ extension NodeParts {
             log.warning("list.unreadable", ["jobs": "\(uids.count)", "error": "\(error)"])
             return [:]
         }
-    }
-}
-
-extension NodeSettings {
-    /// Where the zone databases of two nodes differ, so may the instants of their jobs.
-    var ownTags: [String: String] {
-        tags.merging([ZoneDataWatch.tag: ZoneInfoFiles.version]) { $1 }
     }
 }

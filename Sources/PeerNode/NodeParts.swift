@@ -38,6 +38,7 @@ struct NodeParts: Sendable {
     let broker: WorkerBroker
     let operations: Operations
     let compat: CompatAPI
+    let tenants: TenantWatch
     let restoredFile = RestoredLogs.File()
     let health = NodeHealth()
     let mailings = Mailings()

@@ -38,8 +38,7 @@ struct Ranking: Sendable {
 
     init(me: NodeName) {
         self.me = me
-        let plain = JobSpec(task: .shell(ShellTask(command: "")))
-        let key = Key(terms: Eligibility.Terms(of: plain), route: .spread)
+        let key = Key(terms: .anybody, route: .spread)
         indexes = [key: Self.everybody]
         shelves = [Shelf(key: key, users: 1)]
     }
@@ -65,6 +64,9 @@ struct Ranking: Sendable {
             }
         }
     }
+
+    /// Whether this node takes runs of every tenant.
+    var servesAll: Bool { candidates.first { $0.name == me }?.served ?? .all == .all }
 
     /// How far the clocks of those in the race are apart, this node's included.
     var clockSpread: Duration {

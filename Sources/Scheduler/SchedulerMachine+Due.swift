@@ -332,7 +332,8 @@ extension SchedulerMachine {
         let notes = settledShards.takeSettled()
             .filter { ranking.rank(Ranking.everybody, $0.shard, .plain) == 0 }
             .map { SettledNote(shard: $0.shard, through: min($0.through, now.wall)) }
-        return notes.isEmpty ? [] : [.settle(notes)]
+        // Who has not heard of this node's tenants would take a note for all of them.
+        return notes.isEmpty || !ranking.servesAll ? [] : [.settle(notes)]
     }
 
     /// What else the others should hear: for what this node has no slot, and what it has started.

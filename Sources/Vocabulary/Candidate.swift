@@ -27,6 +27,8 @@ package struct Candidate: Equatable, Sendable {
         self.isDraining = isDraining
     }
 
+    package var served: ServedTenants { ServedTenants(tags: tags) }
+
     /// How busy it is, in eighths of its slots, from 0 to 8.
     ///
     /// Coarse, so that members who heard of its load at different times mostly agree.
@@ -37,6 +39,8 @@ package struct Candidate: Equatable, Sendable {
 
 /// What keeps a node out of the race for a job.
 package enum Obstacle: Equatable, Sendable, CustomStringConvertible {
+    /// Its host's rule names other tenants.
+    case tenant(String)
     /// The job's selector does not match it; what it lacks, as in `gpu=1`.
     case selector(String)
     /// The job's route names another node.
@@ -55,6 +59,7 @@ package enum Obstacle: Equatable, Sendable, CustomStringConvertible {
 
     package var description: String {
         switch self {
+        case .tenant(let name): "does not serve the tenant \(name)"
         case .selector(let lack): "does not match where: \(lack)"
         case .route(let name): "the route names \(name.text)"
         case .draining: "is draining"
@@ -76,8 +81,8 @@ extension Duration {
 
 /// The nodes that take part in the race for a job.
 ///
-/// Selector, route and draining are the user's word and always count, and so does a time zone that
-/// a host lacks: nothing can be worked out there. A clock that is off, a stale
+/// Tenants, selector, route and draining are the user's word and always count, and so does a time
+/// zone that a host lacks: nothing can be worked out there. A clock that is off, a stale
 /// list and other time zone data are our own doubts: each counts only while it leaves somebody, so
 /// that a job is rather run by a doubtful node than by none. Whoever is left may claim; safety
 /// rests with the store alone.
@@ -89,6 +94,14 @@ package struct Eligibility: Equatable, Sendable {
 
     /// Whom a job admits, and whether it reads time zone data.
     package struct Terms: Hashable, Sendable {
+        /// A job that every node would run, whatever tenants it serves.
+        package static let anybody = {
+            var terms = Self(of: JobSpec(task: .shell(ShellTask(command: ""))))
+            terms.tenant = nil
+            return terms
+        }()
+
+        private(set) var tenant: String?
         package let tags: [String: String]
         package let nodes: Set<NodeName>
         package let only: NodeName?
@@ -102,7 +115,9 @@ package struct Eligibility: Equatable, Sendable {
 
         package init(of spec: JobSpec, in tenant: String = "default") {
             let need = WorkerNeed(of: spec.task, in: tenant)
-            (app, build) = (need?.app, need?.build ?? 0)
+            self.tenant = tenant
+            app = need?.app
+            build = need?.build ?? 0
             tags = spec.selector.tags
             nodes = Set(spec.selector.nodes)
             if case .node(let name) = spec.route { only = name } else { only = nil }
@@ -123,6 +138,9 @@ package struct Eligibility: Equatable, Sendable {
     package init(of terms: Terms, among members: [Candidate]) {
         eligible = members.sorted { $0.name < $1.name }
         let release = terms.isZoned ? Self.commonRelease(of: eligible) : ""
+        if let tenant = terms.tenant {
+            keepOut { $0.served.contains(tenant) ? nil : .tenant(tenant) }
+        }
         keepOut { candidate in
             terms.lack(of: candidate).map { .selector($0) }
         }

@@ -28,6 +28,7 @@ final class TestCluster: Sendable {
     let folder: URL
     let binaries: URL
     private let term: String
+    /// `{node}` in them stands for each node's name.
     private let nodeOptions: [String]
     private let store: ClusterStore
     private let state: Mutex<State>
@@ -99,7 +100,9 @@ final class TestCluster: Sendable {
         let http = try TestPorts.take()
         let gossip = try TestPorts.take()
         var arguments =
-            program == "rota-master" ? ["serve"] : ["--session-term", term] + nodeOptions
+            program == "rota-master"
+            ? ["serve"]
+            : ["--session-term", term] + nodeOptions.map { $0.replacing("{node}", with: name) }
         arguments += [
             "--name", name, "--data", path(name), "--store-file", path("store.url"),
             "--listen", "127.0.0.1:\(http)", "--gossip", "127.0.0.1:\(gossip)",
@@ -235,18 +238,7 @@ final class TestCluster: Sendable {
     static let otherBuild = ProcessInfo.processInfo.environment["ROTA_OTHER_BUILD"]
         .map { URL(filePath: $0) }
 
-    static func findBinaries() throws -> URL {
-        let own = URL(
-            filePath: try FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
-        )
-        for folder in [
-            own.deletingLastPathComponent(), URL(filePath: Repository.path(".build/debug")),
-        ] {
-            let node = folder.appending(path: "rota-node").path
-            if FileManager.default.isExecutableFile(atPath: node) { return folder }
-        }
-        throw CocoaError(.fileNoSuchFile)
-    }
+    static func findBinaries() throws -> URL { try Repository.programs() }
 
     private static func status(of url: String, _ client: HTTPClient) async -> Int? {
         try? await client.send(HTTPCall(url: url)).status

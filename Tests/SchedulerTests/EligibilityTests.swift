@@ -42,6 +42,16 @@ import Vocabulary
         #expect(found == ["a", "b", "c", "d"].map { "\($0): \(old)" })
     }
 
+    @Test func `keeps out who serves other tenants, even if that is everybody`() {
+        let some = members {
+            $0[0].tags[ServedTenants.tag] = "default,shop"
+            $0[1].tags[ServedTenants.tag] = "default/eu,shop"
+        }
+        let other = "b: does not serve the tenant default"
+        #expect(lines(some, spec()) == ["a: in", other, "c: in", "d: in"])
+        #expect(lines([some[1]], spec()) == [other])
+    }
+
     @Test func `keeps out whom the job does not admit, and who is draining`() {
         let found = lines(
             members {

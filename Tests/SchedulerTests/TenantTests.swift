@@ -19,6 +19,34 @@ import Vocabulary
         #expect(node.plan("c1")?.items.map(\.job.text).sorted() == ["job-100", "zebra"])
     }
 
+    /// Nodes from `node-0` on, of which those named in `tenants` serve no others.
+    private func members(_ count: Int, serving tenants: [NodeName: String]) -> SchedulerEvent {
+        let names = (0..<count).map { NodeName("node-\($0)") }
+        return .members(
+            names.map { name in
+                Candidate(name: name, tags: tenants[name].map { [ServedTenants.tag: $0] } ?? [:])
+            }
+        )
+    }
+
+    @Test func `are claimed only if it serves them, and it settles nothing for the others`() {
+        var node = Transcript.node()
+        _ = node.at(0, members(1, serving: [NodeName("node-0"): "small"]))
+        _ = node.at(1, .put([crowd[0], stranger]))
+        _ = node.at(60, .deadlineReached)
+        #expect(node.plan("c1")?.items.map(\.job.text) == ["zebra"])
+        #expect(node.at(60, won: "c1") == "start zebra 60; wake 120")
+    }
+
+    @Test func `are claimed at once where the node before serves others`() {
+        let names = ["node-0", "node-1"].map { NodeName($0) }
+        let first = VirtualShard(of: UID("job")).ranked(names)[0]
+        var node = Transcript.node(1, of: 2)
+        _ = node.at(0, members(2, serving: [first: "small"]))
+        _ = node.at(1, .put([Transcript.entry()]))
+        #expect(node.at(10, .deadlineReached).hasPrefix("claim c1: job 1→10 +10"))
+    }
+
     @Test func `ask for a handful at a time while they are at their quota`() {
         var node = Transcript.node(slots: 1_000)
         _ = node.at(1, .put(crowd))

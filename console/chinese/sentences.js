@@ -128,6 +128,8 @@ export default {
   'this is missing': '缺少此项',
   '{0} does not match where: {1}; {2}': '{0} 不满足 {1}；{2}',
   '{0} does not match where: {1}': '{0} 不满足 {1}',
+  '{0} does not serve the tenant {1}; {2}': '{0} 不服务租户 {1}；{2}',
+  '{0} does not serve the tenant {1}': '{0} 不服务租户 {1}',
   '{0} is draining': '{0} 正在排空',
   '{0} is not alive': '{0} 已宕机',
   '{0} has left': '{0} 已离开',

@@ -85,7 +85,7 @@ struct NodeAPI: Sendable {
                 try await callback(call)
             },
         ] + LogRoutes(node.origin).routes + [node.restoredLogs.route]
-            + WorkRoutes(node: node).routes
+            + [DeliveryRelay(node: node).route] + WorkRoutes(node: node).routes
     }
 
     /// Whether this node takes part: its session is trusted and its list has been loaded.

@@ -1,0 +1,120 @@
+// Hosts whose owners keep tenants apart.
+
+import Foundation
+import TestSupport
+import Testing
+
+@Suite(.cleansUp, .tags(.integration), .timeLimit(.minutes(3))) struct `Tenants on hosts` {
+    private let folder: TestFolder
+
+    init() throws { folder = try TestFolder() }
+
+    /// A node for each of `rules`, in which `~/` stands for the test's folder.
+    private func cluster(rules: [String]) async throws -> TestCluster {
+        for (index, rule) in rules.enumerated() { try write(rule, for: "n\(index + 1)") }
+        return try await TestCluster(
+            nodes: rules.count,
+            nodeOptions: ["--host-rule", folder.path("{node}.rule")],
+            old: []
+        )
+    }
+
+    private func write(_ rule: String, for node: String) throws {
+        try folder.write(rule.replacing("~/", with: folder.path("")), to: "\(node).rule")
+    }
+
+    private func apply(_ text: String, in tenant: String, to cluster: TestCluster) async throws {
+        try await cluster.output(of: "apply --yes -f - --tenant \(tenant)", input: text)
+    }
+
+    /// Where the runs of `job` have succeeded, by name.
+    private func nodes(
+        of job: String,
+        in tenant: String,
+        _ cluster: TestCluster
+    ) async throws
+        -> [String]
+    {
+        try await cluster.items(of: "run list --job \(job) --state succeeded --tenant \(tenant)")
+            .compactMap { $0["node"] as? String }.sorted()
+    }
+
+    @Test func `run where they are served, and wait with a reason where nobody does`() async throws
+    {
+        let cluster = try await cluster(rules: ["serve shop", "serve bank"])
+        let jobs = """
+            - {name: tick, spec: {schedule: '@every 1s', shell: 'true'}}
+            - {name: each, spec: {shards: nodes, shell: 'true'}}
+            """
+        for tenant in ["shop", "bank", "lab"] { try await apply(jobs, in: tenant, to: cluster) }
+        for (tenant, node) in [("shop", "n1"), ("bank", "n2")] {
+            try await cluster.output(of: "job run each --wait --tenant \(tenant)")
+            #expect(try await nodes(of: "each", in: tenant, cluster) == [node])
+            try await requireEventually {
+                try await nodes(of: "tick", in: tenant, cluster).count > 1
+            }
+            let runs = try await cluster.items(of: "run list --tenant \(tenant)")
+            #expect(runs.allSatisfy { $0["node"] as? String == node })
+        }
+        let words = "n1 does not serve the tenant lab; n2 does not serve the tenant lab"
+        for command in [["why", "tick"], ["status"]] {
+            try await eventually("rota \(command[0]) says why") {
+                try await cluster.run("rota", command + ["--tenant", "lab"]).out
+                    .replacing(/\s+/, with: " ").contains(words)
+            }
+        }
+        #expect(try await cluster.items(of: "run list --tenant lab").isEmpty)
+
+        try write("serve bank lab", for: "n2")
+        try await eventually("the edited rule counts") {
+            try await nodes(of: "tick", in: "lab", cluster).first == "n2"
+        }
+    }
+
+    @Test func `send from a node that serves them, whichever is the courier`() async throws {
+        let cluster = try await cluster(rules: [
+            "serve shop\ntenant shop secrets ~/shop", "serve bank\ntenant bank secrets ~/bank",
+        ])
+        // Any server will do that answers 200.
+        let url = try #require(cluster.members["m1"]?.http) + "/healthz"
+        for tenant in ["shop", "bank", "lab"] {
+            // Nobody serves the last, whose alerts must say so all the same.
+            let place =
+                tenant == "lab" ? url : "file:" + (try folder.write(url, to: "\(tenant)/url"))
+            let channel =
+                "{kind: channel, name: ops, spec: {type: http, method: GET, url: '\(place)'}}"
+            try await apply(channel, in: tenant, to: cluster)
+            try await cluster.output(of: "message send ops hello --tenant \(tenant)")
+            try await eventually("the message of \(tenant) is sent", within: .seconds(60)) {
+                try await cluster.items(of: "message list --state sent --tenant \(tenant)").count
+                    == 1
+            }
+        }
+    }
+
+    @Test(.enabled(if: geteuid() == 0))
+    func `reach by SQL what their users may, and neither the store nor each other`() async throws {
+        let cluster = try await cluster(rules: ["tenant shop user nobody\ntenant bank user daemon"])
+        let file = try folder.make("shared", mode: 0o777) + "/shop.db"
+        func run(_ statement: String, on path: String, as tenant: String) async throws -> String {
+            let task =
+                "{connection: 'Driver=SQLite3;Database=\(path)', statement: \"\(statement)\"}"
+            try await apply("{name: query, spec: {sql: \(task)}}", in: tenant, to: cluster)
+            _ = try await cluster.rota("job", "run", "query", "--wait", "--tenant", tenant)
+            let last = try await cluster.items(of: "run list --tenant \(tenant)").first
+            return last?["state"] as? String ?? ""
+        }
+        #expect(try await run("CREATE TABLE t (a)", on: file, as: "shop") == "succeeded")
+        let owner = try FileManager.default.attributesOfItem(atPath: file)[.ownerAccountName]
+        #expect(owner as? String == "nobody")
+        try FileManager.default.setAttributes([.posixPermissions: 0o600], ofItemAtPath: file)
+        #expect(try await run("SELECT * FROM t", on: file, as: "shop") == "succeeded")
+        #expect(try await run("SELECT * FROM t", on: file, as: "bank") == "failed")
+        let store = cluster.path("store.db")
+        // The node's own user may read it, and a tenant without a user of its own runs as that.
+        #expect(try await run("SELECT * FROM object", on: store, as: "lab") == "succeeded")
+        #expect(try await run("SELECT * FROM object", on: store, as: "shop") == "failed")
+        let attach = "ATTACH '\(store)' AS s; SELECT * FROM s.object"
+        #expect(try await run(attach, on: file, as: "shop") == "failed")
+    }
+}

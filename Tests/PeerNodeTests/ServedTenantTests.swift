@@ -1,0 +1,57 @@
+// How a node learns whom it serves, and who sends what it does not.
+
+import Gossip
+import Messages
+import Runner
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import PeerNode
+
+@Suite struct `The tenants that a node serves` {
+    @Test func `follow its rule, and stay while that cannot be read`() throws {
+        let folder = try TestFolder()
+        var host = RunnerHost()
+        host.rulePath = try folder.write("serve shop bank", to: "rule")
+        let watch = TenantWatch(host)
+        #expect(watch.served.tagValue == "bank,shop" && !watch.look())
+        try folder.write("serv shop", to: "rule")
+        #expect(!watch.look() && watch.served.tagValue == "bank,shop")
+        try folder.write("", to: "rule")
+        #expect(watch.look() && watch.served == .all)
+    }
+
+    @Test func `choose who sends a message, each try beginning with the next`() {
+        func member(_ name: String, _ tenants: String?, _ state: MemberState = .alive) -> Member {
+            var member = Member(
+                name: NodeName(name),
+                role: name.hasPrefix("m") ? .master : .node,
+                address: PeerAddress("127.0.0.1:1"),
+                standing: Standing(bootEpoch: 1, incarnation: 0, state: state)
+            )
+            member.httpAddress = "127.0.0.1:1"
+            member.tags[ServedTenants.tag] = tenants
+            return member
+        }
+        let members = [
+            member("n4", nil), member("n1", "bank"), member("n2", "bank,shop"),
+            member("n3", "shop", .failed), member("m1", nil),
+        ]
+        var message = Message(
+            key: [],
+            tenant: "shop",
+            to: MessageAddress(channel: "ops", recipient: ""),
+            MessageDocument(),
+            at: .epoch
+        )
+        #expect(
+            DeliveryRelay.carriers(of: message, among: members).map(\.name.text) == ["n2", "n4"]
+        )
+        message.tries = 3
+        #expect(
+            DeliveryRelay.carriers(of: message, among: members).map(\.name.text) == ["n4", "n2"]
+        )
+        #expect(DeliveryRelay.carriers(of: message, among: [members[1]]).isEmpty)
+    }
+}
