@@ -2,14 +2,13 @@
 
 internal import Documents
 internal import HTTPService
-internal import MemberAPI
-internal import Vocabulary
+package import Vocabulary
 
 extension Call {
     /// The body of a request that brings specs.
     ///
     /// To JSON `-0` is the number 0. Where a spec has text, it stays what was written.
-    func manifest() throws(Problem) -> Value {
+    package func manifest() throws(Problem) -> Value {
         let document = try document()
         let hasMinusZero = zip(request.body, request.body.dropFirst()).contains {
             $0 == UInt8(ascii: "-") && $1 == UInt8(ascii: "0")
@@ -21,7 +20,7 @@ extension Call {
 
 extension Route {
     /// The same with refusals that name numbers as the request has them.
-    var namingNumbersAsWritten: Self {
+    package var namingNumbersAsWritten: Self {
         Self(method, pattern, access, about, takes: parameters, body: body) {
             call async throws(Problem) in
             do throws(Problem) { return try await answer(call) } catch {
