@@ -438,7 +438,7 @@ let package = Package(
         tests(of: "CronEval", on: ["CronProof", "Vocabulary", "Platform"], exclude: ["Golden"]),
         tests(
             of: "SignIn",
-            on: ["CommandTable", "Documents", "HostSetup", "Manifests", "Sealing", "Vocabulary"]
+            on: ["CommandTable", "Documents", "HostSetup", "Operations", "Sealing", "Vocabulary"]
         ),
         tests(of: "ClusterAccess", on: ["Sealing", "Vocabulary"]),
         tests(of: "HostSetup", on: ["LockLease", "Platform", "Vocabulary"]),

@@ -77,7 +77,7 @@ extension MemberProgram {
             "GROUP=ROLE@TENANT",
             "What a group may do; the tenant * is the whole cluster"
         ),
-        .text("oidc-groups-claim", "NAME", "The claim that lists the groups (groups)"),
+        .text("oidc-groups-claim", "NAME", "The claim with the groups, or its path (groups)"),
         .text("oidc-scopes", "WORDS", "What the provider is asked for (openid profile email)"),
     ]
 

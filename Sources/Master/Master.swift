@@ -71,7 +71,8 @@ package struct Master: Sendable {
                 keys: services.keys.keys,
                 store: services.store
             ),
-            provider: api.provider
+            provider: api.provider,
+            log: log
         )
         let client = MemberClient(certificates: server.certificates) {
             services.keys.keys.memberToken

@@ -6,6 +6,7 @@ internal import HTTPClient
 internal import HTTPService
 internal import Manifests
 internal import Membership
+internal import Operations
 internal import Platform
 internal import Sealing
 internal import Vocabulary
@@ -27,6 +28,14 @@ struct OpenIDFlow {
 ///
 /// - SeeAlso: OpenID Connect Core 1.0, 3.1; Discovery 1.0, 4.
 package struct OpenIDProvider: Sendable {
+    /// What the provider has given for the code of one sign-in; nothing of it is checked yet.
+    struct Tokens {
+        let flow: OpenIDFlow
+        let idToken: String
+        let accessToken: String
+        let userInfoURL: String?
+    }
+
     private let issuer: String
     private let clientID: String
     private var clientSecret: String?
@@ -78,8 +87,8 @@ package struct OpenIDProvider: Sendable {
         return endpoint + (endpoint.contains("?") ? "&" : "?") + query
     }
 
-    /// Who the browser has come back as.
-    func user(for code: String, _ flow: OpenIDFlow, at now: Instant) async throws(Problem) -> User {
+    /// Exchanges the `code` that the browser has come back with.
+    func redeem(_ code: String, _ flow: OpenIDFlow) async throws(Problem) -> Tokens {
         let endpoints = try await discover()
         var call = HTTPCall(method: "POST", url: endpoints.text("token_endpoint"))
         var fields = [
@@ -87,39 +96,60 @@ package struct OpenIDProvider: Sendable {
             "code_verifier": flow.verifier,
         ]
         call.headers = [("Content-Type", "application/x-www-form-urlencoded")]
-        if let clientSecret {
+        // Basic is the default (Discovery, section 3), and a request uses one method only.
+        let methods = endpoints.texts("token_endpoint_auth_methods_supported")
+        let takesBasic =
+            methods.contains("client_secret_basic") || !methods.contains("client_secret_post")
+        if let clientSecret, takesBasic {
             let pair = "\(PercentCoding.encode(clientID)):\(PercentCoding.encode(clientSecret))"
             call.headers.append(("Authorization", "Basic \(Base64.text(Array(pair.utf8)))"))
         } else {
             fields["client_id"] = clientID
+            fields["client_secret"] = clientSecret
         }
         call.body = Array(Self.form(fields).utf8)
-        let tokens = try await ask(call)
-        var claims = try claims(of: tokens.text("id_token"), flow, at: now)
-        if claims[groupsClaim] == nil, let url = endpoints["userinfo_endpoint"]?.string {
-            let more = try await ask(
-                HTTPCall(
-                    url: url,
-                    headers: [("Authorization", "Bearer \(tokens.text("access_token"))")]
-                )
-            )
-            if more["sub"] == claims["sub"] { claims = more.with(claims.object ?? [:]) }
+        let answer = try await ask(call)
+        return Tokens(
+            flow: flow,
+            idToken: answer.text("id_token"),
+            accessToken: answer.text("access_token"),
+            userInfoURL: endpoints["userinfo_endpoint"]?.string
+        )
+    }
+
+    /// What the provider says of the person; it is asked again if the ID token leaves things open.
+    func claims(by tokens: Tokens, at now: Instant) async throws(Problem) -> Claims {
+        let idToken = try payload(of: tokens.idToken, tokens.flow, at: now)
+        var claims = Claims(idToken, groupsClaim: groupsClaim)
+        guard claims.groups == nil || claims.hasAddressInDoubt, let url = tokens.userInfoURL else {
+            return claims
         }
-        return try user(of: claims)
+        let call = HTTPCall(url: url, headers: [("Authorization", "Bearer \(tokens.accessToken)")])
+        do throws(Problem) {
+            claims.add(userInfo: try await ask(call))
+        } catch {
+            // One can do without an address, but missing groups would cost him his roles.
+            if claims.groups == nil, !claims.hasTooManyGroups { throw error }
+        }
+        return claims
     }
 
     /// What an ID token says, if it is for this sign-in.
     ///
     /// It has come straight from the provider over TLS, which stands for its signature (3.1.3.7).
-    func claims(of token: String, _ flow: OpenIDFlow, at now: Instant) throws(Problem) -> Value {
-        let payload = token.split(separator: ".").dropFirst().first.flatMap {
+    func payload(of token: String, _ flow: OpenIDFlow, at now: Instant) throws(Problem) -> Value {
+        let bytes = token.split(separator: ".").dropFirst().first.flatMap {
             Base64.bytes(urlText: $0)
         }
-        let claims = (try? JSON.parse(payload ?? [])) ?? [:]
+        let claims = (try? JSON.parse(bytes ?? [])) ?? [:]
+        let audiences = Set(claims.texts("aud"))
+        let parties = claims.texts("azp")
+        // Further audiences are trusted only in a token that says that it was issued to us.
+        let isForUs = audiences == [clientID] || audiences.contains(clientID) && !parties.isEmpty
         let checks: KeyValuePairs = [
-            "iss": claims.text("iss") == issuer, "aud": claims.texts("aud").contains(clientID),
-            "azp": claims.texts("azp").allSatisfy { $0 == clientID },
-            "exp": claims["exp"]?.integer ?? 0 > now.unixSeconds,
+            "iss": claims.text("iss") == issuer, "aud": isForUs,
+            "azp": parties.allSatisfy { $0 == clientID },
+            "exp": Self.isAhead(claims["exp"], of: now),
             "nonce": claims.text("nonce") == flow.nonce, "sub": !claims.text("sub").isEmpty,
         ]
         if let (name, _) = checks.first(where: { !$1 }) {
@@ -128,16 +158,22 @@ package struct OpenIDProvider: Sendable {
         return claims
     }
 
-    func user(of claims: Value) throws(Problem) -> User {
-        let subject = "\(issuer) \(claims.text("sub"))"
-        let names = ["preferred_username", "email", "sub"].map { claims.text($0).lowercased() }
-        var user = try User(
-            name: names.first(where: User.isValid)
-                ?? Hashing.digest(Array(subject.utf8)).description
-        )
-        (user.subject, user.mail) = (subject, claims["email"]?.string)
+    /// Whether `date`, in seconds that may have a fraction (RFC 7519, section 2), is yet to come.
+    private static func isAhead(_ date: Value?, of now: Instant) -> Bool {
+        if case .number(let seconds)? = date {
+            return seconds * 1_000 > Double(now.unixMilliseconds)
+        }
+        return date?.integer ?? 0 > now.unixSeconds
+    }
+
+    /// The person of `claims`, with the highest role that his groups have in each tenant.
+    func user(of claims: Claims) -> ProvidedUser {
+        var user = ProvidedUser(subject: claims.subject, name: claims.userName)
+        user.mail = claims.verifiedAddress
+        user.unverifiedAddress = claims.unverifiedAddress
+        let groups = Set(claims.groups ?? [])
         for (group, role, tenant) in grants.sorted(by: { $0.role < $1.role })
-        where claims.texts(groupsClaim).contains(group) {
+        where groups.contains(group) {
             if tenant == "*" { user.clusterRole = role } else { user.roles[tenant] = role }
         }
         return user
@@ -180,12 +216,5 @@ package struct OpenIDProvider: Sendable {
 
     private static func form(_ fields: [String: String]) -> String {
         fields.map { "\($0)=\(PercentCoding.encode($1))" }.sorted().joined(separator: "&")
-    }
-}
-
-extension Value {
-    /// A claim that is one text, or a list of them.
-    fileprivate func texts(_ name: String) -> [String] {
-        (self[name]?.array ?? [self[name] ?? .null]).compactMap(\.string)
     }
 }

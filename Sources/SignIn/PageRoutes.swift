@@ -4,7 +4,6 @@ internal import HTTPService
 internal import Manifests
 internal import MemberAPI
 internal import Operations
-internal import Platform
 internal import Vocabulary
 
 /// `/sign-in`, `/welcome` and `/sso`.
@@ -65,6 +64,24 @@ struct PageRoutes: Sendable {
     }
 
     private func comeBack(_ page: Page) async throws(Problem) -> HTTPResponse {
+        let provider = try self.provider()
+        let tokens: OpenIDProvider.Tokens
+        do throws(Problem) {
+            tokens = try await redeem(page, at: provider)
+        } catch {
+            // Anybody can come this far, and must not be able to fill the audit log.
+            sessions.logRefusal(error, page.request)
+            throw error
+        }
+        let secret = try await sessions.open(by: tokens, of: provider, page.request)
+        return page.onward().holding(secret).setting(Self.flowCookie, to: "", for: .zero)
+    }
+
+    /// The tokens for the code that the browser has come back with.
+    private func redeem(
+        _ page: Page,
+        at provider: OpenIDProvider
+    ) async throws(Problem) -> OpenIDProvider.Tokens {
         let request = page.request
         if let error = request.parameter("error") {
             throw Problem(
@@ -82,13 +99,7 @@ struct PageRoutes: Sendable {
                 "This sign-in was not begun in this browser, or took too long."
             )
         }
-        let user = try await provider().user(for: code, flow, at: SystemClock.wall)
-        let secret = try await sessions.accounts.signIn(
-            sessions.source(user.name, request, via: "single sign-on"),
-            provided: user,
-            browser: request.browser
-        )
-        return page.onward().holding(secret).setting(Self.flowCookie, to: "", for: .zero)
+        return try await provider.redeem(code, flow)
     }
 
     private func callback(_ page: Page) -> String {

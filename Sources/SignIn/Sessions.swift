@@ -5,7 +5,7 @@ internal import LockLease
 internal import Manifests
 package import MemberAPI
 package import Operations
-internal import Platform
+package import Platform
 internal import Sealing
 internal import Synchronization
 internal import Vocabulary
@@ -48,6 +48,7 @@ package final class Sessions: Sendable {
     package let site: Site
     let operations: Operations
     let provider: OpenIDProvider?
+    let log: DaemonLog
     private let authorizer: Authorizer
     private let throttle = Mutex(AttemptThrottle())
 
@@ -55,12 +56,14 @@ package final class Sessions: Sendable {
         site: Site,
         operations: Operations,
         authorizer: Authorizer,
-        provider: OpenIDProvider?
+        provider: OpenIDProvider?,
+        log: DaemonLog
     ) {
         self.site = site
         self.operations = operations
         self.authorizer = authorizer
         self.provider = provider
+        self.log = log
     }
 
     var accounts: Accounts { operations.accounts }

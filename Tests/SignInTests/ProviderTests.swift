@@ -1,7 +1,7 @@
 import CommandTable
 import Documents
 import HostSetup
-import Manifests
+import Operations
 import Sealing
 import Testing
 import Vocabulary
@@ -28,36 +28,42 @@ import Vocabulary
         return try OpenIDProvider(given)
     }
 
-    @Test(
-        arguments: [
-            ["iss": "https://other.example"], ["aud": ["other"]], ["azp": "other"], ["exp": 0],
-            ["nonce": "old"], ["sub": ""],
-        ] as [[String: Value]]
-    )
-    func `counts only if it is for this sign-in`(wrong: [String: Value]) throws {
-        let right: Value = [
+    private var right: Value {
+        [
             "iss": "https://id.example", "aud": "rota", "exp": 1, "nonce": .string(flow.nonce),
             "sub": "7",
         ]
-        func read(_ claims: Value) throws -> Value? {
-            try provider()?.claims(
-                of: "e30.\(Base64.urlText(JSON.bytes(claims))).x",
-                flow,
-                at: .epoch
-            )
-        }
+    }
+
+    private func read(_ claims: Value) throws -> Value? {
+        try provider()?.payload(of: "e30.\(Base64.urlText(JSON.bytes(claims))).x", flow, at: .epoch)
+    }
+
+    @Test(
+        arguments: [
+            ["iss": "https://other.example"], ["aud": ["other"]], ["azp": "other"], ["exp": 0],
+            ["nonce": "old"], ["sub": ""], ["aud": ["rota", "other"]], ["exp": .number(-0.5)],
+            ["exp": "1"], ["aud": ["rota", "other"], "azp": "other"],
+        ] as [[String: Value]]
+    )
+    func `counts only if it is for this sign-in`(wrong: [String: Value]) throws {
         #expect(try read(right) == right)
         #expect(throws: Problem.self) { try read(right.with(wrong)) }
     }
 
+    @Test(
+        arguments: [
+            ["exp": .number(0.5)], ["aud": ["rota"]], ["aud": ["rota", "other"], "azp": "rota"],
+        ] as [[String: Value]]
+    )
+    func `counts in each form that the standards allow`(form: [String: Value]) throws {
+        #expect(try read(right.with(form)) == right.with(form))
+    }
+
     @Test func `gives the highest role of the groups`() throws {
-        let user = try provider()?.user(of: [
-            "sub": "7", "email": "Ada@example.org", "groups": ["cn=ops", "all"],
-        ])
-        #expect(
-            user?.name == "ada@example.org" && user?.roles == ["shop": .editor]
-                && user?.clusterRole == nil
-        )
+        let claims = Claims(["sub": "7", "groups": ["cn=ops", "all"]], groupsClaim: "groups")
+        let user = try #require(try provider()?.user(of: claims))
+        #expect(user.roles == ["shop": .editor] && user.clusterRole == nil)
     }
 
     @Test(arguments: [

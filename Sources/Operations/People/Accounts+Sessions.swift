@@ -1,7 +1,7 @@
 // Signing in and out.
 
 package import LockLease
-package import Manifests
+internal import Manifests
 package import Vocabulary
 
 extension Accounts {
@@ -83,43 +83,7 @@ extension Accounts {
         try await open(.token(digest), source, browser) { _ in }
     }
 
-    /// Opens a session for somebody whom the provider vouches for, with the roles it gives him now.
-    ///
-    /// - Throws: That somebody else has the name, or that he has no role.
-    package func signIn(
-        _ source: AuditSource,
-        provided: User,
-        browser: String
-    ) async throws(Problem) -> LoginSecret {
-        let hasRole = provided.clusterRole != nil || !provided.roles.isEmpty
-        let unwanted = Problem(
-            .notAllowed,
-            "No group of \(provided.name) has a role here.",
-            hint: "Ask an admin; the masters' setting is oidc-role"
-        )
-        func update(_ state: inout State) throws(Problem) {
-            guard state.user != nil || hasRole else { throw unwanted }
-            var user = state.user ?? provided
-            guard user.subject == provided.subject else {
-                throw Problem(
-                    .nameTaken,
-                    "Somebody else is called \(user.name) here.",
-                    hint: "rota user rm \(user.name)"
-                )
-            }
-            (user.mail, user.roles, user.clusterRole) = (
-                provided.mail, provided.roles, provided.clusterRole
-            )
-            state.user = user
-        }
-        guard hasRole else {
-            try await change(.user(provided.name), "session.refuse", by: source, update)
-            throw unwanted
-        }
-        return try await open(.user(provided.name), source, browser, update)
-    }
-
-    private func open(
+    func open(
         _ account: Account,
         _ source: AuditSource,
         _ browser: String,

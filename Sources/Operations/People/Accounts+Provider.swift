@@ -1,0 +1,116 @@
+// The accounts of those whom a provider of single sign-on vouches for.
+
+package import LockLease
+internal import Manifests
+package import Vocabulary
+
+/// Somebody as the provider describes him at one sign-in.
+package struct ProvidedUser: Equatable, Sendable {
+    /// Issuer and subject: the only claims that stay with a person and are never another's.
+    ///
+    /// - SeeAlso: OpenID Connect Core 1.0, 5.7.
+    package let subject: String
+    /// What a new account is called, if that name is free.
+    package let name: String
+    package var mail: String?
+    /// An address of his that the provider says it has not verified, in lower case.
+    package var unverifiedAddress: String?
+    package var roles: [String: Role] = [:]
+    package var clusterRole: Role?
+
+    package init(subject: String, name: String) {
+        self.subject = subject
+        self.name = name
+    }
+
+    fileprivate var hasRole: Bool { clusterRole != nil || !roles.isEmpty }
+
+    /// `user` with all that the provider decides.
+    fileprivate func applied(to user: User) -> User {
+        var user = user
+        user.subject = subject
+        user.mail = mail
+        user.roles = roles
+        user.clusterRole = clusterRole
+        return user
+    }
+}
+
+extension Accounts {
+    /// Gives the account of `provided` the roles that he has now, and opens a session for it.
+    ///
+    /// The account is found by its subject and keeps its name. A new one whose name somebody else
+    /// has gets a number behind it. `source` is recorded under the account's name.
+    ///
+    /// - Returns: `nil` if he has no role. Then no account is made.
+    /// - Complexity: O(users), since masters of older releases would keep no index up to date.
+    package func signIn(
+        _ source: AuditSource,
+        provided: ProvidedUser,
+        browser: String
+    ) async throws(Problem) -> LoginSecret? {
+        // Release 0.2.0 made an account for each name that a subject came with.
+        let accounts = try await users().filter { $0.subject == provided.subject }
+        let names = accounts.map(\.name).filter { $0 != provided.unverifiedAddress }
+        let name = names.first { $0 == provided.name } ?? names.first ?? provided.name
+        for account in accounts where account.name != name || !provided.hasRole {
+            try await update(account, to: provided, by: source)
+        }
+        guard provided.hasRole else { return nil }
+        do throws(Problem) {
+            return try await open(name, for: provided, source, browser)
+        } catch {
+            guard error.kind == .nameTaken else { throw error }
+            // By chance, so that nobody can take this name beforehand as well.
+            let numbered = "\(name.prefix(90))-\(Int.random(in: 100_000...999_999))"
+            return try await open(numbered, for: provided, source, browser)
+        }
+    }
+
+    /// Writes into the cluster's audit log that a sign-in was refused, with `details` as its lines.
+    package func recordRefusal(of source: AuditSource, details: [String]) async throws(Problem) {
+        let entry = AuditEntry("session.refuse", source.name, by: source, at: now(), diff: details)
+        try await ledger.post([.audit(entry)])
+    }
+
+    /// Brings an account up to date for which no session is opened.
+    ///
+    /// One that release 0.2.0 named after an unverified address is removed: approvals go by names.
+    private func update(
+        _ account: User,
+        to provided: ProvidedUser,
+        by source: AuditSource
+    ) async throws(Problem) {
+        let updated =
+            account.name == provided.unverifiedAddress ? nil : provided.applied(to: account)
+        guard updated != account else { return }
+        var source = source
+        source.name = account.name
+        let action = updated == nil ? "user.delete" : "user.update"
+        try await change(.user(account.name), action, by: source) { state in
+            guard let user = state.user, user.subject == provided.subject else { return }
+            state.user = updated == nil ? nil : provided.applied(to: user)
+        }
+    }
+
+    private func open(
+        _ name: String,
+        for provided: ProvidedUser,
+        _ source: AuditSource,
+        _ browser: String
+    ) async throws(Problem) -> LoginSecret {
+        var source = source
+        source.name = name
+        let blank = try User(name: name)
+        return try await open(.user(name), source, browser) { state throws(Problem) in
+            if let user = state.user, user.subject != provided.subject {
+                throw Problem(
+                    .nameTaken,
+                    "Somebody else is called \(name) here.",
+                    hint: "Try again"
+                )
+            }
+            state.user = provided.applied(to: state.user ?? blank)
+        }
+    }
+}

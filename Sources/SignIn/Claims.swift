@@ -1,0 +1,115 @@
+// What a provider says of a person, in the shapes that providers give it.
+
+internal import Manifests
+internal import Sealing
+internal import Vocabulary
+
+/// The claims of a checked ID token, and those of the UserInfo endpoint.
+///
+/// - SeeAlso: OpenID Connect Core 1.0, section 5.
+struct Claims {
+    /// An address, and what the same document says of it.
+    private struct Address {
+        let text: String
+        /// `nil`: the provider does not say.
+        let isVerified: Bool?
+
+        init?(in document: Value) {
+            guard let text = document["email"]?.string else { return nil }
+            self.text = text
+            // Entra ID has a claim of its own for this.
+            isVerified = document.flag("email_verified") ?? document.flag("xms_edov")
+        }
+    }
+
+    private var members: Value
+    private var address: Address?
+    /// The name of the claim that lists the groups, or a path to it.
+    let groupsClaim: String
+
+    init(_ idToken: Value, groupsClaim: String) {
+        members = idToken
+        address = Address(in: idToken)
+        self.groupsClaim = groupsClaim
+    }
+
+    /// Adds what the ID token has left open, unless `userInfo` is about somebody else (5.3.2).
+    mutating func add(userInfo: Value) {
+        guard userInfo["sub"] == members["sub"] else { return }
+        members = userInfo.with(members.object ?? [:])
+        if address?.isVerified == nil { address = Address(in: userInfo) ?? address }
+    }
+
+    /// Issuer and subject, as accounts store them.
+    var subject: String { "\(members.text("iss")) \(members.text("sub"))" }
+
+    /// The names of all claims that came.
+    var names: [String] { (members.object ?? [:]).keys.sorted() }
+
+    // MARK: The address and the name
+
+    var verifiedAddress: String? { address?.isVerified == true ? address?.text : nil }
+
+    /// The address in lower case, if the provider says that it has not verified it.
+    var unverifiedAddress: String? {
+        address?.isVerified == false ? address?.text.lowercased() : nil
+    }
+
+    /// Whether an address came without a word on whether it is verified.
+    var hasAddressInDoubt: Bool { address != nil && address?.isVerified == nil }
+
+    /// A valid name for a new account.
+    var userName: String {
+        let offered = [
+            members.text("preferred_username"), verifiedAddress ?? "", members.text("sub"),
+        ]
+        // Beyond ASCII, lower case would make one name of two: the Kelvin sign becomes a k.
+        let names = offered.filter { $0.unicodeScalars.allSatisfy(\.isASCII) }.map {
+            $0.lowercased()
+        }
+        // Some providers repeat the address as the name.
+        return names.first { User.isValid(name: $0) && $0 != unverifiedAddress }
+            ?? Hashing.digest(Array(subject.utf8)).description
+    }
+
+    // MARK: Groups
+
+    /// His groups; `nil` if the claim has not come.
+    ///
+    /// An address counts as a group only if it is verified.
+    var groups: [String]? {
+        if groupsClaim == "email" {
+            return address?.isVerified == nil ? nil : verifiedAddress.map { [$0] } ?? []
+        }
+        guard let claim = Self.claim(at: groupsClaim[...], in: members) else { return nil }
+        return (claim.array ?? [claim]).compactMap(\.string).filter {
+            $0.lowercased() != unverifiedAddress
+        }
+    }
+
+    /// Whether the provider has left the groups out and only says where they are (5.6.2).
+    ///
+    /// Entra ID does so beyond 200 groups.
+    var hasTooManyGroups: Bool {
+        groups == nil
+            && (members["_claim_names"]?[groupsClaim] != nil
+                || groupsClaim == "groups" && members["hasgroups"] == true)
+    }
+
+    /// What stands at a path such as `realm_access.roles`; a name may itself have dots, as URLs do.
+    private static func claim(at path: Substring, in document: Value) -> Value? {
+        if let whole = document[String(path)] { return whole }
+        for dot in path.indices where path[dot] == "." {
+            guard let inner = document[String(path[..<dot])] else { continue }
+            if let found = claim(at: path[dot...].dropFirst(), in: inner) { return found }
+        }
+        return nil
+    }
+}
+
+extension Value {
+    /// The claim `name` as true or false, also where it is sent as text, as by Cognito and Apple.
+    fileprivate func flag(_ name: String) -> Bool? {
+        self[name]?.bool ?? Bool(text(name).lowercased())
+    }
+}

@@ -1,0 +1,60 @@
+// From the provider's tokens to a session, or to a refusal that an admin can look into.
+
+internal import HTTPService
+internal import LockLease
+internal import Operations
+internal import Platform
+internal import Vocabulary
+
+extension Sessions {
+    /// Opens a session for whom `tokens` are about; a refusal is logged and audited.
+    func open(
+        by tokens: OpenIDProvider.Tokens,
+        of provider: OpenIDProvider,
+        _ request: HTTPRequest
+    ) async throws(Problem) -> LoginSecret {
+        var source = self.source(Self.stranger, request, via: "single sign-on")
+        var details: [String] = []
+        do throws(Problem) {
+            let claims = try await provider.claims(by: tokens, at: SystemClock.wall)
+            source.name = claims.userName
+            details = claims.details
+            // Nothing is known of his roles then, so those that he has stay.
+            if claims.hasTooManyGroups { throw claims.tooManyGroups }
+            let secret = try await accounts.signIn(
+                source,
+                provided: provider.user(of: claims),
+                browser: request.browser
+            )
+            guard let secret else { throw claims.noRole }
+            return secret
+        } catch {
+            logRefusal(error, of: source.name, request, details: details)
+            // If the store is away, the line in the log has to do.
+            try? await accounts.recordRefusal(
+                of: source,
+                details: ["reason: \(error.detail.plain)"] + details
+            )
+            throw error
+        }
+    }
+
+    /// Says in the master's log why a single sign-on has failed.
+    func logRefusal(
+        _ problem: Problem,
+        of name: String = Sessions.stranger,
+        _ request: HTTPRequest,
+        details: [String] = []
+    ) {
+        log.warning(
+            "sso.refused",
+            [
+                "name": name, "from": request.peer.plain, "reason": problem.detail.plain,
+                "details": details.joined(separator: "; "),
+            ]
+        )
+    }
+
+    /// Stands for the name of somebody of whom the provider has said nothing that counts.
+    static let stranger = "(unknown)"
+}

@@ -1,0 +1,79 @@
+import Testing
+import Vocabulary
+
+@testable import SignIn
+
+@Suite struct `The claims of a provider` {
+    private func claims(_ members: [String: Value], groups path: String = "groups") -> Claims {
+        Claims(Value.object(members).with(["sub": "7"]), groupsClaim: path)
+    }
+
+    @Test(
+        arguments: [
+            (["email_verified": true], true), (["email_verified": "true"], true),
+            (["xms_edov": true], true), (["email_verified": false], false),
+            (["email_verified": "false"], false), (["email_verified": .null], false), ([:], false),
+            (["email_verified": false, "xms_edov": true], false),
+        ] as [([String: Value], Bool)]
+    )
+    func `have an address only if it is verified`(flags: [String: Value], counts: Bool) {
+        let said = claims(flags.merging(["email": "Ada@example.org"]) { $1 }, groups: "email")
+        #expect(said.userName == (counts ? "ada@example.org" : "7"))
+        #expect(said.verifiedAddress == (counts ? "Ada@example.org" : nil))
+        #expect((said.groups ?? []) == (counts ? ["Ada@example.org"] : []))
+    }
+
+    @Test func `do not bring an unverified address in by another claim`() {
+        let address: [String: Value] = [
+            "email": "Ada@example.org", "preferred_username": "ada@example.org",
+        ]
+        let unverified = address.merging(["email_verified": false]) { $1 }
+        let said = claims(unverified, groups: "preferred_username")
+        #expect(said.userName == "7" && said.groups == [])
+        // Entra ID's names look like addresses, and it says nothing of them.
+        #expect(claims(address).userName == "ada@example.org")
+    }
+
+    @Test func `make no name of letters that only look like another's`() {
+        #expect(claims(["preferred_username": "\u{212A}im"]).userName == "7")
+        #expect(claims(["preferred_username": "Kim"]).userName == "kim")
+    }
+
+    @Test func `take an address and its verification from one document`() {
+        var said = claims(["email": "boss@example.org"])
+        said.add(userInfo: ["sub": "8", "email": "boss@example.org", "email_verified": true])
+        #expect(said.verifiedAddress == nil)
+        said.add(userInfo: ["sub": "7", "email_verified": true])
+        #expect(said.verifiedAddress == nil)
+        said.add(userInfo: ["sub": "7", "email": "ada@example.org", "email_verified": true])
+        #expect(said.verifiedAddress == "ada@example.org")
+    }
+
+    @Test(
+        arguments: [
+            ("groups", ["groups": "ops"]),
+            ("realm_access.roles", ["realm_access": ["roles": ["ops"]]]),
+            ("https://example.org/groups", ["https://example.org/groups": ["ops"]]),
+            ("access.rota.web.roles", ["access": ["rota": [:], "rota.web": ["roles": ["ops"]]]]),
+            ("a.b", ["a.b": ["ops"], "a": ["b": ["other"]]]),
+        ] as [(String, [String: Value])]
+    )
+    func `have their groups under a name or a path`(path: String, members: [String: Value]) {
+        #expect(claims(members, groups: path).groups == ["ops"])
+        #expect(claims(members, groups: path + ".more").groups == nil)
+    }
+
+    @Test func `tell groups that were left out from none`() {
+        #expect(claims(["_claim_names": ["groups": "src1"]]).hasTooManyGroups)
+        #expect(claims(["hasgroups": true]).hasTooManyGroups)
+        #expect(!claims([:]).hasTooManyGroups)
+        #expect(!claims(["_claim_names": ["groups": "src1"]], groups: "roles").hasTooManyGroups)
+    }
+
+    @Test func `are told in lines that the audit log keeps whole`() {
+        let groups = (0..<300).map { "\($0)" + String(repeating: "x", count: 1_000) }
+        let details = claims(["groups": .of(groups), "odd\u{1B}[2J": 1]).details
+        #expect(details.count < 50 && details.allSatisfy { $0.count <= 500 && $0 == $0.plain })
+        #expect(details.last == "groups: and 100 more")
+    }
+}
