@@ -31,12 +31,11 @@ struct DkronEndpoint: Endpoint {
         case ("GET", []):
             let agent: Value = ["name": .string(member.name.text), "version": .string(rotaVersion)]
             return .json(["agent": agent, "serf": [:], "tags": [:]])
-        case ("GET", ["members"]): return Self.list(member.services.gossip.members.map(Self.view))
+        case ("GET", ["members"]):
+            return Self.list(member.services.gossip.members.map { Self.view($0, for: caller) })
         case ("GET", ["leader"]):
-            return .json(
-                member.services.gossip.members.first { $0.name == member.name }.map(Self.view)
-                    ?? [:]
-            )
+            let own = member.services.gossip.members.first { $0.name == member.name }
+            return .json(own.map { Self.view($0, for: caller) } ?? [:])
         case ("GET", ["busy"]):
             return Self.list(try await member.openRuns(in: caller.tenant).map { Self.view($0) })
         case ("GET", ["jobs"]): return try await list(call, caller)
@@ -242,11 +241,11 @@ struct DkronEndpoint: Endpoint {
         ]
     }
 
-    private static func view(_ member: Member) -> Value {
+    private static func view(_ member: Member, for caller: Caller) -> Value {
         [
             "id": .string(member.name.text), "Name": .string(member.name.text),
             "Addr": .string(SocketAddress.split(member.httpAddress)?.host ?? ""),
-            "Tags": .object(member.tags.mapValues(Value.string)),
+            "Tags": TagFilter(for: caller).tags(of: member),
             "Status": member.isPresent ? 1 : 4,
         ]
     }

@@ -26,16 +26,17 @@ final class ClusterYard: Sendable {
     private let stop: AsyncStream<Void>.Continuation
     private let log = DaemonLog(name: "test", lowest: .error)
 
-    init(_ api: APISettings = APISettings()) async throws {
+    init(_ api: APISettings = APISettings(), compat: Set<CompatName> = []) async throws {
         folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
         try FileStore.makeFolder(folder)
         store = try openStore("sqlite://\(folder)/store.db")
-        let settings = MasterSettings(
+        var settings = MasterSettings(
             name: NodeName("m1"),
             dataFolder: folder + "/m1",
             storeURL: "sqlite://\(folder)/store.db",
             keyRing: ring
         )
+        settings.compat = compat
         let master = try await Master.make(settings, api: api, log: log)
         let (stopping, stop) = AsyncStream.makeStream(of: Void.self)
         self.master = master

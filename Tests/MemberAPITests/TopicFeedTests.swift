@@ -108,13 +108,50 @@ import Vocabulary
         )
         let events = try await follow("nodes", members: [node]) { words($0).count == 1 }
         #expect(words(events) == ["node n1 alive"])
-        var changes = NodeChanges()
+        var changes = NodeChanges(showing: TagFilter(for: .anonymous))
         #expect(changes.next([node]).count == 1)
         #expect(changes.next([node]).isEmpty)
         var draining = node
         draining.isDraining = true
         #expect(changes.next([draining]).map(\.view?["draining"]) == [.bool(true)])
         #expect(changes.next([]).map(\.view) == [nil])
+    }
+
+    @Test(
+        arguments: [
+            ("shop", ["app.shop:cart", "gone.shop:old"], "shop"),
+            ("shop/eu", ["app.shop/eu:cart"], ""),
+            ("default", ["app.mail", "gone.fax"], "default"),
+            ("bank", ["app.bank:pay"], "bank"),
+        ] as [(String, [String], String)]
+    )
+    func `tells a node's tags only as far as they are about the reader's tenant`(
+        tenant: String,
+        apps: [String],
+        served: String
+    ) async throws {
+        var node = Member(
+            name: NodeName("n1"),
+            role: .node,
+            address: PeerAddress("127.0.0.1:1"),
+            standing: Standing(bootEpoch: 1, incarnation: 1, state: .alive)
+        )
+        let gone = "\(Instant(unixMilliseconds: 1_700_000_000_123))"
+        node.tags = [
+            "app.shop:cart": "1", "gone.shop:old": gone, "app.shop/eu:cart": "2", "app.mail": "0",
+            "gone.fax": gone, "app.bank:pay": "3", "rota.tenants": "bank,default,shop",
+            "app.tier": "web", "disk.count": "2",
+        ]
+        func tags(seenIn tenant: String) async throws -> [String: String] {
+            let events = try await follow("nodes", tenant: tenant, members: [node]) {
+                words($0).count == 1
+            }
+            return (events.last?["object"]?["tags"]?.object ?? [:]).compactMapValues(\.string)
+        }
+        let seen = try await tags(seenIn: tenant)
+        #expect(Set(seen.keys) == Set(apps + ["app.tier", "disk.count", "rota.tenants"]))
+        #expect(seen["rota.tenants"] == served)
+        #expect(try await tags(seenIn: "*") == node.tags)
     }
 
     @Test func `refuses what is no topic, and a place that is no longer known`() async throws {

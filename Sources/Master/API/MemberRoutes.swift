@@ -23,8 +23,8 @@ struct MemberRoutes: Sendable {
                 "/v1/cluster/members",
                 .role(.reader),
                 .does("Lists members with their troubles", .page(.member, ["troubles": .integer]))
-            ) { _ async throws(Problem) in
-                .json(await all())
+            ) { call async throws(Problem) in
+                .json(await all(showing: TagFilter(for: call.principal)))
             },
             Route(
                 "GET",
@@ -48,12 +48,13 @@ struct MemberRoutes: Sendable {
         }
     }
 
-    private func all() async -> Value {
+    private func all(showing filter: TagFilter) async -> Value {
         let views = (try? await master.store.sessions()) ?? []
         let sight = await MemberSight(master)
         let members = await master.listedMembers()
         let items = members.map { member in
-            sight.view(of: member, session: views.last { $0.node.name == member.name && $0.isLive })
+            let session = views.last { $0.node.name == member.name && $0.isLive }
+            return sight.view(of: member, session: session, showing: filter)
         }
         let troubles = items.reduce(0) { $0 + ($1["troubles"]?.array?.count ?? 0) }
         return [
@@ -106,11 +107,10 @@ struct MemberSight: Sendable {
     }
 
     /// One member as a document; `troubles` are sentences.
-    func view(of member: Member, session: SessionView?) -> Value {
+    func view(of member: Member, session: SessionView?, showing filter: TagFilter) -> Value {
         let isMe = member.name == me
-        let position = isMe ? head : member.position
+        let position = self.position(of: member)
         let isDraining = draining.keys.contains(member.name) || member.isDraining
-        let key = isMe ? ring.used : keysSeen[member.name]
         let load = member.load
         let offset = clocks.offset(of: member)
         return [
@@ -120,21 +120,27 @@ struct MemberSight: Sendable {
 
             "stale": .bool(member.isStale), "address": .string(member.httpAddress),
             "gossip": .string(member.address.text),
-            "tags": .object(member.tags.mapValues { .string($0) }),
+            "tags": filter.tags(of: member),
             "revision": .string(position.revision.description),
             "is_current": .bool(position == head), "behind": behind(position),
             "open_runs": .integer(Int64(session?.openRuns ?? 0)),
             "session": session.map { .integer($0.id.rawValue) } ?? .null,
             "version": .string(member.release),
             "zone_data": .string(isMe ? ZoneInfoFiles.version : member.zoneData),
-            "key": key.map { .integer(Int64($0.rawValue)) } ?? .null,
+            "key": key(of: member).map { .integer(Int64($0.rawValue)) } ?? .null,
             "clock_offset_ms": Self.milliseconds(offset), "clock": .string(Self.clock(offset)),
             "round_trip_ms": isMe ? .integer(0) : Self.fine(member.roundTrip),
             "load": Self.view(load), "burden": .integer(Int64(member.burden)),
-            "troubles": .array(
-                troubles(member, position, key).map { .string($0) }
-            ),
+            "troubles": .of(troubles(of: member)),
         ]
+    }
+
+    private func position(of member: Member) -> Position {
+        member.name == me ? head : member.position
+    }
+
+    private func key(of member: Member) -> KeyID? {
+        member.name == me ? ring.used : keysSeen[member.name]
     }
 
     func clockOffset(of member: Member) -> Duration? { clocks.offset(of: member) }
@@ -171,7 +177,7 @@ struct MemberSight: Sendable {
 
     // What is wrong.
 
-    private func troubles(_ member: Member, _ position: Position, _ key: KeyID?) -> [String] {
+    func troubles(of member: Member) -> [String] {
         guard member.isPresent else {
             return member.state == .failed
                 ? ["it does not answer; its runs are taken over, and it is called on for 72 hours"]
@@ -185,10 +191,10 @@ struct MemberSight: Sendable {
         }
         if member.isClockOff { troubles.append("it has left the race: its clock is off") }
         troubles += clockTroubles(member)
-        if case .integer(let count) = behind(position), count > Int64(Self.lagLimit) {
+        if case .integer(let count) = behind(position(of: member)), count > Int64(Self.lagLimit) {
             troubles.append("its list is \(count) revisions behind")
         }
-        if let key, key != ring.used {
+        if let key = key(of: member), key != ring.used {
             troubles.append("it seals with key \(key), not \(ring.used)")
         }
         troubles += member.missingZones.map { "it \(ZonePackage.words(lacking: $0))" }

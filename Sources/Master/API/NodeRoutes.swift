@@ -23,8 +23,8 @@ struct NodeRoutes: Sendable {
                 .does("Lists nodes and masters", .page(.member)),
                 takes: ["limit", "cursor"]
             ) {
-                _ async throws(Problem) in
-                try await list()
+                call async throws(Problem) in
+                try await list(showing: TagFilter(for: call.principal))
             },
             Route(
                 "POST",
@@ -63,14 +63,15 @@ struct NodeRoutes: Sendable {
         ]
     }
 
-    private func list() async throws(Problem) -> HTTPResponse {
+    private func list(showing filter: TagFilter) async throws(Problem) -> HTTPResponse {
         let views = try await master.ask { store async throws(StoreError) in
             try await store.sessions()
         }
         let sight = await MemberSight(master)
         let members = await master.listedMembers()
         let items = members.map { member in
-            sight.view(of: member, session: views.last { $0.node.name == member.name && $0.isLive })
+            let session = views.last { $0.node.name == member.name && $0.isLive }
+            return sight.view(of: member, session: session, showing: filter)
         }
         return .json(["items": .array(items), "next": .null])
     }

@@ -66,8 +66,7 @@ struct AttentionRoutes: Sendable {
     private func members() async -> [Value] {
         let sight = await MemberSight(master)
         return await master.listedMembers().flatMap { member in
-            (sight.view(of: member, session: nil)["troubles"]?.array ?? []).compactMap(\.string).map
-            { trouble in
+            sight.troubles(of: member).map { trouble in
                 Attention.item(.member, "", trouble, "rota doctor").with([
                     "name": .string(member.name.text), "state": .string("\(member.state)"),
                 ])

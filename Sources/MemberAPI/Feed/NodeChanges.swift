@@ -6,13 +6,16 @@ internal import Vocabulary
 
 /// Tells every node once, and then each whose state has changed; a value without clock.
 struct NodeChanges {
+    private let filter: TagFilter
     private var told: [NodeName: Value] = [:]
+
+    init(showing filter: TagFilter) { self.filter = filter }
 
     /// What is new of `members` since the last call; `nil` for a node that is no longer known.
     mutating func next(_ members: [Member]) -> [(name: NodeName, view: Value?)] {
         var changes: [(NodeName, Value?)] = []
         let views = Dictionary(
-            members.filter { $0.role == .node }.map { ($0.name, Self.view($0)) }
+            members.filter { $0.role == .node }.map { ($0.name, view($0)) }
         ) { first, _ in first }
         for (name, view) in views.sorted(by: { $0.key < $1.key }) where told[name] != view {
             changes.append((name, view))
@@ -23,12 +26,12 @@ struct NodeChanges {
     }
 
     /// The part of a node in `/v1/nodes` that every member sees alike.
-    private static func view(_ member: Member) -> Value {
+    private func view(_ member: Member) -> Value {
         [
             "name": .string(member.name.text), "role": .string("\(member.role)"),
             "state": .string("\(member.state)"), "draining": .bool(member.isDraining),
             "stale": .bool(member.isStale), "address": .string(member.httpAddress),
-            "tags": .object(member.tags.mapValues { .string($0) }),
+            "tags": filter.tags(of: member),
             "version": .string(member.release), "zone_data": .string(member.zoneData),
             "load": member.load.slots > 0
                 ? [

@@ -50,7 +50,7 @@ package struct TopicFeed: Sendable {
             body.follow { await Self.news(of: cursor) }
         }
         if let place = start.nextCommits { follow(place, for: body) }
-        if topics.hasNodes { followNodes(for: body) }
+        if topics.hasNodes { followNodes(for: body, of: call.principal) }
         body.follow {
             do { try await Task.sleep(for: Self.silence) } catch { return nil }
             return .nothing
@@ -140,8 +140,8 @@ package struct TopicFeed: Sendable {
         }
     }
 
-    private func followNodes(for body: TopicBody) {
-        let changes = Mutex(NodeChanges())
+    private func followNodes(for body: TopicBody, of reader: Principal) {
+        let changes = Mutex(NodeChanges(showing: TagFilter(for: reader)))
         body.follow { [members] in
             while true {
                 let news = changes.withLock { $0.next(members()) }

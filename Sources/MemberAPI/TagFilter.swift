@@ -1,0 +1,38 @@
+// Which of a member's tags a caller sees.
+
+package import Gossip
+package import Operations
+package import Vocabulary
+
+/// Leaves out of members' tags what they tell of other tenants: their names, and their apps.
+///
+/// Every answer that shows tags takes them from here.
+package struct TagFilter: Sendable {
+    /// Lists the tenants that a node serves, with commas between them.
+    private static let tenantsTag = "rota.tenants"
+
+    /// Those in which the caller has a role; `nil`: he has one for the cluster.
+    private let tenants: Set<String>?
+
+    package init(for principal: Principal) {
+        tenants = principal.clusterRole == nil ? Set(principal.roles.keys) : nil
+    }
+
+    package init(for caller: Caller) {
+        tenants = caller.clusterRole == nil ? [caller.tenant] : nil
+    }
+
+    /// The tags of `member` that the caller may see, as a mapping.
+    package func tags(of member: Member) -> Value {
+        guard let tenants else { return .object(member.tags.mapValues(Value.string)) }
+        var visible = member.tags.filter { tag, value in
+            AppName(tag: tag, value: value).map { tenants.contains($0.tenant) } ?? true
+        }
+        // It stays even if no name is left, since a node without it serves everybody.
+        if let served = visible[Self.tenantsTag] {
+            let own = served.split(separator: ",").filter { tenants.contains(String($0)) }
+            visible[Self.tenantsTag] = own.joined(separator: ",")
+        }
+        return .object(visible.mapValues(Value.string))
+    }
+}
