@@ -36,8 +36,11 @@ package final class RunJournal {
         noted = Set(entries.map(\.run))
     }
 
-    /// Notes that `order` is about to be started.
+    /// Notes that `order` is about to be started, without the secrets that it carries.
     func intend(_ order: RunOrder) throws(SystemError) {
+        var order = order
+        // These hold the executors' access tokens, and a next life calls no executor.
+        order.grant.inputs[ExecutorTask.executorsInput] = nil
         try record(["boot": .string(bootID), "order": order.value], of: order.grant.run)
         noted.insert(order.grant.run)
     }

@@ -2,6 +2,7 @@
 
 internal import LockLease
 internal import LogSink
+internal import Sealing
 internal import Vocabulary
 
 /// What is still to be written of one run's log, in order.
@@ -113,10 +114,16 @@ struct RunLog {
         collector.note(covered(text), at: wall)
     }
 
+    /// A secret's three forms in base64 take four times its room in the mask.
+    private static let passwordBytes = SecretMask.shortest...1_024
+
     /// Has these texts covered in what is printed and said from here on.
+    ///
+    /// Those of a password's size are also covered in base64, as Basic authentication sends them.
     mutating func hide(_ secrets: [[UInt8]]) {
         guard !secrets.isEmpty else { return }
-        mask = SecretMask(secrets)
+        let passwords = secrets.filter { Self.passwordBytes.contains($0.count) }
+        mask = SecretMask(secrets + passwords.flatMap(Base64.traces).map { Array($0.utf8) })
         collector = OutputCollector(mask: mask)
     }
 

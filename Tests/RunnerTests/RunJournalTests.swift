@@ -42,6 +42,18 @@ import Vocabulary
         #expect(found.allSatisfy(journal.isOfThisBoot))
     }
 
+    @Test func `the tokens of executors are not written down`() throws {
+        var order = RunOrder.shell("exit 3")
+        order.grant.inputs = [
+            ExecutorTask.executorsInput: #"{"http://app:9999": "zebra"}"#, "parameters.day": "1",
+        ]
+        try RunJournal(dataFolder: folder).intend(order)
+        let text = String(decoding: try FileStore.read(folder + "/runs.journal"), as: UTF8.self)
+        #expect(!text.contains("zebra"))
+        let found = try RunJournal(dataFolder: folder).entries
+        #expect(found.map(\.order?.grant.inputs) == [["parameters.day": "1"]])
+    }
+
     @Test func `a record that was cut short hides no other`() throws {
         let journal = try RunJournal(dataFolder: folder)
         let both = orders(2)

@@ -155,6 +155,17 @@ import Vocabulary
         }
     }
 
+    @Test(.tags(.integration)) func `a secret is not told in base64`() async throws {
+        let command = #"for user in a ab abc; do printf %s "$user:$KEY" | base64; done"#
+        let (world, order) = try fixture(
+            ["KEY": "zebra-crossing"],
+            .shell(ShellTask(command: command))
+        )
+        #expect(try await world.run(order).state == .succeeded)
+        let printed = try await world.log(of: order).filter { $0.hasPrefix("out ") }
+        #expect(printed == ["out YTp***w==", "out YWI6***c=", "out YWJjOn***"])
+    }
+
     @Test(.tags(.integration)) func `a run with more secrets than can be masked is refused`()
         async throws
     {

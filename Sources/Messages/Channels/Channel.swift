@@ -12,15 +12,26 @@ package struct Channel: Equatable, Sendable {
     package static let sealedMark = "sealed:"
     /// The host's own mailer, for `mailto` where a tenant has no channel for mail.
     package static let sendmail = Self(type: .sendmail, spec: ["type": "sendmail"])
-    private static let mask = "***"
 
     package let type: ChannelType
     package var spec: Value
+    /// Whether `url` was written as `file:PATH`; it stays so once ``spec`` has the file's content.
+    let hasURLInFile: Bool
+
+    init(type: ChannelType, spec: Value) {
+        self.type = type
+        self.spec = spec
+        hasURLInFile = spec.text("url").hasPrefix("file:")
+    }
 
     var url: String { spec["url"]?.string ?? type.standardURL }
     var secret: String { spec.text("secret") }
     var rate: Int { spec.count("rate") ?? type.standardRate }
     package var language: String { spec["language"]?.string ?? "en" }
+    /// Whether it is a mail server that is spoken to only over an encrypted connection.
+    package var demandsTLS: Bool {
+        type == .mail && (spec["starttls"]?.bool ?? (spec["user"]?.string != nil))
+    }
     /// How long the log keeps its messages.
     package var keep: Duration { spec.duration("keep") ?? .seconds(30 * 86_400) }
 
@@ -66,29 +77,6 @@ package struct Channel: Equatable, Sendable {
     }
 
     package var hasSecretURL: Bool { type.hasSecretURL || url.contains("@") || url.contains("?") }
-
-    /// The same without its secrets: its requests may be shown.
-    package var masked: Self {
-        Self(
-            type: type,
-            spec: spec.with([
-                "url": .string(hasSecretURL ? "\(Self.origin(of: url))/\(Self.mask)" : url),
-                "secret": .string(secret.isEmpty ? "" : Self.mask),
-            ])
-        )
-    }
-
-    /// What a provider or libcurl has said, without the secrets that it may repeat.
-    package func covered(_ text: String) -> String {
-        let origin = Self.origin(of: url)
-        let pieces =
-            hasSecretURL
-            ? url.split { "/?&=:@".contains($0) }.map(String.init).filter {
-                $0.count > 5 && !origin.contains($0)
-            } : []
-        return ([secret, secret.inURL, secret.inJSON] + pieces).filter { !$0.isEmpty }.reduce(text)
-        { $0.replacing($1, with: Self.mask) }
-    }
 }
 
 extension Channel {

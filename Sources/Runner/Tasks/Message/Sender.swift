@@ -68,7 +68,7 @@ struct Sender: Sendable {
         if channel.type == .mail {
             var mail = MailEnvelope(from: channel.spec.text("from"), to: recipient)
             mail.login = channel.spec["user"]?.string.map { ($0, channel.spec.text("secret")) }
-            mail.demandsTLS = channel.spec["starttls"]?.bool ?? (mail.login != nil)
+            mail.demandsTLS = channel.demandsTLS
             call.mail = mail
         }
         // A new connection each time: where a kept one breaks, libcurl sends again and does not say
@@ -91,10 +91,8 @@ struct Sender: Sendable {
                 case .timedOut, .broken, .tooLarge, .cancelled: .unknown
                 case _: .refused
                 }
-            return Attempt(
-                outcome,
-                "\(HTTPClientError(error.problem, url: Channel.origin(of: request.url)))"
-            )
+            let failure = HTTPClientError(error.problem, url: Channel.origin(of: request.url))
+            return Attempt(outcome, channel.covered("\(failure)"))
         }
     }
 }

@@ -1,0 +1,20 @@
+import Testing
+import Vocabulary
+
+@testable import Messages
+
+@Suite struct `What a provider repeats` {
+    @Test(arguments: [
+        #"a/b&c"d e"#, "a%2Fb%26c%22d%20e", #"a/b&c\"d e"#, #"a\/b&c\"d e"#, "a/b&amp;c&#34;d e",
+        "YS9iJmMiZCBl",
+    ])
+    func `shows a secret in none of its forms`(form: String) {
+        let way = channel(.http, ["url": "https://host", "secret": #"a/b&c"d e"#])
+        #expect(way.covered("bad key <\(form)>") == "bad key <***>")
+    }
+
+    @Test func `shows no rest of a secret that holds another`() {
+        let way = channel(.dingtalk, ["url": "https://host/hunter2-and-more", "secret": "hunter2"])
+        #expect(way.covered("no hunter2-and-more at host") == "no *** at host")
+    }
+}

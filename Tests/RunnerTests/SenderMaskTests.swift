@@ -1,0 +1,80 @@
+import Foundation
+import HTTPClient
+import HTTPService
+import Platform
+import RunnerFixtures
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Messages
+@testable import Runner
+
+/// What a test of a channel leaves in the log of messages, which readers see.
+@Suite(.tags(.integration), .timeLimit(.minutes(1))) final class SenderMaskTests {
+    private let folder = NSTemporaryDirectory() + "secrets-" + UUID().uuidString
+    /// Repeats the path and the credentials of each request.
+    private let server: HTTPServer
+
+    init() throws {
+        try FileStore.makeFolder(folder, mode: 0o700)
+        server = try HTTPServer(settings: HTTPServerSettings()) { request in
+            let echo = "got \(request.path) \(request.header("authorization") ?? "")"
+            return HTTPResponse(status: 400, body: .bytes(Array(echo.utf8)))
+        }
+    }
+
+    deinit {
+        server.stop()
+        try? FileManager.default.removeItem(atPath: folder)
+    }
+
+    private func file(_ text: String) throws -> Value {
+        let path = folder + "/secret"
+        try Data(text.utf8).write(to: URL(filePath: path))
+        try FileManager.default.setAttributes([.posixPermissions: 0o600], ofItemAtPath: path)
+        return .string("file:" + path)
+    }
+
+    private func test(_ spec: Value) async throws -> Attempt {
+        let host = TaskHost(
+            secrets: SecretResolver(folders: [folder]),
+            addresses: try AddressRule("")
+        )
+        let world = try RunFixture(host: host)
+        var message = Message(
+            key: ["test"],
+            tenant: "acme",
+            to: .init(channel: "ops", recipient: ""),
+            MessageDocument(text: "hello"),
+            at: .epoch
+        )
+        message.isTest = true
+        let delivery = Delivery(message, by: try #require(Channel(spec)))
+        defer { withExtendedLifetime(world) {} }
+        return await world.keeper.sender.send(delivery)
+    }
+
+    @Test(arguments: ["alertmanager", "slack"])
+    func `an address from a file is not shown, whatever the file holds`(type: String) async throws {
+        let address = "http://127.0.0.1:\(server.port)/zebra-crossing"
+        for content in ["zebra-crossing", "postgres://ada:zebra@zebra-db/bank", address] {
+            let attempt = try await test(["type": .string(type), "url": try file(content)])
+            #expect(attempt.outcome == .refused && attempt.request.hasPrefix("POST ***"))
+            let shown = attempt.request + attempt.answer
+            #expect(!shown.contains("zebra") && !shown.contains("127.0.0.1"), "\(shown)")
+        }
+    }
+
+    @Test(arguments: ["a", "ab", "abc"])
+    func `an answer that repeats Basic credentials does not show them`(user: String) async throws {
+        let attempt = try await test([
+            "type": "alertmanager", "url": .string("http://127.0.0.1:\(server.port)"),
+            "user": .string(user), "secret": try file("zebra-crossing"),
+        ])
+        #expect(attempt.request.hasPrefix("POST http://127.0.0.1:"))
+        // What is left: the digits of the user, and one at each end that the secret shares.
+        let left = /400 got \/api\/v2\/alerts Basic \w{3,6}\*\*\*\w?=*/
+        #expect(attempt.answer.wholeMatch(of: left) != nil, "\(attempt.answer)")
+    }
+}
