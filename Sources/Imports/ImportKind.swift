@@ -134,6 +134,13 @@ extension ImportedJob {
         if !ObjectKey.isValid(name: name) || !isNameFree {
             fields["name"] = .refused("\(name.quoted) is \(isNameFree ? "no name" : "there twice")")
         }
+        // The cluster would refuse it, and with it all other jobs of the import.
+        for header in CredentialHeader.inClear(in: spec) {
+            let path = fields.first { $1 == .taken("http.headers") }?.key ?? "headers"
+            fields[path] = .refused(
+                "every reader would see \(header.name); remove it, and add credentials later"
+            )
+        }
         for text in spec.texts("schedule") {
             do throws(ScheduleError) {
                 _ = try Schedule(

@@ -23,6 +23,26 @@ import Vocabulary
         #expect(Array(try template.filled(with: [:]).utf8) == Array(text.utf8))
     }
 
+    @Test func `refuses a request whose credentials every reader would see`() throws {
+        func refusal(_ header: String) throws -> String? {
+            let request: Value = [
+                "url": "https://example.org/", "headers": .string("[\"\(header)\"]"),
+            ]
+            let source: Value = [
+                "name": "a", "schedule": "@manually", "executor": "http",
+                "executor_config": request,
+            ]
+            return try job(.dkron, source).refusal
+        }
+        #expect(try refusal("Accept: text/plain") == nil)
+        #expect(
+            try refusal("Authorization: Bearer hunter2") == """
+                executor_config.headers: every reader would see Authorization; remove it, and add \
+                credentials later
+                """
+        )
+    }
+
     @Test func `divides a command at quotes and blanks that have an accent behind them`() throws {
         let words = try CommandWords.split("a '\u{301} b' \u{301}c \\\u{301}")
         #expect(words == ["a", "\u{301} b", "\u{301}c", "\u{301}"])

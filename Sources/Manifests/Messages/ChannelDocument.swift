@@ -89,7 +89,7 @@ package enum ChannelDocument {
             fields.checkTexts(name, by: Channel.parse)
         }
         for (name, text) in fields["headers"]?.object ?? [:]
-        where name.lowercased() == "authorization" && text.string?.contains("{{secret}}") == false {
+        where CredentialHeader.isOne(name) && text.string?.contains("{{secret}}") == false {
             fields.fault("headers", "everybody would see \(name); write {{secret}} in it")
         }
     }

@@ -33,6 +33,9 @@ package struct Editor: Sendable {
         try await checkMessages(edits)
         var former: [ObjectRecord?] = []
         for edit in edits { former.append(try await replaced(by: edit)) }
+        for (edit, old) in zip(edits, former) {
+            try Self.checkCredentials(of: edit, replacing: old)
+        }
         guard zip(edits, former).contains(where: Self.touchesFlows) else {
             return try await change(Array(zip(edits, former)), guarded: writes, as: caller, intent)
         }

@@ -7,6 +7,14 @@ internal import Vocabulary
 
 /// A channel's spec, parted into what everybody sees and what is sealed.
 struct ChannelSecrets {
+    /// The fields that have no say in where a secret is sent, or in which place of a request.
+    ///
+    /// A field that is not named here cannot change while a sealed value is kept.
+    private static let freeFields: Set = [
+        "description", "secret", "user", "from", "to", "rate", "language", "keep", "template_code",
+        "receipts", "method", "encoding", "success", "later", "id",
+    ]
+
     private(set) var spec: Value
     private(set) var sealed: String?
     /// Whether a sealed value is another than before.
@@ -24,10 +32,7 @@ struct ChannelSecrets {
         var rules = MessageRules()
         rules.add(key, body: (try? JSON.parse(present?.body ?? [])) ?? .null)
         let (shown, old) = (rules.channels[key]?.spec, rules.opened(key, by: vault)?.spec)
-        // Else whoever may edit could have a secret sent to himself.
-        let isSameWay = ["type", "url", "headers", "body", "variables"].allSatisfy {
-            written[$0] == shown?[$0]
-        }
+        let isSameWay = shown.map { Self.isSameWay(written, as: $0) } ?? false
         var hidden: [String: Value] = [:]
         for name in Channel.secretFields {
             guard let text = written[name]?.string, !text.hasPrefix("file:") else { continue }
@@ -35,8 +40,8 @@ struct ChannelSecrets {
                 guard isSameWay, let kept = old?[name] else {
                     let detail =
                         """
-                        a sealed value stays only in its own cluster and with its own url; \
-                        write it again, or file:PATH
+                        a sealed value stays only in its own cluster, with its own url, headers \
+                        and body, and with no less TLS; write it again, or file:PATH
                         """
                     throw Problem(
                         .fieldInvalid,
@@ -58,5 +63,16 @@ struct ChannelSecrets {
         if !hidden.isEmpty {
             sealed = vault.seal(JSON.bytes(.object(hidden)), for: key.description)
         }
+    }
+
+    /// Whether a secret would travel as it has so far, or better protected.
+    ///
+    /// Else whoever may edit could have it sent to himself, or in clear over his network.
+    private static func isSameWay(_ written: Value, as stored: Value) -> Bool {
+        func way(_ spec: Value) -> [String: Value]? {
+            spec.object?.filter { !freeFields.contains($0.key) && $0.key != "starttls" }
+        }
+        let losesTLS = Channel(stored)?.demandsTLS == true && Channel(written)?.demandsTLS != true
+        return way(written) == way(stored) && !losesTLS
     }
 }

@@ -1,0 +1,33 @@
+// Edits that would show a password or a token to every reader.
+
+internal import Documents
+internal import LockLease
+internal import Vocabulary
+
+extension Editor {
+    /// Refuses an edit that writes out a job's credentials in a header.
+    ///
+    /// A header that `former` has already may stay: such jobs of older releases can be paused,
+    /// edited and applied again.
+    static func checkCredentials(
+        of edit: ObjectEdit,
+        replacing former: ObjectRecord?
+    ) throws(Problem) {
+        guard edit.key.kind == .job else { return }
+        for header in credentialsInClear(edit.body)
+        where !credentialsInClear(former?.body).contains(where: { $0 == header }) {
+            throw Problem(
+                .fieldInvalid,
+                """
+                job/\(edit.key.name): everybody who sees the list would see the header \
+                \(header.name); write {{secret.NAME}} in it, and under secrets where nodes find it.
+                """
+            )
+        }
+    }
+
+    private static func credentialsInClear(_ body: [UInt8]?) -> [(name: String, value: String)] {
+        guard let body, let spec = (try? JSON.parse(body))?["spec"] else { return [] }
+        return CredentialHeader.inClear(in: spec)
+    }
+}

@@ -1,0 +1,92 @@
+import Documents
+import HTTPClient
+import LockLease
+import Manifests
+import Membership
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Master
+
+@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+struct `Credentials in edits` {
+    private func request(_ header: String, _ value: String) -> Value {
+        [
+            "http": ["url": "https://example.org/", "headers": .object([header: .string(value)])],
+            "secrets": ["KEY": "file:/etc/rota/secrets/key"],
+        ]
+    }
+
+    private func apply(
+        _ kind: String,
+        _ spec: Value,
+        in yard: ClusterYard
+    ) async throws -> HTTPAnswer {
+        let manifest: Value = ["kind": .string(kind), "name": "a", "spec": spec]
+        return try await yard.send("POST", "/v1/apply", ["items": [manifest]])
+    }
+
+    @Test func `are not written out in a job's header, whichever way it comes`() async throws {
+        let yard = try await ClusterYard(compat: [.dkron])
+        for header in ["Authorization", "authorization", "Proxy-Authorization"] {
+            let spec = request(header, "Bearer hunter2")
+            let added = try await yard.send("POST", "/v1/jobs", ["name": "a", "spec": spec])
+            for answer in [added, try await apply("job", spec, in: yard)] {
+                #expect(answer.status == 422 && answer.text.contains("{{secret.NAME}}"))
+                #expect(!answer.text.contains("hunter2"))
+            }
+        }
+        let foreign: Value = [
+            "name": "a", "schedule": "@daily", "executor": "http",
+            "executor_config": [
+                "url": "https://example.org/", "method": "GET",
+                "headers": #"["Authorization: Bearer hunter2"]"#,
+            ],
+        ]
+        let answer = try await yard.send("POST", "/compat/dkron/v1/jobs", foreign)
+        #expect(answer.status == 400 && answer.text.contains("{{secret.NAME}}"))
+        #expect(try await yard.names() == [])
+        try await yard.make("b", request("Authorization", "Token {{secret.KEY}}"))
+        try await yard.make("c", request("X-Source", "rota"))
+        try await yard.end()
+    }
+
+    @Test func `stay in a job that an older release has stored`() async throws {
+        let yard = try await ClusterYard()
+        let spec = request("Authorization", "Bearer hunter2")
+        let body = JSON.bytes(["spec": spec])
+        let edit = ObjectEdit(
+            key: ObjectKey(tenant: "default", kind: .job, name: "a"),
+            expecting: .absent,
+            uid: UID("a"),
+            change: .put(body: body, gate: JobGate(try JobDocument.decodeBody(body)))
+        )
+        _ = try await yard.store.commit([edit], id: RequestID("a"), author: "li")
+        #expect(try await apply("job", spec.with(["owner": "ada"]), in: yard).status == 200)
+        #expect(try await yard.send("POST", "/v1/jobs/a:pause").status == 200)
+        let changed = request("Authorization", "Bearer hunter3")
+        #expect(try await apply("job", changed, in: yard).status == 422)
+        try await yard.end()
+    }
+
+    @Test func `stay sealed in a channel only while they travel as safely`() async throws {
+        let yard = try await ClusterYard()
+        let mail: Value = [
+            "type": "mail", "url": "smtp://mail.example.org", "from": "rota@example.org",
+            "user": "rota", "secret": "sealed:hidden",
+        ]
+        func status(_ change: [String: Value]) async throws -> Int {
+            try await apply("channel", mail.with(change), in: yard).status
+        }
+        #expect(try await status(["secret": "hunter2"]) == 200)
+        #expect(try await status(["starttls": false]) == 422)
+        #expect(try await status(["url": "smtp://other.example.org"]) == 422)
+        #expect(try await status(["starttls": true, "rate": 5, "to": "ada@example.org"]) == 200)
+        #expect(try await status(["starttls": false]) == 422)
+        #expect(try await status(["starttls": false, "secret": "hunter2"]) == 200)
+        #expect(try await status(["starttls": false, "rate": 6]) == 200)
+        #expect(try await status([:]) == 200)
+        try await yard.end()
+    }
+}
