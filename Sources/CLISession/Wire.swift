@@ -14,13 +14,14 @@ package enum Wire {
         JSON.bytes(value, pretty: false)
     }
 
+    /// On one line, and safe to print.
     package static func json(_ value: Value) -> String {
-        String(decoding: JSON.bytes(value, pretty: false), as: UTF8.self)
+        JSON.printable(value)
     }
 
     /// Over several lines, ending with a newline.
     package static func pretty(_ value: Value) -> String {
-        let text = String(decoding: JSON.bytes(value, pretty: true), as: UTF8.self)
+        let text = JSON.printable(value, pretty: true)
         return text.hasSuffix("\n") ? text : text + "\n"
     }
 

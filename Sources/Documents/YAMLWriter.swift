@@ -125,7 +125,7 @@ struct YAMLWriter {
     private static func isVisible(_ scalar: Unicode.Scalar) -> Bool {
         switch scalar.value {
         case 0x21...0x7E: true
-        case 0xA1...0xD7FF: !(0x2028...0x2029).contains(scalar.value)
+        case 0xA1...0xD7FF: !(0x2028...0x2029).contains(scalar.value) && !scalar.isControl
         case 0xE000...0xFFFD: scalar.value != 0xFEFF
         case 0x1_0000...0x10_FFFF: true
         case _: false

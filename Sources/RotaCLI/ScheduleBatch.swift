@@ -161,7 +161,7 @@ struct ScheduleBatch {
             "code": .string(code), "field": field.map { .string($0) } ?? .null,
             "column": .integer(Int64(column)), "message": .string(message),
         ]
-        output += Wire.bytes(["error": error])
+        output += Wire.json(["error": error]).utf8
         output.append(0x0A)
     }
 }
