@@ -126,6 +126,8 @@ bench-api: packages ; ./testnet/trials/run jobs_page
 bench-console: packages ; ./testnet/trials/run console_figures
 # Plain jobs beside 12 and 50 chains and beside none, with etcd and PostgreSQL 5 ms away.
 bench-far-store: packages ; ./testnet/trials/run far_store
+# How soon SQL tasks begin, beside the programs in ROTA_OTHER_BUILD=FOLDER.
+bench-sql: packages ; ./testnet/trials/run sql_starts
 # How soon a chain goes on, and 10,000 parts beside as many jobs.
 bench-chains: packages ; ./testnet/trials/run chains_figures
 # How soon an alert leaves, and a thousand failures while couriers are killed, on each store.

@@ -26,7 +26,8 @@ Part = Callable[..., None]
 class Cluster:
     """Starts on entering `with`, and leaves nothing behind."""
 
-    def __init__(self, store="sqlite", nodes=1, masters=1, store_delay=None):
+    def __init__(self, store="sqlite", nodes=1, masters=1, store_delay=None, programs=PROGRAMS):
+        self.programs = programs
         self.folder = Path(tempfile.mkdtemp(prefix="rota-trial-"))
         self.folder.chmod(0o755)
         self.shape = ["--store", store, "--nodes", nodes, "--masters", masters]
@@ -57,7 +58,7 @@ class Cluster:
         return "http://127.0.0.1:" + (self.folder / member / "port").read_text().strip()
 
     def testnet(self, script, *words, may_fail=False):
-        environment = os.environ | {"ROTA_TESTNET": str(self.folder), "ROTA_PROGRAMS": str(PROGRAMS)}
+        environment = os.environ | {"ROTA_TESTNET": str(self.folder), "ROTA_PROGRAMS": str(self.programs)}
         subprocess.run([ROOT / "testnet" / script, *map(str, words)], env=environment, check=not may_fail, stdout=subprocess.DEVNULL)
 
     def add_flags(self, member, *flags):
@@ -79,7 +80,7 @@ class Cluster:
     def rota(self, *words, text=None, codes=(0,)):
         """What the command line prints."""
         environment = os.environ | {"ROTA_URL": self.url, "ROTA_TOKEN": self.token}
-        done = subprocess.run([PROGRAMS / "rota", *words], env=environment, input=text, text=True, capture_output=True)
+        done = subprocess.run([self.programs / "rota", *words], env=environment, input=text, text=True, capture_output=True)
         assert done.returncode in codes, f"rota {words}: {done.stdout}{done.stderr}"
         return done.stdout
 
