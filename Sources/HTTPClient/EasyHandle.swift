@@ -81,6 +81,9 @@ struct EasyHandle: ~Copyable {
             set(CURLOPT_SSL_VERIFYHOST, 0)
         }
         if let file = identity.certificate { set(CURLOPT_SSLCERT, file) }
+        if let text = identity.certificateText {
+            unsafe ccurl_set_blob(pointer, CURLOPT_SSLCERT_BLOB, text)
+        }
         if let text = identity.keyText {
             unsafe ccurl_set_blob(pointer, CURLOPT_SSLKEY_BLOB, text)
             // libcurl shares these by the certificate alone, which anybody may name.

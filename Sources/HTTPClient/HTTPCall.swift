@@ -61,6 +61,8 @@ package struct HTTPIdentity: Hashable, Sendable {
     package var trustsAnybody = false
     /// The certificate that a server asks its clients for.
     package var certificate: String?
+    /// The same as text rather than as a file.
+    package var certificateText: String?
     /// The certificate's private key; `nil`: it is in the same file.
     package var key: String?
     /// The same as text rather than as a file; such a call shares no connection and no session.

@@ -18,6 +18,7 @@ extension NodeParts {
         var clock = ClockWatch()
         var zoneData = ZoneDataWatch(own: zones.release)
         var missingZones = MissingZoneWatch()
+        var served = ServedTenants.all
         while !Task.isCancelled {
             let members = gossip.members
             look(at: members, &clock)
@@ -25,7 +26,7 @@ extension NodeParts {
             await tellMissingZones(&missingZones)
             compare(members, &zoneData)
             lookAtDisk()
-            await lookAtTenants()
+            await lookAtTenants(&served)
             await loop.run {
                 await tellStanding()
                 await enter(members)

@@ -10,11 +10,12 @@ internal import Workers
 /// The tenants of the host's rule as it was last read.
 final class TenantWatch: Sendable {
     private let host: RunnerHost
+    private let memory = RuleMemory()
     private let known = Mutex(ServedTenants.all)
 
     init(_ host: RunnerHost) {
         self.host = host
-        _ = look()
+        look()
     }
 
     var served: ServedTenants { known.withLock(\.self) }
@@ -22,17 +23,27 @@ final class TenantWatch: Sendable {
     /// Reads the rule again, and answers whether it names other tenants now.
     ///
     /// One that cannot be read changes nothing here: runs then fail and say why.
+    @discardableResult
     func look() -> Bool {
-        guard let found = try? host.readRule().served else { return false }
+        guard let rule = try? host.readRule() else { return false }
+        let found = memory.steady(rule, at: SystemClock.monotonic).served
         return known.withLock { exchange(&$0, with: found) } != found
     }
 }
 
 extension NodeParts {
-    /// Goes by a rule that was edited while this node runs.
-    func lookAtTenants() async {
-        guard tenants.look() else { return }
+    /// Goes by a rule that was edited while this node runs; `told`: as it was at the last look.
+    func lookAtTenants(_ told: inout ServedTenants) async {
+        tenants.look()
+        guard exchange(&told, with: tenants.served) != tenants.served else { return }
         log.info("tenants.served", ["tenants": tenants.served.tagValue ?? "all"])
+        if settings.ownTags(serving: tenants.served)[ServedTenants.tag] != tenants.served.tagValue {
+            let fields: KeyValuePairs = [
+                "effect": "the rule holds, but other members wait for this node in vain",
+                "next": "give it fewer or shorter tags or tenants",
+            ]
+            log.warning("tenants.untold", fields)
+        }
         await tellTags()
     }
 
@@ -44,11 +55,11 @@ extension NodeParts {
 extension NodeSettings {
     /// The owner's tags, and what the node says of its host.
     func ownTags(serving served: ServedTenants) -> [String: String] {
-        var all = tags
+        // Where the zone databases of two nodes differ, so may the instants of their jobs.
+        let plain = tags.merging([ZoneDataWatch.tag: ZoneInfoFiles.version]) { $1 }
+        var all = plain
         all[ServedTenants.tag] = served.tagValue
-        // Where the zone databases of two nodes differ, so may the instants of their jobs. Gossip
-        // has a field for that too, so this is the tag that gives way.
-        if all.count < 32 { all[ZoneDataWatch.tag] = ZoneInfoFiles.version }
-        return all
+        // Or a rule that was taken while the node ran would keep it from starting again.
+        return GossipSettings.canCarry(all) ? all : plain
     }
 }

@@ -17,18 +17,19 @@ package struct TrustedFile: Equatable, Sendable {
     ///
     /// - Throws: ``SystemError`` if it cannot be read or is longer than `limit` bytes.
     package static func read(_ path: String, limit: Int) throws(SystemError) -> Self? {
-        // A pipe in its place must not hold us up.
-        let descriptor = unsafe clinux_open(path, O_RDONLY | O_NONBLOCK, 0)
+        let irregular = SystemError(code: EINVAL, while: "read \(path), which is no regular file")
+        var facts = stat()
+        // Opening alone can do something to a device.
+        if unsafe stat(path, &facts) == 0, facts.st_mode & S_IFMT != S_IFREG { throw irregular }
+        // A pipe or terminal that is put there meanwhile must not hold us up, or become ours.
+        let descriptor = unsafe clinux_open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY, 0)
         guard descriptor >= 0 else {
             if errno == ENOENT { return nil }
             throw .last(while: "open \(path)")
         }
         defer { close(descriptor) }
-        var facts = stat()
         guard unsafe fstat(descriptor, &facts) == 0 else { throw .last(while: "look at \(path)") }
-        guard facts.st_mode & S_IFMT == S_IFREG else {
-            throw SystemError(code: EINVAL, while: "read \(path), which is no regular file")
-        }
+        guard facts.st_mode & S_IFMT == S_IFREG else { throw irregular }
         var bytes = [UInt8](repeating: 0, count: limit + 1)
         var count = 0
         while count <= limit {

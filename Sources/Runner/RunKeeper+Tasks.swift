@@ -29,7 +29,7 @@ extension RunKeeper {
                 task,
                 for: order,
                 values: values,
-                privateKey: try tenantHost.privateKey(of: task),
+                identity: try tenantHost.identity(of: task),
                 callback: makeCallback(of: run),
                 addresses: host.addresses,
                 through: http,

@@ -32,12 +32,6 @@ package struct LastNode: Hashable, Sendable {
 }
 
 extension JobSpec {
-    /// Whether a node may run the job at all, by its selector and its route.
-    package func admits(name: NodeName, tags: [String: String]) -> Bool {
-        if case .node(let only) = route, only != name { return false }
-        return selector.matches(name: name, tags: tags)
-    }
-
     /// Whether the job's instants, present or past, depend on time zone data.
     package var isZoned: Bool { schedule != nil && timeZone != "UTC" }
 }

@@ -71,6 +71,21 @@ import Testing
         }
     }
 
+    @Test func `are kept off a node that has too many tags to name those it serves`() async throws {
+        let others = (0..<50).map { "team\($0)" }.joined(separator: " ")
+        try write("serve shop \(others)", for: "n1")
+        let tag = "rack=" + String(repeating: "x", count: 200)
+        let cluster = try await TestCluster(
+            nodes: 1,
+            nodeOptions: ["--host-rule", folder.path("n1.rule"), "--tag", tag]
+        )
+        let job = "{name: tick, spec: {schedule: '@every 1s', shell: 'true'}}"
+        for tenant in ["lab", "shop"] { try await apply(job, in: tenant, to: cluster) }
+        try await requireEventually { try await nodes(of: "tick", in: "shop", cluster).count > 1 }
+        #expect(try await cluster.items(of: "run list --tenant lab").isEmpty)
+        #expect(try cluster.log(of: "n1").contains("tenants.untold"))
+    }
+
     @Test func `send from a node that serves them, whichever is the courier`() async throws {
         let cluster = try await cluster(rules: [
             "serve shop\ntenant shop secrets ~/shop", "serve bank\ntenant bank secrets ~/bank",

@@ -19,6 +19,8 @@ import Vocabulary
         try folder.write("serv shop", to: "rule")
         #expect(!watch.look() && watch.served.tagValue == "bank,shop")
         try folder.write("", to: "rule")
+        #expect(!watch.look() && watch.served.tagValue == "bank,shop")
+        try folder.write("user backup", to: "rule")
         #expect(watch.look() && watch.served == .all)
     }
 

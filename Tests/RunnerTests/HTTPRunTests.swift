@@ -58,7 +58,7 @@ import Vocabulary
         let call = try #require(http.calls.last)
         #expect(http.calls.count == 2)
         #expect(call.header("X-Key") == "s" && call.header("Authorization") == "Bearer t")
-        #expect(call.identity.certificate == "/c.pem")
+        #expect(call.identity.certificateText == "in /c.pem")
     }
 
     @Test(arguments: [
@@ -228,10 +228,14 @@ private final class HTTPTrial: Sendable {
         self.order = order
         let log = EventLog()
         self.log = log
+        var identity = HTTPIdentity()
+        identity.certificateText = task.files.certificate.map { "in \($0)" }
+        identity.keyText = task.files.key.map { "in \($0)" }
         runner = HTTPRun(
             task,
             for: order,
             values: TaskVariables.values(for: order, secrets: secrets),
+            identity: identity,
             callback: callback,
             through: http,
             on: loop

@@ -57,9 +57,11 @@ package struct GossipSettings: Sendable {
             faults.append("name: '\(name)' is not of 1 to 127 bytes")
         }
         if clusterID.isEmpty { faults.append("cluster: it has no name. Write one") }
-        let tagBytes = tags.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count }
-        if tags.count > 32 || tagBytes > 480 {
-            faults.append("tags: \(tags.count) of \(tagBytes) bytes; at most 32 of 480 bytes")
+        if !Self.canCarry(tags) {
+            faults.append(
+                "tags: \(tags.count) of \(Self.size(of: tags)) bytes; "
+                    + "at most \(Self.tagLimit) of \(Self.tagByteLimit) bytes"
+            )
         }
         guard let bind = SocketAddress(bindAddress) else {
             return faults + [
@@ -162,5 +164,19 @@ package struct GossipCounters: Equatable, Sendable {
         bytesSent += traffic.bytesSent
         bytesReceived += traffic.bytesReceived
         socketErrors += traffic.socketErrors
+    }
+}
+
+extension GossipSettings {
+    private static let tagLimit = 32
+    private static let tagByteLimit = 480
+
+    /// Whether a member can start with `tags`.
+    package static func canCarry(_ tags: [String: String]) -> Bool {
+        tags.count <= tagLimit && size(of: tags) <= tagByteLimit
+    }
+
+    private static func size(of tags: [String: String]) -> Int {
+        tags.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count }
     }
 }

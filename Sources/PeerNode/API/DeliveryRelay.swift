@@ -27,12 +27,14 @@ struct DeliveryRelay: Sendable {
         return Array(serving[first...] + serving[..<first])
     }
 
-    /// What became of it; `nil`: no other node has taken it, so nothing was sent.
+    /// What became of it; `nil`: there is no other node for it, so nothing was sent.
     func pass(_ delivery: Delivery) async -> Attempt? {
         // It holds the channel's secrets, and members may talk plain HTTP.
         let sealed = node.vault.seal(JSON.bytes(delivery.value), for: Self.path)
         let others = node.members.filter { $0.name != node.name }
+        var failure: Attempt?
         for carrier in Self.carriers(of: delivery.message, among: others).prefix(3) {
+            let task = "\(carrier.name) serves this tenant and was to send it"
             do throws(HTTPClientError) {
                 let answer = try await node.client.send(
                     "POST",
@@ -41,14 +43,21 @@ struct DeliveryRelay: Sendable {
                     body: .string(sealed),
                     within: Self.patience
                 )
-                guard answer.status == 200 else { continue }
-                return Attempt((try? JSON.parse(answer.body)) ?? .null)
+                switch answer.status {
+                case 200: return Attempt((try? JSON.parse(answer.body)) ?? .null)
+                case 413: return Attempt(.refused, "\(task), but it is too large to be passed on")
+                // It is of 0.2.0, and knows no tenants of its host.
+                case 404: continue
+                case let status: failure = Attempt(.later, "\(task), but answers HTTP \(status)")
+                }
             } catch {
-                guard !error.problem.isBeforeSending else { continue }
-                return Attempt(.unknown, "\(carrier.name) was to send it, and has not answered")
+                guard error.problem.isBeforeSending else {
+                    return Attempt(.unknown, "\(task), and has not answered")
+                }
+                failure = Attempt(.later, "\(task), but cannot be reached")
             }
         }
-        return nil
+        return failure
     }
 
     var route: Route {

@@ -21,7 +21,7 @@ package enum RuleSource: Equatable, Sendable {
 }
 
 /// This host, as tasks find it.
-package struct TaskHost: Equatable, Sendable {
+package struct TaskHost: Sendable {
     package var rules: RuleSource
     /// `nil`: runs have no cgroups of their own.
     package var cgroups: CgroupRoot?
@@ -33,6 +33,7 @@ package struct TaskHost: Equatable, Sendable {
     package var taskUser: String?
     /// What is started for ``SQLProcess``: this very program, also once an upgrade has replaced it.
     package var sqlProgram = "/proc/self/exe"
+    private let memory = RuleMemory()
 
     package init(
         rules: RuleSource = .fixed(HostRule()),
@@ -54,7 +55,7 @@ extension TaskHost {
     func serving(_ tenant: String) throws(SpawnError) -> TenantHost {
         let rule: HostRule
         do throws(HostRuleError) {
-            rule = try rules.current()
+            rule = memory.steady(try rules.current(), at: SystemClock.monotonic)
         } catch {
             throw .forbidden("the host's rule cannot be read: \(error)")
         }

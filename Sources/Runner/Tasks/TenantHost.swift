@@ -1,5 +1,6 @@
 // Every process and every secret of a tenant's work comes from here.
 
+internal import HTTPClient
 internal import LockLease
 internal import Platform
 internal import Vocabulary
@@ -101,25 +102,35 @@ struct TenantHost: Sendable {
         }
     }
 
-    /// The private key that an HTTP task names, which is a secret like any other; `nil` if none.
+    /// What the files of an HTTP task hold; its private key is a secret like any other.
     ///
-    /// - Throws: ``SpawnError/forbidden(_:)``, also for certificates that are no small files:
-    ///   reading a device or a pipe would hold up everybody's requests.
-    func privateKey(of task: HTTPTask) throws(SpawnError) -> String? {
+    /// libcurl gets no path: a pipe in a file's place would hold up everybody's requests.
+    ///
+    /// - Throws: ``SpawnError/forbidden(_:)`` with the file that cannot be had.
+    func identity(of task: HTTPTask) throws(SpawnError) -> HTTPIdentity {
         let files = task.files
-        for path in [files.authorities, files.key == nil ? nil : files.certificate] {
-            do throws(SystemError) {
-                if let path { _ = try TrustedFile.read(path, limit: Self.certificateBytes) }
-            } catch {
-                throw .forbidden("tls: \(error)")
-            }
-        }
-        guard let path = files.key ?? files.certificate else { return nil }
+        var identity = HTTPIdentity()
+        identity.authorityText = try files.authorities.map(Self.certificates)
+        guard let certificate = files.certificate else { return identity }
         do throws(SecretResolver.Failure) {
-            return try secrets.value(of: path, called: "tls.key")
+            identity.keyText = try secrets.value(of: files.key ?? certificate, called: "tls.key")
         } catch {
             throw .forbidden("\(error)")
         }
+        identity.certificateText =
+            files.key == nil ? identity.keyText : try Self.certificates(in: certificate)
+        return identity
+    }
+
+    private static func certificates(in path: String) throws(SpawnError) -> String {
+        do throws(SystemError) {
+            if let file = try TrustedFile.read(path, limit: certificateBytes) {
+                return String(decoding: file.bytes, as: UTF8.self)
+            }
+        } catch {
+            throw .forbidden("tls: \(error)")
+        }
+        throw .forbidden("tls: there is no file \(path) on this node")
     }
 
     private func command(

@@ -154,6 +154,23 @@ import Vocabulary
         )
     }
 
+    @Test func `stands while its file is being saved, and goes once that stays empty`() throws {
+        let memory = RuleMemory()
+        let walled = try rule("tenant shop user clerk")
+        func steady(_ found: HostRule, at seconds: Int) -> HostRule {
+            memory.steady(found, at: MonotonicInstant(sinceBoot: .seconds(seconds)))
+        }
+        #expect(steady(walled, at: 0) == walled)
+        #expect(steady(HostRule(), at: 100) == walled)
+        #expect(steady(walled, at: 101) == walled)
+        #expect(steady(try rule(""), at: 200) == walled)
+        #expect(steady(try rule(""), at: 204) == walled)
+        #expect(steady(try rule(""), at: 205).tenants.isEmpty)
+        #expect(steady(walled, at: 300) == walled)
+        #expect(steady(try rule("user backup"), at: 300).tenants.isEmpty)
+        #expect(steady(HostRule(), at: 300) == HostRule())
+    }
+
     @Test func `leaves users and data sources the names of its new words`() throws {
         #expect(try rule("user tenant serve backup").users == ["tenant", "serve", "backup"])
         #expect(try rule("serve database limit shop").served.contains("limit"))

@@ -24,7 +24,7 @@ struct HTTPPlan {
         _ task: HTTPTask,
         for order: RunOrder,
         values: [String: String],
-        privateKey: String?,
+        identity: HTTPIdentity,
         callback: String?,
         addresses: AddressRule
     ) throws(TaskTemplate.Flaw) {
@@ -59,12 +59,8 @@ struct HTTPPlan {
             timeout: order.spec.timeout.map { $0 + order.spec.killGrace },
             connectTimeout: task.connectTimeout,
             maximumResponse: 1 << 40,
-            identity: HTTPIdentity(
-                authorities: task.files.authorities,
-                certificate: task.files.certificate
-            )
+            identity: identity
         )
-        call.identity.keyText = privateKey
         call.addresses = addresses
         // Who asks for a coding wants to see it.
         call.unpacksBody = !headers.contains { $0.name.lowercased() == "accept-encoding" }
@@ -114,7 +110,7 @@ struct HTTPPlan {
                 )
             }
             call.headers = harmless
-            call.identity.certificate = nil
+            call.identity.certificateText = nil
             call.identity.keyText = nil
         }
         call.url = redirect.url

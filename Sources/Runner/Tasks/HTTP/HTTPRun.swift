@@ -56,12 +56,12 @@ final class HTTPRun: RunningTask {
     /// returned.
     ///
     /// `callback` is where the end of asynchronous work is told; such tasks need one. `addresses`
-    /// says what the node's owner lets tasks reach. `privateKey` is that of the task's certificate.
+    /// says what the node's owner lets tasks reach. `identity` is what the task's files hold.
     init(
         _ task: HTTPTask,
         for order: RunOrder,
         values: [String: String],
-        privateKey: String? = nil,
+        identity: HTTPIdentity = HTTPIdentity(),
         callback: CallbackAddress? = nil,
         addresses: AddressRule = AddressRule(),
         through http: any HTTPSending,
@@ -83,7 +83,7 @@ final class HTTPRun: RunningTask {
                 task,
                 for: order,
                 values: values,
-                privateKey: privateKey,
+                identity: identity,
                 callback: self.callback?.url,
                 addresses: addresses
             )
