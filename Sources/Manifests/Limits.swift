@@ -36,6 +36,20 @@ package enum Limits {
     package static let manifestEntries = 10_000
     /// A stored body: command, input, request body and the rest, with room for escapes.
     package static let storedBodyBytes = 16 << 20
+    /// The bodies that one commit writes and replaces, together.
+    package static let commitBytes = 16 << 20
+    /// The bodies of all jobs that `after` ties to those of an edit.
+    package static let graphBytes = 16 << 20
+    /// The bodies of the jobs that are read at once for protocols without pages.
+    package static let unpagedJobsBytes = 32 << 20
+    /// A crontab that a master reads: its lines, and what its jobs come to.
+    ///
+    /// Half a commit, since a second import replaces as much as it writes.
+    package static let crontabLines = 50_000
+    package static let crontabBytes = commitBytes / 2
+    /// What an application's code declares in one request.
+    package static let declaredJobs = 500
+    package static let declaredBytes = 256 << 10
 
     /// Days and periods of one calendar, together.
     package static let calendarEntries = 5_000

@@ -6,8 +6,18 @@ internal import Vocabulary
 final class FaultList {
     private(set) var faults: [DocumentFault] = []
 
+    /// Whether it has more faults than a refusal tells, so that nobody need look for further ones.
+    var isFull: Bool { faults.count > Problem.faultLimit }
+
     func add(_ pointer: String, _ detail: String, span: Range<Int>? = nil) {
-        faults.append(DocumentFault(pointer: pointer, detail: detail, span: span))
+        guard !isFull else { return }
+        faults.append(
+            DocumentFault(
+                pointer: pointer.cut(to: Problem.textBytes),
+                detail: detail.cut(to: Problem.textBytes),
+                span: span
+            )
+        )
     }
 
     func throwIfAny() throws(DocumentFaults) {
@@ -41,7 +51,8 @@ struct MappingReader {
         self.fields = fields.filter { $0.value != .null }
         self.pointer = pointer
         self.faults = faults
-        for name in fields.keys.sorted() where !(known + tolerated).contains(name) {
+        let allowed = Set(known + tolerated)
+        for name in fields.keys.filter({ !allowed.contains($0) }).sorted() where !faults.isFull {
             let nearest = FieldNames.nearest(to: name, among: known)
             let advice =
                 nearest.map { "did you mean \($0)?" }

@@ -6,6 +6,7 @@ extension Value {
     /// Refuses a mapping that has other members than `known`; `pointer` is where it stands.
     package func demandMembers(_ known: [String], at pointer: String = "#") throws(Problem) {
         let unknown = (object ?? [:]).keys.filter { !known.contains($0) }.sorted()
+            .prefix(Problem.faultLimit + 1)
         guard !unknown.isEmpty else { return }
         let faults = unknown.map { name in
             let near = name.nearest(among: known).map { ": did you mean \($0)?" } ?? ""

@@ -14,6 +14,7 @@ extension RunKeeper {
         let run = order.grant.run
         let receive = receiver(for: run)
         let values = TaskVariables.values(for: order, secrets: secrets)
+        try order.checkFilledSize(with: values)
         switch order.spec.task {
         case .shell(let task):
             return try ShellRun(

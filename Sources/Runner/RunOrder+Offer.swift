@@ -5,11 +5,12 @@ internal import Platform
 package import Vocabulary
 
 extension RunOrder {
-    /// What a poll is answered with; `nil` if this is no worker's, or lacks an input.
+    /// What a poll is answered with; `nil` if this is no worker's, or cannot be filled.
     package var offer: Value? {
-        guard case .worker(let task) = spec.task, let payload = try? filling(task.payload) else {
-            return nil
-        }
+        guard case .worker(let task) = spec.task,
+            (try? checkFilledSize(with: TaskVariables.values(for: self, secrets: [:]))) != nil,
+            let payload = try? filling(task.payload)
+        else { return nil }
         let key = grant.key
         let instant = key.instant.description
         var offer: [String: Value] = [
@@ -21,6 +22,13 @@ extension RunOrder {
         ]
         if task.exitsIfDeaf { offer["deaf"] = "exit" }
         return .object(offer)
+    }
+
+    /// Refuses the run if its templates come to too much with `values`.
+    func checkFilledSize(with values: [String: String]) throws(SpawnError) {
+        do throws(TaskTemplate.Flaw) {
+            try spec.checkFilledSize(with: values)
+        } catch { throw .forbidden(error.detail) }
     }
 
     /// `value` with the run's inputs in those texts that name one; elsewhere braces are just text.

@@ -16,6 +16,9 @@ extension String {
     /// - SeeAlso: Damerau, "A technique for computer detection and correction of spelling errors",
     ///   1964, in the restricted form called optimal string alignment.
     package func editDistance(to other: String) -> Int {
+        // A long word is compared with many names, and must not be taken apart for each.
+        let longest = Swift.max(utf8.count, other.utf8.count)
+        guard longest <= 64 * 4 else { return longest }
         let left = Array(self)
         let right = Array(other)
         guard left.count <= 64, right.count <= 64 else { return Swift.max(left.count, right.count) }

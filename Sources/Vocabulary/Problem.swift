@@ -33,10 +33,19 @@ package struct Problem: Error, Equatable, Sendable {
         package let detail: String
 
         package init(pointer: String, detail: String) {
-            self.pointer = pointer
-            self.detail = detail
+            self.pointer = pointer.cut(to: Problem.textBytes)
+            self.detail = detail.cut(to: Problem.textBytes)
         }
     }
+
+    /// So many faults are told; whoever looks for faults stops at one more.
+    package static let faultLimit = 100
+    /// The most bytes of each text of a refusal, which may quote what was sent.
+    package static let textBytes = 4_096
+    private static let moreFaults = Fault(
+        pointer: "#",
+        detail: "there are more than \(faultLimit) faults; mend these first"
+    )
 
     package let kind: Kind
     /// What happened, with the value.
@@ -55,9 +64,11 @@ package struct Problem: Error, Equatable, Sendable {
         extra: [String: Value] = [:]
     ) {
         self.kind = kind
-        self.detail = detail
-        self.hint = hint
-        self.faults = faults
+        self.detail = detail.cut(to: Self.textBytes)
+        self.hint = hint.cut(to: Self.textBytes)
+        self.faults =
+            faults.count > Self.faultLimit
+            ? Array(faults.prefix(Self.faultLimit)) + [Self.moreFaults] : faults
         self.extra = extra
     }
 }

@@ -93,9 +93,11 @@ package struct TaskTemplate: Hashable, Sendable {
 
     /// The text with `values` in its places; those of secrets are named `secret.NAME`.
     ///
-    /// `escape` is done to each value, not to the text around it. Throws what has no value.
+    /// `escape` is done to each value, not to the text around it. Throws what has no value, and
+    /// stops at the first value that takes the text beyond `limit` bytes.
     package func filled(
         with values: [String: String],
+        limit: Int = TaskTemplate.byteLimit,
         escape: (String) -> String = { $0 }
     ) throws(Flaw) -> String {
         var text = ""
@@ -115,6 +117,7 @@ package struct TaskTemplate: Hashable, Sendable {
                 throw Flaw(detail: "{{\(name)}} has no value \(why)")
             }
             text += escape(value)
+            guard text.utf8.count <= limit else { throw .exceeding(limit) }
         }
         return text
     }

@@ -66,6 +66,24 @@ extension AlertMachine {
 }
 
 @Suite struct Alerts {
+    @Test func `leave in the standard words if their template comes to too much`() {
+        let failed = run(.failed, 1)
+        let incident = Incident(
+            failed.topic(.failed),
+            since: start,
+            reason: String(repeating: "x", count: 200),
+            run: failed,
+            job: plainJob
+        )
+        func title(repeats: Int) -> String {
+            let text = String(repeating: "{{reason}}", count: repeats)
+            let template = MessageTemplate(["title": "mine", "text": .string(text)], language: "")
+            return AlertWords(language: "en").document(of: incident, by: template).title
+        }
+        #expect(title(repeats: 300) == "mine")
+        #expect(title(repeats: 400).hasPrefix("FAILED backup: xxx"))
+    }
+
     @Test func `tell each flip once, also several between two looks`() {
         var alerts = AlertMachine(policy: [:])
         #expect(alerts.heard(1, after: run(.succeeded, 0), run(.killed, 1)) == [])

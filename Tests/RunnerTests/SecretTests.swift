@@ -166,6 +166,25 @@ import Vocabulary
         #expect(printed == ["out YTp***w==", "out YWI6***c=", "out YWJjOn***"])
     }
 
+    @Test(.tags(.integration)) func `a run whose templates come to too much is not started`()
+        async throws
+    {
+        var once = HTTPTask(url: "http://127.0.0.1:9/")
+        once.body = String(repeating: "{{secret.S}}", count: 20_000)
+        // Each header is within the limit by itself.
+        var together = HTTPTask(url: "http://127.0.0.1:9/")
+        for number in 1...64 {
+            together.headers["X-\(number)"] = String(repeating: "{{secret.S}}", count: 60)
+        }
+        for task in [once, together] {
+            let secret = String(repeating: "s", count: 60_000)
+            let (world, order) = try fixture(["S": secret], .http(task))
+            let report = try await world.run(order)
+            #expect(report.state == .failed)
+            #expect(report.reason.contains("would have more than 4MB"), "\(report.reason)")
+        }
+    }
+
     @Test(.tags(.integration)) func `a run with more secrets than can be masked is refused`()
         async throws
     {

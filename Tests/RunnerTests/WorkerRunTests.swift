@@ -49,6 +49,16 @@ import Workers
         #expect(fixture.reports.map(\.state) == [.succeeded])
     }
 
+    @Test func `is not offered with a payload that filling makes too large`() {
+        var task = WorkerTask(app: "billing", handler: "close")
+        task.payload = .string(String(repeating: "{{parameters.a}}", count: 300))
+        var large = RunOrder.order(.worker(task))
+        large.grant.inputs = ["parameters.a": "short"]
+        #expect(large.offer != nil)
+        large.grant.inputs = ["parameters.a": String(repeating: "x", count: 1_000)]
+        #expect(large.offer == nil)
+    }
+
     @Test func `goes back if nobody has started it, and cannot be started then`() async throws {
         await fixture.keeper.giveBack(order.grant.run)
         #expect(try await fixture.report(of: order).state == .returned)

@@ -78,11 +78,18 @@ enum FlowForm {
         }
     }
 
+    /// Whether the input `name` is a result of one of `jobs`, whose names may have dots too.
+    private static func isResult(_ name: String, ofOneOf jobs: [String: WantedEnd]) -> Bool {
+        guard name.hasPrefix(InputName.resultPrefix) else { return false }
+        // A job's name has at most 127 characters, and a dot follows it.
+        let start = name.dropFirst(InputName.resultPrefix.count).prefix(128)
+        return start.indices.contains { start[$0] == "." && jobs[String(start[..<$0])] != nil }
+    }
+
     private static func checkInputs(_ spec: JobSpec, _ fields: MappingReader) {
-        for name in spec.inputNames.subtracting(spec.flow.parameters.keys.map(InputName.parameter))
-            .sorted()
-        where !spec.flow.after.keys.contains(where: { name.hasPrefix(InputName.result("", of: $0)) }
-        ) {
+        let declared = spec.flow.parameters.keys.map(InputName.parameter)
+        for name in spec.inputNames.subtracting(declared).sorted()
+        where !isResult(name, ofOneOf: spec.flow.after) {
             let field = name.hasPrefix(InputName.resultPrefix) ? "after" : "parameters"
             fields.fault(field, "{{\(name)}} is asked for and not here; add it to \(field)")
         }

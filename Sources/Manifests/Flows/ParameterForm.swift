@@ -4,7 +4,8 @@ package import Vocabulary
 
 /// Reads and writes `parameters`.
 package enum ParameterForm {
-    private static let limit = 32
+    /// The most parameters of a job.
+    package static let limit = 32
     private static let fieldNames = [
         "type", "description", "default", "choices", "pattern", "min", "max",
     ]
@@ -39,7 +40,7 @@ package enum ParameterForm {
             return [:]
         }
         var values: [String: String] = [:]
-        for name in fields.names(under: "parameters") {
+        for name in fields.names(under: "parameters") where !fields.faults.isFull {
             values[name] = value(name, in: given, declared?[name] ?? JobParameter())
         }
         return values

@@ -1,5 +1,6 @@
 // Checks of specs that are stored as they were written.
 
+internal import Messages
 internal import Vocabulary
 
 extension MappingReader {
@@ -15,7 +16,7 @@ extension MappingReader {
     }
 
     /// One text, or a list of some.
-    func oneOrMore(_ name: String, count: Int = 50) -> [String] {
+    func oneOrMore(_ name: String, count: Int = Mailing.recipientLimit) -> [String] {
         self[name]?.array == nil
             ? text(name, limit: 300).map { [$0] } ?? []
             : texts(name, count: count, limit: 300) ?? []

@@ -4,6 +4,9 @@ internal import Vocabulary
 
 /// Alerts in English or Chinese.
 package struct AlertWords {
+    /// The most bytes of the texts of an alert, of which each recipient gets a copy.
+    package static let byteLimit = 64 << 10
+
     private let isChinese: Bool
 
     package init(language: String) { isChinese = language == "zh" }
@@ -40,25 +43,32 @@ package struct AlertWords {
         ]) { $1 }
     }
 
-    /// The alert of `incident`; what a template asks for in vain is empty, for the alert must
-    /// leave.
+    /// The alert of `incident`.
+    ///
+    /// The alert must leave: what a template asks for in vain is empty, and a template that comes
+    /// to more than ``byteLimit`` gives way to the standard words.
     package func document(of incident: Incident, by template: MessageTemplate?) -> MessageDocument {
-        let template =
-            template
-            ?? MessageTemplate(
-                [
-                    "title": "{{state}} {{subject}}: {{reason}}",
-                    "fields": [
-                        say("Node", "节点"): "{{node}}", say("Owner", "负责人"): "{{owner}}",
-                        say("Run", "运行"): "{{run}}", say("Since", "开始于"): "{{since}}",
-                        say("To acknowledge", "确认"): incident.topic.kind == .storeTrouble
-                            ? "" : "rota incident ack {{incident}}",
-                    ],
-                ],
-                language: ""
-            )
-        return (try? template.document(values(of: incident).completed(template.names)))
+        let facts = values(of: incident)
+        func filled(_ template: MessageTemplate) -> MessageDocument? {
+            try? template.document(facts.completed(template.names), limit: Self.byteLimit)
+        }
+        return template.flatMap(filled) ?? filled(standardTemplate(for: incident))
             ?? MessageDocument(title: incident.topic.subject)
+    }
+
+    private func standardTemplate(for incident: Incident) -> MessageTemplate {
+        MessageTemplate(
+            [
+                "title": "{{state}} {{subject}}: {{reason}}",
+                "fields": [
+                    say("Node", "节点"): "{{node}}", say("Owner", "负责人"): "{{owner}}",
+                    say("Run", "运行"): "{{run}}", say("Since", "开始于"): "{{since}}",
+                    say("To acknowledge", "确认"): incident.topic.kind == .storeTrouble
+                        ? "" : "rota incident ack {{incident}}",
+                ],
+            ],
+            language: ""
+        )
     }
 
     func recovery(of incident: Incident) -> MessageDocument {

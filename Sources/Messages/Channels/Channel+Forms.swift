@@ -10,6 +10,10 @@ extension Channel {
         "xml": "application/xml", "text": "text/plain; charset=utf-8",
     ]
 
+    /// The most bytes of a filled `body`, and of a filled `url`, header or variable.
+    package static let bodyBytes = TaskTemplate.byteLimit
+    package static let fieldBytes = 64 << 10
+
     /// Reads `url`, `body`, a header or a variable of a channel.
     package static func parse(_ text: String) throws(TaskTemplate.Flaw) -> TaskTemplate {
         try TaskTemplate(
@@ -18,7 +22,13 @@ extension Channel {
         )
     }
 
-    private func fill(_ form: String, _ message: Message, escape: (String) -> String) -> String {
+    /// `form` for `message`; beyond `limit` bytes, the message's texts are cut to fit.
+    private func fill(
+        _ form: String,
+        _ message: Message,
+        limit: Int = Channel.fieldBytes,
+        escape: (String) -> String
+    ) -> String {
         var values = [
             "title": message.document.headline, "text": text(message.document),
             "to": message.address.recipient, "id": message.id, "secret": secret,
@@ -27,13 +37,22 @@ extension Channel {
         ]
         for field in message.document.fields { values["field." + field.name] = field.value }
         guard let template = try? Self.parse(form) else { return form }
-        return (try? template.filled(with: values.completed(template.names), escape: escape))
-            ?? form
+        values = values.completed(template.names)
+        if let whole = try? template.filled(with: values, limit: limit, escape: escape) {
+            return whole
+        }
+        // No escape makes more than six bytes of one.
+        let share = (limit - form.utf8.count) / 6 / max(1, template.names.count)
+        for (name, value) in values
+        where ["title", "text"].contains(name) || name.hasPrefix("field.") {
+            values[name] = value.cut(to: share)
+        }
+        return (try? template.filled(with: values, limit: limit, escape: escape)) ?? form
     }
 
     func generic(_ message: Message) -> ChannelRequest {
         let encoding = spec["encoding"]?.string ?? "json"
-        let body = fill(spec.text("body"), message) {
+        let body = fill(spec.text("body"), message, limit: Self.bodyBytes) {
             switch encoding {
             case "json": $0.inJSON
             case "form": $0.inURL

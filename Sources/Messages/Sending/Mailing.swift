@@ -11,6 +11,15 @@ package import Vocabulary
 package struct Mailing {
     /// Of one document as JSON; etcd takes no more than a few of these in one commit.
     package static let byteLimit = 1 << 20
+    /// Of all messages of one run, and of one request: each recipient has a copy of his own.
+    package static let runBytes = 16 << 20
+    package static let requestBytes = 4 << 20
+    /// The most entries of one `to`.
+    package static let recipientLimit = 50
+
+    static let tooLong = TaskTemplate.Flaw(
+        detail: "a message has more than \(SizeText.format(byteLimit)); send fewer rows, or a link"
+    )
 
     private let task: MessageTask
     private let tenant: String
@@ -45,32 +54,22 @@ package struct Mailing {
     /// The messages for `table`, which is a header and rows, or empty.
     ///
     /// They are the same ones whenever `source` and `occasion` are; the task's `key` replaces the
-    /// occasion.
+    /// occasion. Together they have at most `limit` bytes, or none is made.
     package func messages(
         from source: String,
         on occasion: String,
         values: [String: String],
         table: [[String]],
+        limit: Int = Mailing.runBytes,
         at now: Instant
     ) throws(TaskTemplate.Flaw) -> [Message] {
         let header = (table.first ?? []).map { MessageTask.rowPrefix + $0 }
         let inText = template.names.filter { $0.hasPrefix(MessageTask.rowPrefix) }
-        let named = Set(
-            inText + task.texts.flatMap { (try? MessageTemplate.parse($0))?.names ?? [] }
-        ).filter { $0.hasPrefix(MessageTask.rowPrefix) }
-        if let unknown = named.subtracting(header).min() {
-            throw .init(
-                detail:
-                    """
-                    {{\(unknown)}} is no column; there are: \
-                    \((table.first ?? []).joined(separator: ", "))
-                    """
-            )
-        }
-        let columns = header.indices.filter { named.contains(header[$0]) }
+        let columns = try namedColumns(of: table.first ?? [])
         var groups = Dictionary(grouping: table.dropFirst()) { row in columns.map { row[$0] } }
         if columns.isEmpty, groups.isEmpty { groups[[]] = [] }
         var messages: [Message] = []
+        var filler = TextFiller(limit: limit, excess: Self.tooMuch(limit))
         for cells in columns.isEmpty
             ? [[]] : table.dropFirst().map({ row in columns.map { row[$0] } })
         {
@@ -78,24 +77,21 @@ package struct Mailing {
             var values = values.merging(zip(columns.map { header[$0] }, cells)) { $1 }
             values["rows"] = "\(rows.count)"
             func fill(_ text: String) throws(TaskTemplate.Flaw) -> String {
-                try MessageTemplate.parse(text).filled(with: values)
+                try filler.fill(text, with: values)
             }
             var document = try template.document(values)
             document.attachment = try fill(task.attachment ?? "")
             let isPersonal =
                 !inText.isEmpty || !columns.isEmpty && [.sms, .call].contains(channel.type.medium)
             if !isPersonal || task.attachment != nil { document.table = table.prefix(1) + rows }
-            guard JSON.bytes(document.value).count <= Self.byteLimit else {
-                throw .init(
-                    detail:
-                        """
-                        a message has more than \(SizeText.format(Self.byteLimit)); send fewer \
-                        rows, or a link
-                        """
-                )
-            }
+            let size = JSON.bytes(document.value).count
+            guard size <= Self.byteLimit else { throw Self.tooLong }
             let key = try task.key.map(fill).map { [$0] } ?? [occasion] + cells
-            for recipient in channel.recipients(try task.recipients.map(fill)) {
+            let recipients = channel.recipients(try task.recipients.map(fill))
+            // The key is not stored, but it is read for the id of each message.
+            let keyBytes = key.reduce(0) { $0 + $1.utf8.count }
+            try filler.spend((size + keyBytes) * recipients.count)
+            for recipient in recipients {
                 var message = Message(
                     key: [source] + key,
                     tenant: tenant,
@@ -116,6 +112,27 @@ package struct Mailing {
             }
         }
         return try Self.distinct(messages)
+    }
+
+    /// The places in `header` of the columns that the task names.
+    private func namedColumns(of header: [String]) throws(TaskTemplate.Flaw) -> [Int] {
+        let names = header.map { MessageTask.rowPrefix + $0 }
+        let named = Set(
+            template.names + task.texts.flatMap { (try? MessageTemplate.parse($0))?.names ?? [] }
+        ).filter { $0.hasPrefix(MessageTask.rowPrefix) }
+        if let unknown = named.subtracting(names).min() {
+            throw .init(
+                detail: "{{\(unknown)}} is no column; there are: \(header.joined(separator: ", "))"
+            )
+        }
+        return names.indices.filter { named.contains(names[$0]) }
+    }
+
+    private static func tooMuch(_ limit: Int) -> TaskTemplate.Flaw {
+        .init(
+            detail: "for all recipients, the messages come to more than \(SizeText.format(limit)); "
+                + "write to fewer, or send a link"
+        )
     }
 
     private static func distinct(_ messages: [Message]) throws(TaskTemplate.Flaw) -> [Message] {

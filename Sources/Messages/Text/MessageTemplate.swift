@@ -27,10 +27,14 @@ package struct MessageTemplate: Sendable {
 
     /// The document for `values`; a field whose text comes out empty is left out.
     ///
-    /// - Throws: What has no value.
-    package func document(_ values: [String: String]) throws(TaskTemplate.Flaw) -> MessageDocument {
+    /// - Throws: What has no value, or that its texts have more than `limit` bytes together.
+    package func document(
+        _ values: [String: String],
+        limit: Int = Mailing.byteLimit
+    ) throws(TaskTemplate.Flaw) -> MessageDocument {
+        var filler = TextFiller(limit: limit, excess: Mailing.tooLong)
         func fill(_ text: String) throws(TaskTemplate.Flaw) -> String {
-            try Self.parse(text).filled(with: values)
+            try filler.fill(text, with: values)
         }
         var document = MessageDocument(
             title: try fill(spec.text("title")),
@@ -38,13 +42,16 @@ package struct MessageTemplate: Sendable {
         )
         document.code = try fill(spec.text("code"))
         document.people = try spec.texts("people").map(fill)
+        for (name, _) in spec.pairs("fields") + spec.pairs("links") {
+            try filler.spend(name.utf8.count)
+        }
         for (name, text) in spec.pairs("fields") {
             document.fields.append(.init(name, try fill(text)))
         }
         document.fields.removeAll(where: \.value.isEmpty)
         for (name, text) in spec.pairs("links") {
             document.links.append(
-                .init(name, try Self.parse(text).filled(with: values, escape: \.inURL))
+                .init(name, try filler.fill(text, with: values, escape: \.inURL))
             )
         }
         return document

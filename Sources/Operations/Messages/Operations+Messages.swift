@@ -35,6 +35,7 @@ extension Operations {
                 on: key ?? RequestID.random.text,
                 values: values.merging(["tenant": caller.tenant]) { $1 },
                 table: [],
+                limit: Mailing.requestBytes,
                 at: clock.now
             )
         } catch { throw Problem(.fieldInvalid, "Nothing was sent: \(error.detail).") }
