@@ -105,6 +105,9 @@ struct CommandReading {
         "bin", "sbin", "usr", "local", "etc", "home", "lib", ".",
     ]
 
+    /// So many words are looked at: each wrapper among them is a level of recursion.
+    private static let wordLimit = 256
+
     /// The program's file, after its folder where that says something.
     let program: String
     /// What tells this use of it from others; may be empty.
@@ -124,7 +127,7 @@ struct CommandReading {
     }
 
     private static func words(_ text: Substring) -> [String] {
-        text.split { $0 == " " || $0 == "\t" }.map { word in
+        text.split { $0 == " " || $0 == "\t" }.prefix(wordLimit).map { word in
             word.filter { !"\"'()`{}$".contains($0) }
         }.filter { !$0.isEmpty }
     }

@@ -33,12 +33,15 @@ package struct CrontabFile: Equatable, Sendable {
 
     /// Reads a whole file, saved in any way; a line that is no text is refused by itself.
     ///
+    /// Reading ends before the first line that `isTaken` turns down.
+    ///
     /// - Throws: ``SavedTextError/cutUTF16`` alone.
     /// - Complexity: O(bytes).
     package init(
         reading bytes: some Collection<UInt8>,
         layout: Layout,
-        on host: CrontabHost = .unknown
+        on host: CrontabHost = .unknown,
+        while isTaken: (Line) -> Bool = { _ in true }
     ) throws(SavedTextError) {
         var reader = CrontabReader(layout: layout, host: host)
         var comments = CrontabComments()
@@ -64,7 +67,9 @@ package struct CrontabFile: Equatable, Sendable {
                 content = reader.content(of: body, under: comments.description)
             }
             comments.forget()
-            found.append(Line(number: line.number, text: String(body), content: content))
+            let read = Line(number: line.number, text: String(body), content: content)
+            guard isTaken(read) else { break }
+            found.append(read)
         }
         self.lines = found
     }

@@ -30,9 +30,7 @@ package struct EarlierImport {
     package init(_ answers: [Value], _ wishes: CrontabWishes) {
         prefix = wishes.prefix
         jobs = answers.compactMap { answer in
-            guard let shell = answer["spec"]?["shell"],
-                let command = shell.string ?? shell["command"]?.string
-            else { return nil }
+            guard let command = Self.identity(of: answer) else { return nil }
             let labels = (answer["spec"]?["labels"]?.array ?? []).compactMap(\.string)
             let isLabelled = labels.contains(wishes.label)
             // What another crontab brought is that one's own.
@@ -42,12 +40,20 @@ package struct EarlierImport {
                 name: answer["name"]?.string ?? "",
                 version: answer["version"]?.integer,
                 line: CommandNaming.Line(
-                    command: Self.identity(command, shell["input"]?.string),
+                    command: command,
                     schedule: answer["spec"]?["schedule"]?.string ?? ""
                 ),
                 isLabelled: isLabelled
             )
         }.sorted { $0.name < $1.name }
+    }
+
+    /// Tells whether a job, as the API lists it, may be that of one of `lines`.
+    ///
+    /// Whoever does not ask which jobs are gone need keep no others.
+    package static func matcher(for lines: [CrontabPlan.Job]) -> (Value) -> Bool {
+        let commands = Set(lines.flatMap(identities).map(\.command))
+        return { identity(of: $0).map(commands.contains) ?? false }
     }
 
     /// Finds the job of each line: by command and schedule, then by command alone.
@@ -104,6 +110,13 @@ package struct EarlierImport {
         return commands.map { command in
             CommandNaming.Line(command: identity(command, entry.input), schedule: entry.schedule)
         }
+    }
+
+    private static func identity(of answer: Value) -> String? {
+        guard let shell = answer["spec"]?["shell"],
+            let command = shell.string ?? shell["command"]?.string
+        else { return nil }
+        return identity(command, shell["input"]?.string)
     }
 
     private static func identity(_ command: String, _ input: String?) -> String {

@@ -2,6 +2,7 @@
 
 internal import JobList
 internal import Crontab
+internal import Documents
 internal import HTTPService
 internal import LockLease
 internal import Manifests
@@ -44,9 +45,7 @@ struct ImportRoutes: Sendable {
     private func crontab(_ call: Call) async throws(Problem) -> HTTPResponse {
         var plan = try plan(call)
         plan.rename(
-            EarlierImport(try await jobs(under: plan.wishes.prefix, call), plan.wishes).fit(
-                plan.jobs
-            ).names
+            EarlierImport(try await jobs(like: plan, call), plan.wishes).fit(plan.jobs).names
         )
         let applied = try await master.operations.apply(
             plan.manifests,
@@ -93,21 +92,26 @@ struct ImportRoutes: Sendable {
         if hasUsers, wishes.user != nil {
             throw .field("user", "each line names its own; leave this out")
         }
-        do throws(SavedTextError) {
-            return CrontabPlan(
-                try CrontabFile(reading: text.utf8, layout: hasUsers ? .system : .user),
-                wishes,
-                zones: master.zones
+        return try CrontabPlan(
+            reading: text,
+            layout: hasUsers ? .system : .user,
+            wishes,
+            zones: master.zones,
+            within: CrontabPlan.Bounds(
+                lines: Limits.crontabLines,
+                bytes: Limits.crontabBytes,
+                memberBytes: JSON.bytes(.object(wishes.members)).count
             )
-        } catch {
-            throw .field("text", "\(error)")
-        }
+        )
     }
 
-    private func jobs(under prefix: String, _ call: Call) async throws(Problem) -> [Value] {
+    private func jobs(like plan: CrontabPlan, _ call: Call) async throws(Problem) -> [Value] {
+        let matches = EarlierImport.matcher(for: plan.jobs)
         var jobs: [Value] = []
         try await master.replica.forEach(.job, in: call.tenant) { record in
-            if record.key.name.hasPrefix(prefix) { jobs.append(ObjectDocument.value(of: record)) }
+            guard record.key.name.hasPrefix(plan.wishes.prefix) else { return }
+            let job = ObjectDocument.value(of: record)
+            if matches(job) { jobs.append(job) }
         }
         return jobs
     }

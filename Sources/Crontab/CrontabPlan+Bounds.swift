@@ -1,0 +1,91 @@
+// Plans for crontabs from strangers: each job gets its own copy of all variables above its line.
+
+package import CronEval
+package import Vocabulary
+
+extension CrontabPlan {
+    /// How large a crontab may be, and its jobs.
+    package struct Bounds: Sendable {
+        let lines: Int
+        let bytes: Int
+        let memberBytes: Int
+
+        /// `memberBytes`: The size of ``CrontabWishes/members``, which every job gets.
+        package init(lines: Int, bytes: Int, memberBytes: Int) {
+            self.lines = lines
+            self.bytes = bytes
+            self.memberBytes = memberBytes
+        }
+    }
+
+    /// What a line costs besides its texts: the fields of a manifest, or the words about it.
+    private static let bytesOfLine = 256
+
+    /// Plans the import of `text`, or stops at the first line that takes it beyond `bounds`.
+    ///
+    /// - Throws: A refusal that names that line.
+    /// - Complexity: O(bytes of `text` + the bound in bytes).
+    package init(
+        reading text: String,
+        layout: CrontabFile.Layout,
+        _ wishes: CrontabWishes,
+        zones: ZoneCatalog,
+        within bounds: Bounds
+    ) throws(Problem) {
+        // The end of the last line begins no further one.
+        guard text.utf8.dropLast().count(where: { $0 == 0x0A }) < bounds.lines else {
+            throw Self.refusal("The crontab has more than \(bounds.lines) lines.")
+        }
+        let wishedTexts: [String?] = [wishes.prefix, wishes.zone, wishes.user]
+        let wished = wishedTexts.bytes + bounds.memberBytes
+        var budget = ByteBudget(bounds.bytes)
+        var excess: Int?
+        let file: CrontabFile
+        do throws(SavedTextError) {
+            file = try CrontabFile(reading: text.utf8, layout: layout) { line in
+                var bytes = Self.bytesOfLine + line.text.utf8.count
+                if case .entry(let entry) = line.content { bytes += entry.inheritedBytes + wished }
+                if !budget.spend(bytes) { excess = line.number }
+                return excess == nil
+            }
+        } catch {
+            throw .field("text", "\(error)")
+        }
+        if let excess {
+            throw Self.refusal(
+                "By line \(excess) the jobs come to more than \(SizeText.format(bounds.bytes)): "
+                    + "each has its own copy of the variables above it."
+            )
+        }
+        self.init(file, wishes, zones: zones)
+    }
+
+    private static func refusal(_ detail: String) -> Problem {
+        Problem(
+            .tooLarge,
+            detail,
+            hint: "Move long values into files, or import it in parts: rota job import crontab",
+            faults: [.init(pointer: "#/text", detail: detail)]
+        )
+    }
+}
+
+extension CrontabEntry {
+    /// What an entry in a mapping costs besides its name and value.
+    private static let bytesOfVariable = 32
+
+    /// About how much its job gets from the lines above it.
+    fileprivate var inheritedBytes: Int {
+        let variables = settings.environment.reduce(0) { sum, variable in
+            sum + variable.key.utf8.count + variable.value.utf8.count + Self.bytesOfVariable
+        }
+        let texts: [String?] = [
+            description, settings.shell, settings.zone, settings.directory, settings.mailTo,
+        ]
+        return variables + texts.bytes + settings.mailboxes.reduce(0) { $0 + $1.utf8.count }
+    }
+}
+
+extension [String?] {
+    fileprivate var bytes: Int { reduce(0) { $0 + ($1?.utf8.count ?? 0) } }
+}

@@ -1,0 +1,52 @@
+import CronEval
+import Crontab
+import Platform
+import Testing
+import Vocabulary
+
+@Suite struct `A crontab from a stranger` {
+    private let long = String(repeating: "x", count: 4_000)
+
+    private func lines(_ count: Int) -> String {
+        (0..<count).map { "0 1 * * * /opt/p\($0)\n" }.joined()
+    }
+
+    /// How many jobs it comes to within 100 lines and 64 KiB, or why none.
+    private func outcome(_ text: String, prefix: String = "", memberBytes: Int = 0) -> String {
+        var wishes = CrontabWishes()
+        wishes.prefix = prefix
+        do throws(Problem) {
+            let plan = try CrontabPlan(
+                reading: text,
+                layout: .user,
+                wishes,
+                zones: ZoneCatalog { ZoneInfoFiles.bytes(named: $0) },
+                within: CrontabPlan.Bounds(lines: 100, bytes: 64 << 10, memberBytes: memberBytes)
+            )
+            return "\(plan.jobs.count)"
+        } catch { return error.detail }
+    }
+
+    @Test func `has a limit of lines, blank ones too`() {
+        #expect(outcome(lines(100)) == "100")
+        #expect(outcome("\n" + lines(100)) == "The crontab has more than 100 lines.")
+    }
+
+    @Test(arguments: ["A=", "SHELL=/", "CRON_TZ="])
+    func `counts what is set once for each line below`(_ assignment: String) {
+        #expect(!outcome(assignment + long + "\n" + lines(10)).hasPrefix("By line"))
+        #expect(outcome(assignment + long + "\n" + lines(90)).hasPrefix("By line 16 the jobs"))
+    }
+
+    @Test func `counts what the request adds to each job`() {
+        #expect(outcome(lines(90), memberBytes: 4_000).hasPrefix("By line 16 "))
+        #expect(outcome(lines(90), prefix: long).hasPrefix("By line 16 "))
+    }
+
+    @Test func `is named by the first words of a command with thousands of wrappers`() throws {
+        let text = "@daily " + String(repeating: "env ", count: 5_000) + "/opt/report"
+        let file = try CrontabFile(reading: Array(text.utf8), layout: .user)
+        let zones = ZoneCatalog { ZoneInfoFiles.bytes(named: $0) }
+        #expect(CrontabPlan(file, CrontabWishes(), zones: zones).jobs.map(\.name) == ["env"])
+    }
+}
