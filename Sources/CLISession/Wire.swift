@@ -7,7 +7,8 @@ package import Vocabulary
 package enum Wire {
     /// The JSON value of `bytes`, or `nil` if they are none.
     package static func value(_ bytes: [UInt8]) -> Value? {
-        try? JSON.parse(bytes)
+        // A page has one item at least, and a job with its changes can be larger than a request.
+        try? JSON.parse(bytes, limit: 64 << 20)
     }
 
     package static func bytes(_ value: Value) -> [UInt8] {

@@ -48,11 +48,12 @@ package struct JobSelection {
 
     package var keys: [ObjectKey] { first.prefix(limit).map(\.key) }
 
-    package var next: String? {
-        guard first.count > limit else { return nil }
-        let last = first[limit - 1]
-        return "\(sort):\(last.time):\(last.key.name):\(last.key.tenant)"
+    /// For each of ``keys``, the cursor of what follows it.
+    package var cursors: [String] {
+        first.prefix(limit).map { "\(sort):\($0.time):\($0.key.name):\($0.key.tenant)" }
     }
+
+    package var next: String? { first.count > limit ? cursors.last : nil }
 
     /// Jobs without such a time come last, in both directions.
     package mutating func add(_ facts: JobFacts) {

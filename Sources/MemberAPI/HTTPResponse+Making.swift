@@ -26,13 +26,14 @@ extension HTTPResponse {
         )
     }
 
-    /// A page of a list.
-    package static func page(
-        _ items: [Value],
-        next: String? = nil,
-        _ more: [String: Value] = [:]
-    ) -> Self {
-        .json(Value.object(more).with(["items": .array(items), "next": .of(next)]))
+    /// A page of a list, with `more` members beside its items.
+    package static func page(_ page: ListPage<Value>, _ more: [String: Value] = [:]) -> Self {
+        .json(Value.object(more).with(["items": .array(page.items), "next": .of(page.next)]))
+    }
+
+    /// A whole list in the form of a page; only for lists that are short by their nature.
+    package static func page(_ items: [Value]) -> Self {
+        .json(["items": .array(items), "next": .null])
     }
 
     /// The same document in YAML, for a request that names that first in `Accept`.

@@ -50,6 +50,7 @@ extension Operations {
             AuditEntry.firstNumber(at: $0.advanced(by: .seconds(-3_600)))
         }
         var page = AuditPage(next: question.before, head: question.after)
+        var budget = ByteBudget(PageLimits.bytes)
         for _ in 0..<20 {
             guard let before = page.next else { break }
             let found = try await ask { store async throws(StoreError) in
@@ -62,7 +63,10 @@ extension Operations {
             for (number, entry) in found {
                 if question.isForAllTenants || entry.tenant == caller.tenant, question.wants(entry)
                 {
-                    guard page.items.count < question.limit else { return page }
+                    let bytes = entry.diff.reduce(0) { $0 + $1.utf8.count }
+                    guard page.items.count < question.limit,
+                        budget.spend(bytes) || page.items.isEmpty
+                    else { return page }
                     page.items.append((number, entry))
                 }
                 (page.next, page.head) = (number, max(page.head, number))

@@ -137,8 +137,8 @@ extension Operations {
     ) async throws(Problem) -> (RunRecord, first: UID) {
         let run = try await run(id, of: caller)
         let graph = try await graph(around: run.name.name, as: caller)
-        guard let own = graph.members[run.name.name], own.uid == run.key.job,
-            JobFlow(own.job) != nil,
+        let (record, job) = try await editor.job(run.name.name, tenant: caller.tenant)
+        guard record.uid == run.key.job, JobFlow(job) != nil,
             let first = graph.firsts[run.name.name].flatMap({ graph.members[$0] })
         else {
             throw Problem(

@@ -2,6 +2,7 @@
 
 internal import JobList
 internal import LockLease
+internal import Manifests
 package import Vocabulary
 
 /// What manifests have come to.
@@ -13,9 +14,6 @@ package struct AppliedManifests: Equatable, Sendable {
 }
 
 extension Operations {
-    /// So many manifests are taken at once.
-    private static let manifestLimit = 10_000
-
     /// Makes jobs and calendars what manifests say: all of it as one revision, or nothing.
     ///
     /// A manifest is a mapping of `kind` (`job` unless told), `name` and `spec`, and if wanted the
@@ -39,7 +37,7 @@ extension Operations {
         _ intent: Intent = .once
     ) async throws(Problem) -> AppliedManifests {
         try caller.demand(.applyManifests)
-        guard manifests.count <= Self.manifestLimit else { throw .noManifests }
+        guard manifests.count <= Limits.manifestEntries else { throw .noManifests }
         let moment = await clock.moment()
         var reader = ManifestReader(
             self,
@@ -100,7 +98,7 @@ extension Problem {
     /// The refusal of what is no list of manifests, or too long a one.
     package static let noManifests = Self(
         .fieldInvalid,
-        "items must be a list of at most 10000 manifests.",
+        "items must be a list of at most \(Limits.manifestEntries) manifests.",
         faults: [.init(pointer: "#/items", detail: "no list of manifests")]
     )
 

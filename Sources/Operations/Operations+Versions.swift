@@ -1,40 +1,77 @@
 // What a job has been, and going back to it.
 
+internal import Documents
 internal import LockLease
 internal import Manifests
 package import Vocabulary
 
 extension Operations {
-    /// The kept versions of a job, also of a deleted one, newest first.
+    /// A page of the kept versions of a job, also of a deleted one, newest first.
     ///
-    /// Each is an ``ObjectDocument`` with the `diff` to the one before it.
-    package func versions(of name: String, as caller: Caller) async throws(Problem) -> [Value] {
+    /// Each is an ``ObjectDocument`` with the `diff` to the one before it. All are older than the
+    /// version `cursor`.
+    package func versions(
+        of name: String,
+        before cursor: Int64 = .max,
+        limit: Int = PageLimits.items,
+        as caller: Caller
+    ) async throws(Problem) -> ListPage<Value> {
         let found = try await ask { store async throws(StoreError) in
             try await store.object(caller.job(name))
         }
         let record = if let found { found } else { try await editor.record(caller.job(name)) }
-        let former = try await Ledger(store).values(under: EditTrail.versions(of: record.uid)).map(
-            \.value
-        )
-        let all =
-            former.filter { $0["version"]?.integer ?? 0 < record.version.rawValue } + [
-                ObjectDocument.value(of: record)
-            ]
-        return all.indices.reversed().map { index in
+        let present = record.version.rawValue
+        let former = try await newestVersions(of: record.uid, before: min(cursor, present))
+        let all = former.documents + (present < cursor ? [ObjectDocument.value(of: record)] : [])
+        var page = ListPage<Value>(limit: limit)
+        // The oldest of a part is shown by the next page, which has the one before it.
+        for index in all.indices.dropFirst(former.isAll ? 0 : 1).reversed() {
             let isEdit = index > 0 && all[index]["spec"] != nil
-            return all[index].with([
-                "diff": .of(isEdit ? EditTrail.diff(from: all[index - 1], to: all[index]) : [])
-            ])
+            let diff = isEdit ? EditTrail.diff(from: all[index - 1], to: all[index]) : []
+            let number = all[index]["version"]?.integer ?? 0
+            guard page.add(all[index].with(["diff": .of(diff)]), cursor: "\(number)") else {
+                return page
+            }
         }
+        if !former.isAll { page.next = page.cursors.last }
+        return page
     }
 
-    /// One of ``versions(of:as:)`` that has a spec.
+    /// The last former versions before `end`, oldest first: what a page holds, and one more.
+    ///
+    /// The ledger is read upwards only, so the older ones are read and dropped.
+    private func newestVersions(
+        of job: UID,
+        before end: Int64
+    ) async throws(Problem) -> (documents: [Value], isAll: Bool) {
+        let prefix = EditTrail.versions(of: job)
+        var range = LedgerRange(under: prefix)
+        range.before = prefix + end.ledgerKey
+        var kept: [[UInt8]] = []
+        var isAll = true
+        while true {
+            let entries = try await ask { [range] store async throws(StoreError) in
+                try await store.ledger(in: range, limit: EditTrail.versionsAtOnce)
+            }
+            kept += entries.map(\.value)
+            while kept.count > 2, kept.dropFirst().reduce(0, { $0 + $1.count }) > PageLimits.bytes {
+                kept.removeFirst()
+                isAll = false
+            }
+            guard entries.count == EditTrail.versionsAtOnce, let last = entries.last else { break }
+            range.after = last.key
+        }
+        return (kept.compactMap { try? JSON.parse($0, limit: Limits.storedBodyBytes) }, isAll)
+    }
+
+    /// One of ``versions(of:before:limit:as:)`` that has a spec.
     package func version(
         _ number: String,
         of name: String,
         as caller: Caller
     ) async throws(Problem) -> Value {
-        let found = try await versions(of: name, as: caller).first {
+        let end = Int64(number).map { min($0, .max - 1) + 1 } ?? 0
+        let found = try await versions(of: name, before: end, limit: 1, as: caller).items.first {
             $0["version"] == .of(Int(number)) && $0["spec"] != nil
         }
         guard let found else {

@@ -8,9 +8,16 @@ internal import Vocabulary
 enum JobVersions {
     static func history(_ session: Session) async throws(Failure) -> ExitCode {
         let name = session.invocation.argument("JOB") ?? ""
-        let versions =
-            try await session.api.get("/v1/jobs/\(name.percentEncoded)/versions")["items"]?.array
-            ?? []
+        let path = "/v1/jobs/\(name.percentEncoded)/versions"
+        var versions: [Value] = []
+        var cursor: String?
+        // The first page is asked for without parameters, which masters of release 0.2.0 refuse.
+        repeat {
+            let page = try await session.api.get(path, cursor.map { [("cursor", $0)] } ?? [])
+            versions += page.items("items")
+            let next = page["next"]?.string
+            cursor = next == cursor ? nil : next
+        } while cursor != nil
         if let text = session.settings.format.text(
             ofAll: versions,
             as: OutputFormat.titles("version", by: "version")

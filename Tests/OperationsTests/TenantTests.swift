@@ -81,9 +81,10 @@ import Vocabulary
         _ = try await operations.pause("a", as: .editor)
         _ = try await operations.rollBack("a", to: "1", as: .editor)
         #expect(
-            try await operations.versions(of: "a", as: .editor).map { $0["spec"]?["shell"] } == [
-                "one", "two", "two", "one",
-            ]
+            try await operations.versions(of: "a", as: .editor).items.map { $0["spec"]?["shell"] }
+                == [
+                    "one", "two", "two", "one",
+                ]
         )
         _ = try await operations.kill(
             try await workshop.claim(try await operations.start("a", as: .editor)).grant.run,

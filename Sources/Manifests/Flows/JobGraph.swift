@@ -86,11 +86,10 @@ package struct JobGraph: Sendable {
 
     /// The jobs that come after `name`, however far, in order.
     package func followers(of name: String) -> [String] {
-        var found = [name]
-        for other in order
-        where members[other]?.job.links.after.keys.contains(where: found.contains) == true {
-            found.append(other)
+        var reached: Set = [name]
+        return order.filter { other in
+            members[other]?.job.links.after.keys.contains { reached.contains($0) } == true
+                && reached.insert(other).inserted
         }
-        return Array(found.dropFirst())
     }
 }

@@ -52,16 +52,6 @@ extension Call {
         return language
     }
 
-    /// The page of `all` that `limit` and `cursor` ask for, in the order of `key`.
-    func page<Item>(
-        of all: [Item],
-        by key: (Item) -> String
-    ) throws(Problem) -> (items: [Item], next: String?) {
-        let limit = try number("limit", default: 1_000, in: 1...1_000)
-        let rest = all.filter { key($0) > cursor ?? "" }.sorted { key($0) < key($1) }
-        return (Array(rest.prefix(limit)), rest.count > limit ? key(rest[limit - 1]) : nil)
-    }
-
     /// What a PUT is based on: `If-Match`, or else the `version` in what a GET has answered.
     func basis() throws(Problem) -> ObjectExpectation {
         let conditions = try Conditions(request)

@@ -73,20 +73,19 @@ struct RunRoutes: Sendable {
             record = try await known(ObjectKey(tenant: call.tenant, kind: .job, name: job))
             filter.job = record?.uid
         }
-        let limit = try call.number("limit", default: 50, in: 1...1_000)
+        let limit = try call.pageLimit(default: 50)
         filter.limit = limit + 1
         let runs = try await master.runs(filter)
-        let page = runs.prefix(limit)
-        let live = page.contains { $0.state.isOpen } ? try await master.liveSessions() : []
-        var answer: [String: Value] = [
-            "items": .array(page.map { RunView.value(of: $0, isLost: Self.isLost($0, live)) }),
-            "next": runs.count > limit ? .string(page.last?.id.text ?? "") : .null,
-        ]
+        let shown = Array(runs.prefix(limit))
+        let live = shown.contains { $0.state.isOpen } ? try await master.liveSessions() : []
+        let next = runs.count > limit ? shown.last?.id.text : nil
+        let page = ListSlice(shown, next: next, cursor: \.id.text)
+            .page(of: shown.map { RunView.value(of: $0, isLost: Self.isLost($0, live)) })
         // Who sees the end of a list is to know whether it is the beginning of the story.
-        if runs.count <= limit, let record, let setting = try await trimming(record) {
-            answer["trimmed_by"] = .string(setting)
+        guard page.next == nil, let record, let setting = try await trimming(record) else {
+            return .page(page)
         }
-        return .json(.object(answer))
+        return .page(page, ["trimmed_by": .string(setting)])
     }
 
     /// The job called `key`, or what is left of a deleted one: its runs are kept for longer.

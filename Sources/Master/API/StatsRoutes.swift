@@ -60,7 +60,8 @@ struct StatsRoutes: Sendable {
         let items = sums.map {
             Self.view(RunTotals($0.value), day, String($0.key.dropFirst(prefix.count)))
         }
-        return .page(items, next: items.count == limit ? items.last?.text("job") : nil)
+        let next = items.count == limit ? items.last?.text("job") : nil
+        return ListSlice(items, next: next) { $0.text("job") }.answer(items)
     }
 
     private static func view(_ totals: RunTotals, _ day: CivilDate, _ job: String?) -> Value {

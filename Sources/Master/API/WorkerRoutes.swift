@@ -46,8 +46,8 @@ struct WorkerRoutes: Sendable {
         let all = (try await workers(of: call.tenant) + drains).filter {
             call.request.parameter("app") ?? $0.text("app") == $0.text("app")
         }
-        let (items, next) = try call.page(of: all) { "\($0.text("app")) \($0.text("name"))" }
-        return .page(items, next: next)
+        let listed = try call.slice(of: all) { "\($0.text("app")) \($0.text("name"))" }
+        return listed.answer(listed.items)
     }
 
     private func pausing(_ verb: String, _ summary: String) -> Route {

@@ -39,17 +39,12 @@ struct GraphView {
         ]
     }
 
-    /// Each job one column behind the last that it names, and as near their rows as there is room.
     private func places() -> [Value] {
-        var places: [String: (column: Int, row: Int)] = [:]
+        let places = graph.places()
         return graph.order.compactMap { name in
-            guard let spec = graph.members[name]?.job.spec else { return nil }
-            let before = spec.flow.after.keys.compactMap { places[$0] }
-            var place = (
-                column: before.map { $0.column + 1 }.max() ?? 0, row: before.map(\.row).min() ?? 0
-            )
-            while places.values.contains(where: { $0 == place }) { place.row += 1 }
-            places[name] = place
+            guard let spec = graph.members[name]?.job.spec, let place = places[name] else {
+                return nil
+            }
             return [
                 "name": .string(name),
                 "after": .object(spec.flow.after.mapValues { .string($0.rawValue) }),

@@ -38,8 +38,8 @@ struct PoolRoutes: Sendable {
         try await ReadYourWrites.wait(for: call, feed: master.feed)
         var all: [ObjectRecord] = []
         try await master.replica.forEach(.pool, in: call.tenant) { all.append($0) }
-        let (pools, next) = try call.page(of: all, by: \.key.name)
-        return .page(try await views(of: pools), next: next)
+        let pools = try call.slice(of: all, by: \.key.name)
+        return pools.answer(try await views(of: pools.items))
     }
 
     /// Pools of one tenant, each with how many runs it has and how many starts wait.
@@ -54,10 +54,11 @@ struct PoolRoutes: Sendable {
         let waiting = try await master.ask { store async throws(StoreError) in
             try await store.waitingTriggers(in: tenant, limit: .max)
         }.map(\.name.name)
+        let byPool = ["running": running, "waiting": waiting].mapValues { names in
+            Dictionary(grouping: names) { jobs[$0]?.pool }
+        }
         return pools.map { pool in
-            let counts = ["running": running, "waiting": waiting].mapValues {
-                Value.of($0.count { jobs[$0]?.pool == pool.key.name })
-            }
+            let counts = byPool.mapValues { Value.of($0[pool.key.name]?.count ?? 0) }
             return ObjectDocument.value(of: pool).with(["status": .object(counts)])
         }
     }

@@ -15,8 +15,7 @@ internal import Vocabulary
 /// Answers `GET /v1/jobs`: finds the jobs, and asks the store once about the runs of them all.
 struct JobListing {
     private struct Found {
-        var records: [ObjectRecord] = []
-        var next: String?
+        var page: ListPage<ObjectRecord>
         var total: Int?
     }
 
@@ -29,17 +28,18 @@ struct JobListing {
     let call: Call
 
     func answer() async throws(Problem) -> HTTPResponse {
-        let limit = try call.number("limit", default: 50, in: 1...1_000)
+        let limit = try call.pageLimit(default: 50)
         let filter = try JobFilter(call.request.parameter("q"))
         let isSearch =
             ["filter", "sort"].contains { call.request.parameter($0) != nil }
             || call.toggle("count")
         let revision = await master.replica.position().revision
         let found = isSearch ? try await search(limit) : try await browse(filter, limit)
-        var rest: [String: Value] = ["next": .of(found.next), "rev": .string(revision.description)]
+        let page = try await texts(of: found.page)
+        var rest: [String: Value] = ["next": .of(page.next), "rev": .string(revision.description)]
         rest["total"] = found.total.map { .of($0) }
         var bytes = Array(#"{"items":["#.utf8)
-        for (index, text) in try await texts(of: found.records).enumerated() {
+        for (index, text) in page.items.enumerated() {
             if index > 0 { bytes += ",".utf8 }
             bytes += text
         }
@@ -53,26 +53,30 @@ struct JobListing {
 
     /// By name, straight from this master's copy.
     private func browse(_ filter: JobFilter, _ limit: Int) async throws(Problem) -> Found {
-        var (found, after, looked) = (Found(), ListCursor.key(call, .job), 0)
+        var page = ListPage<ObjectRecord>(limit: limit)
+        var after = ListCursor.key(call, .job)
+        var looked = 0
         reading: while looked < Self.lookLimit {
-            let page = try await master.replica.page(
+            let records = try await master.replica.page(
                 of: .job,
                 in: call.listedTenant,
                 after: after,
                 limit: limit + 1
             )
-            guard !page.isEmpty else { return found }
-            for record in page {
+            guard !records.isEmpty else { return Found(page: page) }
+            for record in records {
                 if filter.wants(record) {
-                    guard found.records.count < limit else { break reading }
-                    found.records.append(record)
+                    let cursor = ListCursor.text(record.key, call)
+                    guard page.add(record, bytes: record.body.count, cursor: cursor) else {
+                        break reading
+                    }
                 }
                 after = record.key
             }
-            looked += page.count
+            looked += records.count
         }
-        found.next = after.map { ListCursor.text($0, call) }
-        return found
+        page.next = after.map { ListCursor.text($0, call) }
+        return Found(page: page)
     }
 
     /// - Complexity: O(jobs), in memory.
@@ -106,16 +110,18 @@ struct JobListing {
             )
             if query.wants(facts) { selection.add(facts) }
         }
-        var found = Found(next: selection.next, total: selection.total)
-        for key in selection.keys {
-            if let record = try? await master.replica.record(key), !record.isDeleted {
-                found.records.append(record)
+        var page = ListPage<ObjectRecord>(next: selection.next)
+        for (key, cursor) in zip(selection.keys, selection.cursors) {
+            guard let record = try? await master.replica.record(key), !record.isDeleted else {
+                continue
             }
+            guard page.add(record, bytes: record.body.count, cursor: cursor) else { break }
         }
-        return found
+        return Found(page: page, total: selection.total)
     }
 
-    private func texts(of records: [ObjectRecord]) async throws(Problem) -> [[UInt8]] {
+    /// As many of `jobs` as fit once their status and runs are added.
+    private func texts(of jobs: ListPage<ObjectRecord>) async throws(Problem) -> ListPage<[UInt8]> {
         let paths = call.words("fields").map { $0.split(separator: ".").map(String.init)[...] }
         if let wrong = paths.first(where: { !Self.fields.contains($0.first ?? "") }) {
             throw Problem(
@@ -126,11 +132,11 @@ struct JobListing {
         }
         let count = try call.number("runs", default: 0, in: 0...50)
         let language = try call.language()
-        guard !records.isEmpty else { return [] }
-        let recent = try await master.recentRuns(of: records, count: count)
+        var texts = ListPage<[UInt8]>(next: jobs.next)
+        guard !jobs.items.isEmpty else { return texts }
+        let recent = try await master.recentRuns(of: jobs.items, count: count)
         let now = master.clock.now
-        var texts: [[UInt8]] = []
-        for record in records {
+        for (record, cursor) in zip(jobs.items, jobs.cursors) {
             let source = JobTexts.Source(
                 revision: record.revision,
                 runs: recent.runs[record.uid] ?? [],
@@ -141,7 +147,7 @@ struct JobListing {
             if paths.isEmpty,
                 let known = master.jobTexts.text(of: record.uid, from: source, at: now)
             {
-                texts.append(known)
+                guard texts.add(known, bytes: known.count, cursor: cursor) else { break }
                 continue
             }
             let view = await JobRoutes(master: master).view(
@@ -155,7 +161,7 @@ struct JobListing {
             if paths.isEmpty {
                 master.jobTexts.keep(bytes, view, of: record.uid, from: source, at: now)
             }
-            texts.append(bytes)
+            guard texts.add(bytes, bytes: bytes.count, cursor: cursor) else { break }
         }
         return texts
     }

@@ -20,6 +20,7 @@ struct VersionRoutes: Sendable {
                 Self.path,
                 .role(.reader),
                 .does("Lists a job's kept versions, newest first", .page(.version)),
+                takes: ["limit", "cursor"],
                 list
             ),
             Route(
@@ -45,8 +46,17 @@ struct VersionRoutes: Sendable {
     }
 
     private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
-        .page(
-            try await master.operations.versions(of: call.capture("name"), as: master.caller(call))
+        var before = Int64.max
+        if call.cursor != nil {
+            before = Int64(try call.number("cursor", default: 0, in: 0...Int.max))
+        }
+        return .page(
+            try await master.operations.versions(
+                of: call.capture("name"),
+                before: before,
+                limit: call.pageLimit(),
+                as: master.caller(call)
+            )
         )
     }
 

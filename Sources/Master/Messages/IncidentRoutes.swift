@@ -92,25 +92,24 @@ struct IncidentRoutes: Sendable {
     private func incidents(_ call: Call) async throws(Problem) -> HTTPResponse {
         let (log, now) = (master.operations.messages, master.clock.now)
         let silences = try await log.silences(at: now)
-        let (open, next) = try await call.page(
+        let open = try await call.slice(
             of: log.incidents(in: call.tenant).filter { $0.closed == nil }
         ) { "\($0.since)\($0.id)" }
-        return .page(
-            open.map { incident in
+        return open.answer(
+            open.items.map { incident in
                 incident.value.with([
                     "silence": silences.first { $0.covers(incident, at: now) }?.value ?? .null
                 ])
-            },
-            next: next
+            }
         )
     }
 
     private func silences(_ call: Call) async throws(Problem) -> HTTPResponse {
         let all = try await master.operations.messages.silences(at: master.clock.now).map(\.value)
-        let (items, next) = try call.page(of: all.filter { $0.text("tenant") == call.tenant }) {
+        let own = try call.slice(of: all.filter { $0.text("tenant") == call.tenant }) {
             $0.text("id")
         }
-        return .page(items, next: next)
+        return own.answer(own.items)
     }
 
     private func acknowledge(_ call: Call) async throws(Problem) -> HTTPResponse {

@@ -94,16 +94,16 @@ struct MessageRoutes: Sendable {
 
     private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
         let (request, words) = (call.request, call.request.parameter("q")?.lowercased() ?? "")
-        let (items, next) = try await log.page(
+        let page = try await log.page(
             of: call.tenant,
             after: call.cursor,
-            limit: call.number("limit", default: 50, in: 1...1_000)
+            limit: call.pageLimit(default: 50)
         ) { entry in
             ["channel", "job", "state"].allSatisfy {
                 [nil, entry.text($0)].contains(request.parameter($0))
             } && (words.isEmpty || entry.allTexts.contains { $0.lowercased().contains(words) })
         }
-        return .page(items, next: next)
+        return .page(page)
     }
 
     private func show(_ call: Call) async throws(Problem) -> HTTPResponse {

@@ -59,10 +59,14 @@ struct MessageRuleRoutes: Sendable {
                 takes: ["limit", "cursor"]
             ) { call async throws(Problem) in
                 try await ReadYourWrites.wait(for: call, feed: master.feed)
-                var all: [ObjectRecord] = []
-                try await master.replica.forEach(kind, in: call.tenant) { all.append($0) }
-                let (records, next) = try call.page(of: all, by: \.key.name)
-                return .page(records.map(ObjectDocument.value), next: next)
+                return .page(
+                    try await master.replica.documents(
+                        of: kind,
+                        in: call.tenant,
+                        after: call.cursor,
+                        limit: call.pageLimit()
+                    )
+                )
             },
             Route(
                 "GET",

@@ -42,21 +42,22 @@ struct AuditRoutes: Sendable {
             call.words("by"), call.words("action"), call.words("subject")
         )
         (question.from, question.to) = (try call.instant("from"), try call.instant("to"))
-        question.limit = try call.number("limit", default: 50, in: 1...1_000)
+        question.limit = try call.pageLimit(default: 50)
         question.after = Int64(try call.number("after", default: 0, in: 0...Int.max))
         if call.cursor != nil {
             question.before = Int64(try call.number("cursor", default: 0, in: 0...Int.max))
         }
-        let page = try await master.operations.audit(question, as: master.caller(call))
-        let (items, next) = (page.items.map(Self.view), page.next.map { "\($0)" })
+        let found = try await master.operations.audit(question, as: master.caller(call))
+        let entries = ListSlice(found.items, next: found.next.map { "\($0)" }) { "\($0.number)" }
+        let page = entries.page(of: found.items.map(Self.view))
         guard call.request.header("accept")?.hasPrefix("application/x-ndjson") == true else {
-            return .page(items, next: next, ["head": .integer(page.head)])
+            return .page(page, ["head": .integer(found.head)])
         }
         return HTTPResponse(
             status: 200,
             headers: [("Content-Type", "application/x-ndjson")]
-                + (next.map { [("Rota-Next", $0)] } ?? []),
-            body: .bytes(items.flatMap { JSON.bytes($0) + [0x0A] })
+                + (page.next.map { [("Rota-Next", $0)] } ?? []),
+            body: .bytes(page.items.flatMap { JSON.bytes($0) + [0x0A] })
         )
     }
 

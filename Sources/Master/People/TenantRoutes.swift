@@ -70,10 +70,10 @@ struct TenantRoutes: Sendable {
     }
 
     private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let (names, next) = try call.page(of: try await names(for: call.principal), by: \.self)
+        let tenants = try call.slice(of: try await names(for: call.principal), by: \.self)
         var items: [Value] = []
-        for name in names { items.append(try await view(name)) }
-        return .page(items, next: next)
+        for name in tenants.items { items.append(try await view(name)) }
+        return tenants.answer(items)
     }
 
     private func show(_ call: Call) async throws(Problem) -> HTTPResponse {

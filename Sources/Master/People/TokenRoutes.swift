@@ -42,12 +42,12 @@ struct TokenRoutes: Sendable {
 
     private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
         let all = try await master.operations.tokens(as: master.caller(call))
-        let (records, next) = try call.page(of: all) {
+        let tokens = try call.slice(of: all) {
             $0.createdAt.unixMilliseconds.ledgerKey + TokenScope.id(of: $0.key.name)
         }
-        let keys = records.map { TokenScope.useKey(of: $0.key.name) }
+        let keys = tokens.items.map { TokenScope.useKey(of: $0.key.name) }
         let uses = try await Ledger(master.store).values(keys)
-        return .page(zip(records, keys).map { Self.view($0, use: uses[$1]) }, next: next)
+        return tokens.answer(zip(tokens.items, keys).map { Self.view($0, use: uses[$1]) })
     }
 
     private func create(_ call: Call) async throws(Problem) -> HTTPResponse {

@@ -71,11 +71,11 @@ struct UserRoutes: Sendable {
     }
 
     private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let (users, next) = try call.page(
+        let users = try call.slice(
             of: try await master.operations.users(as: master.caller(call)),
             by: \.name
         )
-        return .page(users.map(\.value), next: next)
+        return users.answer(users.items.map(\.value))
     }
 
     private func add(_ call: Call) async throws(Problem) -> HTTPResponse {

@@ -83,10 +83,13 @@ extension Operations {
         _ app: String,
         in tenant: String
     ) async throws(Problem) -> [String: Value] {
-        guard items.count <= 500, JSON.bytes(.array(items)).count <= 1 << 18 else {
+        guard items.count <= Limits.declaredJobs,
+            JSON.bytes(.array(items)).count <= Limits.declaredBytes
+        else {
             throw Problem(
                 .tooLarge,
-                "Code declares at most 500 jobs in 256 KiB.",
+                "Code declares at most \(Limits.declaredJobs) jobs in "
+                    + "\(Limits.declaredBytes >> 10) KiB.",
                 hint: "rota apply takes more"
             )
         }

@@ -77,10 +77,20 @@ extension Operations {
     ) async throws(Problem) -> [(record: ObjectRecord, job: Job)] {
         try await editor.catchUp()
         var found: [(ObjectRecord, Job)] = []
+        var budget = ByteBudget(Limits.unpagedJobsBytes)
+        var fits = true
         try await editor.replica.forEach(.job, in: tenant) { record in
-            if let job = try? JobDocument.decodeBody(record.body), isWanted(job.spec) {
-                found.append((record, job))
-            }
+            guard fits, let job = try? JobDocument.decodeBody(record.body), isWanted(job.spec)
+            else { return }
+            fits = budget.spend(record.body.count)
+            found.append((record, job))
+        }
+        guard fits else {
+            throw Problem(
+                .tooLarge,
+                "These jobs have more than \(SizeText.format(budget.limit)) together.",
+                hint: "GET /v1/jobs lists them in pages"
+            )
         }
         return found
     }

@@ -31,6 +31,7 @@ package struct Backup: Sendable {
     }
 
     private static let objectLimit = 200
+    private static let entryLimit = 500
     private static let skipLimit = 1_000
     /// A page is restored in one commit, which holds each body twice; etcd takes 1.5 MiB.
     private static let pageBytes = 256 << 10
@@ -158,17 +159,41 @@ package struct Backup: Sendable {
 
     /// A page of the ledger behind `key`; an empty one is the end.
     package func ledger(after key: String) async throws(Problem) -> [LedgerEntry] {
-        var range = LedgerRange(under: "")
-        range.after = key
-        let entries = try await operations.ask { store async throws(StoreError) in
-            try await store.ledger(in: range, limit: 500)
-        }
-        var size = 0
-        return Array(
-            entries.prefix { entry in
-                defer { size += entry.value.count }
-                return size <= Self.pageBytes
+        var page: [LedgerEntry] = []
+        var budget = ByteBudget(Self.pageBytes)
+        for (part, count) in Self.ledgerParts {
+            var range = part
+            range.after = max(key, part.after)
+            while range.after < range.before, page.count < Self.entryLimit {
+                let entries = try await operations.ask { [range] store async throws(StoreError) in
+                    try await store.ledger(in: range, limit: count)
+                }
+                for entry in entries {
+                    guard page.count < Self.entryLimit,
+                        budget.spend(entry.value.count) || page.isEmpty
+                    else { return page }
+                    page.append(entry)
+                }
+                guard entries.count == count, let last = entries.last else { break }
+                range.after = last.key
             }
-        )
+        }
+        return page
+    }
+
+    /// The stretches of the ledger that a backup has, and how many entries are read at once.
+    ///
+    /// A store bounds a read in entries only. Messages, under `local/`, are in no backup, and
+    /// former versions of jobs may have megabytes each.
+    private static var ledgerParts: [(range: LedgerRange, count: Int)] {
+        let local = LedgerRange(under: "local/")
+        var first = LedgerRange(under: "")
+        first.before = local.after
+        var middle = LedgerRange(under: "")
+        middle.after = local.before
+        middle.before = EditTrail.versionsPrefix
+        var last = LedgerRange(under: "")
+        last.after = EditTrail.versionsPrefix
+        return [(first, entryLimit), (middle, entryLimit), (last, EditTrail.versionsAtOnce)]
     }
 }

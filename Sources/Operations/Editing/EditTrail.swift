@@ -9,6 +9,9 @@ package import Vocabulary
 package struct EditTrail {
     /// How many former versions of a job are kept.
     static let keptVersions: Int64 = 50
+    /// So many former versions are read at once; each may have megabytes.
+    static let versionsAtOnce = 20
+    static let versionsPrefix = "version/"
 
     private let source: AuditSource
     private let now: Instant
@@ -18,7 +21,7 @@ package struct EditTrail {
         self.now = now
     }
 
-    static func versions(of job: UID) -> String { "version/\(job)/" }
+    static func versions(of job: UID) -> String { "\(versionsPrefix)\(job)/" }
 
     /// The writes for `edit`, which replaces `old`.
     package func writes(for edit: ObjectEdit, replacing old: ObjectRecord?) -> [LedgerWrite] {

@@ -15,12 +15,12 @@ extension Editor {
         return former.flatMap { JobDocument.salvage($0.body) }.flatMap { JobFlow($0.job) } != nil
     }
 
-    /// All jobs that `after` connects with the job `name`.
+    /// All jobs that `after` connects with the job `name`, without their tasks and parameters.
     ///
     /// - Complexity: One read of the store for each.
     package func graph(around name: String, tenant: String) async throws(Problem) -> JobGraph {
         _ = try await job(name, tenant: tenant)
-        return try JobGraph(try await connected(to: [name], in: tenant).compactMapValues(\.member))
+        return try JobGraph(try await tiedJobs(to: [name], in: tenant).mapValues(\.member))
     }
 
     /// Has `commit` make `edits` together with the edits that keep their neighbours' links right.
@@ -71,55 +71,58 @@ extension Editor {
         _ edits: [ObjectEdit],
         in tenant: String
     ) async throws(Problem) -> [Replacement] {
-        let own = edits.filter { $0.key.kind == .job }.map { (edit: $0, job: $0.job) }
-        let named = own.flatMap {
-            [$0.edit.key.name] + ($0.job?.spec.flow.after.keys.sorted() ?? [])
-        }
-        let stored = try await connected(to: named, in: tenant)
-        var members = stored.compactMapValues(\.member)
-        for (edit, job) in own {
-            members[edit.key.name] = job.map { (stored[edit.key.name]?.uid ?? edit.uid, $0) }
-        }
-        let graph = try JobGraph(members)
-        var relinked = graph.members.filter { $1.job.links != members[$0]?.job.links }
         var linked: [Replacement] = []
-        for edit in edits {
-            guard edit.key.kind == .job else {
-                linked.append((edit, try await current(edit.key)))
-                continue
+        for edit in edits { linked.append((edit, try await current(edit.key))) }
+        let own = linked.filter { $0.0.key.kind == .job }.map { OwnJob($0.0, replacing: $0.1) }
+        let stored = try await neighbours(of: own, in: tenant)
+        var members = stored.mapValues(\.member)
+        for one in own {
+            members[one.edit.key.name] = one.job.map { (one.former?.uid ?? one.edit.uid, $0) }
+        }
+        var relinked = try JobGraph(members).members.filter {
+            $1.job.links != members[$0]?.job.links
+        }
+        var budget = CommitBudget()
+        for index in linked.indices {
+            let edit = linked[index].0
+            if edit.key.kind == .job, let member = relinked.removeValue(forKey: edit.key.name) {
+                linked[index].0 = ObjectEdit(member, as: edit.key, expecting: edit.expecting)
             }
-            let member = relinked.removeValue(forKey: edit.key.name)
-            linked.append(
-                (
-                    member.map { ObjectEdit($0, as: edit.key, expecting: edit.expecting) } ?? edit,
-                    stored[edit.key.name]
-                )
-            )
+            try budget.add(linked[index].0.body?.count ?? 0, replacing: linked[index].1)
         }
         for (name, member) in relinked.sorted(by: { $0.key < $1.key }) {
-            guard let record = stored[name] else { continue }
-            _ = try Self.decode(record)
-            linked.append(
-                (ObjectEdit(member, as: record.key, expecting: .version(record.version)), record)
-            )
+            let key = ObjectKey(tenant: tenant, kind: .job, name: name)
+            guard let record = try await current(key), record.version == stored[name]?.version
+            else { throw .overtaken }
+            var job = try Self.decode(record)
+            job.links = member.job.links
+            let edit = ObjectEdit((record.uid, job), as: key, expecting: .version(record.version))
+            try budget.add(edit.body?.count ?? 0, replacing: record)
+            linked.append((edit, record))
         }
         return linked
     }
 
-    private func connected(
-        to names: [String],
+    /// The stored jobs that are tied to `own`, or will be.
+    ///
+    /// Only an edit that adds something is held to the limit, so that a graph that an earlier
+    /// release has let grow beyond it can be paused and taken apart.
+    private func neighbours(
+        of own: [OwnJob],
         in tenant: String
-    ) async throws(Problem) -> [String: ObjectRecord] {
-        var found: [String: ObjectRecord] = [:]
-        var (seen, rest) = (Set(names), Array(Set(names)))
-        while let name = rest.popLast() {
-            found[name] = try await current(ObjectKey(tenant: tenant, kind: .job, name: name))
-            guard let links = found[name]?.member?.job.links else { continue }
-            rest += [links.after.keys, links.followers.keys].joined().filter {
-                seen.insert($0).inserted
-            }
+    ) async throws(Problem) -> [String: TiedJob] {
+        let known = Dictionary(own.map { ($0.edit.key.name, $0.former) }) { first, _ in first }
+        let named = own.flatMap {
+            [$0.edit.key.name] + ($0.job?.spec.flow.after.keys.sorted() ?? [])
         }
-        return found
+        guard own.contains(where: \.grows) else {
+            return try await tiedJobs(to: named, in: tenant, knowing: known)
+        }
+        var budget = GraphBudget()
+        for body in own.compactMap(\.edit.body) { try budget.add(body.count) }
+        return try await tiedJobs(to: named, in: tenant, knowing: known) { record throws(Problem) in
+            try budget.add(record.body.count)
+        }
     }
 
     /// Puts limits where claims find them; refuses a job whose pool would not be there.
@@ -158,6 +161,28 @@ extension Editor {
                 for: pool.key
             )
         }
+    }
+}
+
+/// A job that an edit itself puts or deletes.
+private struct OwnJob {
+    let edit: ObjectEdit
+    let former: ObjectRecord?
+    /// `nil` if it is deleted.
+    let job: Job?
+
+    init(_ edit: ObjectEdit, replacing former: ObjectRecord?) {
+        self.edit = edit
+        self.former = former
+        job = edit.job
+    }
+
+    /// Whether it is new, gets a longer spec, or comes after a further job.
+    var grows: Bool {
+        guard let spec = job?.spec else { return false }
+        guard let old = former?.member?.job.spec else { return true }
+        let size = { (spec: JobSpec) in JSON.bytes(JobDocument.encodeSpec(spec)).count }
+        return size(spec) > size(old) || spec.flow.after.keys.contains { old.flow.after[$0] == nil }
     }
 }
 

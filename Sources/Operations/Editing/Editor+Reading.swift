@@ -106,12 +106,13 @@ extension Editor {
             throw Problem(error, pointer: pointer)
         }
         guard let use = spec.rules.calendar else { return spec }
-        let faults = CalendarCheck.faults(
-            of: spec,
-            calendars: try await calendars(use, tenant: tenant, besides: besides),
-            known: await names(of: .calendar, tenant: tenant) + besides.keys.sorted(),
-            zones: zones
-        )
+        let found = try await calendars(use, tenant: tenant, besides: besides)
+        // Only what is missing needs the names of all, and one request may have thousands of jobs.
+        var known: [String] = []
+        if use.names.contains(where: { found[$0] == nil }) {
+            known = await names(of: .calendar, tenant: tenant) + besides.keys.sorted()
+        }
+        let faults = CalendarCheck.faults(of: spec, calendars: found, known: known, zones: zones)
         guard faults.isEmpty else { throw Problem(DocumentFaults(faults), pointer: pointer) }
         return spec
     }
@@ -122,7 +123,8 @@ extension Editor {
         tenant: String,
         besides: [String: CalendarSpec] = [:]
     ) async throws(Problem) -> [String: DayCalendar] {
-        var found = besides.mapValues(\.calendar)
+        var found: [String: DayCalendar] = [:]
+        for name in use.names { found[name] = besides[name]?.calendar }
         for name in use.names where found[name] == nil {
             let key = ObjectKey(tenant: tenant, kind: .calendar, name: name)
             guard let record = try await current(key) else { continue }

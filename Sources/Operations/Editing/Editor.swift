@@ -18,8 +18,8 @@ package struct Editor: Sendable {
 
     /// Commits `edits` as `caller` wants it, or works out what they would come to.
     ///
-    /// It refuses what cannot be read back or exceeds a quota, and writes the audit log, so that no
-    /// operation can forget any of these.
+    /// It refuses what cannot be read back, is too large or exceeds a quota, and writes the audit
+    /// log, so that no operation can forget any of these.
     ///
     /// `known`: What is wrong with the stored object already, and stays.
     func change(
@@ -29,10 +29,15 @@ package struct Editor: Sendable {
         knowing known: [DocumentFault] = [],
         posting writes: [LedgerWrite] = []
     ) async throws(Problem) -> ChangeBatch {
+        var budget = CommitBudget()
+        var former: [ObjectRecord?] = []
+        for edit in edits {
+            let record = try await replaced(by: edit)
+            try budget.add(edit.body?.count ?? 0, replacing: record)
+            former.append(record)
+        }
         try Self.check(edits, knowing: known)
         try await checkMessages(edits)
-        var former: [ObjectRecord?] = []
-        for edit in edits { former.append(try await replaced(by: edit)) }
         for (edit, old) in zip(edits, former) {
             try Self.checkCredentials(of: edit, replacing: old)
         }

@@ -1,6 +1,7 @@
 // One page of the list after another.
 
 package import JobList
+internal import Manifests
 package import Vocabulary
 
 extension Replica {
@@ -18,6 +19,26 @@ extension Replica {
         } catch {
             throw Problem(.unavailable, error.description)
         }
+    }
+
+    /// The documents of a tenant's objects of a kind, from the name behind `cursor` on.
+    package nonisolated func documents(
+        of kind: ObjectKind,
+        in tenant: String,
+        after cursor: String?,
+        limit: Int
+    ) async throws(Problem) -> ListPage<Value> {
+        var documents = ListPage<Value>(limit: limit)
+        var after = cursor.map { ObjectKey(tenant: tenant, kind: kind, name: $0) }
+        repeat {
+            let records = try await page(of: kind, in: tenant, after: after, limit: limit + 1)
+            for record in records {
+                guard documents.add(ObjectDocument.value(of: record), cursor: record.key.name)
+                else { return documents }
+            }
+            after = records.last?.key
+        } while after != nil
+        return documents
     }
 
     /// Hands over every object of a kind in a tenant, in the order of their names.

@@ -21,6 +21,8 @@ struct ManifestReader {
     private var calendars: [String: CalendarSpec] = [:]
     /// The names of the jobs.
     private var jobs: Set<String> = []
+    /// What the manifests so far come to, whether they change anything or not.
+    private var budget = CommitBudget()
 
     init(_ operations: Operations, tenant: String, defaults: TenantSpec, moment: Instant) {
         self.operations = operations
@@ -31,19 +33,23 @@ struct ManifestReader {
 
     /// Every manifest's step in their order, calendars read before the jobs that may name them.
     ///
-    /// - Throws: All faults at once, each where it stands in `#/items`.
+    /// - Throws: All faults at once, each where it stands in `#/items`; or that they are too large.
     mutating func steps(of items: [Value]) async throws(Problem) -> [ManifestStep] {
         for item in items where item["kind"] == "job" || item["kind"] == nil {
             if let name = item["name"]?.string { jobs.insert(name) }
         }
         var steps: [Int: ManifestStep] = [:]
         var refusals: [Int: Problem] = [:]
+        var faultCount = 0
         let isCalendar = { (index: Int) in items[index]["kind"] == "calendar" }
         for index in items.indices.filter(isCalendar) + items.indices.filter({ !isCalendar($0) }) {
             do throws(Problem) {
                 steps[index] = try await step(items[index], at: "#/items/\(index)")
             } catch {
+                guard error.kind != .tooLarge else { throw error }
                 refusals[index] = error
+                faultCount += max(1, error.faults.count)
+                if faultCount > Problem.faultLimit { break }
             }
         }
         let found = items.indices.compactMap { steps[$0] }
@@ -61,9 +67,12 @@ struct ManifestReader {
         guard !faults.isEmpty else { return found }
         // If all that is wrong is that others were faster, this is no fault of the document.
         let isOutrun = twice.isEmpty && refusals.values.allSatisfy { $0.kind == .changed }
+        let number =
+            faults.count > Problem.faultLimit
+            ? "more than \(Problem.faultLimit)" : "\(faults.count)"
         throw Problem(
             isOutrun ? .changed : .fieldInvalid,
-            "Nothing was applied: \(faults.count) fault\(faults.count == 1 ? "" : "s").",
+            "Nothing was applied: \(number) fault\(faults.count == 1 ? "" : "s").",
             faults: faults
         )
     }
@@ -137,9 +146,13 @@ struct ManifestReader {
         Problem(.fieldInvalid, "\(detail).", faults: [.init(pointer: pointer, detail: short)])
     }
 
+    private mutating func count(_ spec: Value, replacing present: ObjectRecord?) throws(Problem) {
+        try budget.add(JSON.bytes(spec).count, replacing: present)
+    }
+
     // MARK: Kinds
 
-    private func job(
+    private mutating func job(
         _ key: ObjectKey,
         _ value: Value,
         pausing pause: Pause?,
@@ -148,8 +161,10 @@ struct ManifestReader {
     ) async throws(Problem) -> ManifestStep {
         let present = try await operations.editor.current(key)
         if present == nil { try ObjectName.check(key.name, at: "\(pointer)/name") }
+        let completed = defaults.completing(value, replacing: present)
+        try count(completed, replacing: present)
         let spec = try await operations.editor.spec(
-            defaults.completing(value, replacing: present),
+            completed,
             tenant: tenant,
             besides: calendars,
             at: "\(pointer)/spec"
@@ -186,6 +201,7 @@ struct ManifestReader {
     ) async throws(Problem) -> ManifestStep {
         let present = try await operations.editor.current(key)
         if present == nil { try ObjectName.check(key.name, at: "\(pointer)/name") }
+        try count(value, replacing: present)
         let spec: CalendarSpec
         do {
             spec = try CalendarDocument.decodeSpec(value)
@@ -215,7 +231,7 @@ struct ManifestReader {
     }
 
     /// An object that is its spec and no more.
-    private func plain(
+    private mutating func plain(
         _ key: ObjectKey,
         _ value: Value,
         basedOn version: Version?,
@@ -224,6 +240,7 @@ struct ManifestReader {
         try ObjectName.check(key.name, at: "\(pointer)/name")
         let place = "\(pointer)/spec"
         let present = try await operations.editor.current(key)
+        try count(value, replacing: present)
         let checked =
             switch key.kind {
             case .channel: try ChannelDocument.spec(value, at: place)

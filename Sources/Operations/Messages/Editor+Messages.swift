@@ -10,6 +10,7 @@ internal import Vocabulary
 extension Editor {
     /// Refuses `edits` if they would leave a name that leads nowhere: nobody would hear of it.
     func checkMessages(_ edits: [ObjectEdit]) async throws(Problem) {
+        let byKey = Dictionary(edits.map { ($0.key, $0) }) { first, _ in first }
         for edit in edits {
             guard let body = edit.body else {
                 if [.channel, .template].contains(edit.key.kind) {
@@ -23,9 +24,8 @@ extension Editor {
             if edit.key.kind != .job || spec["mailto"] != nil || spec["worker"] != nil {
                 try demandUpdatedFleet()
             }
-            try await checkRecipients(of: edit.key, spec, among: edits)
-            for key in Self.uses(of: edit.key, spec) where !edits.contains(where: { $0.key == key })
-            {
+            try await checkRecipients(of: edit.key, spec, among: byKey)
+            for key in Self.uses(of: edit.key, spec) where byKey[key] == nil {
                 guard try await current(key) == nil else { continue }
                 throw Problem(
                     .fieldInvalid,
@@ -42,13 +42,13 @@ extension Editor {
     private func checkRecipients(
         of key: ObjectKey,
         _ spec: Value,
-        among edits: [ObjectEdit]
+        among edits: [ObjectKey: ObjectEdit]
     ) async throws(Problem) {
         for place in Self.places(of: key, spec) {
             guard let name = (place["channel"] ?? spec["channel"])?.string else { continue }
             let named = ObjectKey(tenant: key.tenant, kind: .channel, name: name)
             let stored = try await current(named)?.body
-            let body = edits.first { $0.key == named }?.body ?? stored ?? []
+            let body = edits[named]?.body ?? stored ?? []
             guard let channel = (try? JSON.parse(body))?["spec"].flatMap({ Channel($0) }),
                 let flaw = channel.recipients(place.texts("to")).filter({ !$0.contains("{{") })
                     .compactMap(channel.flaw).first

@@ -113,32 +113,36 @@ package struct MessageLog: Sendable {
 
     /// The entries of `tenant` that are wanted, newest first.
     ///
-    /// A page looks at no more than a thousand.
+    /// A page looks at no more than a thousand, and those that are not wanted count for its bytes.
     package func page(
         of tenant: String,
         after cursor: String?,
         limit: Int,
         where isWanted: (Value) -> Bool
-    ) async throws(Problem) -> (items: [Value], next: String?) {
+    ) async throws(Problem) -> ListPage<Value> {
         let prefix = MessageKeys.log(of: tenant)
         var range = LedgerRange(under: prefix)
         range.after += cursor ?? ""
         let lines: [LedgerEntry]
-        do throws(StoreError) { lines = try await store.ledger(in: range, limit: 1_001) } catch {
-            throw Problem(error)
-        }
-        var items: [Value] = []
-        for (index, line) in lines.enumerated() {
-            if items.count == limit || index == 1_000 {
-                return (items, String(lines[index - 1].key.dropFirst(prefix.count)))
-            }
-            if let entry = try await entry(String(decoding: line.value, as: UTF8.self), in: tenant),
+        do throws(StoreError) {
+            lines = try await store.ledger(in: range, limit: PageLimits.items + 1)
+        } catch { throw Problem(error) }
+        let place = { (line: LedgerEntry) in String(line.key.dropFirst(prefix.count)) }
+        let looked = lines.prefix(PageLimits.items)
+        var page = ListPage<Value>(
+            limit: limit,
+            next: lines.count > looked.count ? looked.last.map(place) : nil
+        )
+        for line in looked {
+            let id = String(decoding: line.value, as: UTF8.self)
+            guard let entry = try await entry(id, in: tenant) else { continue }
+            let goesOn =
                 isWanted(entry)
-            {
-                items.append(entry)
-            }
+                ? page.add(entry, cursor: place(line))
+                : page.skip(bytes: JSON.bytes(entry).count, cursor: place(line))
+            guard goesOn else { break }
         }
-        return (items, nil)
+        return page
     }
 
     /// Notes what a provider has said of the delivery; steps on the way, which may come late, are

@@ -1,0 +1,50 @@
+// The part of a list that a request asks for.
+
+internal import Operations
+package import HTTPService
+package import Vocabulary
+
+/// Items of a list before they are documents; fewer may fit into the page that shows them.
+package struct ListSlice<Item> {
+    package let items: [Item]
+    private let cursors: [String]
+    private let next: String?
+
+    /// `cursor`: Of what follows an item. `next`: Of what follows them all.
+    package init(_ items: [Item], next: String?, cursor: (Item) -> String) {
+        self.items = items
+        self.next = next
+        cursors = items.map(cursor)
+    }
+
+    /// As many of `views`, one for each item, as fit.
+    package func page(of views: [Value]) -> ListPage<Value> {
+        var page = ListPage<Value>(next: next)
+        for (view, cursor) in zip(views, cursors) {
+            guard page.add(view, cursor: cursor) else { break }
+        }
+        return page
+    }
+
+    /// The answer with as many of `views`, one for each item, as fit.
+    package func answer(_ views: [Value]) -> HTTPResponse { .page(page(of: views)) }
+}
+
+extension Call {
+    /// How many items `limit` asks for.
+    package func pageLimit(default fallback: Int = PageLimits.items) throws(Problem) -> Int {
+        try number("limit", default: fallback, in: 1...PageLimits.items)
+    }
+
+    /// The part of `all` that `limit` and `cursor` ask for, in the order of `key`.
+    package func slice<Item>(
+        of all: [Item],
+        by key: (Item) -> String
+    ) throws(Problem) -> ListSlice<Item> {
+        let limit = try pageLimit()
+        let start = cursor ?? ""
+        let rest = all.filter { key($0) > start }.sorted { key($0) < key($1) }
+        let next = rest.count > limit ? key(rest[limit - 1]) : nil
+        return ListSlice(Array(rest.prefix(limit)), next: next, cursor: key)
+    }
+}

@@ -1,0 +1,26 @@
+// How much one edit may write and replace.
+
+internal import Manifests
+internal import Vocabulary
+
+/// Counts the objects of one commit while they are read or made.
+///
+/// The first object always fits: whatever is stored can be paused, replaced and deleted.
+struct CommitBudget {
+    /// An object costs its record and its entry in the audit log, however short its body is.
+    private var budget = ByteBudget(Limits.commitBytes, minimumPart: 256)
+    private var isFirst = true
+
+    /// Counts a new body of `bytes` together with the one that it replaces, which is kept too.
+    mutating func add(_ bytes: Int, replacing former: ObjectRecord?) throws(Problem) {
+        defer { isFirst = false }
+        guard budget.spend(bytes + (former?.body.count ?? 0)) || isFirst else {
+            throw Problem(
+                .tooLarge,
+                "Nothing was changed: with defaults and what it replaces, this edit comes to more "
+                    + "than \(SizeText.format(budget.limit)).",
+                hint: "Change fewer objects at once"
+            )
+        }
+    }
+}

@@ -1,0 +1,74 @@
+// Finding the jobs that `after` ties together, without holding their tasks.
+
+internal import LockLease
+internal import Manifests
+internal import Vocabulary
+
+/// What a graph needs of a stored job.
+struct TiedJob {
+    let version: Version
+    /// Without what can be large and says nothing of its place in the graph.
+    let member: JobGraph.Member
+
+    fileprivate init(_ record: ObjectRecord, _ job: Job) {
+        var spec = JobSpec(task: .shell(ShellTask(command: "")), schedule: job.spec.schedule)
+        if case .approval = job.spec.task { spec.task = job.spec.task }
+        spec.flow = job.spec.flow
+        spec.flow.parameters = [:]
+        spec.flow.scheduleParameters = []
+        var outline = Job(spec: spec)
+        outline.links = job.links
+        version = record.version
+        member = (record.uid, outline)
+    }
+}
+
+extension Editor {
+    /// The stored jobs called `names`, and all that `after` ties to them, by name.
+    ///
+    /// `known` has what was read already, `nil` for a job that is not there. `count` is told each
+    /// further record before the next is read, and may end the search by throwing.
+    ///
+    /// - Complexity: One read of the store for each.
+    func tiedJobs(
+        to names: [String],
+        in tenant: String,
+        knowing known: [String: ObjectRecord?] = [:],
+        count: (ObjectRecord) throws(Problem) -> Void = { _ in }
+    ) async throws(Problem) -> [String: TiedJob] {
+        var found: [String: TiedJob] = [:]
+        var seen = Set(names)
+        var rest = Array(seen)
+        while let name = rest.popLast() {
+            let key = ObjectKey(tenant: tenant, kind: .job, name: name)
+            var record = known[name] ?? nil
+            if !known.keys.contains(name) {
+                record = try await current(key)
+                if let record { try count(record) }
+            }
+            guard let record, let job = JobDocument.salvage(record.body)?.job else { continue }
+            found[name] = TiedJob(record, job)
+            rest += [job.links.after.keys, job.links.followers.keys].joined().filter {
+                seen.insert($0).inserted
+            }
+        }
+        return found
+    }
+}
+
+/// Counts the jobs that are tied to those of an edit, which has to read them all.
+struct GraphBudget {
+    /// A job costs a read of the store, however short it is.
+    private var budget = ByteBudget(Limits.graphBytes, minimumPart: 1_024)
+
+    mutating func add(_ bytes: Int) throws(Problem) {
+        guard budget.spend(bytes) else {
+            throw Problem(
+                .tooLarge,
+                "Nothing was changed: the jobs that after ties to these would have more than "
+                    + "\(SizeText.format(budget.limit)) together.",
+                hint: "Tie fewer or shorter jobs together; for many of a kind, write shards"
+            )
+        }
+    }
+}

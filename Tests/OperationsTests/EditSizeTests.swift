@@ -1,0 +1,125 @@
+import LockLease
+import Manifests
+import Operations
+import Testing
+import Vocabulary
+
+@Suite struct `What an edit comes to` {
+    private let shop: Workshop
+    private var operations: Operations { shop.operations }
+
+    init() throws { shop = try Workshop() }
+
+    /// Makes a job whose stored body has `bytes`, as a release without these limits would take it.
+    private func make(_ name: String, _ spec: Value = [:], bytes: Int) async throws {
+        try await shop.make(name, spec.with(["shell": "true"]))
+        let (record, job) = try await operations.editor.job(name, tenant: "acme")
+        let body = record.body + Array(repeating: 0x20, count: bytes - record.body.count)
+        let edit = ObjectEdit(
+            key: record.key,
+            expecting: .any,
+            uid: record.uid,
+            change: .put(body: body, gate: JobGate(job))
+        )
+        _ = try await shop.store.commit([edit], id: .random, author: "li")
+    }
+
+    private func manifest(_ name: String, _ spec: Value = [:]) -> Value {
+        ["name": .string(name), "spec": spec.with(["shell": "true"])]
+    }
+
+    /// The refusal of `manifests`, or `nil` if they are applied.
+    private func refusal(_ manifests: [Value], pruning: Bool = false) async -> Problem? {
+        do throws(Problem) {
+            _ = try await operations.apply(manifests, pruning: pruning, as: .editor)
+            return nil
+        } catch { return error }
+    }
+
+    @Test func `counts what it replaces or prunes, and changes nothing beyond the limit`()
+        async throws
+    {
+        try await make("a", bytes: 1_000)
+        try await make("b", bytes: Limits.storedBodyBytes + 1)
+        // This has the member's copy catch up with the store.
+        _ = try await operations.jobs(in: "acme") { _ in false }
+        #expect(await refusal([manifest("c"), manifest("b")])?.kind == .tooLarge)
+        #expect(await refusal([manifest("c")], pruning: true)?.kind == .tooLarge)
+        #expect(
+            await shop.store.object(ObjectKey(tenant: "acme", kind: .job, name: "c")) == nil
+        )
+        // One object by itself always fits.
+        #expect(await refusal([manifest("b")]) == nil)
+        #expect(await refusal([manifest("c")], pruning: true) == nil)
+    }
+
+    @Test func `counts manifests that are wrong, and stops reading them`() async throws {
+        try await make("a", bytes: 1 << 20)
+        let wrong = manifest("a", ["timeout": "soon"])
+        #expect(await refusal(Array(repeating: wrong, count: 15))?.faults.count == 15)
+        #expect(await refusal(Array(repeating: wrong, count: 17))?.kind == .tooLarge)
+        // What follows the hundred and first fault is not read, and so is not too large.
+        let many = (0..<101).map { manifest("j\($0)", ["timeout": "soon"]) }
+        let problem = await refusal(many + Array(repeating: wrong, count: 17))
+        #expect(problem?.detail == "Nothing was applied: more than 100 faults.")
+    }
+
+    @Test func `reads no more jobs at once than a protocol without pages may have`() async throws {
+        for name in ["a", "b"] { try await make(name, bytes: Limits.unpagedJobsBytes / 2) }
+        try await shop.make("c")
+        let refusal = await #expect(throws: Problem.self) {
+            try await operations.jobs(in: "acme") { _ in true }
+        }
+        #expect(refusal?.kind == .tooLarge)
+    }
+
+    @Test func `lets no graph grow beyond its limit, and lets one shrink that has`() async throws {
+        try await shop.make("a")
+        try await shop.make("b", ["shell": "true", "after": "a"])
+        // Unreadable, and so counted without being read.
+        let b = try await operations.editor.job("b", tenant: "acme").record
+        let body = [UInt8](repeating: 0x20, count: Limits.graphBytes + 1)
+        let edit = ObjectEdit(
+            key: b.key,
+            expecting: .any,
+            uid: b.uid,
+            change: .put(body: body, gate: JobGate(try Editor.decode(b)))
+        )
+        _ = try await shop.store.commit([edit], id: .random, author: "li")
+        let problem = await refusal([manifest("c", ["after": "a", "schedule": "@daily"])])
+        #expect(problem?.kind == .tooLarge && problem?.detail.contains("after ties") == true)
+        #expect(try await operations.graph(around: "a", as: .editor).order == ["a"])
+        _ = try await operations.pause("a", reason: "too large", as: .editor)
+        #expect(try await shop.pause(of: "a")?.reason == "too large")
+    }
+
+    @Test func `keeps the task of a job whose links it changes, though graphs hold none`()
+        async throws
+    {
+        try await shop.make("a", ["shell": "echo mine", "parameters": ["n": ["default": 1]]])
+        let before = try await operations.editor.job("a", tenant: "acme").job
+        try await shop.make("b", ["shell": "true", "after": "a"])
+        let after = try await operations.editor.job("a", tenant: "acme").job
+        #expect(after.spec == before.spec && Array(after.links.followers.keys) == ["b"])
+        let held = try await operations.graph(around: "b", as: .editor).members["a"]?.job.spec
+        #expect(held?.task == .shell(ShellTask(command: "")) && held?.flow.parameters == [:])
+    }
+}
+
+@Suite struct `The ledger in a backup` {
+    @Test func `comes in pages of few bytes, without what is one store's own`() async throws {
+        let shop = try Workshop()
+        let saved =
+            ["a/1", "localize/1", "tenant/1"] + (100..<150).map { "version/\($0)" } + ["worker/1"]
+        let body = [UInt8](repeating: 0x20, count: 10_000)
+        try await shop.store.post((saved + ["local/message/1"]).map { .put($0, body) })
+        let admin = Caller(name: "root", tenant: "default", role: .admin, clusterRole: .admin)
+        let backup = try shop.operations.backup(as: admin)
+        var pages: [[String]] = []
+        repeat {
+            pages.append(try await backup.ledger(after: pages.last?.last ?? "").map(\.key))
+        } while pages.last != [] && pages.count < 10
+        #expect(pages.map(\.count) == [26, 26, 2, 0])
+        #expect(pages.flatMap(\.self) == saved)
+    }
+}
