@@ -132,5 +132,7 @@ bench-sql: packages ; ./testnet/trials/run sql_starts
 bench-chains: packages ; ./testnet/trials/run chains_figures
 # How soon an alert leaves, and a thousand failures while couriers are killed, on each store.
 bench-messages: packages ; ./testnet/trials/run messages_figures
+# Inputs that multiply, up to and beyond their limits, with members capped at 512 MB.
+bench-limits: packages ; ./testnet/trials/run limits
 # How soon a job starts in a worker, and how many offers a node makes in a second.
 bench-workers: packages ; ./testnet/trials/run workers_figures

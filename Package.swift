@@ -156,8 +156,8 @@ let package = Package(
             "MemberAPI",
             on: [
                 "Certificates", "CronEval", "Documents", "Gossip", "HTTPClient", "HTTPService",
-                "JobList", "LockLease", "LogSink", "Manifests", "Membership", "Operations",
-                "Platform", "Sealing", "Vocabulary",
+                "JobList", "LockLease", "LogSink", "Manifests", "Membership", "Messages",
+                "Operations", "Platform", "Sealing", "Vocabulary", "Workers",
             ]
         ),
 

@@ -4,6 +4,7 @@ internal import Vocabulary
 internal import Platform
 internal import SignIn
 internal import CommandTable
+internal import MemberAPI
 package import Membership
 
 /// A master has the settings of every member, and ``APISettings``.
@@ -46,5 +47,9 @@ package struct APISettings: Sendable {
             throw MemberError("--audit-age is too short. Write 1d or more")
         }
         provider = try OpenIDProvider(given)
+    }
+
+    var limits: [StatedLimit] {
+        StatedLimit.all(tokenRate: tokenRate, tenantRate: tenantRate, burst: RateBuckets.burst)
     }
 }

@@ -76,13 +76,7 @@ struct ClusterRoutes: Sendable {
         let routes = MasterAPI.routes(master).filter { $0.about != nil || $0.access == .cluster }
         return .json([
             "version": .string(rotaVersion), "api": "v1",
-            "limits": [
-                "body_bytes": .integer(Int64(HTTPServerSettings().maximumBody)),
-                "page": 1_000, "header_bytes": .of(HTTPServerSettings().maximumHeader),
-                "streams": .of(HTTPServerSettings().maximumConnections),
-                "token_rate": .of(master.api.tokenRate), "tenant_rate": .of(master.api.tenantRate),
-                "burst_seconds": .integer(RateBuckets.burst.components.seconds),
-            ],
+            "limits": StatedLimit.value(of: master.api.limits),
             "routes": .array(routes.map { .string($0.title) }),
             "takes": .object(Dictionary(routes.map { ($0.title, $0.taken) }) { first, _ in first }),
         ])

@@ -1,0 +1,120 @@
+// Every limit that people and programs can run into, as one list.
+
+internal import CronEval
+internal import Documents
+internal import HTTPService
+internal import LogSink
+internal import Manifests
+internal import Messages
+internal import Platform
+package import Vocabulary
+internal import Workers
+
+/// A limit as `GET /v1` and `docs/limits.md` state it; a test compares the page with the list.
+///
+/// Each amount is the constant that enforces it.
+package struct StatedLimit: Equatable, Sendable {
+    /// Those of sizes end in `_bytes`.
+    package let name: String
+    package let amount: Int
+
+    private init(_ name: String, _ amount: Int) {
+        self.name = name
+        self.amount = amount
+    }
+
+    /// All limits of a master with these rates, in the order of the manual.
+    package static func all(tokenRate: Int, tenantRate: Int, burst: Duration) -> [Self] {
+        let rates = [
+            Self("token_rate", tokenRate), Self("tenant_rate", tenantRate),
+            Self("burst_seconds", Int(burst.components.seconds)),
+        ]
+        return [rates, ofRequests, ofAnswers, ofEdits, ofJobs, ofRuns, ofMessages, ofWorkers]
+            .flatMap(\.self)
+    }
+
+    /// `limits` as a mapping of names to amounts.
+    package static func value(of limits: [Self]) -> Value {
+        .object(Dictionary(limits.map { ($0.name, Value.of($0.amount)) }) { first, _ in first })
+    }
+
+    private static let ofRequests = [
+        Self("streams", HTTPServerSettings().maximumConnections),
+        Self("header_bytes", HTTPServerSettings().maximumHeader),
+        Self("body_bytes", HTTPServerSettings().maximumBody),
+        Self("document_depth", DocumentLimits.depth),
+        Self("document_values", DocumentLimits.values),
+    ]
+
+    private static let ofAnswers = [
+        Self("page", PageLimits.items),
+        Self("page_bytes", PageLimits.bytes),
+        Self("unpaged_jobs_bytes", Limits.unpagedJobsBytes),
+        Self("faults", Problem.faultLimit),
+        Self("fault_bytes", Problem.textBytes),
+    ]
+
+    private static let ofEdits = [
+        Self("manifests", Limits.manifestEntries),
+        Self("commit_bytes", Limits.commitBytes),
+        Self("crontab_lines", Limits.crontabLines),
+        Self("crontab_bytes", Limits.crontabBytes),
+        Self("chain_jobs", JobGraph.limit),
+        Self("graph_bytes", Limits.graphBytes),
+        Self("calendar_entries", Limits.calendarEntries),
+        Self("icalendar_bytes", ICalendar.Limits.bytes),
+    ]
+
+    private static let ofJobs = [
+        Self("description_bytes", Limits.documentDescriptionBytes),
+        Self("owner_bytes", Limits.ownerBytes),
+        Self("labels", Limits.labels),
+        Self("label_bytes", Limits.labelBytes),
+        Self("schedule_bytes", Limits.scheduleBytes),
+        Self("where_tags", Limits.tags),
+        Self("where_nodes", Limits.nodes),
+        Self("parameters", ParameterForm.limit),
+        Self("parameter_bytes", JobParameter.valueBytes),
+        Self("shards", Sharding.limit),
+        Self("secrets", Limits.secrets),
+        Self("command_bytes", Limits.commandBytes),
+        Self("arguments", Limits.arguments),
+        Self("input_bytes", Limits.inputBytes),
+        Self("variables", Limits.environmentEntries),
+        Self("variable_bytes", Limits.environmentBytes),
+        Self("http_url_bytes", Limits.urlBytes),
+        Self("http_headers", Limits.headers),
+        Self("http_header_bytes", Limits.headerBytes),
+        Self("http_body_bytes", Limits.bodyBytes),
+        Self("sql_statement_bytes", Limits.statementBytes),
+        Self("sql_parameters", Limits.parameters),
+        Self("sql_parameter_bytes", Limits.parameterBytes),
+    ]
+
+    private static let ofRuns = [
+        Self("filled_bytes", TaskTemplate.byteLimit),
+        Self("secret_bytes", SecretFile.byteLimit),
+        Self("run_secrets_bytes", SecretMask.byteLimit),
+        Self("results", ProgressLine.resultLimit),
+        Self("result_bytes", ProgressLine.textLimit),
+    ]
+
+    private static let ofMessages = [
+        Self("recipients", Mailing.recipientLimit),
+        Self("message_bytes", Mailing.byteLimit),
+        Self("request_messages_bytes", Mailing.requestBytes),
+        Self("run_messages_bytes", Mailing.runBytes),
+        Self("run_messages", ChannelQueue.limit),
+        Self("alert_bytes", AlertWords.byteLimit),
+        Self("channel_body_bytes", Channel.bodyBytes),
+        Self("channel_field_bytes", Channel.fieldBytes),
+    ]
+
+    private static let ofWorkers = [
+        Self("payload_bytes", WorkerTask.payloadBytes),
+        Self("filled_payload_bytes", WorkerTask.filledPayloadBytes),
+        Self("report_bytes", WorkReport.byteLimit),
+        Self("declared_jobs", Limits.declaredJobs),
+        Self("declared_bytes", Limits.declaredBytes),
+    ]
+}
