@@ -47,6 +47,11 @@ package enum Limits {
     /// Half a commit, since a second import replaces as much as it writes.
     package static let crontabLines = 50_000
     package static let crontabBytes = commitBytes / 2
+    /// What a caller gives for a message, and the `text` of a template.
+    package static let messageParameters = 50
+    package static let messageParameterBytes = 4_096
+    package static let messageTextBytes = 65_536
+    package static let templateTextBytes = 4_096
     /// What an application's code declares in one request.
     package static let declaredJobs = 500
     package static let declaredBytes = 256 << 10

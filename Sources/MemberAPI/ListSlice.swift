@@ -10,7 +10,7 @@ package struct ListSlice<Item> {
     private let cursors: [String]
     private let next: String?
 
-    /// `cursor`: Of what follows an item. `next`: Of what follows them all.
+    /// `cursor` tells where the list goes on behind an item, and `next` where it does behind all.
     package init(_ items: [Item], next: String?, cursor: (Item) -> String) {
         self.items = items
         self.next = next

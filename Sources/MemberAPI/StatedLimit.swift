@@ -6,6 +6,7 @@ internal import HTTPService
 internal import LogSink
 internal import Manifests
 internal import Messages
+internal import Operations
 internal import Platform
 package import Vocabulary
 internal import Workers
@@ -97,10 +98,17 @@ package struct StatedLimit: Equatable, Sendable {
         Self("run_secrets_bytes", SecretMask.byteLimit),
         Self("results", ProgressLine.resultLimit),
         Self("result_bytes", ProgressLine.textLimit),
+        Self("passed_results_bytes", InputName.travellingBytes),
+        Self("backfill_instants", BackfillWish.most),
     ]
 
     private static let ofMessages = [
         Self("recipients", Mailing.recipientLimit),
+        Self("template_text_bytes", Limits.templateTextBytes),
+        Self("message_text_bytes", Limits.messageTextBytes),
+        Self("message_parameters", Limits.messageParameters),
+        Self("message_parameter_bytes", Limits.messageParameterBytes),
+        Self("message_rows_bytes", MessageTask.rowBytes),
         Self("message_bytes", Mailing.byteLimit),
         Self("request_messages_bytes", Mailing.requestBytes),
         Self("run_messages_bytes", Mailing.runBytes),

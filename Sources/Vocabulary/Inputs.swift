@@ -4,6 +4,8 @@
 package enum InputName {
     package static let resultPrefix = "after."
     package static let parameterPrefix = "parameters."
+    /// The most bytes of a run's results, names included, that reach the next job.
+    package static let travellingBytes = 4_096
 
     package static func result(_ name: String, of job: String) -> String {
         "\(resultPrefix)\(job).\(name)"
@@ -18,7 +20,7 @@ package enum InputName {
 extension [String: String] {
     /// As many results as travel to the next job: 4 KiB in all, the shortest first.
     package var travelling: Self {
-        var room = 4_096
+        var room = InputName.travellingBytes
         let fitting = sorted { ($0.value.utf8.count, $0.key) < ($1.value.utf8.count, $1.key) }
             .prefix {
                 room -= $0.key.utf8.count + $0.value.utf8.count

@@ -5,6 +5,8 @@ package struct MessageTask: Hashable, Sendable {
     package static let rowPrefix = "row."
     /// What its texts can name, besides what every template can.
     package static let names = ["rows", rowPrefix]
+    /// The most bytes of all rows of its statement, as JSON.
+    package static let rowBytes = 4 << 20
 
     package var channel: String
     /// The name of a template, or its spec.

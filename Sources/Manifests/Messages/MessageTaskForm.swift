@@ -55,12 +55,16 @@ package enum MessageTaskForm {
             )
             var task = common(fields)
             var values =
-                fields.textMap("parameters", count: 50, limit: 4_096) { _, _ in nil } ?? [:]
+                fields.textMap(
+                    "parameters",
+                    count: Limits.messageParameters,
+                    limit: Limits.messageParameterBytes
+                ) { _, _ in nil } ?? [:]
             if fields["template"] == nil {
                 task.template = ["title": "{{parameters.title}}", "text": "{{parameters.text}}"]
                 values = [
                     "title": fields.text("title", limit: 500) ?? "",
-                    "text": fields.text("text", limit: 65_536) ?? "",
+                    "text": fields.text("text", limit: Limits.messageTextBytes) ?? "",
                 ]
             } else if fields["title"] ?? fields["text"] != nil {
                 fields.fault("template", "write a template, or title and text")

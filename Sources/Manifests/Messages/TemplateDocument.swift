@@ -39,7 +39,8 @@ package enum TemplateDocument {
         let languages = fields.mapping("languages", known: ["en", "zh"])
         for words in [fields] + ["en", "zh"].compactMap({ languages?.mapping($0, known: parts) }) {
             _ = (
-                words.text("title", limit: 500), words.text("text", limit: 4_096),
+                words.text("title", limit: 500),
+                words.text("text", limit: Limits.templateTextBytes),
                 words.text("code", limit: 1_024), words.oneOrMore("people", count: 10)
             )
             for name in ["fields", "links"] { words.demandTexts(name) }

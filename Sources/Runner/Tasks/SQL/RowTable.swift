@@ -7,7 +7,7 @@ internal import Vocabulary
 /// The last answer of a statement, whole or not at all: half a list of customers helps nobody.
 enum RowTable {
     /// Of all rows, as JSON.
-    static let byteLimit = 4 << 20
+    static let byteLimit = MessageTask.rowBytes
 
     /// The header of `statement`, and then its rows; NULL is an empty text.
     static func read(
