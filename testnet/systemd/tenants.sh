@@ -18,8 +18,9 @@ make_tenant() {
 
 # attempt TENANT SPEC: runs a job, and prints its log and how it has ended.
 attempt() {
-    rota -q --tenant "$1" apply --yes -f - <<<"{name: attempt, spec: {$2}}" || return
-    rota --tenant "$1" job run attempt --wait 2>&1
+    rota -q --tenant "$1" apply --yes -f - >/dev/null <<<"{name: attempt, spec: {$2}}" || return
+    rota --tenant "$1" job run attempt --wait >/dev/null 2>&1
+    rota --tenant "$1" run logs attempt 2>&1
     rota --tenant "$1" run list --job attempt -n 1 -o jsonl
 }
 succeeds() { says '"state":"succeeded"' attempt "$@"; }
@@ -50,7 +51,7 @@ by_sql() {
     local store="sql: {connection: 'Driver=PostgreSQL Unicode;Server=/run/postgresql;Database=rota;Uid=rota', statement: 'SELECT 1'}"
     check "$me: an SQL task reads its own database" succeeds "$me" "$(sqlite "/var/lib/team-$me/own.db" 'SELECT * FROM t')"
     for file in "/var/lib/team-$other/own.db" /var/lib/rota/node/list.db; do
-        check "$me: and not $file" refused connect "$me" "$(sqlite "$file" 'SELECT * FROM sqlite_master')"
+        check "$me: and not $file" refused connecting "$me" "$(sqlite "$file" 'SELECT * FROM sqlite_master')"
     done
     check "$me: the store's server does not take it for Rota" refused 'Peer authentication failed' "$me" "$store"
 }
@@ -65,12 +66,12 @@ by_http() {
 
 by_mail() {
     local me=$1 other=$2 file spool=/var/tmp/mail.team-$1
-    rota -q --tenant "$me" apply --yes -f - <<<"{kind: channel, name: mail, spec: {type: sendmail}}"
-    rota -q --tenant "$me" message send mail hello --to root
+    rota -q --tenant "$me" apply --yes -f - >/dev/null <<<"{kind: channel, name: mail, spec: {type: sendmail}}"
+    rota -q --tenant "$me" message send mail hello --to root >/dev/null
     check "$me: the mailer runs as its user" within 60 grep -q hello "$spool"
     check "$me: and opens neither secrets, key nor store" says '^4$' grep -c 'Permission denied' "$spool"
     for file in "$secrets/$other/url" /etc/rota/store.url; do
-        rota -q --tenant "$me" apply --yes -f - <<<"{kind: channel, name: hook, spec: {type: webhook, url: 'file:$file'}}"
+        rota -q --tenant "$me" apply --yes -f - >/dev/null <<<"{kind: channel, name: hook, spec: {type: webhook, url: 'file:$file'}}"
         check "$me: a channel cannot have $file" says 'is not below' rota --tenant "$me" channel test hook
     done
 }
