@@ -6,6 +6,9 @@ package import Vocabulary
 
 /// Reads and writes jobs as documents: what people write, and what the list stores.
 package enum JobDocument {
+    /// Every field that a spec can have.
+    package static let specFields = SpecReader.fieldNames
+
     /// Reads and checks a spec that somebody wrote.
     ///
     /// Unknown fields are faults; so is a schedule that cannot be read or is never due. A

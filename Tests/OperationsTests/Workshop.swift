@@ -49,9 +49,12 @@ final class Workshop: Sendable {
         try await operations.editor.job(name, tenant: Caller.editor.tenant).job.pause
     }
 
-    /// Lets a node claim a start that waits.
-    func claim(_ trigger: Trigger) async throws -> (grant: Grant, session: SessionID) {
-        let node = NodeIdentity(name: NodeName("n1"), bootID: "b", processID: 1, address: "")
+    /// Lets a node claim a start that waits; each call needs another `name` for it.
+    func claim(
+        _ trigger: Trigger,
+        by name: String = "n1"
+    ) async throws -> (grant: Grant, session: SessionID) {
+        let node = NodeIdentity(name: NodeName(name), bootID: "b", processID: 1, address: "")
         let session = try await store.openSession(node, term: .seconds(60))
         let job = try #require(await store.object(trigger.name))
         var chance = SeededGenerator(seed: .random(in: 0...UInt64.max))
@@ -82,6 +85,21 @@ final class Workshop: Sendable {
             retryDelay: .seconds(60)
         )
         _ = await store.finish(run.session, completions: [end])
+    }
+}
+
+/// Why the caller of `operation` is not allowed it; empty if it is done.
+///
+/// Any other failure is an issue.
+func refusal<Answer>(of operation: () async throws -> Answer) async -> String {
+    do {
+        _ = try await operation()
+        return ""
+    } catch let problem as Problem where problem.kind == .notAllowed {
+        return problem.detail
+    } catch {
+        Issue.record(error)
+        return "\(error)"
     }
 }
 
@@ -120,10 +138,13 @@ final class StandingClock: EditTime {
 /// Nodes that note what they are told.
 final class ListeningFleet: Fleet {
     private let heard = Mutex<[String]>([])
+    /// The members of release 0.2.0.
+    let outdated = Mutex<[NodeName]>([])
 
     let ignoringQuotas: [NodeName] = []
     let vault = Vault(.random())
     let ignoringFlows: [NodeName] = []
+    var ignoringJSONNames: [NodeName] { outdated.withLock { $0 } }
     let nodes = [NodeName("n1"), NodeName("n2")]
     var words: [String] { heard.withLock { $0 } }
 

@@ -12,7 +12,7 @@ extension Operations {
     /// Jobs that other processes of the app declare are left alone; see `DeclaredSets`.
     ///
     /// - Returns: `results`, with `name`, `action` and `kept` for each job.
-    /// - Throws: What is wrong with a manifest; that a name belongs to another app's job.
+    /// - Throws: What is wrong with a manifest, or beyond `AppScope`; that a name is another's.
     /// - Complexity: One read of the store for each job, and one commit if anything changes.
     package func declare(
         _ items: [Value],
@@ -23,7 +23,9 @@ extension Operations {
     ) async throws(Problem) -> Value {
         try caller.demandWork(of: app)
         if caller.role != .worker { try caller.demand(.editJob) }
-        let specs = try await specs(of: items, app, in: caller.tenant)
+        // Code has a worker's rights, whatever token it has been given.
+        let caller = caller.asWorker(of: app)
+        let specs = try await specs(of: items, app, as: caller)
         let key = "worker-code/\(caller.tenant) \(app)"
         // Beside it, since it changes every minute, and nodes of release 0.2.0 would drop it.
         let setsKey = "worker-sets/\(caller.tenant) \(app)"
@@ -81,8 +83,9 @@ extension Operations {
     private func specs(
         of items: [Value],
         _ app: String,
-        in tenant: String
+        as caller: Caller
     ) async throws(Problem) -> [String: Value] {
+        let tenant = caller.tenant
         guard items.count <= Limits.declaredJobs,
             JSON.bytes(.array(items)).count <= Limits.declaredBytes
         else {
@@ -105,17 +108,12 @@ extension Operations {
                 written,
                 to: ["worker": ["app": .string(app), "handler": .string(name)]]
             )
-            guard item["kind"] ?? "job" == "job",
-                value["worker"]?["app"] ?? .string(app) == .string(app),
-                ["shell", "http", "sql", "message", "approval", "executor", "ping", "mailto"]
-                    .allSatisfy({ value[$0] == nil })
-            else {
-                throw Problem(
-                    .notAllowed,
-                    "\(name): code declares only worker jobs of \(app), without mailto.",
-                    hint: "rota apply"
-                )
+            guard item["kind"] ?? "job" == "job" else {
+                throw Problem(.notAllowed, "\(name): code declares only jobs.", hint: "rota apply")
             }
+            // The commit is judged anyway; this spares "shell and worker: write one of the two".
+            let fields = JobDocument.specFields.filter { value[$0] != nil }
+            try AppScope(caller)?.demandListed(fields, of: name)
             var spec = try await editor.spec(
                 defaults.completing(value, replacing: nil),
                 tenant: tenant,

@@ -31,13 +31,25 @@ package struct Caller: Equatable, Sendable {
     }
 
     /// Refuses a caller who may not take the runs of the app `name`.
+    ///
+    /// Whoever takes a run says how it has ended, and what the jobs after it are given. So it takes
+    /// a token for that app, or somebody who could change the job anyway.
     package func demandWork(of name: String) throws(Problem) {
-        guard role == .reader || app ?? name != name else { return }
+        let isAllowed = app.map { $0 == name && role != .reader } ?? may(.editJob)
+        guard !isAllowed else { return }
         throw Problem(
             .notAllowed,
             "The token of \(self.name) is not for the work of \(name.plain).",
             hint: "rota token create NAME --role worker --app \(name.plain)"
         )
+    }
+
+    /// The same caller with no more rights than a worker of `app` has.
+    func asWorker(of app: String) -> Self {
+        var worker = Self(name: name, tenant: tenant, role: .worker)
+        worker.source = source
+        worker.app = app
+        return worker
     }
 
     /// Refuses a caller who does not have `permission`.

@@ -191,7 +191,7 @@ extension ObjectRecord {
 }
 
 extension ObjectEdit {
-    fileprivate var job: Job? { key.kind == .job ? body.flatMap(JobDocument.salvage)?.job : nil }
+    var job: Job? { key.kind == .job ? body.flatMap(JobDocument.salvage)?.job : nil }
 
     fileprivate init(_ member: JobGraph.Member, as key: ObjectKey, expecting: EditExpectation) {
         self.init(

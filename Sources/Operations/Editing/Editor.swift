@@ -18,8 +18,8 @@ package struct Editor: Sendable {
 
     /// Commits `edits` as `caller` wants it, or works out what they would come to.
     ///
-    /// It refuses what cannot be read back, is too large or exceeds a quota, and writes the audit
-    /// log, so that no operation can forget any of these.
+    /// It refuses what cannot be read back, is too large, reaches beyond the caller's app or
+    /// exceeds a quota, and writes the audit log, so that no operation can forget any of these.
     ///
     /// `known`: What is wrong with the stored object already, and stays.
     func change(
@@ -37,6 +37,7 @@ package struct Editor: Sendable {
             former.append(record)
         }
         try Self.check(edits, knowing: known)
+        try await checkApp(Array(zip(edits, former)), of: caller)
         try await checkMessages(edits)
         for (edit, old) in zip(edits, former) {
             try Self.checkCredentials(of: edit, replacing: old)

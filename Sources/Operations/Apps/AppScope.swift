@@ -1,0 +1,139 @@
+// What a token that is held to one app may write into a job.
+
+internal import Manifests
+internal import Vocabulary
+
+/// The list of the fields that an app may change, and of what each may name.
+///
+/// A field that is not in the list is refused, so a new field of jobs stays out of an app's reach
+/// until it is added here. Only what an edit changes is judged: what an editor of the tenant has
+/// written into an app's job may stay.
+struct AppScope {
+    /// What a field may be changed to.
+    private enum Rule {
+        case anything
+        /// Jobs of the app.
+        case ownJobs
+        /// Anything, as long as the job is in no pool or in one of the app.
+        case inOwnPool
+        /// A task for the app itself, of which these members may change.
+        case ownTask(members: Set<String>)
+    }
+
+    /// What an application's code may declare.
+    private static let ofCode = anything([
+        "description", "owner", "labels", "schedule", "time_zone", "jitter", "dst", "calendar",
+        "timeout", "kill_grace", "retries", "overlap", "misfire", "start_deadline",
+        "catch_up_window", "node_loss", "store_loss", "where", "route", "keep", "within", "shards",
+        "parameters",
+    ]).merging([
+        "after": .ownJobs, "pool": .inOwnPool, "priority": .inOwnPool,
+        "worker": .ownTask(members: ["app", "handler", "payload", "build", "deaf"]),
+    ]) { $1 }
+
+    /// What people's roles may write besides; not an executor's `id`, which may be another job's.
+    private static let ofPeople =
+        ofCode
+        .merging(anything(["shell", "http", "sql", "message", "approval", "ping"])) { $1 }
+        .merging(anything(["secrets", "mailto"])) { $1 }
+        .merging(["executor": .ownTask(members: ["app", "handler", "param", "pick"])]) { $1 }
+
+    private static func anything(_ fields: [String]) -> [String: Rule] {
+        Dictionary(uniqueKeysWithValues: fields.map { ($0, Rule.anything) })
+    }
+
+    private let app: String
+    private let isCode: Bool
+
+    /// `nil` for a caller who is held to no app.
+    init?(_ caller: Caller) {
+        guard let app = caller.app else { return nil }
+        self.app = app
+        isCode = caller.role == .worker
+    }
+
+    private var rules: [String: Rule] { isCode ? Self.ofCode : Self.ofPeople }
+
+    /// Whether the job `name` is the app's, by its name or because the app carries it out.
+    func owns(_ name: String, _ spec: JobSpec?) -> Bool { isOwn(name) || spec?.task.app == app }
+
+    /// Refuses an edit of what is not the app's job, and a new job with a name that is another's.
+    ///
+    /// Code names its jobs after its handlers, so it may also take a name without a slash.
+    func demandOwn(_ key: ObjectKey, present: JobSpec?, isNew: Bool) throws(Problem) {
+        let isFree = isNew && isCode && !key.name.contains("/")
+        guard key.kind != .job || !(isFree || owns(key.name, present)) else { return }
+        throw Problem(
+            .notAllowed,
+            "The \(key.kind.rawValue) \(key.name) is not of the app \(app).",
+            hint: "Give yours a name that begins with \(app.lowercased())/"
+        )
+    }
+
+    /// Refuses those of `fields` that are not in the list.
+    func demandListed(_ fields: [String], of job: String) throws(Problem) {
+        guard let field = fields.filter({ rules[$0] == nil }).min() else { return }
+        throw refusal(job, "may not write \(field)")
+    }
+
+    /// Refuses to make `new` of the spec `old`, if that changes anything beyond the list.
+    ///
+    /// - Parameters:
+    ///   - old: `nil` for a new job.
+    ///   - new: What it is to be.
+    ///   - job: Its name.
+    ///   - others: The jobs that `new` comes after, by name, as far as they are there.
+    /// - Throws: The first field that is refused.
+    func demandAllowed(
+        from old: JobSpec?,
+        to new: JobSpec,
+        of job: String,
+        after others: [String: JobSpec]
+    ) throws(Problem) {
+        let before = old.map(JobDocument.encodeSpec)
+        let after = JobDocument.encodeSpec(new)
+        let fields = Self.changedMembers(from: before, to: after)
+        try demandListed(fields, of: job)
+        for field in fields {
+            switch rules[field] {
+            case .anything?, nil: break
+            case .ownJobs?:
+                for name in new.flow.after.keys.sorted()
+                where old?.flow.after[name] == nil && !owns(name, others[name]) {
+                    throw refusal(job, "may not put it after \(name), which is no job of that app")
+                }
+            case .inOwnPool?:
+                guard let pool = new.flow.pool, !isOwn(pool) else { break }
+                throw refusal(
+                    job,
+                    "may write \(field) only for a pool of that app, not for \(pool)"
+                )
+            case .ownTask(let members)?:
+                guard let task = after[field] else { break }
+                if let other = new.task.app, other != app {
+                    throw refusal(job, "may not write a task for the app \(other)")
+                }
+                for member in Self.changedMembers(from: before?[field], to: task)
+                where !members.contains(member) {
+                    throw refusal(job, "may not write \(field).\(member)")
+                }
+            }
+        }
+    }
+
+    /// Names are in small letters, also those of an app whose own name has capitals.
+    private func isOwn(_ name: String) -> Bool { TokenScope.app(app.lowercased(), reaches: name) }
+
+    private static func changedMembers(from old: Value?, to new: Value) -> [String] {
+        Set((old?.object ?? [:]).keys).union((new.object ?? [:]).keys)
+            .filter { old?[$0] != new[$0] }.sorted()
+    }
+
+    private func refusal(_ job: String, _ what: String) -> Problem {
+        Problem(
+            .notAllowed,
+            "\(job): \(isCode ? "the code" : "a token") of the app \(app) \(what.plain).",
+            hint: "An editor of the tenant may: rota apply, or rota job set \(job) FIELD=VALUE"
+        )
+    }
+}

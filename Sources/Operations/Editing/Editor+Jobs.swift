@@ -1,0 +1,36 @@
+// What every edit of a job is held to, whichever way it comes.
+
+internal import LockLease
+internal import Manifests
+internal import Vocabulary
+
+extension Editor {
+    /// Refuses what `caller` may not write because his token is held to an app.
+    ///
+    /// - Complexity: For such a caller, one read of the store for each job that `after` names.
+    func checkApp(_ steps: [Replacement], of caller: Caller) async throws(Problem) {
+        guard let scope = AppScope(caller) else { return }
+        var specs: [String: JobSpec] = [:]
+        for (edit, former) in steps {
+            try scope.demandOwn(edit.key, present: former?.jobSpec, isNew: former == nil)
+            specs[edit.key.name] = edit.job?.spec
+        }
+        for (edit, former) in steps {
+            guard let spec = edit.job?.spec else { continue }
+            for name in spec.flow.after.keys where specs[name] == nil {
+                specs[name] = try await current(caller.job(name))?.jobSpec
+            }
+            try scope.demandAllowed(
+                from: former?.jobSpec,
+                to: spec,
+                of: edit.key.name,
+                after: specs
+            )
+        }
+    }
+}
+
+extension ObjectRecord {
+    /// What can be read of its spec; `nil` if it is no job.
+    var jobSpec: JobSpec? { key.kind == .job ? JobDocument.salvage(body)?.job.spec : nil }
+}

@@ -1,0 +1,206 @@
+import LockLease
+import Manifests
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+/// What these are to catch: a token of one app that reads, feeds or holds up what is another's.
+@Suite struct `A token that is held to an app` {
+    private let shop: Workshop
+    private let worker = Caller.of("billing", role: .worker)
+    private let editor = Caller.of("billing", role: .editor)
+
+    init() async throws {
+        shop = try Workshop()
+        try await shop.make("payroll")
+        _ = try await shop.operations.apply(
+            ["db", "billing/db"].map {
+                ["kind": "pool", "name": .string($0), "spec": ["limit": 1]]
+            },
+            as: .editor
+        )
+    }
+
+    /// The refusal of a declaration; empty if it is taken.
+    private func declaring(_ specs: [String: Value], as caller: Caller? = nil) async -> String {
+        await refusal {
+            try await shop.operations.declare(
+                specs.map { ["name": .string($0), "spec": $1] },
+                of: "billing",
+                build: 1,
+                greatestLiving: 0,
+                as: caller ?? worker
+            )
+        }
+    }
+
+    private func patching(_ name: String, _ patch: Value, as caller: Caller) async -> String {
+        await refusal {
+            try await shop.operations.patchJob(name, with: patch, expecting: .anything, as: caller)
+        }
+    }
+
+    @Test(
+        arguments: [
+            ("listen", ["after": "payroll"], "after payroll"),
+            ("listen", ["after": "unknown"], "after unknown"),
+            ("listen", ["after": ["payroll": "failed"], "schedule": "@daily"], "after payroll"),
+            ("hr/nightly", [:], "not of the app billing"), ("billing2/x", [:], "not of the app"),
+            ("rush", ["pool": "db", "priority": 1_000], "not for db"),
+            ("erase", ["worker": ["app": "hr"]], "for the app hr"),
+            ("tell", ["mailto": "ada@example.com"], "may not write mailto"),
+            ("run", ["shell": "id"], "may not write shell"),
+        ] as [(String, Value, String)]
+    )
+    func `declares nothing beyond it`(name: String, spec: Value, words: String) async throws {
+        let head = await shop.store.pulse().head
+        for caller in [worker, editor, .editor] {
+            #expect(await declaring([name: spec], as: caller).contains(words))
+        }
+        #expect(await shop.store.pulse().head == head)
+    }
+
+    @Test func `declares chains, pools and policies of its own`() async throws {
+        try await shop.make("billing/extract")
+        let specs: [String: Value] = [
+            "close-month": [
+                "schedule": "0 2 1 * *", "time_zone": "Europe/Berlin", "retries": 3,
+                "timeout": "1h", "worker": ["payload": ["month": "last"], "deaf": "exit"],
+            ],
+            "send": ["after": "close-month", "pool": "billing/db", "priority": 5, "shards": 2],
+            "billing/load": [
+                "after": "billing/extract",
+                "worker": ["payload": "{{after.billing/extract.rows}}"],
+            ],
+        ]
+        #expect(await declaring(specs) == "")
+        #expect(await declaring(specs.merging(["late": ["after": "send"]]) { $1 }) == "")
+    }
+
+    @Test func `keeps what an editor has granted, and gets no more by it`() async throws {
+        let granted: Value = ["after": "payroll", "pool": "db"]
+        try await shop.make(
+            "reports/daily",
+            granted.with(["worker": ["app": "billing", "handler": "reports/daily"]])
+        )
+        #expect(await declaring(["reports/daily": granted.with(["timeout": "1m"])]) == "")
+        let job = try await shop.operations.editor.job("reports/daily", tenant: "acme").job
+        #expect(job.spec.timeout == .seconds(60) && job.spec.flow.pool == "db")
+        #expect(
+            await declaring(["reports/daily": granted.with(["priority": 9])])
+                .contains("priority only for a pool of that app")
+        )
+    }
+
+    @Test(
+        arguments: [
+            ["shell": "true", "after": "payroll"], ["shell": "true", "pool": "db"],
+            ["worker": ["app": "hr", "handler": "erase"]],
+            ["executor": ["app": "hr", "handler": "erase"]],
+            ["executor": ["app": "billing", "handler": "sweep", "id": 7]],
+        ] as [Value]
+    )
+    func `is held alike by every way of editing`(spec: Value) async throws {
+        let operations = shop.operations
+        let name = "billing/y"
+        try await shop.make(name, spec)
+        _ = try await operations.replaceJob(
+            name,
+            with: ["shell": "true"],
+            expecting: .anything,
+            as: .editor
+        )
+        let patch = Value.object(["shell": .null]).with(spec.object ?? [:])
+        let refusals = [
+            await refusal { try await operations.addJob("billing/z", spec, as: editor) },
+            await refusal { try await operations.addJob("billing/z", spec, as: editor, .trial) },
+            await refusal {
+                try await operations.replaceJob(name, with: spec, expecting: .anything, as: editor)
+            },
+            await patching(name, patch, as: editor),
+            await refusal { try await operations.rollBack(name, to: "1", as: editor) },
+            await refusal { try await operations.adopt("billing/z", spec, as: editor) },
+            await refusal {
+                try await operations.apply([["name": .string(name), "spec": spec]], as: editor)
+            },
+        ]
+        #expect(refusals.allSatisfy { $0.contains("a token of the app billing") }, "\(refusals)")
+    }
+
+    @Test func `cannot feed another app through a job that has its name`() async throws {
+        try await shop.make("billing/y", ["worker": ["app": "hr", "handler": "count"]])
+        #expect(
+            await patching("billing/y", ["worker": ["handler": "erase"]], as: editor)
+                .contains("for the app hr")
+        )
+        #expect(await refusal { try await shop.operations.pause("billing/y", as: editor) } == "")
+    }
+
+    @Test func `changes no other object`() async {
+        let operations = shop.operations
+        let refusals = [
+            await patching("payroll", ["owner": "me"], as: editor),
+            await refusal { try await operations.addJob("bare", ["shell": "true"], as: editor) },
+            await refusal {
+                try await operations.removeJob("payroll", expecting: .anything, as: editor)
+            },
+            await refusal {
+                try await operations.remove(
+                    .pool,
+                    "billing/db",
+                    expecting: .anything,
+                    as: editor,
+                    .once
+                )
+            },
+        ]
+        #expect(refusals.allSatisfy { $0.contains("is not of the app billing") }, "\(refusals)")
+    }
+
+    /// A new field of jobs fails this, until it is in `AppScope` or named here.
+    @Test func `is refused every field that is not in the list`() throws {
+        func refused(_ caller: Caller) throws -> Set<String> {
+            let scope = try #require(AppScope(caller))
+            return Set(
+                (JobDocument.specFields + TenantSpec.defaultFields + ["later"]).filter {
+                    (try? scope.demandListed([$0], of: "a")) == nil
+                }
+            )
+        }
+        #expect(try refused(editor) == ["later"])
+        #expect(
+            try refused(worker) == [
+                "later", "shell", "http", "sql", "message", "approval", "executor", "ping",
+                "secrets", "mailto",
+            ]
+        )
+    }
+
+    @Test func `does its work, as editors may and operators may not`() async {
+        func mayWork(_ role: Role, app: String?) async -> Bool {
+            let caller = Caller.of(app, role: role)
+            return await refusal {
+                try await shop.operations.apps.register(
+                    "http://127.0.0.1:9/",
+                    token: "",
+                    of: "billing",
+                    as: caller
+                )
+            }.isEmpty
+        }
+        for role in Role.ofTokens {
+            #expect(await mayWork(role, app: "billing") == (role != .reader))
+            #expect(await mayWork(role, app: "hr") == false)
+            #expect(await mayWork(role, app: nil) == (role >= .editor))
+        }
+    }
+}
+
+extension Caller {
+    fileprivate static func of(_ app: String?, role: Role) -> Self {
+        var caller = Self(name: "token", tenant: "acme", role: role)
+        caller.app = app
+        return caller
+    }
+}
