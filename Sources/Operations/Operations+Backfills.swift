@@ -49,6 +49,7 @@ extension Operations {
         try wish.check(at: clock.now)
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
         try expectation.check(record)
+        try await demandApprover(before: [record], caller)
         let (instants, next) = try await instants(of: record, job, wish)
         let verdicts = try await write(instants, of: record.key, wish, caller, intent)
         if intent != .trial, verdicts.contains(where: \.isStart) { await fleet.tellOfStarts() }

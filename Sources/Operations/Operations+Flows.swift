@@ -11,12 +11,7 @@ extension Operations {
     package func retryChain(of id: RunID, as caller: Caller) async throws(Problem) -> [String] {
         try caller.demand(.retryRun)
         let (run, first) = try await chain(of: id, caller)
-        return try await steer(
-            .retry(first, run.key.instant, by: caller.name),
-            "chain.retry",
-            run,
-            caller
-        )
+        return try await retryInstant(of: run, from: first, caller)
     }
 
     /// Kills what runs in the chain of a run, and lets nothing more of its instant start.
@@ -26,7 +21,7 @@ extension Operations {
         try caller.demand(.killRun)
         let (run, first) = try await chain(of: id, caller)
         return try await steer(
-            .kill(first, run.key.instant, by: caller.name),
+            .kill(first.uid, run.key.instant, by: caller.name),
             "chain.kill",
             run,
             caller
@@ -48,7 +43,7 @@ extension Operations {
         guard record.uid == run.key.job, case .approval(let task) = job.spec.task else {
             throw Problem(.conflict, "Run \(id) is no approval.", hint: "rota run show \(id)")
         }
-        guard task.approvers.isEmpty || task.approvers.contains(caller.name) else {
+        guard task.admits(caller.name) else {
             throw Problem(
                 .notAllowed,
                 "Only \(task.approvers.joined(separator: ", ").plain) may answer this."
@@ -94,7 +89,7 @@ extension Operations {
             try await store.steps(of: [run.key])[0]
         }
         guard step?.state.wentWell != true || step?.phase != .ended,
-            try await steer(.retry(job, instant, by: caller.name), "chain.retry", run, caller)
+            try await retryInstant(of: run, from: (run.name.name, job), caller)
                 .contains(run.name.name)
         else {
             throw Problem(
@@ -134,12 +129,12 @@ extension Operations {
     private func chain(
         of id: RunID,
         _ caller: Caller
-    ) async throws(Problem) -> (RunRecord, first: UID) {
+    ) async throws(Problem) -> (RunRecord, first: (name: String, uid: UID)) {
         let run = try await run(id, of: caller)
         let graph = try await graph(around: run.name.name, as: caller)
         let (record, job) = try await editor.job(run.name.name, tenant: caller.tenant)
         guard record.uid == run.key.job, JobFlow(job) != nil,
-            let first = graph.firsts[run.name.name].flatMap({ graph.members[$0] })
+            let name = graph.firsts[run.name.name], let first = graph.members[name]
         else {
             throw Problem(
                 .conflict,
@@ -147,7 +142,22 @@ extension Operations {
                 hint: "Leave --graph out"
             )
         }
-        return (run, first.uid)
+        return (run, (name, first.uid))
+    }
+
+    private func retryInstant(
+        of run: RunRecord,
+        from first: (name: String, uid: UID),
+        _ caller: Caller
+    ) async throws(Problem) -> [String] {
+        let instant = run.key.instant
+        try await demandApprover(toRetry: instant, from: first.name, caller)
+        return try await steer(
+            .retry(first.uid, instant, by: caller.name),
+            "chain.retry",
+            run,
+            caller
+        )
     }
 
     private func steer(

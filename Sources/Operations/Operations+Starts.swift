@@ -16,9 +16,9 @@ extension Operations {
     ///   - caller: Who starts it.
     ///   - id: Under the same one again nothing new starts, and the first answer comes again.
     /// - Returns: What waits for a node now.
-    /// - Throws: That there is no such job, that it cannot be read or is not as expected, or that
-    ///   it is running and forbids overlap.
-    /// - Complexity: One read of the store and one write.
+    /// - Throws: That there is no such job, that it cannot be read or is not as expected, that it
+    ///   is running and forbids overlap, or that it comes after an approval that is others'.
+    /// - Complexity: One read of the store for the job and for each before it, and one write.
     package func start(
         _ name: String,
         parameters: Value? = nil,
@@ -31,7 +31,7 @@ extension Operations {
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
         try expectation.check(record)
         return try await start(
-            record.key,
+            record,
             try ParameterForm.inputs(parameters, for: job.spec).merging(inputs) { $1 },
             caller,
             id
@@ -72,7 +72,7 @@ extension Operations {
         let step = try await ask { store async throws(StoreError) in
             try await store.steps(of: [run.key])[0]
         }
-        return try await start(run.name, step?.inputs ?? [:], caller, id)
+        return try await start(job, step?.inputs ?? [:], caller, id)
     }
 
     /// Takes back every start of a job that waits: by hand, retries, what is queued, backfills.
@@ -118,11 +118,13 @@ extension Operations {
     }
 
     private func start(
-        _ job: ObjectKey,
+        _ record: ObjectRecord,
         _ inputs: [String: String],
         _ caller: Caller,
         _ id: RequestID
     ) async throws(Problem) -> Trigger {
+        try await demandApprover(before: [record], caller)
+        let job = record.key
         let trigger = try await ask { store async throws(StoreError) in
             try await store.trigger(
                 job,

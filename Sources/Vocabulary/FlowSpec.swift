@@ -97,6 +97,9 @@ package struct ApprovalTask: Hashable, Sendable {
     package var otherwise = Fallback.refuse
 
     package init() {}
+
+    /// Whether the operator called `name` may answer, and start what follows by hand.
+    package func admits(_ name: String) -> Bool { approvers.isEmpty || approvers.contains(name) }
 }
 
 extension JobSpec {

@@ -1,0 +1,76 @@
+// Starts by hand of jobs that come after an approval.
+
+internal import LockLease
+internal import Manifests
+internal import Vocabulary
+
+extension Operations {
+    /// Refuses `caller` to start `jobs` by hand unless he may answer every approval before them.
+    ///
+    /// A start by hand waits for nothing, so it would go round the approval.
+    ///
+    /// - Complexity: One read of the store for each job before them, however far.
+    func demandApprover(before jobs: [ObjectRecord], _ caller: Caller) async throws(Problem) {
+        var seen: Set<String> = []
+        for job in jobs {
+            var rest = job.jobSpec?.flow.after.keys.sorted() ?? []
+            while let name = rest.popLast() {
+                guard seen.insert(name).inserted,
+                    let spec = try await editor.current(caller.job(name))?.jobSpec
+                else { continue }
+                if case .approval(let task) = spec.task, !task.admits(caller.name) {
+                    let approvers = task.approvers.joined(separator: ", ").plain
+                    throw Problem(
+                        .notAllowed,
+                        "\(job.key.name) comes after the approval \(name), so only "
+                            + "\(approvers) may start it by hand.",
+                        hint: "Ask one of them, or start its chain: rota job graph \(job.key.name)"
+                    )
+                }
+                rest += spec.flow.after.keys.sorted()
+            }
+        }
+    }
+
+    /// The same for all that a retry of `instant` would start, from the job `first` on.
+    ///
+    /// So anybody may have a refused approval asked again: what follows it waits for the answer.
+    ///
+    /// - Complexity: One read of the store for each job of the chain, and for each before it.
+    func demandApprover(
+        toRetry instant: Instant,
+        from first: String,
+        _ caller: Caller
+    ) async throws(Problem) {
+        var retried: [ObjectRecord] = []
+        var seen: Set = [first]
+        var rest = [first]
+        while let name = rest.popLast() {
+            guard let record = try await editor.current(caller.job(name)),
+                let job = JobDocument.salvage(record.body)?.job,
+                name == first || job.spec.isFollower
+            else { continue }
+            rest += job.links.followers.keys.sorted().filter { seen.insert($0).inserted }
+            guard !job.spec.flow.after.isEmpty else { continue }
+            let key = RunKey(job: record.uid, instant: instant, attempt: 1)
+            let step = try await ask { store async throws(StoreError) in
+                try await store.steps(of: [key])[0]
+            }
+            if step?.mayStartAtOnce(job.spec) == true { retried.append(record) }
+        }
+        try await demandApprover(before: retried, caller)
+    }
+}
+
+extension FlowStep {
+    /// Whether a retry may start this step of a job without waiting for the jobs before it.
+    fileprivate func mayStartAtOnce(_ spec: JobSpec) -> Bool {
+        switch phase {
+        case .begun: true
+        case .ended: !state.wentWell
+        case .waiting, .passed:
+            isAlone || !spec.isFollower
+                || spec.flow.after.allSatisfy { name, end in heard[name].map(end.isMet) ?? false }
+        }
+    }
+}

@@ -1,0 +1,108 @@
+import LockLease
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+/// What these are to catch: a way to start a job that goes round the approval before it.
+@Suite struct `What follows an approval` {
+    private let shop: Workshop
+    private let ada = Caller(name: "ada", tenant: "acme", role: .operator)
+    private let bo = Caller(name: "bo", tenant: "acme", role: .operator)
+
+    private var operations: Operations { shop.operations }
+
+    init() async throws {
+        shop = try Workshop()
+        try await shop.make("build", ["shell": "true"])
+        try await shop.make("sign-off", ["after": "build", "approval": ["by": ["ada"]]])
+        try await shop.make("release", ["after": "sign-off", "shell": "true"])
+        try await shop.make("announce", ["after": "release", "shell": "true"])
+    }
+
+    /// Has a node run what waits of the job `name`, to the end `state`.
+    @discardableResult
+    private func run(_ name: String, to state: RunState) async throws -> RunID {
+        let job = try await operations.editor.job(name, tenant: "acme").record
+        let trigger = try #require(await shop.store.waitingTriggers(of: job.uid).first)
+        let run = try await shop.claim(trigger, by: "n\(trigger.id.rawValue)")
+        try await shop.finish(run, as: state)
+        return run.grant.run
+    }
+
+    private func waiting() async -> [String] {
+        await shop.store.waitingTriggers(in: nil, limit: 10).map(\.name.name)
+    }
+
+    @Test(arguments: ["release", "announce"])
+    func `is started by hand only by an approver`(name: String) async throws {
+        for caller in [bo, .editor] {
+            #expect(
+                await refusal { try await operations.start(name, as: caller) }
+                    == "\(name) comes after the approval sign-off, "
+                    + "so only ada may start it by hand."
+            )
+        }
+        #expect(await waiting().isEmpty)
+        #expect(await refusal { try await operations.start(name, as: ada) } == "")
+    }
+
+    @Test func `is started by anybody if anybody may answer`() async throws {
+        _ = try await operations.patchJob(
+            "sign-off",
+            with: ["approval": ["by": .null]],
+            expecting: .anything,
+            as: .editor
+        )
+        #expect(await refusal { try await operations.start("release", as: bo) } == "")
+    }
+
+    @Test func `needs an approver of each approval before it`() async throws {
+        try await shop.make("audit", ["after": "build", "approval": ["by": ["bo"]]])
+        try await shop.make("pay", ["after": ["audit", "sign-off"], "shell": "true"])
+        #expect(await refusal { try await operations.start("pay", as: ada) }.contains("audit"))
+        #expect(await refusal { try await operations.start("pay", as: bo) }.contains("sign-off"))
+    }
+
+    @Test func `is held also if it has a schedule, and in a backfill`() async throws {
+        try await shop.make("pay", ["after": "sign-off", "schedule": "@hourly", "shell": "true"])
+        let wish = BackfillWish(
+            from: Workshop.start.advanced(by: .seconds(-7_200)),
+            to: Workshop.start
+        )
+        #expect(await refusal { try await operations.start("pay", as: bo) } != "")
+        #expect(await refusal { try await operations.backfill("pay", wish, as: bo) } != "")
+        #expect(await waiting().isEmpty)
+        #expect(await refusal { try await operations.backfill("pay", wish, as: ada) } == "")
+    }
+
+    @Test(arguments: [RunState.failed, .succeeded])
+    func `is retried only by an approver`(end: RunState) async throws {
+        _ = try await operations.start("build", as: bo)
+        let first = try await run("build", to: .succeeded)
+        try await run("sign-off", to: .succeeded)
+        let release = try await run("release", to: end)
+        let before = await waiting()
+        #expect(await refusal { try await operations.retry(release, as: bo) } != "")
+        #expect(await refusal { try await operations.retryChain(of: first, as: bo) } != "")
+        #expect(await waiting() == before)
+        #expect(await refusal { try await operations.retry(release, as: ada) } == "")
+    }
+
+    @Test func `is retried only by an approver after it has run alone`() async throws {
+        _ = try await operations.start("release", as: ada)
+        let release = try await run("release", to: .failed)
+        #expect(await refusal { try await operations.retry(release, as: bo) } != "")
+        #expect(await refusal { try await operations.retryChain(of: release, as: bo) } != "")
+        #expect(await waiting().isEmpty)
+    }
+
+    @Test func `lets anybody retry what comes before, and ask again`() async throws {
+        _ = try await operations.start("build", as: bo)
+        _ = try await operations.retry(try await run("build", to: .failed), as: bo)
+        try await run("build", to: .succeeded)
+        let refused = try await run("sign-off", to: .failed)
+        #expect(try await operations.retryChain(of: refused, as: bo) == ["sign-off"])
+        #expect(await waiting() == ["sign-off"])
+    }
+}
