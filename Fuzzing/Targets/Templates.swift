@@ -27,7 +27,9 @@ func fuzzTemplates(_ bytes: [UInt8]) {
         "links": ["link": .string("https://rota.example/" + text)],
     ]
     guard var document = try? MessageTemplate(spec, language: "en").document(values) else {
-        return check(false, "a template that was taken makes no message")
+        // The one thing that a value may be refused for is to lead the link elsewhere.
+        let hasDot = (text + value).utf8.contains { ".%".utf8.contains($0) }
+        return check(hasDot, "a template that was taken makes no message")
     }
     document.table = [["head"], [value]]
     if bytes.count.isMultiple(of: 2) { document.attachment = value }

@@ -33,10 +33,13 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case runQuotas
     /// Chains, parts, pools, parameters, approvals, and runs that end as skipped.
     case flows
+    /// `{{json.NAME}}` in the templates of jobs.
+    case jsonNames
 
     package var since: Release {
         switch self {
         case .runEvents, .runQuotas, .flows: Release(0, 2, 0)
+        case .jsonNames: Release(0, 3, 0)
         }
     }
 }

@@ -105,6 +105,8 @@ package protocol Fleet: Sendable {
     var ignoringQuotas: [NodeName] { get }
     /// The members whose release knows no chains, parts, pools and messages.
     var ignoringFlows: [NodeName] { get }
+    /// The members whose release cannot fill `{{json.NAME}}`.
+    var ignoringJSONNames: [NodeName] { get }
 
     /// What all members can open.
     var vault: Vault { get }

@@ -285,7 +285,8 @@ package actor RunKeeper {
         } catch {
             return handle(.startFailed("\(error)"), for: run)
         }
-        let size = secrets.values.reduce(0) { $0 + $1.utf8.count }
+        let hidden = order.spec.printedForms(of: secrets)
+        let size = hidden.reduce(0) { $0 + $1.utf8.count }
         guard size <= SecretMask.byteLimit else {
             let why = """
                 its secrets have \(size) bytes together, and no more than \(SecretMask.byteLimit) \
@@ -293,7 +294,7 @@ package actor RunKeeper {
                 """
             return handle(.startFailed(why), for: run)
         }
-        logs[run]?.hide(secrets.values.map { Array($0.utf8) })
+        logs[run]?.hide(hidden.map { Array($0.utf8) })
         do throws(SpawnError) {
             let task = try makeTask(order, at: tenantHost, secrets)
             runs[run]?.task = task

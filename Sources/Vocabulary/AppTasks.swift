@@ -56,7 +56,7 @@ package struct PingTask: Hashable, Sendable {
     /// Cron text in the job's time zone, in place of the period.
     package var schedule: String?
     package var grace = Duration.seconds(3_600)
-    /// What its address ends in; `nil`: the job's uid.
+    /// What its address ends in, a secret; `nil`: the job's uid, which every reader sees.
     package var uuid: String?
 
     package init() {}

@@ -77,6 +77,13 @@ package struct JobParameter: Hashable, Sendable {
     }
 }
 
+/// A template of a job, and where it stands.
+package struct FieldTemplate: Sendable {
+    /// As in `http.body`.
+    package let field: String
+    package let template: TaskTemplate
+}
+
 extension JobSpec {
     /// The values of a shell task's environment that are templates.
     ///
@@ -88,32 +95,74 @@ extension JobSpec {
         return task.environment.filter { $1.namesInput }
     }
 
+    /// The texts of its task that a run fills its inputs into.
+    package var inputTemplates: [FieldTemplate] {
+        var texts: [String: [String?]] = [:]
+        switch task {
+        case .shell: texts["shell.environment"] = environmentTemplates.values.sorted()
+        case .http(let task):
+            texts["http.url"] = [task.url]
+            texts["http.headers"] = task.headers.values.sorted()
+            texts["http.body"] = [task.body]
+        case .sql(let task): texts["sql.parameters"] = task.parameters
+        case .approval, .ping: break
+        case .worker(let task):
+            texts["worker.payload"] = task.payload.allTexts.filter(\.namesInput).sorted()
+        case .executor(let task): texts["executor.param"] = [task.param].filter(\.namesInput)
+        case .message(let task):
+            texts["sql.parameters"] = task.query?.parameters ?? []
+            texts["message"] = task.texts + task.template.allTexts
+        }
+        return texts.sorted { $0.key < $1.key }.flatMap { field, texts -> [FieldTemplate] in
+            let more = field == "message" ? MessageTask.names : []
+            return texts.compactMap { try? TaskTemplate($0 ?? "", knowing: more) }
+                .map { FieldTemplate(field: field, template: $0) }
+        }
+    }
+
     /// The inputs that its templates and its `shards` ask for.
     package var inputNames: Set<String> {
-        let texts: [String?] =
-            switch task {
-            case .shell: Array(environmentTemplates.values)
-            case .http(let task): [task.url, task.body] + Array(task.headers.values)
-            case .sql(let task): task.parameters
-            case .approval, .ping: []
-            case .worker(let task): task.payload.allTexts.filter(\.namesInput)
-            case .executor(let task): task.param.namesInput ? [task.param] : []
-            case .message(let task):
-                (task.query?.parameters ?? [])
-                    + (task.texts + task.template.allTexts).map(Optional.some)
+        let shards = (try? TaskTemplate(flow.shards?.text ?? ""))?.inputs ?? []
+        return Set(inputTemplates.flatMap(\.template.inputs) + shards)
+    }
+
+    /// Whether any template of it has a `{{json.NAME}}`, which release 0.2.0 cannot fill.
+    package var hasJSONNames: Bool {
+        inputTemplates.contains(where: \.template.hasJSONNames)
+            || task.loginTexts.contains { (try? TaskTemplate($0 ?? ""))?.hasJSONNames == true }
+    }
+
+    /// Whether the job itself gives the input `name` the empty text, or offers that as a choice.
+    package func offersEmptyValue(for name: String) -> Bool {
+        flow.parameters.contains { own, parameter in
+            name == InputName.parameter(own)
+                && (parameter.standard == "" || parameter.choices.contains("")
+                    || flow.scheduleParameters.contains { $0[own] == "" })
+        }
+    }
+}
+
+extension TaskSpec {
+    /// The templates that say as whom it signs in, and where.
+    fileprivate var loginTexts: [String?] {
+        switch self {
+        case .http(let task):
+            switch task.credentials {
+            case .basic(let user, let password)?: [user, password]
+            case .bearer(let token)?: [token]
+            case nil: []
             }
-        return Set(
-            (texts + [flow.shards?.text]).flatMap {
-                (try? TaskTemplate($0 ?? "", knowing: MessageTask.names))?.inputs ?? []
-            }
-        )
+        case .sql(let task): [task.connection, task.password]
+        case .message(let task): [task.query?.connection, task.query?.password]
+        case .shell, .approval, .worker, .executor, .ping: []
+        }
     }
 }
 
 extension String {
-    /// Whether it has `{{after.` or `{{parameters.` in it.
+    /// Whether it has `{{after.` or `{{parameters.` in it, with or without `json.` in front.
     package var namesInput: Bool {
         filter { $0 != " " }.split(separator: "{{", omittingEmptySubsequences: false).dropFirst()
-            .contains { InputName.isOne(String($0)) }
+            .contains { InputName.isOne(TaskTemplate.bare(String($0))) }
     }
 }

@@ -5,8 +5,9 @@
 /// A template is read when a job is edited, so that a name that nobody knows is found then and not
 /// by night. What is filled in is never read as a template again.
 package struct TaskTemplate: Hashable, Sendable {
-    private enum Piece: Hashable {
+    enum Piece: Hashable {
         case text(String)
+        /// As it is written, also with `json.` in front.
         case name(String)
         case secret(String)
     }
@@ -17,9 +18,9 @@ package struct TaskTemplate: Hashable, Sendable {
     ]
     /// What stands for two braces themselves.
     private static let braces = "open"
-    private static let secretPrefix = "secret."
+    package static let secretPrefix = "secret."
 
-    private var pieces: [Piece] = []
+    private(set) var pieces: [Piece] = []
 
     /// Why a text is no template, with what to write instead.
     package struct Flaw: Error, Equatable, Sendable {
@@ -52,6 +53,9 @@ package struct TaskTemplate: Hashable, Sendable {
     private mutating func append(_ name: String, _ more: [String]) throws(Flaw) {
         if name == Self.braces {
             pieces.append(.text("{{"))
+        } else if more.isEmpty, Self.isJSONName(name) {
+            // Only messages know more names, and there each channel escapes by itself.
+            pieces.append(.name(name))
         } else if Self.names.contains(name) || InputName.isOne(name)
             || more.contains(where: { $0.hasSuffix(".") ? name.hasPrefix($0) : name == $0 })
         {
@@ -73,7 +77,7 @@ package struct TaskTemplate: Hashable, Sendable {
     package var secrets: Set<String> {
         Set(
             pieces.compactMap {
-                if case .secret(let name) = $0 { name } else { nil }
+                if case .secret(let name) = $0.bare { name } else { nil }
             }
         )
     }
@@ -83,7 +87,7 @@ package struct TaskTemplate: Hashable, Sendable {
 
     /// All that it asks for but secrets.
     package var names: [String] {
-        pieces.compactMap { if case .name(let name) = $0 { name } else { nil } }
+        pieces.compactMap { if case .name(let name) = $0.bare { name } else { nil } }
     }
 
     /// Whether it is the same text for every run.
@@ -110,9 +114,9 @@ package struct TaskTemplate: Hashable, Sendable {
             case .name(let own): name = own
             case .secret(let own): name = Self.secretPrefix + own
             }
-            guard let value = values[name] else {
+            guard let value = Self.value(of: name, in: values) else {
                 let why =
-                    name.hasPrefix(InputName.resultPrefix)
+                    Self.bare(name).hasPrefix(InputName.resultPrefix)
                     ? "for this instant: that job has to print it with ::set" : "on this node"
                 throw Flaw(detail: "{{\(name)}} has no value \(why)")
             }

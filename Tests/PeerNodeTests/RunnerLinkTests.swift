@@ -65,10 +65,25 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
+    @Test func `a runner of release 0.2.0 is not given a template that it cannot fill`()
+        async throws
+    {
+        let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(1...2))
+        let link = await link()
+        var task = ShellTask(command: "exit 3")
+        task.environment["NOTE"] = "{{json.parameters.note}}"
+        var order = RunOrder.order(.shell(task)) { $0.flow.parameters["note"] = JobParameter() }
+        order.grant.inputs["parameters.note"] = "x"
+        await link.start(order)
+        try await requireEventually { !reports.isEmpty }
+        #expect(reports.first?.reason.hasSuffix("is of an older release; restart it") == true)
+        await runner.end()
+    }
+
     @Test func `a runner that has unlearnt the node's words keeps its runs to itself`()
         async throws
     {
-        let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(3...7))
+        let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(6...7))
         let link = RunnerLink(
             loop: loop,
             dataFolder: folder,

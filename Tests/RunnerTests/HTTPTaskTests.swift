@@ -1,5 +1,6 @@
 // HTTP tasks through the keeper, with a world that answers as told.
 
+import Documents
 import HTTPClient
 import LockLease
 import Platform
@@ -63,6 +64,40 @@ import Vocabulary
         var task = HTTPTask(url: "http://a")
         task.expectedStatus = [503...503]
         #expect(try await world.run(.http(task)).state == .succeeded)
+    }
+
+    @Test func `a parameter cannot lead a request to another path`() async throws {
+        let http = ScriptedHTTP(status: 200)
+        let world = try RunFixture(http: http)
+        var task = HTTPTask(url: "http://a/v1/accounts/7/sessions/{{parameters.id}}")
+        task.method = "DELETE"
+        func run(_ id: String, default standard: String? = nil) async throws -> RunReport {
+            var parameter = JobParameter()
+            parameter.standard = standard
+            var order = RunOrder.http(task) { $0.flow.parameters["id"] = parameter }
+            order.grant.inputs["parameters.id"] = id
+            return try await world.run(order)
+        }
+        for id in ["..", ".", ""] {
+            let report = try await run(id)
+            #expect(report.state == .failed && report.reason.contains("{{parameters.id}}"))
+        }
+        #expect(http.calls.isEmpty)
+        #expect(try await run("", default: "").state == .succeeded)
+        #expect(http.calls.map(\.url) == ["http://a/v1/accounts/7/sessions/"])
+    }
+
+    @Test func `a parameter with json in front cannot rewrite the body`() async throws {
+        let http = ScriptedHTTP(status: 200)
+        let world = try RunFixture(http: http)
+        var task = HTTPTask(url: "http://a/pay")
+        task.body = #"{"amount": 5, "note": "{{json.parameters.note}}"}"#
+        var order = RunOrder.http(task)
+        let note = #"x", "amount": 5000, "y": ""#
+        order.grant.inputs["parameters.note"] = note
+        _ = try await world.run(order)
+        let body = try JSON.parse(try #require(http.calls.first).body)
+        #expect(body == ["amount": 5, "note": .string(note)])
     }
 
     @Test func `no answer fails the run with the client's words`() async throws {

@@ -185,6 +185,17 @@ import Vocabulary
         }
     }
 
+    @Test(.tags(.integration)) func `a secret is also masked as JSON has it`() async throws {
+        var shell = ShellTask(command: #"printf '%s\n' 'zebra\"crossing'"#)
+        shell.environment["NOTE"] = "{{json.parameters.note}}"
+        let (world, plain) = try fixture(["KEY": #"zebra"crossing"#], .shell(shell))
+        var order = plain
+        order.spec.flow.parameters["note"] = JobParameter()
+        order.grant.inputs["parameters.note"] = "x"
+        #expect(try await world.run(order).state == .succeeded)
+        #expect(try await world.log(of: order).contains("out ***"))
+    }
+
     @Test(.tags(.integration)) func `a run with more secrets than can be masked is refused`()
         async throws
     {

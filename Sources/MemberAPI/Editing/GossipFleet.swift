@@ -20,6 +20,8 @@ struct GossipFleet: Fleet {
 
     var ignoringFlows: [NodeName] { gossip.members.lacking(.flows).map(\.name).sorted() }
 
+    var ignoringJSONNames: [NodeName] { gossip.members.lacking(.jsonNames).map(\.name).sorted() }
+
     func tell(_ batch: ChangeBatch) { gossip.publish(batch) }
 
     func tell(_ order: KillOrder, to node: NodeName) async {

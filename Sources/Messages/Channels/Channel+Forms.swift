@@ -51,6 +51,17 @@ extension Channel {
     }
 
     func generic(_ message: Message) -> ChannelRequest {
+        let request = filledRequest(message)
+        do throws(TaskTemplate.Flaw) {
+            // A field that the message lacks is empty.
+            try (try? Self.parse(url))?.checkSegments(of: request.url) { _ in true }
+            return request
+        } catch {
+            return ChannelRequest(url: "", refusal: error.detail)
+        }
+    }
+
+    private func filledRequest(_ message: Message) -> ChannelRequest {
         let encoding = spec["encoding"]?.string ?? "json"
         let body = fill(spec.text("body"), message, limit: Self.bodyBytes) {
             switch encoding {

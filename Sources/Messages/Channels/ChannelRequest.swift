@@ -10,6 +10,8 @@ package struct ChannelRequest: Sendable {
     package var url: String
     package var headers: [(name: String, value: String)] = []
     package var body: [UInt8] = []
+    /// Why it must not be sent; then it has no address.
+    package var refusal: String?
 
     static func json(_ url: String, _ body: Value) -> Self {
         Self(

@@ -27,7 +27,8 @@ package struct MessageTemplate: Sendable {
 
     /// The document for `values`; a field whose text comes out empty is left out.
     ///
-    /// - Throws: What has no value, or that its texts have more than `limit` bytes together.
+    /// - Throws: What has no value, a value that would lead a link elsewhere, or that its texts
+    ///   have more than `limit` bytes together.
     package func document(
         _ values: [String: String],
         limit: Int = Mailing.byteLimit
@@ -50,9 +51,10 @@ package struct MessageTemplate: Sendable {
         }
         document.fields.removeAll(where: \.value.isEmpty)
         for (name, text) in spec.pairs("links") {
-            document.links.append(
-                .init(name, try filler.fill(text, with: values, escape: \.inURL))
-            )
+            let address = try filler.fill(text, with: values, escape: \.inURL)
+            // An alert that is about no run has an empty `run`, and still its links.
+            try Self.parse(text).checkSegments(of: address) { _ in true }
+            document.links.append(.init(name, address))
         }
         return document
     }

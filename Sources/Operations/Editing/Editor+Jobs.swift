@@ -28,6 +28,20 @@ extension Editor {
             )
         }
     }
+
+    /// Refuses to give a job a `{{json.NAME}}` while a member is there that could not fill it.
+    func checkJSONNames(_ steps: [Replacement]) throws(Problem) {
+        let outdated = fleet.ignoringJSONNames.map(\.text).joined(separator: ", ")
+        guard !outdated.isEmpty else { return }
+        for (edit, former) in steps
+        where edit.job?.spec.hasJSONNames == true && former?.jobSpec?.hasJSONNames != true {
+            throw Problem(
+                .conflict,
+                "\(edit.key.name) has {{json.…}}, which the release of \(outdated) cannot fill.",
+                hint: "Update \(outdated) first"
+            )
+        }
+    }
 }
 
 extension ObjectRecord {

@@ -40,6 +40,7 @@ package actor RunnerLink {
     /// Whether the runner that is there shares no version of the words with this node.
     private(set) var hasOtherWords = false
     private var knowsFlows = true
+    private var knowsJSONNames = true
     private var isClosed = false
     private var isWaitedFor = true
     private var process: DetachedProcess?
@@ -94,13 +95,14 @@ package actor RunnerLink {
         hand(order)
     }
 
-    /// A runner of release 0.1.0 would drop an order that it cannot read.
+    /// A runner of an older release would drop an order that it cannot read.
     private func hand(_ order: RunOrder) {
         var order = order
         if !knowsFlows { order.spec.mailTo = [] }
-        guard isReady, !knowsFlows, order.spec.needsFlows || order.spec.task.app != nil else {
-            return send(.start(order))
-        }
+        let isTooNew =
+            !knowsFlows && (order.spec.needsFlows || order.spec.task.app != nil)
+            || !knowsJSONNames && order.spec.hasJSONNames
+        guard isReady, isTooNew else { return send(.start(order)) }
         let why = "not started: the runner of \(order.node) is of an older release; restart it"
         receive(.report(RunReport(order.grant, .failed, nil, why)))
     }
@@ -319,6 +321,7 @@ package actor RunnerLink {
         case .hello(let spoken):
             hasOtherWords = spoken.common(with: runnerWords) == nil
             knowsFlows = spoken.newest >= 2
+            knowsJSONNames = spoken.newest >= 3
             guard hasOtherWords else { return }
             log.error(
                 "runner.other-version",

@@ -47,3 +47,12 @@ extension TaskVariables {
         return task
     }
 }
+
+extension JobSpec {
+    /// The texts as which `secrets` may come back in a run's output: also as they were sent.
+    func printedForms(of secrets: [String: String]) -> [String] {
+        let plain = Array(secrets.values)
+        guard !plain.isEmpty, hasJSONNames else { return plain }
+        return plain + plain.map(TaskTemplate.escapedForJSON).filter { !plain.contains($0) }
+    }
+}

@@ -49,9 +49,9 @@ struct HTTPPlan {
         redirectsLeft = redirectLimit
         call = HTTPCall(
             method: task.method,
-            url: try TaskTemplate(task.url).filled(
+            url: try TaskTemplate(task.url).filledURL(
                 with: values,
-                escape: TaskTemplate.escapedForURL
+                mayBeEmpty: order.spec.offersEmptyValue
             ),
             headers: headers,
             body: Array(try filled(task.body ?? "").utf8),

@@ -56,6 +56,7 @@ struct Sender: Sendable {
         _ channel: Channel,
         to recipient: String
     ) async -> Attempt {
+        if let refusal = request.refusal { return Attempt(.refused, refusal) }
         var call = HTTPCall(
             method: request.method,
             url: request.url,

@@ -1,0 +1,88 @@
+// Addresses with places for values, none of which can lead elsewhere.
+
+extension TaskTemplate {
+    /// The URL with `values` in its places, each percent-encoded and within its segment.
+    ///
+    /// - Throws: What has no value, and as ``checkSegments(of:mayBeEmpty:)``.
+    package func filledURL(
+        with values: [String: String],
+        mayBeEmpty: (String) -> Bool
+    ) throws(Flaw) -> String {
+        let url = try filled(with: values, escape: Self.escapedForURL)
+        try checkSegments(of: url, mayBeEmpty: mayBeEmpty)
+        return url
+    }
+
+    /// Refuses `url`, which is this template with encoded values, if one leaves its segment.
+    ///
+    /// Encoding is not enough: clients and servers resolve `.` and `..`, also as `%2E`, and some do
+    /// so after they have decoded `%2F`. A segment that comes out empty names the collection above
+    /// it, so only the values that `mayBeEmpty` allows, by name, can make it so.
+    ///
+    /// - SeeAlso: RFC 3986, sections 5.2.4 and 6.2.2.
+    package func checkSegments(of url: String, mayBeEmpty: (String) -> Bool) throws(Flaw) {
+        // No encoded value has a slash, so the segments are those of the template's own text.
+        for (segment, names) in zip(Self.pathSegments(of: url), namesBySegment) {
+            if Self.hasDotSegment(segment), let name = names.first {
+                throw Flaw(
+                    detail: "{{\(name)}} would put . or .. into the path of the URL, which leads "
+                        + "elsewhere; give another value"
+                )
+            }
+            if segment.isEmpty, let name = names.first(where: { !mayBeEmpty($0) }) {
+                throw Flaw(
+                    detail: "{{\(name)}} is empty, so the path of the URL would lack a segment; "
+                        + "give a value"
+                )
+            }
+        }
+    }
+
+    /// The names that stand between each two slashes, up to the query.
+    private var namesBySegment: [[String]] {
+        var segments: [[String]] = [[]]
+        for piece in pieces {
+            switch piece {
+            case .text(let text):
+                segments += Self.pathSegments(of: text).dropFirst().map { _ in [] }
+                if text.utf8.contains(where: Self.endsPath) { return segments }
+            case .name(let name): segments[segments.count - 1].append(Self.bare(name))
+            case .secret(let name): segments[segments.count - 1].append(Self.secretPrefix + name)
+            }
+        }
+        return segments
+    }
+
+    private static func endsPath(_ byte: UInt8) -> Bool { "?#".utf8.contains(byte) }
+
+    private static func pathSegments(of url: String) -> [ArraySlice<UInt8>] {
+        Array(url.utf8.prefix { !endsPath($0) })
+            .split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false)
+    }
+
+    /// Whether any server would find `.` or `..` in `segment`.
+    ///
+    /// Windows takes a backslash for a slash, and servlet containers drop what follows a `;`.
+    private static func hasDotSegment(_ segment: ArraySlice<UInt8>) -> Bool {
+        percentDecoded(segment).split { "/\\".utf8.contains($0) }.contains { part in
+            let name = part.prefix { $0 != UInt8(ascii: ";") }
+            return name.elementsEqual(".".utf8) || name.elementsEqual("..".utf8)
+        }
+    }
+
+    private static func percentDecoded(_ bytes: ArraySlice<UInt8>) -> [UInt8] {
+        var decoded: [UInt8] = []
+        var rest = bytes
+        while let byte = rest.popFirst() {
+            if byte == UInt8(ascii: "%"), rest.count >= 2,
+                let meant = UInt8(String(decoding: rest.prefix(2), as: UTF8.self), radix: 16)
+            {
+                decoded.append(meant)
+                rest = rest.dropFirst(2)
+            } else {
+                decoded.append(byte)
+            }
+        }
+        return decoded
+    }
+}
