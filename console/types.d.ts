@@ -71,6 +71,7 @@ interface Job {
     open_runs: number;
     last: Run | null;
     runs: BriefRun[];
+    warnings?: string[];
   };
 }
 interface Member {

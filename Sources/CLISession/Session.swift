@@ -79,6 +79,14 @@ package struct Session: Sendable {
         } else {
             tell(change, revision: revision)
         }
+        noteWarnings(object["status"]?.texts("warnings") ?? [], about: titles.first ?? "")
+    }
+
+    /// Passes on what the master warns of in the object called `title`.
+    package func noteWarnings(_ warnings: [String], about title: String) {
+        for warning in warnings {
+            note(settings.paint.apply(.warning, "!") + " \(title): \(warning)".plain)
+        }
     }
 
     fileprivate func tell(_ change: String, revision: String?) {

@@ -78,9 +78,11 @@ struct PingEndpoint: Endpoint {
         if call.request.parameter("create") == "1",
             try await member.operations.editor.current(key) == nil
         {
+            // Without a uuid of its own, every reader could ping it.
+            let spec: Value = ["ping": ["uuid": .string(RandomUUID.text())]]
             do {
                 return (
-                    try await member.operations.addJob(slug, ["ping": [:]], as: caller).record,
+                    try await member.operations.addJob(slug, spec, as: caller).record,
                     caller, true
                 )
             } catch { if error.kind != .nameTaken { throw error } }

@@ -51,13 +51,7 @@ final class XcronEndpoint: Endpoint {
     }
 
     private static func reply(_ members: [String: Value]) -> HTTPResponse {
-        var bytes = SecureRandom.bytes(16)
-        (bytes[6], bytes[8]) = (bytes[6] & 0x0F | 0x40, bytes[8] & 0x3F | 0x80)
-        let uuid = bytes.enumerated().map { index, byte in
-            ([4, 6, 8, 10].contains(index) ? "-" : "") + (byte < 16 ? "0" : "")
-                + String(byte, radix: 16)
-        }
-        return .json((["uuid": .string(uuid.joined()), "code": 0] as Value).with(members))
+        .json((["uuid": .string(RandomUUID.text()), "code": 0] as Value).with(members))
     }
 
     private static func wrong(_ code: Int, _ detail: String) -> Problem {

@@ -59,7 +59,13 @@ enum AppTaskForms {
             ScheduleCheck(zones: ZoneCatalog { _ in nil }, fields: fields, rules: .standard).read()
             .schedule
         task.uuid = fields.text("uuid", limit: 36)
-        if let uuid = task.uuid, PingTask.digits(of: uuid) == nil {
+        if task.uuid == PingUUID.mark {
+            fields.fault(
+                "uuid",
+                "this was hidden from a reader, and there is no job here whose uuid could stay; "
+                    + "export it as an operator, or write a new one, as uuidgen prints it"
+            )
+        } else if let uuid = task.uuid, PingTask.digits(of: uuid) == nil {
             fields.wrong("uuid", .string(uuid), write: "a UUID, as uuidgen prints it")
         }
         if task.schedule != nil, fields["period"] != nil {

@@ -67,7 +67,7 @@ extension Operations {
             let (record, job) = try await editor.job(name, tenant: caller.tenant)
             let expecting = try expectation.edit(of: record.key, on: record)
             let merged = MergePatch.apply(patch, to: JobDocument.encodeSpec(job.spec))
-            let spec = try await editor.spec(merged, tenant: caller.tenant)
+            let spec = try await editor.spec(merged, replacing: record, tenant: caller.tenant)
             let edited = job.edited(with: spec, at: await clock.moment())
             let edit = Editor.put(
                 edited,
@@ -114,7 +114,7 @@ extension Operations {
         let value =
             former != nil
             ? value : try await editor.tenant(key.tenant).completing(value, replacing: present)
-        let spec = try await editor.spec(value, tenant: key.tenant)
+        let spec = try await editor.spec(value, replacing: present, tenant: key.tenant)
         if case .version = expecting { _ = try await editor.record(key) }
         let moment = await clock.moment()
         let pause = former?["pause"].map {

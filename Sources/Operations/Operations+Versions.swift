@@ -27,9 +27,11 @@ extension Operations {
         // The oldest of a part is shown by the next page, which has the one before it.
         for index in all.indices.dropFirst(former.isAll ? 0 : 1).reversed() {
             let isEdit = index > 0 && all[index]["spec"] != nil
+            // The UUID lets one ping, which is a start.
+            let shown = caller.may(.startJob) ? all[index] : PingUUID.hidden(in: all[index])
             let diff = isEdit ? EditTrail.diff(from: all[index - 1], to: all[index]) : []
             let number = all[index]["version"]?.integer ?? 0
-            guard page.add(all[index].with(["diff": .of(diff)]), cursor: "\(number)") else {
+            guard page.add(shown.with(["diff": .of(diff)]), cursor: "\(number)") else {
                 return page
             }
         }

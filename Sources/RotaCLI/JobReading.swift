@@ -128,6 +128,7 @@ enum JobReading {
             let author = job.text("updated_by")
             lines.append(("edited", "\(session.times.absolute(updated)) by \(author)"))
         }
+        lines += status.texts("warnings").map { ("warning", $0) }
         var text = ""
         for (key, value) in lines where !value.isEmpty {
             let gap = String(repeating: " ", count: max(1, 9 - key.count))

@@ -28,6 +28,7 @@ enum ManifestCommands {
         let plan = ApplyAnswer(try await dryRun(body, prune, session))
         if given.flag("plan") { return show(plan, session) }
         if session.settings.format.isForPeople { session.print(plan.text(session.settings.paint)) }
+        plan.noteWarnings(session)
         guard plan.failed.isEmpty else {
             throw Failure(
                 .failed,
@@ -130,6 +131,7 @@ enum ManifestCommands {
             session.settings.format.text(of: plan.value, as: plan.changed)
                 ?? plan.text(session.settings.paint)
         )
+        plan.noteWarnings(session)
         if !plan.failed.isEmpty { return .usage }
         return plan.changedCount == 0 ? .done : .failed
     }
@@ -179,6 +181,13 @@ struct ApplyAnswer {
     var changedCount: Int { changed.count }
 
     func count(of action: String) -> Int { results.filter { $0.action == action }.count }
+
+    func noteWarnings(_ session: Session) {
+        for result in value.items("results") {
+            let title = "\(result.text("kind"))/\(result.text("name"))"
+            session.noteWarnings(result.texts("warnings"), about: title)
+        }
+    }
 
     /// `+ job/a`, `~ job/b  timeout 10m → 20m`, `- job/c`, `✕ job/d  why`, `= 41 unchanged`.
     func text(_ paint: Paint) -> String {

@@ -134,10 +134,16 @@ final class ClusterYard: Sendable {
     }
 
     /// What a watch of `path` tells before it waits: the present state.
-    func watch(_ path: String) async throws -> [Value] {
+    ///
+    /// `until`: The text that ends the watch.
+    func watch(
+        _ path: String,
+        token: String? = nil,
+        until end: String = "bookmark"
+    ) async throws -> [Value] {
         var call = HTTPCall(method: "GET", url: "http://127.0.0.1:\(master.port)\(path)")
         call.headers = [
-            (name: "Authorization", value: "Bearer \(GossipKeys(ring).memberToken)")
+            (name: "Authorization", value: "Bearer \(token ?? GossipKeys(ring).memberToken)")
         ]
         call.timeout = nil
         let text = Mutex<[UInt8]>([])
@@ -147,7 +153,7 @@ final class ClusterYard: Sendable {
             }
         }
         try await requireEventually {
-            String(decoding: text.withLock { $0 }, as: UTF8.self).contains("bookmark")
+            String(decoding: text.withLock { $0 }, as: UTF8.self).contains(end)
         }
         reader.cancel()
         _ = await reader.result

@@ -1,3 +1,5 @@
+import HTTPClient
+import Membership
 import Testing
 import Vocabulary
 @testable import Master
@@ -51,6 +53,47 @@ import Vocabulary
             }
         }
         #expect(try await yard.ask("GET", "/v1/jobs/a/graph").document.each("name").count == 6)
+        try await yard.end()
+    }
+}
+
+@Suite struct `A job in a chain` {
+    @Test func `is held to the approval before it at compatible endpoints too`() async throws {
+        let yard = try await ClusterYard(compat: [.dkron, .xxlJob])
+        try await yard.make("sign-off", ["approval": ["by": ["ada"]]])
+        try await yard.make("release", ["after": "sign-off", "shell": "true"])
+        try await yard.make(
+            "sweep",
+            ["after": "sign-off", "executor": ["app": "shop", "handler": "sweep", "id": 7]]
+        )
+        let key = try await yard.token(tenant: "default", role: .operator)
+        for path in [
+            "/v1/jobs/release/runs", "/compat/dkron/\(key)/v1/jobs/release/run",
+            "/compat/xxl-job/\(key)/jobinfo/trigger?id=7",
+        ] {
+            let answer = try await yard.send("POST", path, token: key)
+            let text = String(decoding: answer.body, as: UTF8.self)
+            #expect(text.contains("only ada may start it by hand"), "\(text)")
+        }
+        #expect(try await yard.ask("GET", "/v1/triggers").document.items("items").isEmpty)
+        try await yard.end()
+    }
+
+    @Test func `is answered with a warning if a result can rewrite its JSON`() async throws {
+        let yard = try await ClusterYard()
+        try await yard.make("load")
+        let spec: Value = [
+            "after": "load",
+            "http": ["url": "https://pay.example/", "body": #"{"a": "{{after.load.a}}"}"#],
+        ]
+        let job = try await yard.make("pay", spec)
+        let plan = try await yard.ask(
+            "POST",
+            "/v1/apply?dry_run=1",
+            ["items": [["name": "other", "spec": spec]]]
+        ).document
+        #expect(job.text(at: "status.warnings.0")?.hasSuffix("{{json.after.load.a}}") == true)
+        #expect(plan.text(at: "results.0.warnings.0") == job.text(at: "status.warnings.0"))
         try await yard.end()
     }
 }

@@ -1,6 +1,14 @@
 // The master's sentences in Chinese: verdicts, troubles and warnings. The first pattern that fits counts.
 
 export default {
+  '{0}: a quote in {1} would end the JSON string around it; write {2}':
+    '{0}：{1} 中的引号会提前结束所在的 JSON 字符串；请写 {2}',
+  '{0}: {1} can be any text, and so add to the JSON around it; give the parameter a type, or write {2}':
+    '{0}：{1} 可以是任意文本，因而能改写所在的 JSON；请为参数指定类型，或写 {2}',
+  'ping: without a uuid, every reader can ping this job by its uid; {0}':
+    'ping：没有 uuid 时，任何只读用户都能用 uid 向此任务发送心跳；请填写 ping.uuid（可用 uuidgen 生成）',
+  '{0} comes after the approval {1}, so only {2} may start it by hand.':
+    '{0} 在审批 {1} 之后，因此只有 {2} 可以手动启动它。',
   chain: '任务链',
   pool: '资源池',
   'after {0}': '在 {0} 之后',

@@ -2,7 +2,7 @@
 
 import { path, send } from '../core/api.js';
 import { tenant } from '../core/place.js';
-import { expanded, isMapping } from './spec.js';
+import { expanded, isMapping, randomUUID, withPingUUID } from './spec.js';
 
 export class Draft {
   /**
@@ -19,8 +19,14 @@ export class Draft {
     this.base = base;
     this.name = base?.name ?? '';
     this.spec = expanded(spec);
+    this.uuid = randomUUID();
     this.key = `draft ${tenant()} ${this.name}`;
     Object.assign(this, JSON.parse(sessionStorage.getItem(this.key) ?? '{}'));
+  }
+
+  /** The spec as it is saved. */
+  get complete() {
+    return withPingUUID(this.spec, this.base?.spec, this.uuid);
   }
 
   keep() {
@@ -54,7 +60,7 @@ export class Draft {
    * @returns {Promise<Job>}
    */
   save(query) {
-    const { base, name, spec } = this;
+    const { base, name, complete: spec } = this;
     return base
       ? send('PUT', path`jobs/${name}`, { spec }, { query, version: base.version })
       : send('POST', 'jobs', { name, spec }, { query });

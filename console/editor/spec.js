@@ -71,3 +71,23 @@ export function merge(base, mine, theirs) {
     clashes: clashes.map(change => ({ ...change, before: valueAt(theirs, change.path) })),
   };
 }
+
+/** A UUID of version 4. `crypto.randomUUID` is missing on pages that came without TLS. */
+export function randomUUID() {
+  const bytes = crypto.getRandomValues(new Uint8Array(16));
+  bytes[6] = (bytes[6] & 0x0f) | 0x40;
+  bytes[8] = (bytes[8] & 0x3f) | 0x80;
+  const digits = [...bytes].map(byte => byte.toString(16).padStart(2, '0')).join('');
+  return digits.replace(/^(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+}
+
+/**
+ * The spec with `uuid` if it is of a new ping job without one, which every reader could ping. A job that was a ping job
+ * before keeps the address that its callers use.
+ * @param {Mapping} spec
+ * @param {Mapping | undefined} before
+ * @param {string} uuid
+ * @returns {Mapping}
+ */
+export const withPingUUID = (spec, before, uuid) =>
+  isMapping(spec.ping) && !spec.ping.uuid && !before?.ping ? withValue(spec, ['ping', 'uuid'], uuid) : spec;

@@ -221,3 +221,9 @@ export const listOf = text =>
     .split(/[,，]/)
     .map(word => word.trim())
     .filter(Boolean);
+
+/**
+ * What the master warns of in a job.
+ * @param {string[]} [texts]
+ */
+export const warnings = (texts = []) => texts.map(text => h('p.banner', { role: 'status' }, said(text)));

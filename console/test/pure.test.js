@@ -1,13 +1,13 @@
 // What of the console needs no browser.
 
-import { deepEqual, equal } from 'node:assert/strict';
+import { deepEqual, equal, match, notEqual } from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import chinese from '../chinese/texts.js';
 import { clock, fromWall } from '../core/time.js';
 import { allFields } from '../editor/fields.js';
 import { cronOf } from '../editor/sentence.js';
-import { merge } from '../editor/spec.js';
+import { merge, randomUUID, withPingUUID } from '../editor/spec.js';
 import { pieces } from '../parts/log-text.js';
 import { texts } from './texts.js';
 
@@ -98,4 +98,15 @@ test('colours become classes, and other escapes vanish', () => {
     { text: 'a', look: '.ansi1.bold' },
     { text: 'b', look: '' },
   ]);
+});
+
+test('a new ping job gets a uuid, and one that was there keeps its address', () => {
+  const uuid = randomUUID();
+  match(uuid, /^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
+  notEqual(randomUUID(), uuid);
+  deepEqual(withPingUUID({ ping: { grace: '1m' } }, undefined, uuid), { ping: { grace: '1m', uuid } });
+  deepEqual(withPingUUID({ ping: {} }, { shell: 'true' }, uuid), { ping: { uuid } });
+  deepEqual(withPingUUID({ ping: {} }, { ping: {} }, uuid), { ping: {} });
+  deepEqual(withPingUUID({ ping: { uuid: 'own' } }, undefined, uuid), { ping: { uuid: 'own' } });
+  deepEqual(withPingUUID({ shell: 'true' }, undefined, uuid), { shell: 'true' });
 });

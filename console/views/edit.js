@@ -12,7 +12,7 @@ import { controls } from '../editor/form.js';
 import { loadPreview, showPreview } from '../editor/preview.js';
 import { review } from '../editor/saving.js';
 import { valueAt, withValue } from '../editor/spec.js';
-import { button, card, heading, input, link, loaded, switcher } from '../parts/elements.js';
+import { button, card, heading, input, link, loaded, switcher, warnings } from '../parts/elements.js';
 import { Log } from '../parts/log.js';
 import { icon, outcomeText } from '../parts/states.js';
 
@@ -51,7 +51,7 @@ function form(draft, change, check) {
    * What was typed for the other kinds of task.
    * @type {Mapping}
    */
-  const aside = { approval: {}, ping: {} };
+  const aside = { approval: {}, ping: { uuid: draft.uuid } };
   let kind = 'shell';
   const pick = (/** @type {string} */ other) => {
     aside[kind] = draft.spec[kind];
@@ -94,10 +94,8 @@ function editor(draft) {
   const check = new Live(async () => {
     await draft.read();
     const isBegun = draft.yaml !== undefined || Object.keys(tasks()).some(kind => kind in draft.spec);
-    return (
-      isBegun &&
-      send('POST', 'apply', { items: [{ name: draft.name || 'unnamed', spec: draft.spec }] }, { query: { dry_run: 1 } })
-    );
+    const items = [{ name: draft.name || 'unnamed', spec: draft.complete }];
+    return isBegun && send('POST', 'apply', { items }, { query: { dry_run: 1 } });
   });
   const change = (/** @type {Partial<Draft>} */ fields) => {
     Object.assign(draft, fields).keep();
@@ -146,6 +144,7 @@ function editor(draft) {
           .map(({ pointer, detail }) =>
             h('.refusal', `${pointer.replace(/^#\/items\/0\/(spec\/)?/, '').replaceAll('/', '.')}: ${said(detail)}`),
           ),
+        !check.problem && warnings(check.value?.results?.[0].warnings),
       ),
       card(t`Next starts`, loaded(preview, showPreview)),
     ),

@@ -23,6 +23,7 @@ import {
   sentence,
   table,
   time,
+  warnings,
 } from '../parts/elements.js';
 import { chain } from '../parts/chain.js';
 import { ask } from '../parts/overlays.js';
@@ -101,6 +102,7 @@ export function job(name) {
       return [
         h('p.line', icon(jobState(job), stateText(jobState(job))), sentence(words)),
         job.unreadable && h('.refusal', job.unreadable),
+        warnings(job.status.warnings),
         paused &&
           h(
             'p.banner',

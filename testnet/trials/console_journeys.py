@@ -6,7 +6,7 @@ import subprocess
 from playwright.sync_api import expect
 
 from browser import Tab
-from cluster import ROOT, eventually, free_port, is_listening
+from cluster import ROOT, Cluster, eventually, free_port, is_listening
 from showcase import finish, job_path, start
 
 JOURNEYS = []
@@ -77,6 +77,24 @@ def edit_yaml_while_somebody_else_is_faster(tab, cluster):
     tab.press("Save")
     tab.sees("History")
     assert spec_of(cluster, "shared") == {"shell": "echo mine", "owner": "bo", "timeout": "1m", "retries": 2}
+
+
+@journey
+def give_a_ping_its_uuid_and_mind_a_warning(tab: Tab, cluster: Cluster) -> None:
+    tab.press("Jobs", "link")
+    tab.press("New job", "link")
+    tab.type("Name", "beat")
+    tab.press("Ping")
+    tab.press("Save")
+    tab.sees("Not run yet")
+    tab.sees(spec_of(cluster, "beat")["ping"]["uuid"])
+    http = {"url": "http://127.0.0.1:9/", "body": '{"note": "{{parameters.note}}"}'}
+    cluster.add({"pay": {"http": http, "parameters": {"note": {}}}})
+    for page in "job/pay", "edit/pay":
+        tab.open(page)
+        tab.sees("write {{json.parameters.note}}", ".banner")
+    for name in "beat", "pay":
+        cluster.ask("DELETE", f"jobs/{name}")
 
 
 @journey

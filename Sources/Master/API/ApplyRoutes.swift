@@ -45,11 +45,10 @@ struct ApplyRoutes: Sendable {
 
     private func answer(_ applied: AppliedManifests, _ call: Call) -> HTTPResponse {
         let results = applied.steps.map { step -> Value in
-            [
+            Value.sparse(["warnings": .of(step.warnings)]).with([
                 "kind": .string(step.kind.rawValue), "name": .string(step.name),
-                "action": .string(step.action.rawValue),
-                "diff": .array(step.diff.map { .string($0) }),
-            ]
+                "action": .string(step.action.rawValue), "diff": .of(step.diff),
+            ])
         }
         let counts = Dictionary(grouping: applied.steps, by: \.action.rawValue).mapValues {
             Value.integer(Int64($0.count))

@@ -47,7 +47,7 @@ extension JobRoutes {
         _ call: Call,
         status: Int = 200
     ) async throws(Problem) -> HTTPResponse {
-        let job = try await view(record)
+        let job = try await view(record, for: call.principal)
         return .changed(job, call, status: status, headers: record.tags)
     }
 }

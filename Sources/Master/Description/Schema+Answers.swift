@@ -24,6 +24,7 @@ extension Schema {
         [
             "words": .text, "next": .instant.orNull, "paused": pause.orNull, "open_runs": .integer,
             "last": run.orNull, "followers?": .list(.text), "holds_up?": .list(.text),
+            "warnings?": .list(.text),
             "runs?": .list([
                 "id": .text, "state": runState, "claimed": .instant, "duration_ms": .integer.orNull,
             ]),
@@ -120,7 +121,10 @@ extension Schema {
     ]
     static let applied: Schema = [
         "rev": .text, "dry_run": .flag, "summary": .map(.integer),
-        "results": .list(["kind": .text, "name": .text, "action": .text, "diff": .list(.text)]),
+        "results": .list([
+            "kind": .text, "name": .text, "action": .text, "diff": .list(.text),
+            "warnings?": .list(.text),
+        ]),
     ]
     static let crontabPlan: Schema = [
         "items": .list(manifest), "refused": .integer,

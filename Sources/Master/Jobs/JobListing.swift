@@ -153,6 +153,7 @@ struct JobListing {
             let view = await JobRoutes(master: master).view(
                 record,
                 recent,
+                for: call.principal,
                 runCount: count,
                 in: language,
                 at: now

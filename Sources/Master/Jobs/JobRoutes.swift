@@ -73,6 +73,7 @@ struct JobRoutes: Sendable {
         guard !(try Conditions(call.request)).isKnown(record) else { return .unchanged(record) }
         let view = try await view(
             record,
+            for: call.principal,
             runCount: try call.number("runs", default: 0, in: 0...50),
             in: try call.language()
         )
@@ -81,12 +82,14 @@ struct JobRoutes: Sendable {
 
     func view(
         _ record: ObjectRecord,
+        for viewer: Principal,
         runCount: Int = 0,
         in language: Language = .english
     ) async throws(Problem) -> Value {
         await view(
             record,
             try await master.recentRuns(of: [record], count: runCount),
+            for: viewer,
             runCount: runCount,
             in: language,
             at: master.clock.now
@@ -97,6 +100,7 @@ struct JobRoutes: Sendable {
     func view(
         _ record: ObjectRecord,
         _ recent: RecentRuns,
+        for viewer: Principal,
         runCount: Int,
         in language: Language,
         at now: Instant
@@ -119,6 +123,7 @@ struct JobRoutes: Sendable {
                 views.map { .object(($0.object ?? [:]).filter { brief.contains($0.key) }) }
             )
         }
+        let view: Value
         do throws(DocumentFaults) {
             let job = try JobDocument.decodeBody(record.body)
             let (schedule, pause) = (await master.schedule(of: record, job), job.pause(at: now))
@@ -128,16 +133,20 @@ struct JobRoutes: Sendable {
             }
             status["next"] = .of(pause == nil ? schedule?.next(after: now) : nil)
             status["words"] = .string(Views.words(of: job, schedule, in: language))
-            return Views.job(record, job, status: .object(status))
+            if case let warnings = job.spec.warnings, !warnings.isEmpty {
+                status["warnings"] = .of(warnings)
+            }
+            view = Views.job(record, job, status: .object(status))
         } catch {
             var members = ObjectDocument.value(of: record).object ?? [:]
             status["paused"] = members.removeValue(forKey: "pause") ?? .null
             status["next"] = .null
             status["words"] = .string("cannot be read: \(error.faults.first?.detail ?? "")")
-            return Value.object(members).with([
+            view = Value.object(members).with([
                 "unreadable": .string(error.description), "status": .object(status),
             ])
         }
+        return viewer.seesPingUUIDs(in: record.key.tenant) ? view : PingUUID.hidden(in: view)
     }
 
     private func next(_ call: Call) async throws(Problem) -> HTTPResponse {

@@ -44,7 +44,7 @@ struct PauseRoutes: Sendable {
             as: master.caller(call),
             try call.intent()
         )
-        let job = try await JobRoutes(master: master).view(record)
+        let job = try await JobRoutes(master: master).view(record, for: call.principal)
         guard let status = job["status"], status["followers"] != nil,
             let graph = try? await master.operations.graph(
                 around: record.key.name,

@@ -27,7 +27,8 @@ package enum FeedAnswer {
                 since: since,
                 filter: FeedFilter(tenants: tenants, kinds: kinds ?? watchable),
                 mode: mode,
-                form: FeedForm(accept: call.request.header("accept"))
+                form: FeedForm(accept: call.request.header("accept")),
+                for: call.principal
             ).response
         } catch {
             throw Problem(error)

@@ -65,12 +65,20 @@ package final class FeedBody: HTTPBodyStream {
     private let cursor: FeedCursor
     private let form: FeedForm
     private let rhythm: FeedRhythm
+    private let watcher: Principal
     private let state: Mutex<State>
 
-    private init(_ cursor: FeedCursor, since: Revision?, form: FeedForm, rhythm: FeedRhythm) {
+    private init(
+        _ cursor: FeedCursor,
+        since: Revision?,
+        form: FeedForm,
+        rhythm: FeedRhythm,
+        watcher: Principal
+    ) {
         self.cursor = cursor
         self.form = form
         self.rhythm = rhythm
+        self.watcher = watcher
         state = Mutex(State(resumable: since ?? .zero, lastBookmark: SystemClock.monotonic))
     }
 
@@ -85,11 +93,12 @@ package final class FeedBody: HTTPBodyStream {
         filter: FeedFilter = FeedFilter(),
         mode: FeedMode = .every,
         form: FeedForm,
-        rhythm: FeedRhythm = FeedRhythm()
+        rhythm: FeedRhythm = FeedRhythm(),
+        for watcher: Principal = .anonymous
     ) async throws(FeedError) -> FeedBody {
         let cursor = feed.cursor(since: revision, filter: filter, mode: mode)
         try await cursor.prepare()
-        return FeedBody(cursor, since: revision, form: form, rhythm: rhythm)
+        return FeedBody(cursor, since: revision, form: form, rhythm: rhythm, watcher: watcher)
     }
 
     /// The response that carries this body.
@@ -131,7 +140,7 @@ package final class FeedBody: HTTPBodyStream {
             return bookmark(revision)
         }
         var bytes: [UInt8] = []
-        var text = FeedEventForm()
+        var text = FeedEventForm(for: watcher)
         for (index, item) in items.enumerated() {
             if case .lagging(let behind, let head) = item {
                 bytes += lagging(behind: behind, head: head)

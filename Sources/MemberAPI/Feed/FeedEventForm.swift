@@ -12,6 +12,10 @@ internal import Vocabulary
 struct FeedEventForm {
     /// The text of the day that the last instant fell on.
     private var day: (number: Int64, text: [UInt8]) = (.min, [])
+    private let watcher: Principal
+
+    /// `watcher`: Who is sent the changes; what he may not see is hidden.
+    init(for watcher: Principal = .anonymous) { self.watcher = watcher }
 
     /// Appends `{"kind":…,"object":{…},"rev":…,"type":…}`.
     mutating func append(
@@ -20,6 +24,8 @@ struct FeedEventForm {
         resumable: FeedPosition,
         to bytes: inout [UInt8]
     ) {
+        let record =
+            watcher.seesPingUUIDs(in: record.key.tenant) ? record : PingUUID.hidden(in: record)
         let body = record.isDeleted ? nil : BodyMembers(record.body)
         guard record.isDeleted || body?.isPlain == true else {
             bytes += JSON.bytes(

@@ -38,6 +38,7 @@ final class TopicBody: HTTPBodyStream {
     private let topics: FeedTopics
     private let tenants: Set<String>?
     private let form: FeedForm
+    private let watcher: Principal
     private let mailbox = Mailbox<News>()
     private let state: Mutex<State>
     private let followers: Mutex<[Task<Void, Never>]> = Mutex([])
@@ -47,11 +48,13 @@ final class TopicBody: HTTPBodyStream {
         _ topics: FeedTopics,
         tenants: Set<String>?,
         from position: FeedPosition,
-        form: FeedForm
+        form: FeedForm,
+        for watcher: Principal = .anonymous
     ) {
         self.topics = topics
         self.tenants = tenants
         self.form = form
+        self.watcher = watcher
         state = Mutex(State(position: position))
     }
 
@@ -108,7 +111,7 @@ final class TopicBody: HTTPBodyStream {
 
     private func list(_ items: [FeedItem], _ place: Revision?) -> [UInt8] {
         var bytes: [UInt8] = []
-        var text = FeedEventForm()
+        var text = FeedEventForm(for: watcher)
         for (index, item) in items.enumerated() {
             guard let record = item.record else { continue }
             let isLast =

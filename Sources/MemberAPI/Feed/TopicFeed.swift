@@ -41,7 +41,7 @@ package struct TopicFeed: Sendable {
         let start = try await start(since, topics)
         let tenants = FeedAnswer.tenants(of: call, kinds: nil)
         let form = FeedForm(accept: call.request.header("accept"))
-        let body = TopicBody(topics, tenants: tenants, from: start, form: form)
+        let body = TopicBody(topics, tenants: tenants, from: start, form: form, for: call.principal)
         if !topics.kinds.isEmpty {
             let filter = FeedFilter(tenants: tenants, kinds: topics.kinds)
             let mode = try FeedAnswer.mode(call)

@@ -8,13 +8,15 @@ internal import Manifests
 package import Vocabulary
 
 extension Operations {
-    /// The job whose address ends in these 32 digits.
+    /// The job whose address ends in these 32 digits: its `uuid`, or its uid if it has none.
     package func pingedJob(_ digits: String) async throws(Problem) -> ObjectRecord? {
         if let record = try await editor.job(withUUID: digits) { return record }
         if (try? await editor.replica.record(uid: UID(digits))) == nil {
             try await editor.catchUp()
         }
-        guard let record = try? await editor.replica.record(uid: UID(digits)),
+        // The store is asked, for this member's copy may not have heard of a new `uuid` yet.
+        guard let copy = try? await editor.replica.record(uid: UID(digits)),
+            let record = try await editor.current(copy.key), record.uid == copy.uid,
             let task = PingTask(record.body), task.uuid == nil
         else { return nil }
         return record

@@ -92,16 +92,21 @@ extension Editor {
     /// What people wrote, as a typed spec whose calendars are there and leave it something to do.
     ///
     /// `value` is the mapping under `spec`, which `pointer` places in the request. `besides` are
-    /// calendars of the same request, by name: they go before those that `tenant` has.
+    /// calendars of the same request, by name: they go before those that `tenant` has. What was
+    /// hidden from a reader is taken from `present`, the job that the spec is for.
     func spec(
         _ value: Value,
+        replacing present: ObjectRecord? = nil,
         tenant: String,
         besides: [String: CalendarSpec] = [:],
         at pointer: String = "#/spec"
     ) async throws(Problem) -> JobSpec {
         let spec: JobSpec
         do {
-            spec = try JobDocument.decodeSpec(value, zones: zones)
+            spec = try JobDocument.decodeSpec(
+                PingUUID.restored(in: value, from: present),
+                zones: zones
+            )
         } catch {
             throw Problem(error, pointer: pointer)
         }

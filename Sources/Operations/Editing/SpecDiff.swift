@@ -1,6 +1,7 @@
 // What an edit changes, field by field, in words.
 
 internal import Documents
+internal import Manifests
 internal import Vocabulary
 
 /// Compares two specs as documents.
@@ -9,8 +10,14 @@ enum SpecDiff {
     private static let listedEntries = 8
 
     /// Lines such as `schedule: "*/15 * * * *" → "*/5 * * * *"`, in the fields' order.
+    ///
+    /// No line has the UUID of a ping: they go into the audit log, histories and the logs of CI.
     static func lines(from old: Value, to new: Value) -> [String] {
-        compare(old, new, path: "").sorted()
+        var lines = compare(PingUUID.hidden(inSpec: old), PingUUID.hidden(inSpec: new), path: "")
+        if let former = PingUUID.text(in: old), let next = PingUUID.text(in: new), former != next {
+            lines.append("ping.uuid: another one")
+        }
+        return lines.sorted()
     }
 
     private static func compare(_ old: Value?, _ new: Value?, path: String) -> [String] {

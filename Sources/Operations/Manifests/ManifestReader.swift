@@ -165,6 +165,7 @@ struct ManifestReader {
         try count(completed, replacing: present)
         let spec = try await operations.editor.spec(
             completed,
+            replacing: present,
             tenant: tenant,
             besides: calendars,
             at: "\(pointer)/spec"
@@ -176,7 +177,7 @@ struct ManifestReader {
         try Self.check(version, key, present, at: pointer)
         guard let present else {
             let edit = Editor.put(Job(spec: spec, pause: pause), as: key, expecting: .absent)
-            return ManifestStep(key, .create, edit: edit)
+            return ManifestStep(key, .create, warnings: spec.warnings, edit: edit)
         }
         var edited = Editor.job(present, replacedBy: spec, at: moment)
         if let pause {
@@ -189,6 +190,7 @@ struct ManifestReader {
                 from: ObjectDocument.value(of: present)["spec"] ?? [:],
                 to: JobDocument.encodeSpec(spec)
             ) + (pause.map { ["paused: \(PauseParts($0).words)"] } ?? []),
+            warnings: spec.warnings,
             edit: Editor.put(edited, as: key, expecting: .version(present.version))
         )
     }

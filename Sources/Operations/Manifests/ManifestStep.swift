@@ -18,13 +18,22 @@ package struct ManifestStep: Equatable, Sendable {
     package let action: Action
     /// Field by field, for people.
     package let diff: [String]
+    /// What it may say, and probably should not.
+    package let warnings: [String]
     let edit: ObjectEdit?
 
-    init(_ key: ObjectKey, _ action: Action, diff: [String] = [], edit: ObjectEdit?) {
+    init(
+        _ key: ObjectKey,
+        _ action: Action,
+        diff: [String] = [],
+        warnings: [String] = [],
+        edit: ObjectEdit?
+    ) {
         kind = key.kind
         name = key.name
         self.action = action
         self.diff = diff
+        self.warnings = warnings
         self.edit = edit
     }
 

@@ -1,0 +1,51 @@
+// What a job may say, and probably should not.
+
+internal import Documents
+package import Vocabulary
+
+extension JobSpec {
+    /// Where it lets others do more than its author may think, each with what to write instead.
+    package var warnings: [String] {
+        if case .ping(let task) = task, task.uuid == nil {
+            return [
+                "ping: without a uuid, every reader can ping this job by its uid; "
+                    + "write ping.uuid, as uuidgen prints it"
+            ]
+        }
+        guard !flow.parameters.isEmpty || !flow.after.isEmpty else { return [] }
+        var seen: Set<String> = []
+        return inputTemplates.filter(\.template.isJSON)
+            .flatMap { found in found.template.jsonPlaces.compactMap { warning($0, found.field) } }
+            .filter { seen.insert($0).inserted }
+    }
+
+    private func warning(_ place: TaskTemplate.JSONPlace, _ field: String) -> String? {
+        let name = place.name
+        let parameter = flow.parameters.first { InputName.parameter($0.key) == name }?.value
+        let isFreeText = parameter.map { $0.kind == .text && $0.choices.isEmpty } ?? false
+        let escaped = "{{\(TaskTemplate.jsonPrefix)\(name)}}"
+        guard place.isInString else {
+            // A result has no type to give it, and is often a number.
+            guard isFreeText, parameter?.pattern == nil else { return nil }
+            return "\(field): {{\(name)}} can be any text, and so add to the JSON around it; "
+                + "give the parameter a type, or write \"\(escaped)\""
+        }
+        guard !place.isEscaped, isFreeText || name.hasPrefix(InputName.resultPrefix) else {
+            return nil
+        }
+        return "\(field): a quote in {{\(name)}} would end the JSON string around it; "
+            + "write \(escaped)"
+    }
+}
+
+extension TaskTemplate {
+    /// Whether it is a JSON object or array when each of its places has a number.
+    fileprivate var isJSON: Bool {
+        guard !inputs.isEmpty else { return false }
+        let all = names + secrets.map { Self.secretPrefix + $0 }
+        let numbers = Dictionary(all.enumerated().map { ($1, "\($0 + 1)") }) { first, _ in first }
+        guard let text = try? filled(with: numbers), let value = try? JSON.parse(Array(text.utf8))
+        else { return false }
+        return value.object != nil || value.array != nil
+    }
+}

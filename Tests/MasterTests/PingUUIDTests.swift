@@ -1,0 +1,107 @@
+import HTTPClient
+import Membership
+import Testing
+import Vocabulary
+
+@testable import Master
+
+/// What these are to catch: an answer from which a reader learns how to ping.
+@Suite struct `The uuid of a ping job` {
+    private static let first = "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"
+    private static let second = "0c1d2e3f-1111-4222-8333-444455556666"
+
+    private func spec(_ uuid: String, period: String = "1d") -> Value {
+        ["ping": ["uuid": .string(uuid), "period": .string(period)]]
+    }
+
+    private func text(_ path: String, _ yard: ClusterYard, _ token: String?) async throws -> String
+    {
+        let answer = try await yard.send("GET", path, token: token)
+        #expect(answer.status == 200, "\(path)")
+        return String(decoding: answer.body, as: UTF8.self)
+    }
+
+    private func put(_ spec: Value, _ yard: ClusterYard) async throws -> Value {
+        try await yard.ask("POST", "/v1/apply", ["items": [["name": "beat", "spec": spec]]])
+            .document
+    }
+
+    @Test func `is shown to operators, and to no reader`() async throws {
+        let yard = try await ClusterYard()
+        try await yard.make("beat", spec(Self.first))
+        _ = try await put(spec(Self.second), yard)
+        let reader = try await yard.token(tenant: "default", role: .reader)
+        let starter = try await yard.token(tenant: "default", role: .operator)
+        let paths = [
+            "", "?fields=spec.ping", "?sort=name", "/beat", "/beat/versions", "/beat/versions/1",
+        ]
+        for path in paths.map({ "/v1/jobs" + $0 }) {
+            // In this order, so that the reader would get a list that was kept.
+            #expect(try await text(path, yard, starter).contains(/5bf66975|0c1d2e3f/), "\(path)")
+            let shown = try await text(path, yard, reader)
+            #expect(!shown.contains(/5bf66975|0c1d2e3f/), "\(path)")
+            #expect(shown.contains(#""uuid":"hidden""#), "\(path)")
+        }
+        for path in ["/v1/jobs?watch=1", "/v1/events", "/v1/events?topics=jobs"] {
+            for (token, uuid) in [(starter, Self.second), (reader, "hidden")] {
+                let events = try await yard.watch(path, token: token, until: #""type":"put"}"#)
+                let shown = events.compactMap { $0.text(at: "object.spec.ping.uuid") }
+                #expect(shown == [uuid], "\(path)")
+            }
+        }
+        try await yard.end()
+    }
+
+    @Test func `is in no difference and no entry of the audit log`() async throws {
+        let yard = try await ClusterYard()
+        _ = try await put(spec(Self.first), yard)
+        let changed = try await put(spec(Self.second), yard)
+        #expect(changed.items("results").first?["diff"] == ["ping.uuid: another one"])
+        _ = try await put(["shell": "true"], yard)
+        let log = try await text("/v1/audit", yard, nil)
+        #expect(log.contains("ping.uuid: another one") && !log.contains(/5bf66975|0c1d2e3f/))
+        try await yard.end()
+    }
+
+    @Test func `stays when a manifest comes back as a reader has seen it`() async throws {
+        let yard = try await ClusterYard()
+        let refused = try await put(spec("hidden"), yard)
+        #expect(refused.text(at: "errors.0.detail")?.contains("hidden from a reader") == true)
+        try await yard.make("beat", spec(Self.first))
+        #expect(try await put(spec("hidden"), yard).text(at: "results.0.action") == "unchanged")
+        for (method, period) in [("PUT", "2h"), ("PATCH", "3h")] {
+            let job = try await yard.ask(
+                method,
+                "/v1/jobs/beat",
+                ["spec": spec("hidden", period: period)],
+                headers: ["If-Match": "*"]
+            ).document
+            #expect(job.text(at: "spec.ping.uuid") == Self.first)
+            #expect(job.text(at: "spec.ping.period") == period)
+        }
+        try await yard.end()
+    }
+
+    @Test func `is the only address of a job that has one`() async throws {
+        let yard = try await ClusterYard(compat: [.ping])
+        let job = try await yard.make("beat", ["ping": [:]])
+        #expect(job.text(at: "status.warnings.0")?.contains("every reader can ping") == true)
+        #expect(try await yard.send("GET", "/ping/\(job.text("uid"))/log").status == 200)
+        _ = try await put(spec(Self.first), yard)
+        #expect(try await yard.send("GET", "/ping/\(job.text("uid"))/fail").status == 404)
+        #expect(try await yard.send("GET", "/ping/\(Self.first)/log").status == 200)
+        try await yard.end()
+    }
+
+    @Test func `is given to a job that a ping makes`() async throws {
+        let yard = try await ClusterYard(compat: [.ping])
+        let key = try await yard.token(tenant: "default", role: .editor)
+        #expect(try await yard.send("GET", "/ping/\(key)/dump/log?create=1").status == 201)
+        let job = try await yard.ask("GET", "/v1/jobs/dump").document
+        let uuid = try #require(job.text(at: "spec.ping.uuid"))
+        #expect(job["status"]?["warnings"] == nil)
+        #expect(try await yard.send("GET", "/ping/\(job.text("uid"))/log").status == 404)
+        #expect(try await yard.send("GET", "/ping/\(uuid)/log").status == 200)
+        try await yard.end()
+    }
+}

@@ -1,0 +1,100 @@
+import Synchronization
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+@Suite struct `An edit with JSON in a template` {
+    private let shop: Workshop
+
+    init() async throws {
+        shop = try Workshop()
+        try await shop.make("load")
+    }
+
+    private func spec(_ task: Value) -> Value {
+        task.with([
+            "after": "load",
+            "parameters": [
+                "note": ["default": "-"], "count": ["type": "integer", "default": 1],
+                "size": ["choices": ["s", "m"], "default": "s"],
+            ],
+        ])
+    }
+
+    private func posting(_ body: String) -> Value {
+        ["http": ["url": "https://pay.example/", "method": "POST", "body": .string(body)]]
+    }
+
+    private func warnings(_ task: Value) async throws -> [String] {
+        try await shop.operations.apply([["name": "pay", "spec": spec(task)]], as: .editor)
+            .steps.flatMap(\.warnings)
+    }
+
+    @Test(arguments: [
+        (#"{"amount": 5, "note": "{{parameters.note}}"}"#, "parameters.note"),
+        (#" ["a \" b {{ after.load.rows }}", "{{after.load.rows}}"]"#, "after.load.rows"),
+        (#"{"a\\": {{fence}}, "{{parameters.note}}": "{{run}}"}"#, "parameters.note"),
+    ])
+    func `is warned of a bare value in a string`(body: String, name: String) async throws {
+        #expect(
+            try await warnings(posting(body)) == [
+                "http.body: a quote in {{\(name)}} would end the JSON string around it; "
+                    + "write {{json.\(name)}}"
+            ]
+        )
+    }
+
+    @Test(arguments: ["{{parameters.note}}", "{{json.parameters.note}}"])
+    func `is warned of any text outside a string`(place: String) async throws {
+        let found = try await warnings(posting("[\(place)]"))
+        #expect(found.count == 1 && found[0].contains("give the parameter a type"))
+    }
+
+    @Test func `is warned in every field`() async throws {
+        let json: Value = #"{"note": "{{parameters.note}}"}"#
+        let tasks: [String: Value] = [
+            "executor.param": ["executor": ["app": "shop", "handler": "pay", "param": json]],
+            "shell.environment": ["shell": ["command": "true", "environment": ["BODY": json]]],
+            "http.headers": ["http": ["url": "https://pay.example/", "headers": ["X-Arg": json]]],
+        ]
+        for (field, task) in tasks {
+            #expect(try await warnings(task).first?.hasPrefix(field + ": a quote") == true)
+        }
+    }
+
+    @Test(arguments: [
+        #"{"note": "{{json.parameters.note}}", "rows": "{{json.after.load.rows}}"}"#,
+        #"{"count": {{parameters.count}}, "as": "{{parameters.count}} {{parameters.size}}"}"#,
+        #"{"rows": {{after.load.rows}}, "run": "{{run}}"}"#,
+        #"note="{{parameters.note}}""#, #"[{{parameters.note}}] is "{{parameters.note}}""#,
+    ])
+    func `is not warned of what is safe, or no JSON`(body: String) async throws {
+        #expect(try await warnings(posting(body)).isEmpty)
+    }
+
+    @Test(arguments: ["{{json.parameters.other}}", "{{json.after.other.x}}", "{{json.secret.S}}"])
+    func `is refused if it escapes what the job does not have`(body: String) async {
+        let problem = await #expect(throws: Problem.self) { try await warnings(posting(body)) }
+        #expect(problem?.faults.first?.detail.contains("is asked for and not here") == true)
+    }
+
+    @Test func `waits with json names for the last member of release 0.2.0`() async throws {
+        let escaping = spec(posting("{{json.parameters.note}}"))
+        try await shop.make("earlier", escaping)
+        shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
+        let login: Value = [
+            "http": ["url": "https://pay.example/", "credentials": ["token": "{{json.secret.S}}"]],
+            "secrets": ["S": "file:/etc/rota/secrets/s"],
+        ]
+        let work = spec([
+            "worker": ["app": "shop", "handler": "pay", "payload": "{{json.after.load.rows}}"]
+        ])
+        for spec in [escaping, login, work] {
+            let problem = await #expect(throws: Problem.self) { try await shop.make("pay", spec) }
+            #expect(problem?.hint == "Update n2 first")
+        }
+        try await shop.make("inspect", ["shell": "docker inspect --format '{{json .node}}'"])
+        _ = try await shop.operations.pause("earlier", as: .editor)
+    }
+}

@@ -1,0 +1,36 @@
+import CLISession
+import Testing
+
+@Suite struct `A master's warning about a job` {
+    private let job = Canned.json(Canned.job("pay", status: #","warnings":["mind the quote"]"#))
+    private let plan = Canned.json(
+        #"{"results":[{"kind":"job","name":"pay","action":"create","#
+            + #""warnings":["mind the quote"]}]}"#
+    )
+
+    private func world() -> FakeWorld {
+        FakeWorld(
+            files: ["pay.yaml": "{name: pay, spec: {shell: date}}"],
+            answer: Canned.routes([
+                "GET /v1/jobs/pay": job, "POST /v1/jobs": job, "PATCH /v1/jobs/pay": job,
+                "POST /v1/apply": plan,
+            ])
+        )
+    }
+
+    @Test(arguments: [
+        "job add pay --shell date", "job set pay owner=li", "job rollback pay 1",
+        "job add pay --shell date -o json", "apply -f pay.yaml", "diff -f pay.yaml",
+    ])
+    func `is told once by each edit`(line: String) async {
+        let fake = world()
+        await fake.rota(line: line)
+        #expect(fake.errors == "! job/pay: mind the quote\n")
+    }
+
+    @Test func `stands on the job's page`() async {
+        let fake = world()
+        await fake.rota("job", "show", "pay")
+        #expect(fake.output.contains("warning  mind the quote\n"))
+    }
+}
