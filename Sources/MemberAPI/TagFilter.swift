@@ -8,9 +8,6 @@ package import Vocabulary
 ///
 /// Every answer that shows tags takes them from here.
 package struct TagFilter: Sendable {
-    /// Lists the tenants that a node serves, with commas between them.
-    private static let tenantsTag = "rota.tenants"
-
     /// Those in which the caller has a role; `nil`: he has one for the cluster.
     private let tenants: Set<String>?
 
@@ -29,9 +26,10 @@ package struct TagFilter: Sendable {
             AppName(tag: tag, value: value).map { tenants.contains($0.tenant) } ?? true
         }
         // It stays even if no name is left, since a node without it serves everybody.
-        if let served = visible[Self.tenantsTag] {
-            let own = served.split(separator: ",").filter { tenants.contains(String($0)) }
-            visible[Self.tenantsTag] = own.joined(separator: ",")
+        if let served = ServedTenants(tags: member.tags).names {
+            visible[ServedTenants.tag] = served.intersection(tenants).sorted().joined(
+                separator: ","
+            )
         }
         return .object(visible.mapValues(Value.string))
     }
