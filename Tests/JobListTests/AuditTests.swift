@@ -9,10 +9,10 @@ import Vocabulary
 @testable import ListFixtures
 
 @Suite(.timeLimit(.minutes(1))) struct AuditTests {
-    let folder: TestFolder
+    let folder: ListFolder
 
     init() throws {
-        folder = try TestFolder()
+        folder = try ListFolder()
     }
 
     func open(_ name: String = "replica") throws -> Replica {
@@ -44,7 +44,7 @@ import Vocabulary
             var random = SeededGenerator(seed: seed)
             var history = History()
             history.commitAtRandom(80, using: &random)
-            let folder = try TestFolder()
+            let folder = try ListFolder()
             let one = try Replica(ReplicaSettings(path: folder.database))
             _ = try await one.apply(history.batches)
             let two = try Replica(ReplicaSettings(path: "\(folder.path)/two.db"))
@@ -177,10 +177,10 @@ import Vocabulary
 }
 
 @Suite(.timeLimit(.minutes(1))) struct QuarantineTests {
-    let folder: TestFolder
+    let folder: ListFolder
 
     init() throws {
-        folder = try TestFolder()
+        folder = try ListFolder()
     }
 
     @Test func `a poisoned batch is set aside once, over a restart too, and the store decides`()

@@ -7,12 +7,12 @@ import Vocabulary
 @testable import ListFixtures
 
 @Suite(.timeLimit(.minutes(1))) struct ChangeFeedTests {
-    let folder: TestFolder
+    let folder: ListFolder
     let replica: Replica
     let feed: ChangeFeed
 
     init() throws {
-        folder = try TestFolder()
+        folder = try ListFolder()
         replica = try Replica(ReplicaSettings(path: folder.database, keptBatches: 50))
         var settings = FeedSettings()
         settings.futurePatience = .milliseconds(30)

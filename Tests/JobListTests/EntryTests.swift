@@ -12,10 +12,10 @@ import Vocabulary
 
 /// The columns beside the documents: what a node's start reads of the list.
 @Suite(.timeLimit(.minutes(2))) struct `The list's columns` {
-    let folder: TestFolder
+    let folder: ListFolder
 
     init() throws {
-        folder = try TestFolder()
+        folder = try ListFolder()
     }
 
     private func open() throws -> Replica {

@@ -10,10 +10,10 @@ import Vocabulary
 @testable import ListFixtures
 
 @Suite(.timeLimit(.minutes(2))) struct FeedGuaranteeTests {
-    let folder: TestFolder
+    let folder: ListFolder
 
     init() throws {
-        folder = try TestFolder()
+        folder = try ListFolder()
     }
 
     func replica(keptBatches: Int = 1_000_000) throws -> Replica {
@@ -46,7 +46,7 @@ import Vocabulary
     ) async throws {
         for seed in UInt64(1)...10 {
             var random = SeededGenerator(seed: seed)
-            let folder = try TestFolder()
+            let folder = try ListFolder()
             let replica = try Replica(ReplicaSettings(path: folder.database))
             let feed = feed(replica, pageLimit: Int.random(in: 1...9, using: &random))
             var history = History()
@@ -235,7 +235,7 @@ import Vocabulary
     func `etcd 15237 and 17557: no bookmark runs ahead of what was handed over`() async throws {
         for seed in UInt64(1)...10 {
             var random = SeededGenerator(seed: seed)
-            let folder = try TestFolder()
+            let folder = try ListFolder()
             let replica = try Replica(ReplicaSettings(path: folder.database))
             let feed = feed(replica, pageLimit: 2)
             var history = History()

@@ -7,11 +7,11 @@ import Vocabulary
 @testable import ListFixtures
 
 @Suite(.timeLimit(.minutes(1))) struct FloorTests {
-    let folder: TestFolder
+    let folder: ListFolder
     var settings: ReplicaSettings
 
     init() throws {
-        folder = try TestFolder()
+        folder = try ListFolder()
         settings = ReplicaSettings(path: folder.database, keptBatches: 50)
     }
 
@@ -30,7 +30,7 @@ import Vocabulary
             (1_000, .milliseconds(20), 1 << 30, 21...21),
             (1_000, .seconds(60), 30 * size, 20...45),
         ] {
-            let folder = try TestFolder()
+            let folder = try ListFolder()
             var settings = ReplicaSettings(path: folder.database, keptBatches: count)
             settings.keptAge = age
             settings.keptBytes = bytes

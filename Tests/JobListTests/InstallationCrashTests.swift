@@ -14,13 +14,13 @@ import Vocabulary
 /// What these are to catch: a copy in the making that is taken for the list, a
 /// list that is gone between closing and renaming, a log that is read with another file.
 @Suite(.timeLimit(.minutes(2))) struct InstallationCrashTests {
-    private let folder: TestFolder
+    private let folder: ListFolder
     private let replica: Replica
     private let old: History
     private let new: History
 
     init() async throws {
-        folder = try TestFolder()
+        folder = try ListFolder()
         replica = try Replica(ReplicaSettings(path: folder.database))
         var old = History()
         old.commitJobs(50)
@@ -38,8 +38,8 @@ import Vocabulary
         return try #require(installation as? FreshCopy)
     }
 
-    private func image() throws -> TestFolder {
-        let image = try TestFolder()
+    private func image() throws -> ListFolder {
+        let image = try ListFolder()
         try folder.image(to: image)
         return image
     }
@@ -47,7 +47,7 @@ import Vocabulary
     /// What the next process finds in `image`, which it can go on with.
     private func expect(
         _ history: History,
-        in image: TestFolder,
+        in image: ListFolder,
         sourceLocation: SourceLocation = #_sourceLocation
     ) async throws {
         var history = history

@@ -10,10 +10,10 @@ import Vocabulary
 @testable import ListFixtures
 
 @Suite(.timeLimit(.minutes(2))) struct InstallationTests {
-    let folder: TestFolder
+    let folder: ListFolder
 
     init() throws {
-        folder = try TestFolder()
+        folder = try ListFolder()
     }
 
     func open() throws -> Replica { try Replica(ReplicaSettings(path: folder.database)) }
@@ -197,9 +197,9 @@ import Vocabulary
         let replica = try open()
         _ = try await replica.apply(Array(old.batches.prefix(50)))
         let installation = try await replica.beginInstallation()
-        var images: [TestFolder] = []
+        var images: [ListFolder] = []
         for _ in 0..<20 {
-            let image = try TestFolder()
+            let image = try ListFolder()
             try folder.image(to: image)
             images.append(image)
             try await load(installation, from: &new, chunks: 1)
@@ -212,7 +212,7 @@ import Vocabulary
             #expect(try !image.files.contains("replica.db.fresh"))
         }
         #expect(try await replica.finishInstallation() == new.head)
-        let image = try TestFolder()
+        let image = try ListFolder()
         try folder.image(to: image)
         let revived = try Replica(ReplicaSettings(path: image.database))
         #expect(await revived.position() == new.head)

@@ -7,10 +7,10 @@ import Vocabulary
 @testable import ListFixtures
 
 @Suite(.timeLimit(.minutes(1))) struct RecentChangesTests {
-    let folder: TestFolder
+    let folder: ListFolder
 
     init() throws {
-        folder = try TestFolder()
+        folder = try ListFolder()
     }
 
     private func history(_ count: Int) -> History {

@@ -7,10 +7,10 @@ import Vocabulary
 @testable import ListFixtures
 
 @Suite(.timeLimit(.minutes(2))) struct ReplicaHistoryTests {
-    let folder: TestFolder
+    let folder: ListFolder
 
     init() throws {
-        folder = try TestFolder()
+        folder = try ListFolder()
     }
 
     func open(keptBatches: Int = 100_000, pageBytes: Int = 1 << 20) throws -> Replica {
@@ -128,7 +128,7 @@ import Vocabulary
             var random = SeededGenerator(seed: seed)
             var history = History()
             history.commitAtRandom(60, using: &random)
-            var folder = try TestFolder()
+            var folder = try ListFolder()
             var replica = try Replica(ReplicaSettings(path: folder.database))
             var rounds = 0
             while await replica.position() != history.head {
@@ -147,7 +147,7 @@ import Vocabulary
                     _ = try await replica.apply(missing)
                 }
                 if Int.random(in: 0..<10, using: &random) == 0 {
-                    let image = try TestFolder()
+                    let image = try ListFolder()
                     try folder.image(to: image)
                     replica = try Replica(ReplicaSettings(path: image.database))
                     try #require(await replica.filesSetAside.isEmpty, "seed \(seed)")

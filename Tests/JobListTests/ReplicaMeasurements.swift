@@ -19,7 +19,7 @@ struct ReplicaMeasurements {
     }
 
     @Test func `apply, install, load and feed`() async throws {
-        let folder = try TestFolder()
+        let folder = try ListFolder()
         var history = History()
         history.commitJobs(10_000)
         let replica = try Replica(ReplicaSettings(path: folder.database))

@@ -9,10 +9,10 @@ import Vocabulary
 @testable import ListFixtures
 
 @Suite(.timeLimit(.minutes(2))) struct ReplicaTests {
-    let folder: TestFolder
+    let folder: ListFolder
 
     init() throws {
-        folder = try TestFolder()
+        folder = try ListFolder()
     }
 
     func open(keptBatches: Int = 100_000) throws -> Replica {
@@ -127,7 +127,7 @@ import Vocabulary
         let replica = try open()
         for count in 1...4 {
             _ = try await replica.apply([history.batches[count - 1]])
-            let image = try TestFolder()
+            let image = try ListFolder()
             try folder.image(to: image)
             let revived = try Replica(ReplicaSettings(path: image.database))
             #expect(await revived.position() == history.batches[count - 1].position)
@@ -147,7 +147,7 @@ import Vocabulary
         history.commit([(History.key("job-000002"), nil)])
         let replica = try open()
         for batch in history.batches { _ = try await replica.apply([batch]) }
-        let image = try TestFolder()
+        let image = try ListFolder()
         try folder.image(to: image)
         #expect(try await replica.everything() == history.records)
         #expect(await replica.count == 2)
@@ -179,7 +179,7 @@ import Vocabulary
         history.commitJobs(3)
         let replica = try open()
         for batch in history.batches { _ = try await replica.apply([batch]) }
-        let image = try TestFolder()
+        let image = try ListFolder()
         try folder.image(to: image)
         do {
             let connection = try Connection(path: image.database)
@@ -224,7 +224,7 @@ import Vocabulary
         try await replica.install(history.records, at: history.head)
         #expect(try await replica.everything() == history.records)
         // The old connection must not have taken the new file's journal with it.
-        let image = try TestFolder()
+        let image = try ListFolder()
         try folder.image(to: image)
         let revived = try Replica(ReplicaSettings(path: image.database))
         #expect(await revived.position() == history.head)

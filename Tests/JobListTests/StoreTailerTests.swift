@@ -9,13 +9,13 @@ import Vocabulary
 @testable import ListFixtures
 
 @Suite(.timeLimit(.minutes(1))) struct StoreTailerTests {
-    let folder: TestFolder
+    let folder: ListFolder
     let replica: Replica
     let store = FakeStore()
     let tailer: StoreTailer
 
     init() throws {
-        folder = try TestFolder()
+        folder = try ListFolder()
         replica = try Replica(ReplicaSettings(path: folder.database))
         var settings = TailerSettings()
         settings.batchesPerPage = 7

@@ -89,7 +89,7 @@ package struct History {
 }
 
 /// A folder of a test's own, removed at its end.
-package final class TestFolder: Sendable {
+package final class ListFolder: Sendable {
     package let path: String
 
     package init() throws {
@@ -108,7 +108,7 @@ package final class TestFolder: Sendable {
     }
 
     /// The disk as a power cut would leave it: every file as it is now, under `folder`.
-    package func image(to folder: TestFolder) throws {
+    package func image(to folder: ListFolder) throws {
         for file in try files {
             try FileManager.default.copyItem(
                 atPath: "\(path)/\(file)",

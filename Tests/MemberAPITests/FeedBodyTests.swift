@@ -10,12 +10,12 @@ import Vocabulary
 @testable import MemberAPI
 
 @Suite(.timeLimit(.minutes(1))) struct FeedBodyTests {
-    let folder: TestFolder
+    let folder: ListFolder
     let replica: Replica
     let feed: ChangeFeed
 
     init() throws {
-        folder = try TestFolder()
+        folder = try ListFolder()
         replica = try Replica(ReplicaSettings(path: folder.database, keptBatches: 5))
         feed = ChangeFeed(replica)
     }

@@ -15,12 +15,12 @@ import Vocabulary
 @testable import MemberAPI
 
 @Suite(.timeLimit(.minutes(1))) struct `The feed of topics` {
-    let folder: TestFolder
+    let folder: ListFolder
     let replica: Replica
     let store = InMemoryLeaseStore { SystemClock.wall }
 
     init() throws {
-        folder = try TestFolder()
+        folder = try ListFolder()
         replica = try Replica(ReplicaSettings(path: folder.database))
     }
 

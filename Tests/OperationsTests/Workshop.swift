@@ -19,10 +19,10 @@ final class Workshop: Sendable {
     let operations: Operations
     let fleet = ListeningFleet()
     let clock = StandingClock()
-    private let folder: TestFolder
+    private let folder: ListFolder
 
     init() throws {
-        let folder = try TestFolder()
+        let folder = try ListFolder()
         let store = InMemoryLeaseStore { Self.start }
         let replica = try Replica(ReplicaSettings(path: folder.database))
         operations = Operations(

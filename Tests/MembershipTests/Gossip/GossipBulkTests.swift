@@ -23,12 +23,12 @@ private struct BulkMember {
 
 /// Members of one test, in a folder that goes with it.
 private final class BulkYard: Sendable {
-    let folder: TestFolder
+    let folder: ListFolder
     let key = SecretKey.random()
     let store = FakeStore()
 
     init() throws {
-        folder = try TestFolder()
+        folder = try ListFolder()
     }
 
     func path(_ name: String) -> String { "\(folder.path)/\(name).db" }
