@@ -419,7 +419,7 @@ let package = Package(
         ),
         tests(of: "Vocabulary"),
         tests(of: "Workers", on: ["Vocabulary"]),
-        tests(of: "RotaWorker"),
+        tests(of: "RotaWorker", on: ["HTTPService"]),
         tests(
             of: "Imports",
             on: ["CronEval", "Documents", "Manifests", "Platform", "Vocabulary"],
@@ -489,8 +489,8 @@ let package = Package(
         tests(
             of: "Operations",
             on: [
-                "CronEval", "JobList", "ListFixtures", "LockLease", "Manifests", "Platform",
-                "Sealing", "Vocabulary",
+                "CronEval", "JobList", "ListFixtures", "LockLease", "Manifests", "Messages",
+                "Platform", "Sealing", "Vocabulary",
             ]
         ),
         tests(
@@ -507,7 +507,7 @@ let package = Package(
             on: [
                 "Vocabulary", "Platform", "HTTPService", "Documents", "CronEval", "Gossip",
                 "LockLease", "LogSink", "Scheduler", "Manifests", "JobList", "Runner",
-                "RunnerFixtures", "Membership", "MemberAPI", "Courier", "Messages",
+                "RunnerFixtures", "Membership", "MemberAPI", "Courier", "Messages", "Operations",
             ]
         ),
         tests(

@@ -1,7 +1,6 @@
 // The one node at a time that opens incidents and sends messages.
 
 package import CronEval
-internal import Documents
 package import Gossip
 package import JobList
 package import LockLease
@@ -64,7 +63,7 @@ package struct Courier {
     }
 
     private func isOwn(_ record: [UInt8]?) -> Bool {
-        (try? JSON.parse(record ?? []))?.text("node") == host.name.text
+        CourierRecord(record).node == host.name.text
     }
 
     /// Whether there is a channel, or a message that has outlived the last one.

@@ -14,10 +14,13 @@ struct Outbox {
         let byChannel = Mutex<[ObjectKey: Attempt]>([:])
     }
 
-    /// Beyond so many writes the next channel waits for the next commit.
-    private static let writeLimit = 800
+    /// After so many changes a tenant's other channels wait for the next step.
+    private static let changeShare = 250
+    /// So many requests of one tenant are under way at most.
+    private static let requestShare = 50
 
-    var writes: [LedgerWrite] = []
+    /// What has to be committed, a change for each message.
+    var changes: [Change] = []
     /// Alerts that were given up, and have certainly not arrived.
     var unheard: [Message] = []
     /// How fast each channel was written to.
@@ -25,6 +28,8 @@ struct Outbox {
     private let host: any CourierHost
     private var queues: [ObjectKey: ChannelQueue] = [:]
     private var busy: Set<ObjectKey> = []
+    private var inbox = Inbox()
+    private var backlog = Backlog()
     private let answers = Answers()
 
     init(_ host: any CourierHost, paces: [String: Value] = [:]) {
@@ -41,8 +46,8 @@ struct Outbox {
         }
         let messages = try await MessageLog(host.store).messages(ids, withDocuments: true)
         // What the log no longer keeps would count as waiting for ever.
-        writes += Set(ids).subtracting(messages.map(\.id)).prefix(Self.writeLimit / 2).map {
-            .remove(MessageKeys.outbox + $0)
+        changes += Set(ids).subtracting(messages.map(\.id)).map {
+            Change(tenant: "", writes: [.remove(MessageKeys.outbox + $0)])
         }
         for message in messages.sorted(by: Self.isEarlier) {
             queue(message)
@@ -64,61 +69,89 @@ struct Outbox {
 
     /// Takes what others have posted or withdrawn; answers whether there was any.
     mutating func takeInbox() async throws -> Bool {
-        let keys = try await host.store.ledger(
-            in: LedgerRange(under: MessageKeys.inbox),
-            limit: 100
-        ).map(\.key)
-        guard !keys.isEmpty else { return false }
-        let names = keys.map { String($0.dropFirst(MessageKeys.inbox.count)) }
+        let items = try await inbox.next(in: host.store)
+        guard !items.isEmpty else { return false }
         let posted = try await MessageLog(host.store).messages(
-            names.filter { !$0.hasSuffix(MessageKeys.withdrawal) },
+            items.filter(\.isPosted).map(\.id),
             withDocuments: true
         )
-        for message in posted.sorted(by: Self.isEarlier) { admit(message) }
-        let withdrawn = Set(
-            names.filter { $0.hasSuffix(MessageKeys.withdrawal) }.map {
-                String($0.dropLast(MessageKeys.withdrawal.count))
-            }
-        )
+        for message in posted.sorted(by: Self.isEarlier) {
+            let writes = admit(message) + [.remove(Inbox.key(posting: message.id))]
+            changes.append(Change(tenant: message.tenant, writes: writes))
+        }
+        let withdrawn = Set(items.filter(\.isWithdrawn).map(\.id))
         for key in queues.keys where !withdrawn.isEmpty {
             note(queues[key]?.withdraw(withdrawn) ?? [])
         }
-        writes += keys.map { .remove($0) }
+        let forgotten = Set(items.filter(\.isPosted).map(\.id)).subtracting(posted.map(\.id))
+        let keys = forgotten.map(Inbox.key(posting:)) + withdrawn.map(Inbox.key(withdrawing:))
+        changes += keys.map { Change(tenant: "", writes: [.remove($0)]) }
         return true
     }
 
+    /// Takes in alerts; one that the store will not hold is sent all the same.
     mutating func add(_ messages: [Message], _ rules: MessageRules) {
-        for message in messages {
-            writes += MessageKeys.writes(
-                adding: message,
-                keep: rules.channels[message.channelKey]?.keep
+        // A former courier may have stored the first alerts of an incident, and not the incident.
+        for message in messages where !backlog.contains(message) {
+            let keep = rules.channels[message.channelKey]?.keep
+            let admission = admit(message)
+            let abridged = MessageKeys.writes(adding: message.abridged, keep: keep) + admission
+            let isQueued = backlog.contains(message)
+            let whole = MessageKeys.writes(adding: message, keep: keep) + admission
+            changes.append(
+                Change(
+                    tenant: message.tenant,
+                    writes: isQueued ? whole : abridged,
+                    substitute: abridged
+                )
             )
-            admit(message)
         }
     }
 
-    private mutating func admit(_ message: Message) {
-        guard
-            message.alert != nil
-                || queues[message.channelKey]?.messages.count ?? 0 < ChannelQueue.limit
-        else {
-            var refused = message
-            (refused.state, refused.answer) = (
-                .refused, "\(ChannelQueue.limit) others wait for this channel"
-            )
-            return note([refused])
+    /// Queues `message` or refuses it; answers the writes that say which.
+    private mutating func admit(_ message: Message) -> [LedgerWrite] {
+        guard let obstacle = obstacle(to: message) else {
+            queue(message)
+            return [.put(MessageKeys.outbox + message.id, [1])]
         }
-        writes.append(.put(MessageKeys.outbox + message.id, [1]))
-        queue(message)
+        var refused = message
+        refused.state = .refused
+        refused.answer = obstacle
+        settle([refused])
+        return MessageKeys.writes(changing: refused)
+    }
+
+    private func obstacle(to message: Message) -> String? {
+        let waiting = queues[message.channelKey]?.messages.count ?? 0
+        if message.alert == nil, waiting >= ChannelQueue.limit {
+            return "\(ChannelQueue.limit) others wait for this channel"
+        }
+        guard !backlog.hasRoom(for: message) else { return nil }
+        return "\(SizeText.format(Backlog.tenantBytes)) of this tenant's wait to be sent"
     }
 
     private mutating func queue(_ message: Message) {
         let pace = paces[message.channelKey.description] ?? .null
         queues[message.channelKey, default: ChannelQueue(pace: pace)].messages.append(message)
+        backlog.add(message)
     }
 
-    private mutating func note(_ messages: [Message]) {
-        writes += messages.flatMap(MessageKeys.writes(changing:))
+    /// Has `messages` stored as they stand now, with the try that has just ended.
+    private mutating func note(
+        _ messages: [Message],
+        with writeTry: ((Message) -> LedgerWrite)? = nil
+    ) {
+        changes += messages.map { message in
+            let state = MessageKeys.writes(changing: message)
+            let tries = writeTry.map { [$0(message)] } ?? []
+            return Change(tenant: message.tenant, writes: tries + state, substitute: state)
+        }
+        settle(messages)
+    }
+
+    /// Lets go of those of `messages` that are sent or given up.
+    private mutating func settle(_ messages: [Message]) {
+        for message in messages where message.state.isFinal { backlog.remove(message) }
         unheard += messages.filter {
             $0.alert != nil && !$0.mayBeSent && [.refused, .expired].contains($0.state)
         }
@@ -131,30 +164,36 @@ struct Outbox {
         )
     }
 
-    /// Takes in the answers that have come; what it returns is to be sent once ``writes`` are
+    /// Takes in the answers that have come; what it returns is to be sent once ``changes`` are
     /// committed.
     mutating func step(_ rules: MessageRules, at now: Instant) -> [Delivery] {
         var deliveries: [Delivery] = []
-        for key in queues.keys.shuffled() where writes.count < Self.writeLimit {
+        var changed: [String: Int] = [:]
+        var requests = Dictionary(busy.map { ($0.tenant, 1) }, uniquingKeysWith: +)
+        for key in queues.keys.shuffled() where changed[key.tenant, default: 0] < Self.changeShare {
             let (channel, attempt) = (
                 rules.channels[key], answers.byChannel.withLock { $0.removeValue(forKey: key) }
             )
             guard attempt != nil || !busy.contains(key), var queue = queues.removeValue(forKey: key)
             else { continue }
+            let former = changes.count
             if let attempt {
-                busy.remove(key)
-                let tried = queue.finish(attempt, of: channel?.type, at: now)
-                writes += tried.map { [host] in
-                    MessageKeys.write(attempt, of: $0, by: host.name, at: now)
+                if busy.remove(key) != nil { requests[key.tenant, default: 0] -= 1 }
+                let node = host.name
+                note(queue.finish(attempt, of: channel?.type, at: now)) {
+                    MessageKeys.write(attempt, of: $0, by: node, at: now)
                 }
-                note(tried)
             }
             note(queue.expire(channel?.type, at: now))
-            if let channel, let delivery = queue.start(channel, at: now) {
+            if let channel, requests[key.tenant, default: 0] < Self.requestShare,
+                let delivery = queue.start(channel, at: now)
+            {
                 busy.insert(key)
+                requests[key.tenant, default: 0] += 1
                 note(queue.sending)
                 deliveries.append(delivery)
             }
+            changed[key.tenant, default: 0] += changes.count - former
             paces[key.description] = queue.pace
             if !queue.messages.isEmpty { queues[key] = queue }
         }

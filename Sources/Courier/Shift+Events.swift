@@ -12,10 +12,11 @@ extension Shift {
     mutating func readEvents() async throws -> Bool {
         let now = SystemClock.wall
         guard !alerts.rules.policies.isEmpty || !alerts.incidents.isEmpty else {
-            position = nil
+            place.position = nil
             return false
         }
-        guard let position, let batches = try await host.store.events(after: position, limit: 500)
+        guard let position = place.position,
+            let batches = try await host.store.events(after: position, limit: 500)
         else {
             try await bridgeGap()
             return true
@@ -34,9 +35,10 @@ extension Shift {
                     alerts.skipped(range, of: name, job, at: batch.at)
                 }
             }
-            (self.position, readUntil) = (batch.position, batch.at)
+            place.position = batch.position
+            place.readUntil = batch.at
         }
-        if batches.isEmpty { readUntil = now }
+        if batches.isEmpty { place.readUntil = now }
         return !batches.isEmpty
     }
 
@@ -56,7 +58,7 @@ extension Shift {
             if alerts.changed.count >= 300 { return }
         }
         for (tenant, policies) in alerts.rules.policies {
-            let start = max(readUntil, policies.map(\.created).min() ?? readUntil)
+            let start = max(place.readUntil, policies.map(\.created).min() ?? .epoch)
             for run in try await host.store.lastFailures(in: tenant)
             where run.finishedAt ?? .epoch >= start {
                 alerts.ended(run, of: await host.replica.spec(of: run.key.job))
@@ -64,7 +66,7 @@ extension Shift {
                 if alerts.changed.count >= 300 { return }
             }
         }
-        position = head
+        place.position = head
     }
 }
 

@@ -7,53 +7,51 @@ internal import LockLease
 internal import Messages
 internal import Operations
 internal import Platform
-internal import Sealing
 internal import Vocabulary
 
-/// Every commit replaces the courier's record by compare-and-set, and moves the place in the events
-/// with it.
+/// Each round decides a bounded share for every tenant, and commits all of it before it sends.
 ///
-/// So each event counts once, an incident flips together with its messages, and a courier that was
-/// taken for dead changes nothing any more.
+/// The place in the events moves with the incidents that they have changed, and an incident is
+/// stored together with its messages. So each event counts once.
 struct Shift {
-    /// Another node is the courier now.
-    struct Relieved: Error {}
-
     let host: any CourierHost
     var alerts = AlertMachine()
     var outbox: Outbox
-    /// Behind the last event that was taken in; `nil`: not known.
-    var position: EventPosition?
-    /// Until when all events were taken in.
-    var readUntil: Instant
+    /// How far the events were taken in; the committer knows how far that is stored.
+    var place: CourierRecord.Place
     var rules: RuleWatch
     private var patrol: Patrol
-    private var record: [UInt8]?
+    private var committer: Committer
     private var beats: [String: MonotonicInstant] = [:]
     private var hasFacts = false
 
-    private init(_ host: any CourierHost, record: [UInt8]?, _ former: Value) {
-        (self.host, self.record) = (host, record)
-        (rules, patrol, outbox) = (
-            RuleWatch(host: host), Patrol(host), Outbox(host, paces: former["paces"]?.object ?? [:])
-        )
-        position = former["commit"]?.integer.map {
-            EventPosition(epoch: UInt32(clamping: former["epoch"]?.integer ?? 0), commit: $0)
+    private init(_ host: any CourierHost, after record: [UInt8]?) {
+        self.host = host
+        let store = host.store
+        committer = Committer(after: record, in: store, log: host.log) {
+            writes async throws(StoreError) in
+            try await store.post(writes)
         }
-        readUntil = former["read"]?.instant ?? .epoch
+        rules = RuleWatch(host: host)
+        patrol = Patrol(host)
+        outbox = Outbox(host, paces: committer.record.paces)
+        place = committer.record.place
     }
 
     /// `nil` while another living node is the courier, or this one has no session.
     static func begin(_ host: any CourierHost, after record: [UInt8]?) async throws -> Self? {
-        let former = (try? JSON.parse(record ?? [])) ?? .null
+        let former = CourierRecord(record)
         let living = try await host.store.sessions().filter { $0.isLive && !$0.isGone }.map(
             \.node.name.text
         )
         guard living.contains(host.name.text),
-            former.text("node") == host.name.text || !living.contains(former.text("node"))
+            former.node == host.name.text || !living.contains(former.node)
         else { return nil }
-        var shift = Self(host, record: record, former)
-        try await shift.commit()
+        var shift = Self(host, after: record)
+        shift.committer.record.node = host.name.text
+        // To begin again and again is no work.
+        shift.committer.record.worked = former.worked ?? SystemClock.wall
+        try await shift.committer.commit()
         shift.alerts = AlertMachine(try await MessageLog(host.store).incidents(in: nil))
         try await shift.outbox.load()
         _ = await host.tailer.catchUp()
@@ -68,12 +66,10 @@ struct Shift {
             do { try await look() } catch { host.log.debug("courier.blind", ["error": "\(error)"]) }
             let deliveries = outbox.step(alerts.rules, at: SystemClock.wall)
             for message in exchange(&outbox.unheard, with: []) { alerts.unheard(message) }
-            outbox.writes += alerts.takeChanges().map { id, incident in
-                incident.map { .put(MessageKeys.incidents + id, JSON.bytes($0.value)) }
-                    ?? .remove(MessageKeys.incidents + id)
-            }
-            if !outbox.writes.isEmpty || isTime("record", every: .seconds(10)) {
-                try await commit()
+            collectByTenant()
+            if committer.pending.hasWrites || isTime("record", every: .seconds(10)) {
+                committer.record.paces = outbox.paces
+                try await committer.commit()
             }
             for delivery in deliveries { outbox.send(delivery, alerts.rules) }
             try await Task.sleep(for: .milliseconds(outbox.isSending || hasFacts ? 10 : 100))
@@ -82,8 +78,13 @@ struct Shift {
 
     private mutating func look() async throws {
         if isTime("store", every: .milliseconds(90)) {
-            if try await outbox.takeInbox() { try await refreshRules() }
+            let hasPost = try await outbox.takeInbox()
+            committer.pending.add(each: exchange(&outbox.changes, with: []))
+            if hasPost { try await refreshRules() }
             hasFacts = try await readEvents() || hasFacts
+            let incidents = takeIncidents()
+            committer.move(to: place, with: incidents)
+            committer.record.worked = SystemClock.wall
         }
         if isTime("patrol", every: .seconds(1)) {
             hasFacts = true
@@ -98,7 +99,37 @@ struct Shift {
             offset: host.zones.offset
         )
         outbox.add(messages, alerts.rules)
-        hasFacts = !messages.isEmpty
+        hasFacts = !alerts.changed.isEmpty
+        collectByTenant()
+    }
+
+    /// Hands what has changed to the committer, each tenant's for one commit.
+    ///
+    /// Messages come before their incidents: if the two are parted and this node dies, an alert is
+    /// told twice rather than never.
+    private mutating func collectByTenant() {
+        let incidents = takeIncidents()
+        let changes = exchange(&outbox.changes, with: []) + incidents
+        for part in Dictionary(grouping: changes, by: \.tenant).values {
+            committer.pending.add(together: part)
+        }
+    }
+
+    private mutating func takeIncidents() -> [Change] {
+        var changes: [Change] = []
+        for change in alerts.takeChanges() {
+            let key = MessageKeys.incidents + change.id
+            let write: LedgerWrite =
+                change.incident.map { .put(key, JSON.bytes($0.value)) } ?? .remove(key)
+            changes.append(Change(tenant: change.tenant, writes: [write]))
+            guard let incident = change.incident, incident.isFull else { continue }
+            committer.note(
+                omission: "policies name too many recipients for \(incident.topic.subject); "
+                    + "some are not told of it",
+                in: change.tenant
+            )
+        }
+        return changes
     }
 
     /// What the store has just said may go by an edit that gossip has not brought yet.
@@ -112,37 +143,5 @@ struct Shift {
         if let next = beats[name], now < next { return false }
         beats[name] = now.advanced(by: interval)
         return true
-    }
-
-    /// Tries until the store has decided: what providers have answered meanwhile is known only
-    /// here.
-    private mutating func commit() async throws {
-        let next = JSON.bytes([
-            "node": .string(host.name.text), "turn": .string(RequestID.random.text),
-            "read": .of(readUntil), "epoch": .of(position.map { Int($0.epoch) }),
-            "commit": .of(position.map { Int($0.commit) }), "paces": .object(outbox.paces),
-        ])
-        let writes =
-            [.expect(MessageKeys.courier, record), .put(MessageKeys.courier, next)]
-            + exchange(&outbox.writes, with: [])
-        while record != next {
-            do throws(StoreError) {
-                try await host.store.post(writes)
-                record = next
-            } catch {
-                switch error {
-                case .ledgerChanged:
-                    // It may be this very commit, whose answer was lost.
-                    guard try await host.store.ledger(MessageKeys.courier) == next else {
-                        throw Relieved()
-                    }
-                    record = next
-                case .unknown, .unavailable: try await Task.sleep(for: .milliseconds(500))
-                case _:
-                    host.log.error("courier.not-recorded", ["error": "\(error)"])
-                    throw error
-                }
-            }
-        }
     }
 }

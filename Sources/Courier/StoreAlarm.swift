@@ -44,7 +44,8 @@ enum StoreAlarm {
             for delivery in outbox.step(alerts.rules, at: now) {
                 outbox.send(delivery, alerts.rules)
             }
-            (outbox.writes, outbox.unheard) = ([], [])
+            outbox.changes = []
+            outbox.unheard = []
         }
     }
 }

@@ -103,6 +103,11 @@ export default {
   'make up for more': '追补更多',
   'make up for up to {0}': '最多追补 {0} 次',
   'start late instead, under misfire': '改为按 misfire 延后启动',
+  'no alert or message leaves: the courier has recorded nothing since {0}': '告警和消息均无法发出：信使自 {0} 起未记录任何内容',
+  'the store refuses an incident of {0}; another courier may tell it again': '存储拒绝了大小为 {0} 的事件；其他信使可能再次通知',
+  'the store refuses a message of {0}; it is sent, and its log has only a part':
+    '存储拒绝了大小为 {0} 的消息；消息仍会发出，但日志只保留一部分',
+  'policies name too many recipients for {0}; some are not told of it': '策略为 {0} 指定的收件人过多；部分收件人不会收到通知',
   'see the quotas and their use': '查看配额与用量',
   'keep more': '保留更多',
   'keep records for a year': '记录保留一年',

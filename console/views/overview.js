@@ -35,14 +35,14 @@ async function load(limit) {
  * @param {Standing} standing
  * @param {boolean} isCurrent
  */
-function verdict({ members, troubles: { total = 0 }, jobs, running }, isCurrent) {
+function verdict({ members, troubles: { total = 0, items }, jobs, running }, isCurrent) {
   const nodes = members.filter(member => member.role === 'node' && member.state !== 'left');
   const able = nodes.filter(node => node.state === 'alive' && !node.draining).length;
   const [state, words] = !isCurrent
     ? ['new', t`Nothing is known just now`]
     : !able
       ? ['lost', t`No node takes runs`]
-      : members.some(member => member.troubles.length)
+      : members.some(member => member.troubles.length) || items.some(item => item.kind === 'messages')
         ? ['lost', t`The cluster needs you`]
         : total
           ? [

@@ -6,13 +6,14 @@ internal import Gossip
 internal import LockLease
 internal import MemberAPI
 internal import Membership
+internal import Operations
 internal import Platform
 internal import Vocabulary
 
 /// The list behind `rota status`, but for failures: those are ``item(of:)``.
 struct Attention: Sendable {
     enum Kind: String, CaseIterable {
-        case failing, homeless, blocking, unreadable, member
+        case failing, homeless, blocking, unreadable, member, messages
     }
 
     /// How long the index may take to find jobs that cannot be read; it goes on with the next ask.
@@ -31,6 +32,8 @@ struct Attention: Sendable {
         items += await Self.zones(master, tenant)
         items += try await WaitingInVain(master: master, tenant: tenant).items()
         items += try await HoldUps(master: master).items(among: running)
+        let troubles = await master.operations.courierTroubles(of: tenant)
+        items += troubles.map { Self.item(.messages, "", $0.what, $0.hint) }
     }
 
     /// `job`: Empty for what is of no job.

@@ -6,6 +6,7 @@ internal import HTTPService
 internal import LockLease
 internal import MemberAPI
 internal import Membership
+internal import Operations
 internal import Platform
 internal import Vocabulary
 
@@ -44,6 +45,7 @@ struct DoctorRoutes: Sendable {
         var items =
             (FleetFindings.of(members, racing: sessions.filter(\.isLive).map(\.node.name))
             + (await store())).values(of: "")
+        items += await master.operations.courierTroubles(of: nil).map(Finding.of).values(of: "")
         let replies = await asked
         for member in members {
             var seen = FleetFindings.of(

@@ -1,5 +1,6 @@
 // The result of one check of `rota doctor`.
 
+package import Operations
 package import Vocabulary
 
 /// What one check has found, and what mends it.
@@ -7,7 +8,7 @@ package struct Finding: Equatable, Sendable {
     /// What is checked.
     package enum Check: String, Sendable {
         case settings, members, versions, ports, clock, tzdata, store, replica
-        case certificate, session, runner, cgroups, disk
+        case certificate, session, runner, cgroups, disk, courier
     }
 
     package enum Status: String, Sendable {
@@ -33,6 +34,14 @@ package struct Finding: Equatable, Sendable {
 
     package static func fail(_ check: Check, _ detail: String, mend: String) -> Self {
         Self(check: check, status: .fail, detail: detail, mend: mend)
+    }
+
+    /// What holds up all messages fails, and what one tenant lacks is a warning.
+    package static func of(_ trouble: CourierTrouble) -> Self {
+        guard let tenant = trouble.tenant else {
+            return .fail(.courier, trouble.what, mend: trouble.hint)
+        }
+        return .warn(.courier, "tenant \(tenant): \(trouble.what)", mend: trouble.hint)
     }
 }
 

@@ -4,15 +4,25 @@ package import Vocabulary
 
 /// Opens and closes incidents by facts, never by time, and says who is to hear of them.
 package struct AlertMachine: Sendable {
-    /// Of so many incidents at most one call of ``tell(at:silences:offset:)`` tells.
-    package static let batch = 100
+    /// What is to be stored of one incident.
+    package struct Change: Sendable {
+        package let id: String
+        package let tenant: String
+        /// `nil`: it is over.
+        package let incident: Incident?
+    }
+
+    /// The bytes of messages and incidents after which a tenant waits for the next call.
+    package static let tenantShare = 128 << 10
 
     package var rules = MessageRules()
     /// By their ids; a closed one stays until that is told.
     package private(set) var incidents: [String: Incident] = [:]
     package private(set) var open: [Incident.Topic: String] = [:]
-    /// The ids that ``takeChanges()`` will answer.
-    package private(set) var changed: Set<String> = []
+    /// The ids that ``takeChanges()`` will answer in any case, each with its tenant.
+    package private(set) var changed: [String: String] = [:]
+    /// The incidents that have only occurred again since they were stored, the longest ago first.
+    private var repeated: [String] = []
 
     package init(_ stored: [Incident] = []) {
         for incident in stored {
@@ -21,10 +31,25 @@ package struct AlertMachine: Sendable {
         }
     }
 
-    /// What is to be stored since this was last asked; `nil` is an incident that is over.
-    package mutating func takeChanges() -> [(id: String, incident: Incident?)] {
-        defer { changed = [] }
-        return changed.sorted().map { ($0, incidents[$0]) }
+    /// What is to be stored since this was last asked.
+    ///
+    /// That incidents have only occurred again is answered up to the ``tenantShare`` of each
+    /// tenant, and the rest by later calls: it costs a tenant nothing to fail every second.
+    package mutating func takeChanges() -> [Change] {
+        var used: [String: Int] = [:]
+        for id in exchange(&repeated, with: []) where changed[id] == nil {
+            guard let incident = incidents[id] else { continue }
+            let tenant = incident.topic.tenant
+            if used[tenant, default: 0] < Self.tenantShare {
+                used[tenant, default: 0] += incident.size
+                changed[id] = tenant
+            } else {
+                repeated.append(id)
+            }
+        }
+        return exchange(&changed, with: [:]).sorted { $0.key < $1.key }.map {
+            Change(id: $0.key, tenant: $0.value, incident: incidents[$0.key])
+        }
     }
 
     // MARK: Facts
@@ -36,14 +61,14 @@ package struct AlertMachine: Sendable {
                 == true
         else { return }
         (incidents[incident.id], open[incident.topic]) = (incident, incident.id)
-        changed.insert(incident.id)
+        changed[incident.id] = incident.topic.tenant
     }
 
     package mutating func close(_ topic: Incident.Topic, isDeleted: Bool = false, at now: Instant) {
         guard let id = open.removeValue(forKey: topic) else { return }
         incidents[id]?.closed = now
         if isDeleted { incidents[id]?.facts["deleted"] = "yes" }
-        changed.insert(id)
+        changed[id] = topic.tenant
     }
 
     package mutating func started(_ run: RunRecord) {
@@ -87,9 +112,12 @@ package struct AlertMachine: Sendable {
         guard fact("run", of: incident.topic) != run.id.text else { return }
         incidents[id]?.count += 1
         // Nobody has got it so far; the channel may have been mended since.
-        if incidents[id]?.listeners.isEmpty == true { incidents[id]?.progress = [:] }
+        if let known = incidents[id], known.listeners.isEmpty, known.untold.isEmpty {
+            incidents[id]?.progress = [:]
+            incidents[id]?.isFull = false
+        }
         incidents[id]?.facts = incident.facts
-        changed.insert(id)
+        noteRepetition(of: id)
     }
 
     /// Instants were passed over; what people have asked for themselves is no incident.
@@ -107,7 +135,11 @@ package struct AlertMachine: Sendable {
         // A job that is always in its own way would flip with every start; see ended(_:of:).
         guard range.reason == .overlap, let id = open[topic] else { return }
         incidents[id]?.facts["overlap"] = now.description
-        changed.insert(id)
+        noteRepetition(of: id)
+    }
+
+    private mutating func noteRepetition(of id: String) {
+        if !repeated.contains(id) { repeated.append(id) }
     }
 
     /// `message` has certainly not arrived; if it was the first, its recipient knows of nothing.
@@ -116,7 +148,7 @@ package struct AlertMachine: Sendable {
         incidents[id]?.listeners.removeAll {
             $0.address == message.address && $0.since == message.created
         }
-        changed.insert(id)
+        changed[id] = message.tenant
     }
 
     private func fact(_ name: String, of topic: Incident.Topic) -> String? {
@@ -127,7 +159,7 @@ package struct AlertMachine: Sendable {
 
     /// Whether ``tell(at:silences:offset:)`` would do anything if nothing were silenced.
     package func hasNews(at now: Instant, offset: Policy.ZoneOffset) -> Bool {
-        incidents.values.contains { $0.closed != nil || !due($0, at: now, offset).isEmpty }
+        incidents.values.contains { $0.owesMessages || !due($0, at: now, offset).isEmpty }
     }
 
     private func due(
@@ -135,15 +167,18 @@ package struct AlertMachine: Sendable {
         at now: Instant,
         _ offset: Policy.ZoneOffset
     ) -> [(Policy, Range<Int>)] {
-        (rules.policies[incident.topic.tenant] ?? []).compactMap { policy in
-            policy.levelsDue(for: incident, at: incident.closed ?? now, offset: offset).map {
+        guard incident.untold.isEmpty else { return [] }
+        return (rules.policies[incident.topic.tenant] ?? []).compactMap { policy in
+            guard !incident.isFull || incident.progress[policy.name] != nil else { return nil }
+            return policy.levelsDue(for: incident, at: incident.closed ?? now, offset: offset).map {
                 (policy, $0)
             }
         }
     }
 
-    /// The messages that are due, oldest incident first.
+    /// The messages that are due, oldest incident first, up to the ``tenantShare`` of each tenant.
     ///
+    /// An incident remembers who is still to hear of it, and the next call goes on there.
     /// "Recovered" goes to exactly those who were told, whatever policies and silences say by then.
     ///
     /// - Complexity: O(incidents × policies of their tenant).
@@ -158,35 +193,27 @@ package struct AlertMachine: Sendable {
                 silences.contains { $0.covers(incident, at: now) }
                     ? [] : due(incident, at: now, offset)
             )
-        }.filter { $0.closed != nil || !$1.isEmpty }.sorted {
+        }.filter { $0.owesMessages || !$1.isEmpty }.sorted {
             ($0.0.since, $0.0.id) < ($1.0.since, $1.0.id)
         }
         var messages: [Message] = []
-        for (var incident, due) in news.prefix(Self.batch) where messages.count < Self.batch {
-            incident.rounds += 1
-            var told: Set<MessageAddress> = []
-            for (policy, levels) in due {
-                incident.progress[policy.name] = .init(levels: levels.upperBound, toldAt: now)
-                for address in policy.levels[levels].flatMap({ addresses($0, incident) })
-                where told.insert(address).inserted {
-                    let listener = Incident.Listener(
-                        address: address,
-                        policy: policy.name,
-                        since: now
-                    )
-                    if !incident.listeners.contains(where: { $0.address == address }) {
-                        incident.listeners.append(listener)
-                    }
-                    messages.append(message(incident, for: listener, isRecovery: false, at: now))
-                }
+        var used: [String: Int] = [:]
+        for (former, due) in news {
+            let tenant = former.topic.tenant
+            var bytes = used[tenant] ?? 0
+            guard bytes < Self.tenantShare else { continue }
+            var incident = former
+            if !due.isEmpty { incident.beginRound(due, at: now) { addresses($0, former) } }
+            while bytes < Self.tenantShare, let (listener, isRecovery) = incident.takeListener() {
+                let next = message(incident, for: listener, isRecovery: isRecovery, at: now)
+                bytes += next.size
+                messages.append(next)
             }
-            if incident.closed != nil {
-                messages += incident.listeners.map {
-                    message(incident, for: $0, isRecovery: true, at: now)
-                }
-            }
-            incidents[incident.id] = incident.closed == nil ? incident : nil
-            changed.insert(incident.id)
+            used[tenant] = bytes + incident.size
+            let isOver =
+                incident.closed != nil && incident.untold.isEmpty && incident.listeners.isEmpty
+            incidents[incident.id] = isOver ? nil : incident
+            changed[incident.id] = tenant
         }
         return messages
     }
@@ -220,7 +247,7 @@ package struct AlertMachine: Sendable {
             tenant: topic.tenant,
             to: listener.address,
             document,
-            at: now
+            at: isRecovery ? now : listener.since
         )
         message.alert = .init(
             incident: incident.id,
@@ -233,7 +260,7 @@ package struct AlertMachine: Sendable {
             incident.facts["run"] ?? ""
         )
         if [.chat, .mail].contains(channel?.type.medium) {
-            message.due = now.advanced(by: policy.duration("group") ?? .seconds(20))
+            message.due = message.created.advanced(by: policy.duration("group") ?? .seconds(20))
             message.showsOutput = !isRecovery && !message.run.isEmpty && policy["output"] != false
         }
         return message

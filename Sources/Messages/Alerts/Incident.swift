@@ -42,6 +42,18 @@ package struct Incident: Equatable, Sendable {
         let address: MessageAddress
         let policy: String
         let since: Instant
+
+        /// About as many bytes as ``value`` takes.
+        var size: Int {
+            address.channel.utf8.count + address.recipient.utf8.count + policy.utf8.count + 70
+        }
+
+        var value: Value {
+            .sparse([
+                "channel": .string(address.channel), "to": .string(address.recipient),
+                "policy": .string(policy), "at": .of(since),
+            ])
+        }
     }
 
     package let id: String
@@ -55,6 +67,10 @@ package struct Incident: Equatable, Sendable {
     package var closed: Instant?
     var progress: [String: Progress] = [:]
     var listeners: [Listener] = []
+    /// Those whose message of the present round is not written yet.
+    var untold: [Listener] = []
+    /// Whether somebody was left out for want of room; see ``audienceBytes``.
+    package internal(set) var isFull = false
     /// How often it was told.
     var rounds = 0
 
@@ -96,22 +112,21 @@ package struct Incident: Equatable, Sendable {
         progress = (value["policies"]?.object ?? [:]).mapValues {
             Progress(levels: $0.count("levels") ?? 0, toldAt: $0["at"]?.instant ?? since)
         }
-        listeners = value.items("told").map {
-            Listener(
-                address: MessageAddress(channel: $0.text("channel"), recipient: $0.text("to")),
-                policy: $0.text("policy"),
-                since: $0["at"]?.instant ?? since
-            )
+        func listed(_ name: String) -> [Listener] {
+            value.items(name).map {
+                Listener(
+                    address: MessageAddress(channel: $0.text("channel"), recipient: $0.text("to")),
+                    policy: $0.text("policy"),
+                    since: $0["at"]?.instant ?? since
+                )
+            }
         }
+        listeners = listed("told")
+        untold = listed("untold")
+        isFull = value["full"] == true
     }
 
     package var value: Value {
-        let told = listeners.map {
-            Value.sparse([
-                "channel": .string($0.address.channel), "to": .string($0.address.recipient),
-                "policy": .string($0.policy), "at": .of($0.since),
-            ])
-        }
         let policies = progress.mapValues {
             Value.sparse(["levels": .of($0.levels), "at": .of($0.toldAt)])
         }
@@ -121,7 +136,8 @@ package struct Incident: Equatable, Sendable {
             "since": .of(since), "closed": .of(closed),
             "facts": .object(facts.mapValues(Value.string)), "labels": .of(labels),
             "count": .of(count), "rounds": .of(rounds), "policies": .object(policies),
-            "told": .array(told),
+            "told": .array(listeners.map(\.value)), "untold": .array(untold.map(\.value)),
+            "full": .bool(isFull),
         ])
     }
 }

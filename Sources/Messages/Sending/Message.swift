@@ -91,6 +91,16 @@ package struct Message: Equatable, Sendable {
         ObjectKey(tenant: tenant, kind: .channel, name: address.channel)
     }
 
+    /// About as many bytes as it takes, in a commit or while it waits.
+    package var size: Int { 1_000 + JSON.bytes(document.value).count }
+
+    /// The same with no more of its document than the headline.
+    package var abridged: Self {
+        var message = self
+        message.document = MessageDocument(title: document.headline)
+        return message
+    }
+
     /// Whether an earlier run than `run` has certainly not got it sent.
     package func beginsAnew(in run: String) -> Bool {
         self.run != run && !mayBeSent && [.refused, .expired, .withdrawn].contains(state)

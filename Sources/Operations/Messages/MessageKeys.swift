@@ -19,6 +19,8 @@ package enum MessageKeys {
     package static let withdrawal = " withdrawn"
     package static let incidents = "local/incident/"
     package static let silences = "local/silence/"
+    /// Before a tenant's name: its use of the quota of messages.
+    static let posted = "local/posted/"
 
     static func prefix(_ id: String) -> String { "local/message/\(id)/" }
     static func state(_ id: String) -> String { prefix(id) + "state" }
@@ -37,6 +39,14 @@ package enum MessageKeys {
             .put(line + ".", Array(message.id.utf8)), .expire(prefix(message.id), at: end),
             .expire(line, at: end),
         ]
+    }
+
+    /// Hands a message to the courier, which shares its time by tenant and size.
+    static func write(posting message: Message) -> LedgerWrite {
+        .put(
+            inbox + message.id,
+            JSON.bytes(["tenant": .string(message.tenant), "size": .of(message.size)])
+        )
     }
 
     /// A message as it stands now.

@@ -11,7 +11,7 @@ package import Vocabulary
 /// Once one is posted, only the courier changes it.
 package struct MessageLog: Sendable {
     private let store: any LeaseStore
-    private var ledger: Ledger { Ledger(store) }
+    var ledger: Ledger { Ledger(store) }
 
     package init(_ store: any LeaseStore) { self.store = store }
 
@@ -19,6 +19,8 @@ package struct MessageLog: Sendable {
     /// same.
     ///
     /// One that an earlier run has certainly not got sent begins anew.
+    ///
+    /// - Throws: That they are more than their tenant's quota allows; then none is stored.
     package func post(_ messages: [Message], keep: Duration) async throws(Problem) {
         // A commit has at most ten expectations, and room for one large document.
         let step = messages.contains { JSON.bytes($0.document.value).count > 100_000 } ? 1 : 10
@@ -40,7 +42,7 @@ package struct MessageLog: Sendable {
                     writes +=
                         MessageKeys.writes(adding: message, keep: keep).prefix(
                             old == nil ? .max : 2
-                        ) + [.put(MessageKeys.inbox + message.id, [1])]
+                        ) + [MessageKeys.write(posting: message)]
                 }
                 if !writes.isEmpty { try await ledger.post(writes) }
             }

@@ -1,0 +1,66 @@
+// Who hears of an incident, one after the other.
+
+internal import Vocabulary
+
+extension Incident {
+    /// The room for the names of its recipients and policies: about 1,300 mail addresses.
+    ///
+    /// An incident is one value of the store, and is written again with every change.
+    package static let audienceBytes = 128 << 10
+
+    /// About as many bytes as it takes in a commit.
+    var size: Int { 1_000 + audienceSize + untold.reduce(0) { $0 + $1.size } }
+
+    /// Whether messages about it are owed, whatever policies and silences say by now.
+    var owesMessages: Bool { closed != nil || !untold.isEmpty }
+
+    private var audienceSize: Int {
+        listeners.reduce(0) { $0 + $1.size } + progress.keys.reduce(0) { $0 + Self.size(of: $1) }
+    }
+
+    private static func size(of policy: String) -> Int { policy.utf8.count + 50 }
+
+    /// Notes who is to hear of it now by the levels that are `due`, each recipient once.
+    mutating func beginRound(
+        _ due: [(Policy, Range<Int>)],
+        at now: Instant,
+        addresses: (Policy.Level) -> [MessageAddress]
+    ) {
+        rounds += 1
+        var room = Self.audienceBytes - audienceSize
+        func fits(_ size: Int) -> Bool {
+            room -= size
+            return room >= 0
+        }
+        let known = Set(listeners.map(\.address))
+        var chosen: Set<MessageAddress> = []
+        for (policy, levels) in due {
+            guard progress[policy.name] != nil || fits(Self.size(of: policy.name)) else {
+                isFull = true
+                continue
+            }
+            progress[policy.name] = Progress(levels: levels.upperBound, toldAt: now)
+            for address in policy.levels[levels].flatMap(addresses)
+            where chosen.insert(address).inserted {
+                let listener = Listener(address: address, policy: policy.name, since: now)
+                if known.contains(address) || fits(listener.size) {
+                    untold.append(listener)
+                } else {
+                    isFull = true
+                }
+            }
+        }
+    }
+
+    /// The next who is owed a message, and counts it as written; all alerts come before the ends.
+    mutating func takeListener() -> (listener: Listener, isRecovery: Bool)? {
+        guard untold.isEmpty else {
+            let listener = untold.removeFirst()
+            if !listeners.contains(where: { $0.address == listener.address }) {
+                listeners.append(listener)
+            }
+            return (listener, false)
+        }
+        return closed == nil || listeners.isEmpty ? nil : (listeners.removeFirst(), true)
+    }
+}
