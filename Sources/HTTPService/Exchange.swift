@@ -102,6 +102,7 @@ final class Exchange: Sendable {
         }
         switch step {
         case .handle(let body):
+            service.connections.beganWork(connection.descriptor)
             let request = head.with(body: body)
             Task { answer(await service.handler(request).packed(for: request)) }
             return .YES
@@ -112,6 +113,7 @@ final class Exchange: Sendable {
 
     /// The answer was sent or the connection is lost.
     func complete() {
+        service.connections.becameIdle(connection.descriptor)
         let last = state.withLock { state in
             defer { state.phase = .over }
             return state.phase
@@ -170,6 +172,7 @@ final class Exchange: Sendable {
         if !answer.isSendable { answer.body.cancel() }
         switch response.body {
         case .bytes(let bytes):
+            service.connections.beganWaiting(connection.descriptor)
             state.withLock { $0.phase = .sending }
             guard let native = NativeResponse(bytes: bytes) else { return .NO }
             return queue(native, response)

@@ -71,7 +71,8 @@ package final class HTTPServer: Sendable {
             listener.descriptor,
             Self.handle,
             Self.complete,
-            service.certificates == nil ? nil : Self.secure,
+            Self.notice,
+            service.certificates != nil,
             Unmanaged.passUnretained(service).toOpaque(),
             UInt32(service.settings.maximumConnections),
             seconds,
@@ -138,16 +139,22 @@ package final class HTTPServer: Sendable {
         service.complete(unsafe Unmanaged<Exchange>.fromOpaque(known).takeRetainedValue())
     }
 
-    /// Called when an encrypted connection starts, and when it is closed.
-    private static let secure: MHD_NotifyConnectionCallback = { context, connection, slot, event in
-        guard let context = unsafe context, let slot = unsafe slot else { return }
+    /// Called when a connection starts, and before its socket is closed.
+    private static let notice: MHD_NotifyConnectionCallback = { context, connection, slot, event in
+        guard let context = unsafe context, let connection = unsafe connection,
+            let slot = unsafe slot
+        else { return }
+        let service = unsafe Unmanaged<Service>.fromOpaque(context).takeUnretainedValue()
+        let descriptor = unsafe cmicrohttpd_socket(connection)
         guard event == .CONNECTION_NOTIFY_STARTED else {
+            service.connections.closed(descriptor)
             if let kept = unsafe slot.pointee {
                 unsafe Unmanaged<AnyObject>.fromOpaque(kept).release()
             }
             return
         }
-        let service = unsafe Unmanaged<Service>.fromOpaque(context).takeUnretainedValue()
+        service.connections.opened(descriptor)
+        guard service.certificates != nil else { return }
         guard let session = unsafe cmicrohttpd_tls_session(connection),
             let kept = unsafe service.certificates?.certify(OpaquePointer(session))
         else { return }

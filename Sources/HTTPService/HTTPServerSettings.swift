@@ -1,5 +1,7 @@
 // Where a server listens and how much it takes from strangers.
 
+internal import Glibc
+
 /// The settings of one server.
 package struct HTTPServerSettings: Equatable, Sendable {
     /// A numeric address or a host name; `::` and `0.0.0.0` mean every address of their kind.
@@ -10,8 +12,10 @@ package struct HTTPServerSettings: Equatable, Sendable {
     package var maximumBody = 4 << 20
     /// The most bytes of a request's line and headers; longer ones are answered 431.
     package var maximumHeader = 32 << 10
-    /// The most connections at a time; others wait in the kernel's queue.
-    package var maximumConnections = 1_024
+    /// The most connections at a time: 4,096, or three quarters of `ulimit -n` if that is less.
+    ///
+    /// Near it the idle ones are closed; if none is, newcomers wait in the kernel's queue.
+    package var maximumConnections = min(4_096, max(16, sysconf(Int32(_SC_OPEN_MAX)) / 4 * 3))
     /// After how long without a byte a connection is closed; a request being answered is not idle.
     package var idleTimeout = Duration.seconds(60)
     /// How long ``HTTPServer/stop()`` waits for requests being answered.

@@ -16,6 +16,7 @@ final class Service: Sendable {
     let certificates: (any CertificateSource)?
     let handler: Handler
     let watcher = DisconnectWatcher()
+    let connections: ConnectionTable
     private let state = Mutex(State())
     private let stopping = Atomic(false)
     private let underWay = DispatchGroup()
@@ -28,6 +29,7 @@ final class Service: Sendable {
         self.certificates = certificates
         self.settings = settings
         self.handler = handler
+        connections = ConnectionTable(maximum: settings.maximumConnections)
     }
 
     var isStopping: Bool { stopping.load(ordering: .acquiring) }

@@ -19,6 +19,8 @@ package struct Route: Sendable {
     /// What the API's description says of it; `nil` for what is no part of the API.
     package let about: RouteDescription?
     package var answer: Answer
+    /// Whether it takes its place among the open answers before it does anything.
+    private(set) var staysOpen = false
 
     package init(
         _ method: String,
@@ -36,6 +38,13 @@ package struct Route: Sendable {
         self.parameters = parameters
         self.body = body
         self.answer = answer
+    }
+
+    /// The same for an answer that always stays open, and that has effects once it is made.
+    package var stayingOpen: Self {
+        var route = self
+        route.staysOpen = true
+        return route
     }
 
     /// Whether `tenant=*` means something here.

@@ -22,14 +22,16 @@ package struct Router: Sendable {
     ///   - routes: Tried in order; the first that fits answers.
     ///   - identify: Tells who asks.
     ///   - hasTenant: Whether there is anything of a tenant whose name cannot be one any more.
+    ///   - shares: Of the connections, for those who have signed in.
     ///   - finish: Adds what every answer carries, and counts.
     package init(
         routes: [Route],
         identify: @escaping Identify,
         hasTenant: @escaping @Sendable (String) async -> Bool = { _ in false },
+        shares: ConnectionShares = ConnectionShares(),
         finish: @escaping @Sendable (HTTPRequest, HTTPResponse) -> HTTPResponse
     ) {
-        self.routes = routes
+        self.routes = routes.map(shares.guarding)
         patterns = routes.map { PathPattern($0.pattern) }
         self.identify = identify
         self.hasTenant = hasTenant

@@ -1,0 +1,131 @@
+// Who may hold how many of a member's connections.
+
+internal import HTTPService
+internal import Synchronization
+internal import Vocabulary
+
+/// Counts every connection on which a caller who has signed in waits for this member.
+///
+/// What no use gets, an eighth, is left to members and to `/healthz`.
+package final class ConnectionShares: Sendable {
+    /// What a connection is held for; each use has places of its own.
+    package enum Use: CaseIterable, Sendable {
+        /// An answer that stays open: a feed, a log, a poll, or a request with `wait`.
+        case stream
+        /// Any other request, until it is answered; so a worker's polls never keep out its reports.
+        case request
+        /// Another member waits here for somebody who follows a log there.
+        case relay
+
+        /// Its places among `connections`, while nobody holds any.
+        package func table(among connections: Int) -> ShareTable {
+            switch self {
+            case .stream: ShareTable(places: connections / 2)
+            case .request: ShareTable(places: connections / 4)
+            case .relay: ShareTable(places: connections / 8)
+            }
+        }
+
+        fileprivate var words: String {
+            switch self {
+            case .stream: "feeds, logs, polls or waits open"
+            case .request: "requests under way"
+            case .relay: "followers"
+            }
+        }
+    }
+
+    /// One place, which is given back once: when it is told to, or else when it is let go.
+    final class Place: Sendable {
+        private let giveBack: Mutex<(@Sendable () -> Void)?>
+
+        fileprivate init(_ giveBack: @escaping @Sendable () -> Void) {
+            self.giveBack = Mutex(giveBack)
+        }
+
+        deinit { release() }
+
+        func release() { giveBack.withLock { $0.take() }?() }
+    }
+
+    /// Those with a role for the cluster count as one tenant, so that no real one shuts them out.
+    private static let cluster = "*"
+
+    private let tables: Mutex<[Use: ShareTable]>
+
+    /// `connections`: The most that the server takes.
+    package init(connections: Int) {
+        let empty = Use.allCases.map { ($0, $0.table(among: connections)) }
+        tables = Mutex(Dictionary(uniqueKeysWithValues: empty))
+    }
+
+    /// For a member's server.
+    package convenience init() { self.init(connections: HTTPServerSettings().maximumConnections) }
+
+    /// The same route, which refuses a caller beyond his share.
+    func guarding(_ route: Route) -> Route {
+        guard route.access != .open else { return route }
+        var guarded = route
+        guarded.answer = { call async throws(Problem) in try await self.answer(call, by: route) }
+        return guarded
+    }
+
+    private func answer(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {
+        guard let use = Self.use(of: call, by: route) else { return try await route.answer(call) }
+        var place = try take(use, for: call)
+        var response: HTTPResponse
+        do throws(Problem) { response = try await route.answer(call) } catch {
+            place.release()
+            throw error
+        }
+        guard case .stream(let stream) = response.body else {
+            place.release()
+            return response
+        }
+        if use == .request {
+            place.release()
+            do throws(Problem) { place = try take(.stream, for: call) } catch {
+                stream.cancel()
+                throw error
+            }
+        }
+        response.body = .stream(CountedStream(stream, in: place))
+        return response
+    }
+
+    /// `nil`: members ask as much as they need.
+    private static func use(of call: Call, by route: Route) -> Use? {
+        let staysOpen = route.staysOpen || call.request.parameter("wait") != nil
+        if call.principal.isMember { return staysOpen && route.access == .cluster ? .relay : nil }
+        return staysOpen ? .stream : .request
+    }
+
+    private func take(_ use: Use, for call: Call) throws(Problem) -> Place {
+        let holder = Self.holder(of: call)
+        guard let refusal = tables.withLock({ $0[use]?.take(for: holder) }) else {
+            return Place { self.tables.withLock { $0[use]?.giveBack(for: holder) } }
+        }
+        let who =
+            switch refusal {
+            case .tenant(let count): "Tenant \(holder.tenant) has \(count)"
+            case .caller(let count): "\(call.principal.name) has \(count)"
+            }
+        throw Problem(
+            .rateLimited,
+            "\(who) \(use.words) at this member, which is its share.",
+            hint: "Close some, or ask another member"
+        )
+    }
+
+    private static func holder(of call: Call) -> ShareTable.Holder {
+        let principal = call.principal
+        // Members do not say whom they wait for, and a run is one tenant's.
+        if principal.isMember { return .init(tenant: call.capture("id"), caller: "") }
+        // Not every route has checked that the tenant which a request names is the caller's.
+        let own = principal.roles[call.tenant] == nil ? principal.home : call.tenant
+        return .init(
+            tenant: principal.clusterRole == nil ? own : cluster,
+            caller: principal.token ?? "user \(principal.name)"
+        )
+    }
+}

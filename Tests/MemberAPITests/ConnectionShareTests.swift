@@ -1,0 +1,157 @@
+import HTTPService
+import Manifests
+import Synchronization
+import Testing
+import Vocabulary
+
+@testable import MemberAPI
+
+/// Has one chunk, and then ends or fails.
+private final class ShortStream: HTTPBodyStream {
+    private let isGiven = Atomic(false)
+    private let fails: Bool
+
+    init(fails: Bool) { self.fails = fails }
+
+    var isEndless: Bool { true }
+
+    func next() async throws -> [UInt8]? {
+        guard isGiven.exchange(true, ordering: .relaxed) else { return [1] }
+        if fails { throw CancellationError() }
+        return nil
+    }
+
+    func cancel() {}
+}
+
+/// A member of 64 connections: 32 for open answers, 16 for a tenant and 8 for a caller.
+private final class Site: Sendable {
+    let polls = Atomic(0)
+    /// What was answered stays open for as long as it is here.
+    let answers = Mutex<[HTTPResponse]>([])
+    private let shares = ConnectionShares(connections: 64)
+
+    private static func stream(fails: Bool = false) -> HTTPResponse {
+        HTTPResponse(status: 200, body: .stream(ShortStream(fails: fails)))
+    }
+
+    private var routes: [Route] {
+        [
+            Route("GET", "/feed", .role(.reader)) { _ in Self.stream() },
+            Route("GET", "/broken", .role(.reader)) { _ in Self.stream(fails: true) },
+            Route("GET", "/own", .signedIn) { _ in Self.stream() },
+            Route("GET", "/poll", .worker) { _ in
+                self.polls.add(1, ordering: .relaxed)
+                return Self.stream()
+            }.stayingOpen,
+            Route("GET", "/plain", .role(.reader), takes: ["wait"]) { _ in .text("") },
+            Route("GET", "/wrong", .role(.reader)) { _ async throws(Problem) in
+                throw Problem(.notFound, "No.")
+            },
+            Route("GET", "/log/{id}", .cluster) { _ in Self.stream() },
+            Route("GET", "/healthz", .open) { _ in .text("ok") },
+        ]
+    }
+
+    /// How many of `count` requests are answered with `status`.
+    func ask(
+        _ path: String,
+        _ query: [(name: String, value: String)] = [],
+        as principal: Principal,
+        times count: Int = 1,
+        status: Int = 200
+    ) async -> Int {
+        let router = Router(
+            routes: routes,
+            identify: { _ async throws(Problem) in principal },
+            shares: shares
+        ) { $1 }
+        var granted = 0
+        for _ in 0..<count {
+            let answer = await router.answer(HTTPRequest(method: "GET", path: path, query: query))
+            answers.withLock { $0.append(answer) }
+            if answer.status == status { granted += 1 }
+        }
+        return granted
+    }
+
+    var streams: [any HTTPBodyStream] {
+        answers.withLock { $0 }.compactMap { answer in
+            if case .stream(let stream) = answer.body { stream } else { nil }
+        }
+    }
+}
+
+private func reader(_ name: String, of tenant: String = "shop") -> Principal {
+    Principal(name: name, tenant: tenant, role: .reader)
+}
+
+@Suite struct `The shares of connections` {
+    private let site = Site()
+    private let member = Principal(name: "member", tenant: "*", role: .admin, isMember: true)
+
+    @Test func `leave room for other callers, other tenants, members and health`() async {
+        var granted: [Int] = []
+        for name in ["a", "b", "c", "d", "e", "f"] {
+            granted.append(await site.ask("/feed", as: reader(name), times: 20))
+        }
+        #expect(granted == [8, 4, 2, 1, 1, 0])
+        #expect(await site.ask("/feed", as: reader("li", of: "bank"), times: 20) == 4)
+        #expect(await site.ask("/feed", as: reader("root", of: "*")) == 1)
+        #expect(await site.ask("/feed", as: member, times: 40) == 40)
+        #expect(await site.ask("/healthz", as: reader("a")) == 1)
+    }
+
+    @Test func `refuse polls and waits before they begin, and no short request`() async {
+        #expect(await site.ask("/poll", as: reader("a"), times: 10, status: 429) == 2)
+        let polls = site.polls.load(ordering: .relaxed)
+        #expect(polls == 8)
+        #expect(await site.ask("/plain", [("wait", "1s")], as: reader("a"), status: 429) == 1)
+        #expect(await site.ask("/wrong", as: reader("a"), times: 20, status: 404) == 20)
+        #expect(await site.ask("/plain", as: reader("a"), times: 20) == 20)
+    }
+
+    @Test func `come back when an answer ends, fails, is cancelled or is dropped`() async throws {
+        for path in ["/feed", "/broken"] {
+            #expect(await site.ask(path, as: reader("a"), times: 9) == 8)
+            for stream in site.streams {
+                #expect(stream.isEndless)
+                while (try? await stream.next()) != nil {}
+            }
+        }
+        #expect(await site.ask("/feed", as: reader("a"), times: 9) == 8)
+        for stream in site.streams { stream.cancel() }
+        #expect(await site.ask("/feed", as: reader("a"), times: 9) == 8)
+        site.answers.withLock { $0 = [] }
+        #expect(await site.ask("/feed", as: reader("a"), times: 9) == 8)
+    }
+
+    @Test func `cannot be taken from a tenant by naming it`() async {
+        #expect(await site.ask("/feed", as: reader("a"), times: 8) == 8)
+        #expect(await site.ask("/own", [("tenant", "bank")], as: reader("a")) == 0)
+    }
+
+    @Test func `count the members that wait for one run's log`() async {
+        #expect(await site.ask("/log/A", [("wait", "1")], as: member, times: 9) == 2)
+        #expect(await site.ask("/log/B", [("wait", "1")], as: member) == 1)
+        #expect(await site.ask("/log/A", as: member, times: 9) == 9)
+    }
+
+    @Test func `never add up to more than there is`() {
+        var chance = SeededGenerator(seed: 35)
+        var table = ShareTable(places: 40)
+        var held: [ShareTable.Holder] = []
+        var most = 0
+        for _ in 0..<5_000 {
+            let holder = ShareTable.Holder(
+                tenant: "t\(Int.random(in: 0..<30, using: &chance))",
+                caller: "c\(Int.random(in: 0..<3, using: &chance))"
+            )
+            if table.take(for: holder) == nil { held.append(holder) }
+            most = max(most, held.count)
+            guard Int.random(in: 0..<4, using: &chance) == 0, !held.isEmpty else { continue }
+            table.giveBack(for: held.remove(at: Int.random(in: held.indices, using: &chance)))
+        }
+        #expect((30...40).contains(most))
+    }
+}
