@@ -16,6 +16,8 @@ package struct OfferMachine: Sendable {
     private struct Worker {
         var seen: MonotonicInstant
         var handlers: Set<String> = []
+        /// What it has of ``WorkerPlaces``.
+        var places = 0
         var poll: (number: Int, slots: WorkerSlots, until: MonotonicInstant)?
         var runs: [RunID] = []
         var isLeaving = false
@@ -33,9 +35,12 @@ package struct OfferMachine: Sendable {
     /// How long a worker has to say `started`, and how long a run waits for a poll.
     private static let offerTerm = Duration.seconds(5)
     private static let pollWait = Duration.seconds(1)
-    private static let workerLimit = 5_000
+    /// Of a worker's runs so many are listed; an id of Rota's has 26 bytes.
+    private static let listedRuns = 1_000
+    private static let idBytes = 32
 
     private var workers: [WorkerID: Worker] = [:]
+    private var places = WorkerPlaces()
     private var offers: [RunID: Offer] = [:]
     /// Runs without a holder, oldest first.
     private var waiting: [RunID] = []
@@ -50,10 +55,15 @@ package struct OfferMachine: Sendable {
     /// Poll `number` has come; it takes the place of the worker's former one.
     package mutating func open(_ poll: WorkPoll, as number: Int, at now: MonotonicInstant) {
         answer(poll.worker, with: [])
-        guard workers[poll.worker].map({ !$0.isLeaving }) ?? (workers.count < Self.workerLimit)
-        else { return actions.append(.answer(poll: number, offers: [])) }
+        guard workers[poll.worker]?.isLeaving != true, refusal(of: poll) == nil else {
+            return actions.append(.answer(poll: number, offers: []))
+        }
         var worker = workers[poll.worker] ?? Worker(seen: now)
-        (worker.seen, worker.handlers) = (now, poll.slots.handlers)
+        let needed = WorkerPlaces.needed(for: poll.slots.handlers)
+        places.take(needed - worker.places, for: poll.worker.app)
+        worker.places = needed
+        worker.seen = now
+        worker.handlers = poll.slots.handlers
         worker.poll = (number, poll.slots, now.advanced(by: poll.wait))
         workers[poll.worker] = worker
     }
@@ -65,11 +75,15 @@ package struct OfferMachine: Sendable {
 
     /// A worker has sent `report` to this very node.
     package mutating func hear(_ report: WorkReport, at now: MonotonicInstant) {
-        guard workers[report.worker] != nil || workers.count < Self.workerLimit else { return }
-        workers[report.worker, default: Worker(seen: now)].seen = now
+        if workers[report.worker] == nil {
+            guard places.refusal(of: 1, for: report.worker.app) == nil else { return }
+            places.take(1, for: report.worker.app)
+            workers[report.worker] = Worker(seen: now, places: 1)
+        }
+        workers[report.worker]?.seen = now
         workers[report.worker]?.runs = report.items.filter {
-            [.started, .running].contains($0.state)
-        }.map(\.run)
+            [.started, .running].contains($0.state) && $0.run.text.utf8.count <= Self.idBytes
+        }.prefix(Self.listedRuns).map(\.run)
         guard report.isLeaving else { return }
         workers[report.worker]?.isLeaving = true
         answer(report.worker, with: [])
@@ -97,6 +111,7 @@ package struct OfferMachine: Sendable {
                 if poll.until <= now { answer(id, with: []) }
             } else if worker.seen.duration(to: now) >= WorkerLease.silence {
                 workers[id] = nil
+                places.take(-worker.places, for: id.app)
             }
         }
         for (run, var offer) in offers.filter({ $1.until <= now }).sorted(by: { $0.key < $1.key }) {
@@ -145,6 +160,24 @@ package struct OfferMachine: Sendable {
     // MARK: What it knows
 
     package var isIdle: Bool { workers.isEmpty && offers.isEmpty }
+
+    /// Why there is no room for the worker of `poll`.
+    package func refusal(of poll: WorkPoll) -> Problem? {
+        let needed = WorkerPlaces.needed(for: poll.slots.handlers)
+        return places.refusal(
+            of: needed - (workers[poll.worker]?.places ?? 0),
+            for: poll.worker.app
+        )
+    }
+
+    /// Why there is no room for the worker of `report`; one that has runs or leaves is heard
+    /// anyway.
+    package func refusal(of report: WorkReport) -> Problem? {
+        guard workers[report.worker] == nil, report.items.isEmpty, !report.isLeaving else {
+            return nil
+        }
+        return places.refusal(of: 1, for: report.worker.app)
+    }
 
     /// The longest waiting first.
     private var openPolls: [(WorkerID, WorkerSlots)] {

@@ -23,7 +23,7 @@ final class WorkRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route("POST", "/v1/work:poll", .worker, body: .bytes, poll),
+            Route("POST", "/v1/work:poll", .worker, body: .bytes, poll).stayingOpen,
             Route("POST", "/v1/work:report", .worker, body: .bytes, report),
             Route(
                 "POST",
@@ -68,6 +68,7 @@ final class WorkRoutes: Sendable {
         }
         let report = try WorkReport(call.document(), tenant: call.tenant)
         try node.caller(call).demandWork(of: report.worker.app.name)
+        try await node.broker.admit(report)
         var (answer, others) = await node.broker.hear(report, isDirect: true)
         var parts: [NodeName: [WorkReport.Item]] = [:]
         for item in others {

@@ -42,6 +42,7 @@ actor WorkerBroker {
         if machine.drained[poll.worker.app.tenant] == nil {
             try await readDrains(of: poll.worker.app.tenant)
         }
+        if let refusal = machine.refusal(of: poll) { throw refusal }
         pollCount += 1
         let (offers, answer) = AsyncStream.makeStream(of: [Value].self)
         polls[pollCount] = answer
@@ -67,6 +68,11 @@ actor WorkerBroker {
     }
 
     func ended(_ run: RunID) { machine.remove(run) }
+
+    /// Refuses the report of a worker for whom there is no room.
+    func admit(_ report: WorkReport) throws(Problem) {
+        if let refusal = machine.refusal(of: report) { throw refusal }
+    }
 
     /// Answers for the runs of `report` that are here, and hands back the others.
     func hear(_ report: WorkReport, isDirect: Bool) async -> (WorkAnswer, others: [WorkReport.Item])
