@@ -70,8 +70,9 @@ extension RotaTable {
             "tenant set",
             "Make a tenant, or change its quotas and defaults",
             details: """
-                The quotas are jobs, running (runs at once), starts (in an hour), log_bytes and \
-                tokens. Other keys are description, and defaults for jobs: time_zone, owner, \
+                The quotas are jobs, running (runs at once), starts and messages (in an hour), \
+                log_bytes, tokens, users, calendars, channels, templates, policies and pools. \
+                Other keys are description, and defaults for jobs: time_zone, owner, \
                 keep.runs, timeout and the policies. KEY= without a value removes one.
                 """,
             arguments: [tenant, Argument("KEY=VALUE", "What to set", count: .any)],

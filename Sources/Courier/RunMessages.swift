@@ -53,6 +53,8 @@ package struct RunMessages: Sendable {
                 if isOver, !Task.isCancelled { return Self.summary(ended) }
             } catch let flaw as TaskTemplate.Flaw {
                 return (false, "nothing was sent: " + flaw.detail)
+            } catch let problem as Problem where problem.kind == .quota {
+                return (false, "nothing was sent: " + problem.detail)
             } catch { try? await Task.sleep(for: .seconds(1)) }
         }
         await Task { [ids] in try? await log.withdraw(ids) }.value
@@ -90,6 +92,8 @@ package struct RunMessages: Sendable {
                     sent.insert(recipient)
                 }
                 return
+            } catch let problem as Problem where problem.kind == .quota {
+                return host.log.error("message.not-sent", ["run": id.text, "why": problem.detail])
             } catch { try? await Task.sleep(for: .seconds(5)) }
         }
     }
@@ -116,6 +120,7 @@ package struct RunMessages: Sendable {
         // The run's log has the text already.
         message.isPrivate = true
         if let channel { return try await log.post([message], keep: channel.value.keep) }
+        try await log.admit([message])
         // The host's mailer has a queue of its own.
         let attempt = await host.deliver(Delivery(message, by: .sendmail))
         (message.state, message.answer, message.tries) = (

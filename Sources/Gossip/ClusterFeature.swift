@@ -31,6 +31,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case runEvents
     /// Claims obey a tenant's quotas, and skips may have them as their reason.
     case runQuotas
+    /// Edits and messages obey the quotas of channels, users, messages and the like.
+    case laterQuotas
     /// Chains, parts, pools, parameters, approvals, and runs that end as skipped.
     case flows
     /// `{{json.NAME}}` in the templates of jobs.
@@ -39,7 +41,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
     package var since: Release {
         switch self {
         case .runEvents, .runQuotas, .flows: Release(0, 2, 0)
-        case .jsonNames: Release(0, 3, 0)
+        case .jsonNames, .laterQuotas: Release(0, 3, 0)
         }
     }
 }

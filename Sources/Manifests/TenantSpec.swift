@@ -3,23 +3,6 @@
 package import CronEval
 package import Vocabulary
 
-/// Something of which a tenant may have only so much.
-package enum Quota: String, CaseIterable, Sendable {
-    case jobs
-    /// Runs at once.
-    case running
-    /// Starts in any hour.
-    case starts
-    /// The room that its jobs may fill with logs: `keep.log` times `keep.runs` of each.
-    case logBytes = "log_bytes"
-    case tokens
-
-    /// An amount of it, for people.
-    package func words(_ amount: Int) -> String {
-        self == .logBytes ? SizeText.format(amount) : "\(amount)"
-    }
-}
-
 /// A tenant's settings; one that nobody has set anything for has an empty one.
 package struct TenantSpec: Equatable, Sendable {
     /// The fields of a job that a tenant may have a default for.
@@ -68,6 +51,24 @@ package struct TenantSpec: Equatable, Sendable {
             "description": .string(description), "defaults": .object(defaults),
             "quotas": .object(Dictionary(uniqueKeysWithValues: limits)),
         ]
+    }
+
+    /// Puts together what ``stored`` has parted.
+    package init(stored spec: Value?, laterQuotas: Value?) throws(Problem) {
+        try self.init(spec ?? [:])
+        // Those of a later release are passed over.
+        for (name, limit) in laterQuotas?.object ?? [:] {
+            if let quota = Quota(rawValue: name) { quotas[quota] = limit.integer.map { Int($0) } }
+        }
+    }
+
+    /// Its ``value`` as far as every release reads it, and the other quotas if it has any.
+    package var stored: (spec: Value, laterQuotas: Value?) {
+        var earliest = self
+        earliest.quotas = quotas.filter { Quota.earliest.contains($0.key) }
+        var later = self
+        later.quotas = quotas.filter { !Quota.earliest.contains($0.key) }
+        return (earliest.value, later.quotas.isEmpty ? nil : later.value["quotas"])
     }
 
     /// A job's `spec` with the defaults for what it leaves out.

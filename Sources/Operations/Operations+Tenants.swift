@@ -73,12 +73,11 @@ extension Operations {
         as caller: Caller,
         _ change: (TenantSpec) throws(Problem) -> TenantSpec?
     ) async throws(Problem) {
-        let key = Editor.tenants + caller.tenant
         try await Ledger.retrying { () async throws(Problem) in
-            let stored = try await Ledger(store).value(key)
-            let old = try TenantSpec(stored ?? [:])
+            let stored = try await Ledger(store).tenant(caller.tenant)
+            let old = stored.spec
             let new = try change(old)
-            guard new?.value != stored else { return }
+            guard new != (stored.exists ? old : nil) else { return }
             if new?.quotas != old.quotas { try caller.demand(.governTenants) }
             let quota = RunQuota(running: new?.quotas[.running], starts: new?.quotas[.starts])
             let outdated = fleet.ignoringQuotas.map(\.text).joined(separator: ", ")
@@ -89,7 +88,8 @@ extension Operations {
                     hint: "Update \(outdated) first"
                 )
             }
-            let verb = new == nil ? "delete" : stored == nil ? "create" : "update"
+            try demandObedience(to: new?.quotas.filter { old.quotas[$0.key] != $0.value } ?? [:])
+            let verb = new == nil ? "delete" : stored.exists ? "update" : "create"
             let entry = audit(
                 "tenant.\(verb)",
                 caller.tenant,
@@ -97,9 +97,21 @@ extension Operations {
                 diff: SpecDiff.lines(from: old.value, to: new?.value ?? [:])
             )
             try await Ledger(store).post(
-                LedgerWrite.replace(key, stored, by: new?.value) + [quota.write(for: caller.tenant)]
-                    + entry
+                stored.writes(replacingBy: new) + [quota.write(for: caller.tenant)] + entry
             )
         }
+    }
+
+    /// Refuses `quotas` that a member of release 0.2.0 would pass over.
+    private func demandObedience(to quotas: [Quota: Int]) throws(Problem) {
+        let outdated = fleet.ignoringLaterQuotas.map(\.text).joined(separator: ", ")
+        guard !outdated.isEmpty,
+            let quota = Set(quotas.keys).subtracting(Quota.earliest).map(\.rawValue).min()
+        else { return }
+        throw Problem(
+            .conflict,
+            "The release of \(outdated) knows no quota of \(quota).",
+            hint: "Update \(outdated) first"
+        )
     }
 }

@@ -103,6 +103,8 @@ package protocol Fleet: Sendable {
 
     /// The members whose release would not obey a quota of runs.
     var ignoringQuotas: [NodeName] { get }
+    /// The members whose release obeys only the earliest quotas.
+    var ignoringLaterQuotas: [NodeName] { get }
     /// The members whose release knows no chains, parts, pools and messages.
     var ignoringFlows: [NodeName] { get }
     /// The members whose release cannot fill `{{json.NAME}}`.

@@ -142,6 +142,7 @@ final class ListeningFleet: Fleet {
     let outdated = Mutex<[NodeName]>([])
 
     let ignoringQuotas: [NodeName] = []
+    var ignoringLaterQuotas: [NodeName] { outdated.withLock { $0 } }
     let vault = Vault(.random())
     let ignoringFlows: [NodeName] = []
     var ignoringJSONNames: [NodeName] { outdated.withLock { $0 } }

@@ -292,6 +292,11 @@ export default {
   Running: '运行中',
   'Runs are killed at {0}': '剩余的运行将于 {0} 终止',
   'Runs at once': '并发运行数',
+  Channels: '渠道',
+  Templates: '模板',
+  'Alert policies': '告警策略',
+  Pools: '资源池',
+  'Messages an hour': '每小时消息数',
   'Runs to keep': '保留的运行数',
   'Runs under way go on. Undo brings a job back, with an empty list of runs.':
     '正在进行的运行不受影响。撤销可找回任务，但其运行列表为空。',

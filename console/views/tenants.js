@@ -18,6 +18,13 @@ const quotas = () =>
     starts: t`Starts an hour`,
     log_bytes: t`Bytes of logs`,
     tokens: t`Tokens`,
+    users: t`Users`,
+    calendars: t`Calendars`,
+    channels: t`Channels`,
+    templates: t`Templates`,
+    policies: t`Alert policies`,
+    pools: t`Pools`,
+    messages: t`Messages an hour`,
   });
 const defaults = () =>
   allFields().filter(([name]) =>

@@ -18,6 +18,10 @@ struct GossipFleet: Fleet {
 
     var ignoringQuotas: [NodeName] { gossip.members.lacking(.runQuotas).map(\.name).sorted() }
 
+    var ignoringLaterQuotas: [NodeName] {
+        gossip.members.lacking(.laterQuotas).map(\.name).sorted()
+    }
+
     var ignoringFlows: [NodeName] { gossip.members.lacking(.flows).map(\.name).sorted() }
 
     var ignoringJSONNames: [NodeName] { gossip.members.lacking(.jsonNames).map(\.name).sorted() }

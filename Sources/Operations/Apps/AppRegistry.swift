@@ -41,9 +41,11 @@ package struct AppRegistry: Sendable {
     ) async throws(Problem) {
         try caller.demandWork(of: app)
         let (prefix, now) = ("local/executor/\(caller.tenant) \(app) ", operations.clock.now)
-        let others = try await ledger.values(under: prefix).filter { $0.name != address }
-        let stale = others.filter {
-            ($1["seen"]?.instant ?? .epoch).duration(to: now) > Self.term * 10
+        let present = try await ledger.values(under: prefix)
+        let others = present.filter { $0.name != address }
+        let stale = others.filter { Self.isStale($1, at: now) }
+        if token != nil, others.count == present.count {
+            try await makeRoom(in: caller.tenant, at: now)
         }
         guard token == nil || others.count - stale.count < 1_000 else {
             throw Problem(.quota, "\(app) has 1000 executors already.")
@@ -59,6 +61,20 @@ package struct AppRegistry: Sendable {
                 entry.map { .put(prefix + address, $0) } ?? .remove(prefix + address)
             ]
         )
+    }
+
+    private static func isStale(_ executor: Value, at now: Instant) -> Bool {
+        (executor["seen"]?.instant ?? .epoch).duration(to: now) > term * 10
+    }
+
+    /// Refuses a new executor beyond its tenant's limit, and forgets some that are long gone.
+    private func makeRoom(in tenant: String, at now: Instant) async throws(Problem) {
+        let prefix = "local/executor/\(tenant) "
+        let all = try await ledger.values(under: prefix)
+        let stale = all.filter { Self.isStale($1, at: now) }
+        try TenantLimit.executors.demandRoom(beside: all.count - stale.count, in: tenant)
+        guard !stale.isEmpty else { return }
+        try await ledger.post(stale.prefix(20).map { .remove(prefix + $0.name) })
     }
 
     /// The executors of one app or of all, by app and address.

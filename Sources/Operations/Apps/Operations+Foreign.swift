@@ -6,6 +6,9 @@ internal import Manifests
 package import Vocabulary
 
 extension Operations {
+    /// By so many bytes the document that a job came as may exceed what Rota has made of it.
+    package static let unreadBytes = 64 << 10
+
     /// Makes or replaces a job together with its pause, in one commit.
     ///
     /// - Parameters:
@@ -28,6 +31,7 @@ extension Operations {
     ) async throws(Problem) -> (record: ObjectRecord, job: Job) {
         try caller.demand(.editJob)
         try ObjectName.check(name)
+        if let original { try Self.checkSize(of: original, beside: value) }
         let key = caller.job(name)
         return try await Ledger.retrying { () async throws(Problem) in
             try await rebased(fields == nil ? .absent : .anything) { () async throws(Problem) in
@@ -96,6 +100,18 @@ extension Operations {
                 posting: [.remove(Self.originKey(job.key))]
             )
         }
+    }
+
+    private static func checkSize(of original: Value, beside spec: Value) throws(Problem) {
+        guard JSON.bytes(original).count - JSON.bytes(spec).count > unreadBytes else { return }
+        let sizes = (original.object ?? [:]).mapValues { JSON.bytes($0).count }
+        let largest = sizes.max { $0.value < $1.value }?.key ?? ""
+        throw Problem(
+            .tooLarge,
+            "Fields that Rota does not read are kept up to \(SizeText.format(unreadBytes)); "
+                + "the largest here is \(String(largest.prefix(60)).quoted).",
+            hint: "Leave it out"
+        )
     }
 
     private static func originKey(_ job: ObjectKey) -> String { "origin/\(job.tenant) \(job.name)" }

@@ -58,8 +58,12 @@ extension Operations {
                 hint: "rota worker list"
             )
         }
-        if !isDrained, try await !apps.drained(in: caller.tenant).contains(host) {
-            throw Problem(.notFound, "\(host) is not drained.", hint: "rota worker list")
+        let drained = try await apps.drained(in: caller.tenant)
+        if !drained.contains(host) {
+            guard isDrained else {
+                throw Problem(.notFound, "\(host) is not drained.", hint: "rota worker list")
+            }
+            try TenantLimit.drains.demandRoom(beside: drained.count, in: caller.tenant)
         }
         let key = AppRegistry.drainKey(caller.tenant, host)
         try await Ledger(store).post(

@@ -1,4 +1,4 @@
-// The quotas that edits are held to: jobs, room for logs, and tokens.
+// The quotas that edits are held to: objects of every kind, room for logs, and users.
 
 internal import Documents
 internal import JobList
@@ -11,46 +11,52 @@ extension Editor {
 
     /// What is set for a tenant; one read of the store.
     package func tenant(_ name: String) async throws(Problem) -> TenantSpec {
-        try TenantSpec(try await Ledger(store).value(Self.tenants + name) ?? [:])
+        try await Ledger(store).tenant(name).spec
     }
 
     /// Refuses `edits` of one tenant that would take it over a quota; what adds nothing passes.
     ///
     /// - Returns: Writes by which the commit fails if another master has added something meanwhile.
     func admit(_ edits: [ObjectEdit]) async throws(Problem) -> [LedgerWrite] {
-        guard
-            let first = edits.first(where: {
-                $0.body != nil && [.job, .token].contains($0.key.kind)
-            })
-        else { return [] }
+        guard let first = edits.first(where: { $0.body != nil && $0.key.kind.quota != nil }) else {
+            return []
+        }
         let isToken = first.key.kind == .token
         let name =
             isToken ? (try? JSON.parse(first.body ?? []))?.text("tenant") ?? "" : first.key.tenant
         let turn = "local/edits/" + name
-        let found = try await Ledger(store).values([Self.tenants + name, turn])
-        let limits = try TenantSpec(found[Self.tenants + name] ?? [:]).quotas
-        let quotas = (isToken ? [Quota.tokens] : [.jobs, .logBytes]).filter { limits[$0] != nil }
+        let found = try await Ledger(store).values(StoredTenant.keys(of: name) + [turn])
+        let limits = try StoredTenant(name, among: found).spec.quotas
+        let kinds = Set(edits.map(\.key.kind))
+        let quotas = Quota.allCases.filter {
+            limits[$0] != nil && $0.kind.map(kinds.contains) == true
+        }
         guard !quotas.isEmpty else { return [] }
         try await catchUp()
         for quota in quotas {
+            let kind = quota.kind
             var more = 0
-            for edit in edits where edit.key.kind == first.key.kind {
+            for edit in edits where edit.key.kind == kind {
                 more +=
                     quota.use(by: edit.body)
                     - quota.use(by: try? await replica.record(edit.key)?.body)
             }
             guard more > 0, let limit = limits[quota] else { continue }
             let used = try await use(of: quota, in: name)
-            guard used + more > limit else { continue }
-            throw Problem(
-                .quota,
-                "Tenant \(name) has the quota \(quota.rawValue)=\(quota.words(limit)) and uses "
-                    + "\(quota.words(used)); this would add \(quota.words(more)).",
-                hint: "rota tenant set \(name) \(quota.rawValue)=\(quota.words(used + more))",
-                extra: ["quota": .string(quota.rawValue), "limit": .of(limit), "used": .of(used)]
-            )
+            try quota.demandRoom(for: more, used: used, limit: limit, in: name)
         }
         return LedgerWrite.replace(turn, found[turn], by: .string(RequestID.random.text))
+    }
+
+    /// Refuses one more user in each of `tenants` that has all that it may have.
+    ///
+    /// Users who are added at the same moment do not see one another.
+    func admitUser(to tenants: some Sequence<String>) async throws(Problem) {
+        for name in tenants {
+            guard let limit = try await tenant(name).quotas[.users] else { continue }
+            let used = try await use(of: .users, in: name)
+            try Quota.users.demandRoom(for: 1, used: used, limit: limit, in: name)
+        }
     }
 
     /// Returns once this member's copy has all that the store had at the call.
@@ -80,10 +86,15 @@ extension Editor {
     package func use(of quota: Quota, in tenant: String) async throws(Problem) -> Int {
         var sum = 0
         switch quota {
-        case .jobs:
+        case .jobs, .calendars, .channels, .templates, .policies, .pools:
+            guard let kind = quota.kind else { preconditionFailure("\(quota) counts no kind") }
             do throws(ReplicaError) {
-                sum = try await replica.count(kind: .job, tenant: tenant)
+                sum = try await replica.count(kind: kind, tenant: tenant)
             } catch { throw Problem(.unavailable, error.description) }
+        case .users:
+            let accounts = Accounts(store: store) { [clock] in clock.now }
+            sum = try await accounts.users().count { $0.roles[tenant] != nil }
+        case .messages: sum = try await MessageLog(store).posted(by: tenant, at: clock.now)
         case .logBytes:
             try await replica.forEach(.job, in: tenant) {
                 sum = min(1 << 60, sum + quota.use(by: $0.body))
@@ -107,6 +118,18 @@ extension Editor {
 }
 
 extension Quota {
+    /// Refuses `more` of it where `tenant` would then have more than `limit`.
+    func demandRoom(for more: Int, used: Int, limit: Int, in tenant: String) throws(Problem) {
+        guard used + more > limit else { return }
+        throw Problem(
+            .quota,
+            "Tenant \(tenant) has the quota \(rawValue)=\(words(limit)) and uses "
+                + "\(words(used)); this would add \(words(more)).",
+            hint: "rota tenant set \(tenant) \(rawValue)=\(words(used + more))",
+            extra: ["quota": .string(rawValue), "limit": .of(limit), "used": .of(used)]
+        )
+    }
+
     /// How much of it one object takes.
     fileprivate func use(by body: [UInt8]?) -> Int {
         guard let body, !body.isEmpty else { return 0 }

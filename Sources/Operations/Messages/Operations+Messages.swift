@@ -130,6 +130,10 @@ extension Operations {
         guard (.seconds(1) ... .seconds(90 * 86_400)).contains(time) else {
             throw .field("for", "write a duration from 1s to 90d")
         }
+        let present = try await messages.silences(at: clock.now).count {
+            $0.value.text("tenant") == caller.tenant
+        }
+        try TenantLimit.silences.demandRoom(beside: present, in: caller.tenant)
         let (id, until) = (String(RequestID.random.text.suffix(10)), clock.now.advanced(by: time))
         let silence = about.with([
             "id": .string(id), "tenant": .string(caller.tenant), "until": .of(until),

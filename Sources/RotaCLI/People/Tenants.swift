@@ -7,7 +7,12 @@ internal import Vocabulary
 
 /// Commands about tenants.
 enum Tenants {
-    private static let quotas = ["jobs", "running", "starts", "log_bytes", "tokens"]
+    /// These always have a column, and the others once a tenant has them.
+    private static let usualQuotas = ["jobs", "running", "starts", "log_bytes", "tokens"]
+    private static let quotas =
+        usualQuotas + [
+            "calendars", "channels", "templates", "policies", "pools", "users", "messages",
+        ]
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         print(try await session.api.list("/v1/tenants"), session)
@@ -57,13 +62,16 @@ enum Tenants {
     private static func path(_ name: String) -> String { "/v1/tenants/\(name.percentEncoded)" }
 
     private static func print(_ tenants: [Value], _ session: Session) {
+        let shown = quotas.filter { quota in
+            usualQuotas.contains(quota) || tenants.contains { $0["spec"]?["quotas"]?[quota] != nil }
+        }
         session.print(
             tenants,
             as: OutputFormat.title,
-            under: ["NAME"] + quotas.map { $0.uppercased() } + ["DESCRIPTION"],
+            under: ["NAME"] + shown.map { $0.uppercased() } + ["DESCRIPTION"],
             orSay: "You belong to no tenant."
         ) { tenant in
-            let uses = quotas.map { quota in
+            let uses = shown.map { quota in
                 [tenant["status"]?["used"], tenant["spec"]?["quotas"]].compactMap {
                     $0?[quota]?.integer
                 }

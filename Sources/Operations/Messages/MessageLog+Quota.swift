@@ -1,0 +1,46 @@
+// The quota of messages: how many a tenant has posted in the last hour.
+
+internal import LockLease
+internal import Manifests
+package import Messages
+package import Vocabulary
+
+extension MessageLog {
+    /// Counts those of one tenant's `messages` that are not stored yet against its quota, if any.
+    ///
+    /// - Throws: That they do not all fit; then none is counted.
+    package func admit(_ messages: [Message]) async throws(Problem) {
+        guard let first = messages.first,
+            let limit = try await ledger.tenant(first.tenant).spec.quotas[.messages]
+        else { return }
+        let stored = try await self.messages(messages.map(\.id))
+        let more = messages.count - stored.count { !$0.beginsAnew(in: first.run) }
+        guard more > 0 else { return }
+        let key = MessageKeys.posted + first.tenant
+        try await Ledger.retrying { () async throws(Problem) in
+            let former = try await ledger.value(key)
+            var counts = Self.counts(former, at: first.created)
+            let used = counts.values.reduce(0, +)
+            try Quota.messages.demandRoom(for: more, used: used, limit: limit, in: first.tenant)
+            counts["\(Self.minute(of: first.created))", default: 0] += more
+            try await ledger.post(
+                LedgerWrite.replace(key, former, by: .object(counts.mapValues { .of($0) }))
+            )
+        }
+    }
+
+    /// How many were counted in the hour before `now`.
+    func posted(by tenant: String, at now: Instant) async throws(Problem) -> Int {
+        let stored = try await ledger.value(MessageKeys.posted + tenant)
+        return Self.counts(stored, at: now).values.reduce(0, +)
+    }
+
+    private static func minute(of instant: Instant) -> Int64 { instant.unixSeconds / 60 }
+
+    /// By the minute; what a wrong clock has put far ahead is dropped like what is old.
+    private static func counts(_ stored: Value?, at now: Instant) -> [String: Int] {
+        let hour = (minute(of: now) - 59)...(minute(of: now) + 59)
+        return (stored?.object ?? [:]).filter { Int64($0.key).map(hour.contains) == true }
+            .compactMapValues { $0.integer.map { Int($0) } }
+    }
+}

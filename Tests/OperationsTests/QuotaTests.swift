@@ -1,0 +1,177 @@
+import LockLease
+import Manifests
+import Messages
+import Synchronization
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+private let admin = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
+private let channel: Value = ["type": "sendmail", "to": "ada@example.com"]
+
+extension Workshop {
+    fileprivate func apply(_ kind: ObjectKind, _ name: String, _ spec: Value) async throws {
+        let manifest: Value = ["kind": .string(kind.rawValue), "name": .string(name), "spec": spec]
+        _ = try await operations.apply([manifest], as: admin)
+    }
+
+    /// Adds one thing that `quota` counts; `false` if runs use it, and no operation does.
+    fileprivate func add(_ name: String, under quota: Quota) async throws -> Bool {
+        switch quota {
+        case .running, .starts: return false
+        case .jobs, .logBytes: try await apply(.job, name, ["shell": "true"])
+        case .calendars: try await apply(.calendar, name, ["weekdays": ["mon"]])
+        case .channels: try await apply(.channel, name, channel)
+        case .templates: try await apply(.template, name, ["text": "hello"])
+        case .policies: try await apply(.policy, name, ["when": "failed", "channel": "ops"])
+        case .pools: try await apply(.pool, name, ["limit": 1])
+        case .users: _ = try await operations.addUser(["name": .string(name)], as: admin)
+        case .messages: try await send(key: name)
+        case .tokens:
+            let scope = TokenScope(name: name, tenant: "acme", role: .reader)
+            _ = try await operations.createToken(scope, as: admin)
+        }
+        return true
+    }
+
+    fileprivate func send(key: String, to recipients: [String] = ["ada@example.com"]) async throws {
+        let request: Value = ["channel": "ops", "text": "hello", "to": .of(recipients)]
+        _ = try await operations.send(request, key: key, as: admin)
+    }
+}
+
+@Suite struct `The quotas of a tenant` {
+    private let workshop: Workshop
+    private var operations: Operations { workshop.operations }
+
+    init() async throws {
+        workshop = try Workshop()
+        try await workshop.apply(.channel, "ops", channel)
+    }
+
+    @Test(arguments: Quota.allCases.filter { $0 != .running && $0 != .starts })
+    func `hold for every kind`(quota: Quota) async throws {
+        let before = try await operations.editor.use(of: quota, in: "acme")
+        let limit = before + (quota == .logBytes ? 100 << 20 : 1)
+        try await operations.setTenant(["quotas": [quota.rawValue: .of(limit)]], as: admin)
+        #expect(try await workshop.add("first", under: quota))
+        let problem = await #expect(throws: Problem.self) {
+            try await workshop.add("second", under: quota)
+        }
+        #expect(problem?.extra["quota"] == .string(quota.rawValue))
+        #expect(try await operations.editor.use(of: quota, in: "acme") == limit)
+        try await operations.setTenant(["quotas": [quota.rawValue: .null]], as: admin)
+        #expect(try await workshop.add("second", under: quota))
+    }
+
+    @Test func `hold for a later kind of one apply, and let a change pass`() async throws {
+        try await operations.setTenant(["quotas": ["channels": 1]], as: admin)
+        try await workshop.apply(.channel, "ops", channel.with(["to": "bob@example.com"]))
+        let manifests: [Value] = [
+            ["kind": "calendar", "name": "days", "spec": ["weekdays": ["mon"]]],
+            ["kind": "channel", "name": "more", "spec": channel],
+        ]
+        let problem = await #expect(throws: Problem.self) {
+            try await operations.apply(manifests, as: admin)
+        }
+        #expect(problem?.extra["quota"] == "channels")
+    }
+
+    @Test func `count messages for an hour, each once, and all of a request or none`() async throws
+    {
+        try await operations.setTenant(["quotas": ["messages": 2]], as: admin)
+        for _ in 1...3 { try await workshop.send(key: "same") }
+        let two = ["ada@example.com", "bob@example.com"]
+        await #expect(throws: Problem.self) { try await workshop.send(key: "two", to: two) }
+        #expect(try await workshop.store.ledger(under: MessageKeys.inbox).count == 1)
+        workshop.clock.advance(by: .seconds(3_600))
+        try await workshop.send(key: "two", to: two)
+    }
+
+    @Test func `are stored so that release 0.2.0 reads the tenant`() async throws {
+        try await operations.setTenant(["quotas": ["jobs": 3, "pools": 4]], as: admin)
+        let stored = try await Ledger(workshop.store).value("tenant/acme")
+        #expect(stored?["quotas"] == ["jobs": 3])
+        #expect(try await operations.editor.tenant("acme").quotas == [.jobs: 3, .pools: 4])
+    }
+
+    @Test func `are refused while a member would not obey them`() async throws {
+        try await operations.setTenant(["quotas": ["pools": 4]], as: admin)
+        workshop.fleet.outdated.withLock { $0 = [NodeName("m2")] }
+        let problem = await #expect(throws: Problem.self) {
+            try await operations.setTenant(["quotas": ["channels": 1]], as: admin)
+        }
+        #expect(problem?.detail == "The release of m2 knows no quota of channels.")
+        try await operations.setTenant(["quotas": ["jobs": 1]], as: admin)
+    }
+
+    @Test(arguments: TenantLimit.allCases)
+    func `have fixed limits beside them`(limit: TenantLimit) async throws {
+        let now = workshop.clock.now
+        let value = #"{"tenant":"acme","seen":"\#(now)","until":"2030-01-01T00:00:00Z"}"#
+        let prefix =
+            switch limit {
+            case .silences: MessageKeys.silences
+            case .drains: AppRegistry.drainKey("acme")
+            case .executors: "local/executor/acme other "
+            }
+        try await workshop.store.post(
+            (1..<limit.count).map { .put(prefix + "\($0)", Array(value.utf8)) }
+        )
+        func add(_ name: String, as caller: Caller) async throws {
+            switch limit {
+            case .silences:
+                _ = try await operations.silence(name, for: .seconds(60), reason: "", as: caller)
+            case .drains: try await operations.setDrained(true, host: name, as: caller)
+            case .executors:
+                try await operations.apps.register(
+                    "http://\(name)/",
+                    token: "t",
+                    of: "app",
+                    as: caller
+                )
+            }
+        }
+        try await add("last", as: admin)
+        let problem = await #expect(throws: Problem.self) { try await add("more", as: admin) }
+        #expect(problem?.kind == .quota)
+        try await add("more", as: .stranger)
+    }
+
+    @Test func `bound what is kept of another scheduler's document`() async throws {
+        func adopt(bytes: Int) async throws {
+            let original: Value = ["notes": .string(String(repeating: "x", count: bytes))]
+            _ = try await operations.adopt(
+                "j\(bytes)",
+                ["shell": "true"],
+                original: original,
+                as: admin
+            )
+        }
+        try await adopt(bytes: 60_000)
+        let problem = await #expect(throws: Problem.self) { try await adopt(bytes: 70_000) }
+        #expect(problem?.kind == .tooLarge && problem?.detail.contains("notes") == true)
+    }
+
+    @Test func `name a courier that records nothing, and to each its own omissions`() async throws {
+        func concerned(_ tenant: String?) async -> [String?] {
+            await operations.courierTroubles(of: tenant).map(\.tenant)
+        }
+        #expect(await concerned("acme") == [])
+        workshop.clock.advance(by: .seconds(31))
+        #expect(await concerned("acme") == [nil])
+        var record = CourierRecord(nil)
+        record.node = "n1"
+        record.worked = workshop.clock.now
+        record.note(omission: "something", in: "other", at: workshop.clock.now)
+        try await workshop.store.post([.put(MessageKeys.courier, record.bytes(turn: "1"))])
+        #expect(await concerned("acme") == [])
+        #expect(await concerned(nil) == ["other"])
+        workshop.clock.advance(by: .seconds(3_600))
+        #expect(await concerned("other") == [nil])
+        // A courier of release 0.2.0 does not say when it has worked.
+        try await workshop.store.post([.put(MessageKeys.courier, Array(#"{"node":"n1"}"#.utf8))])
+        #expect(await concerned(nil) == [])
+    }
+}
