@@ -1,4 +1,4 @@
-"""One tenant takes all that it can get, on etcd, and another goes on working. Words name the parts to run; `short` leaves out the slow ones."""
+"""One tenant takes all that it can get, on etcd, and another goes on working. Words name parts; `short` leaves out the slow one."""
 
 import json
 import os
@@ -96,7 +96,8 @@ def workers() -> None:
     session = requests.Session()
 
     def report(number: int) -> int:
-        return session.post(f"{node}/v1/work:report", json={"app": "billing", "worker": f"h/{number}/x"}, headers=signed(greedy)).status_code
+        body = {"app": "billing", "worker": f"h/{number}/x"}
+        return session.post(f"{node}/v1/work:report", json=body, headers=signed(greedy)).status_code
 
     # A node forgets a worker after 30 s, so a slow machine needs more than the limit.
     count = next(number for number in range(5000) if report(number) == 429)
@@ -124,9 +125,11 @@ def quotas() -> None:
     table = cluster.rota("tenant", "show", "mill")
     check(f"rota tenant sets and shows all {len(names)} quotas", all(name.upper() in table.split() for name in names))
     view = (ROOT / "console/views/tenants.js").read_text()
-    check("and the console and the manual name them", all(f" {name}: " in view and f"`{name}`" in (ROOT / "docs/people.md").read_text() for name in names))
+    manual = (ROOT / "docs/people.md").read_text()
+    check("and the console and the manual name them", all(f" {name}: " in view and f"`{name}`" in manual for name in names))
     cluster.rota("tenant", "set", "mill", "log_bytes=", "starts=")
-    apply("mill", world.channel("webhook", "mill"), {"name": "greet", "spec": {"message": {"channel": "mill", "to": ["a", "b"], "template": {"text": "hi"}}}})
+    task = {"channel": "mill", "to": ["a", "b"], "template": {"text": "hi"}}
+    apply("mill", world.channel("webhook", "mill"), {"name": "greet", "spec": {"message": task}})
     cluster.rota("job", "run", "greet", "--wait", "--tenant", "mill", codes=(6,))
     check("a task beyond the quota of messages fails, and says so", "messages=1" in json.dumps(cluster.ask("GET", "runs", tenant="mill")))
 
@@ -155,7 +158,8 @@ def full_store() -> None:
 
 def narrow_store() -> None:
     job = "j" * 100
-    apply("shop", world.channel("webhook", "narrow", rate=6000), policy("wide", "narrow", job, to=["a", "b"], template={"title": "wide", "text": "{{job}}" * 500}))
+    wide = policy("wide", "narrow", job, to=["a", "b"], template={"title": "wide", "text": "{{job}}" * 500})
+    apply("shop", world.channel("webhook", "narrow", rate=6000), wide)
     cluster.testnet("kill", "store")
     cluster.testnet("etcd", "start", cluster.folder / "store", "--", "--max-request-bytes", "40000")
     eventually(lambda: requests.get(f"{node}/readyz").ok and requests.get(f"{cluster.url}/readyz").ok)
@@ -165,7 +169,7 @@ def narrow_store() -> None:
     check("its tenant is told, and no other", attention("shop") and not attention("bank") and doctor() == ["WARN"])
 
 
-parts = choose([alerts, connections, workers, quotas, full_store, narrow_store], sys.argv[1:], long=[full_store, narrow_store])
+parts = choose([alerts, connections, workers, quotas, full_store, narrow_store], sys.argv[1:], long=[full_store])
 most = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
 resource.setrlimit(resource.RLIMIT_NOFILE, (min(most, 65536), most))
 world = Providers()
