@@ -39,8 +39,16 @@ package struct StatedLimit: Equatable, Sendable {
         .object(Dictionary(limits.map { ($0.name, Value.of($0.amount)) }) { first, _ in first })
     }
 
+    private static let connections = HTTPServerSettings().maximumConnections
+    private static let streams = ConnectionShares.Use.stream.table(among: connections)
+    private static let requests = ConnectionShares.Use.request.table(among: connections)
+
     private static let ofRequests = [
-        Self("streams", HTTPServerSettings().maximumConnections),
+        Self("connections", connections),
+        Self("streams", streams.tenantLimit),
+        Self("token_streams", streams.callerLimit),
+        Self("tenant_requests", requests.tenantLimit),
+        Self("token_requests", requests.callerLimit),
         Self("header_bytes", HTTPServerSettings().maximumHeader),
         Self("body_bytes", HTTPServerSettings().maximumBody),
         Self("document_depth", DocumentLimits.depth),
@@ -114,6 +122,8 @@ package struct StatedLimit: Equatable, Sendable {
         Self("run_messages_bytes", Mailing.runBytes),
         Self("run_messages", ChannelQueue.limit),
         Self("alert_bytes", AlertWords.byteLimit),
+        Self("audience_bytes", Incident.audienceBytes),
+        Self("silences", TenantLimit.silences.count),
         Self("channel_body_bytes", Channel.bodyBytes),
         Self("channel_field_bytes", Channel.fieldBytes),
     ]
@@ -124,5 +134,10 @@ package struct StatedLimit: Equatable, Sendable {
         Self("report_bytes", WorkReport.byteLimit),
         Self("declared_jobs", Limits.declaredJobs),
         Self("declared_bytes", Limits.declaredBytes),
+        Self("app_workers", WorkerPlaces.appLimit),
+        Self("tenant_workers", WorkerPlaces.tenantLimit),
+        Self("drains", TenantLimit.drains.count),
+        Self("executors", TenantLimit.executors.count),
+        Self("unread_bytes", Operations.unreadBytes),
     ]
 }
