@@ -88,6 +88,14 @@ function form(draft, change, check) {
   };
 }
 
+/**
+ * What the master warns of in a draft. Its plan says nothing of a job that stays as it is.
+ * @param {Draft} draft
+ * @param {Mapping} [planned]
+ */
+const warningsOf = (draft, planned) =>
+  planned?.action === 'unchanged' ? draft.base?.status.warnings : planned?.warnings;
+
 /** @param {Draft} draft */
 function editor(draft) {
   const preview = new Live(() => draft.read().then(() => loadPreview(draft.spec, draft.base)));
@@ -144,7 +152,7 @@ function editor(draft) {
           .map(({ pointer, detail }) =>
             h('.refusal', `${pointer.replace(/^#\/items\/0\/(spec\/)?/, '').replaceAll('/', '.')}: ${said(detail)}`),
           ),
-        !check.problem && warnings(check.value?.results?.[0].warnings),
+        !check.problem && warnings(warningsOf(draft, check.value?.results?.[0])),
       ),
       card(t`Next starts`, loaded(preview, showPreview)),
     ),

@@ -1,5 +1,6 @@
 """What people come to the console for, by keyboard alone. Each journey gets a tab at the overview."""
 
+import json
 import re
 import subprocess
 
@@ -93,6 +94,12 @@ def give_a_ping_its_uuid_and_mind_a_warning(tab: Tab, cluster: Cluster) -> None:
     for page in "job/pay", "edit/pay":
         tab.open(page)
         tab.sees("write {{json.parameters.note}}", ".banner")
+    tab.press("YAML")
+    tab.type("YAML", json.dumps({"spec": {"http": http, "parameters": {"note": {}}}}).replace("note", "memo"))
+    tab.sees("write {{json.parameters.memo}}", ".banner")
+    tab.press("Cancel")
+    tab.sees("Not run yet")
+    tab.open("jobs")
     for name in "beat", "pay":
         cluster.ask("DELETE", f"jobs/{name}")
 
