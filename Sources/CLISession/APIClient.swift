@@ -1,6 +1,7 @@
 // Speaks to the masters: any of them, in order, with the same answer from each.
 
 internal import ClusterAccess
+internal import Platform
 internal import Synchronization
 package import Vocabulary
 
@@ -12,6 +13,12 @@ package final class APIClient: Sendable {
         var minimumRevision: String?
     }
 
+    /// Whether a change that would make a tenant is put to whoever sits at the terminal.
+    enum NewTenantRule { case ask, make }
+
+    private static let newTenantHeader = "Rota-New-Tenant"
+
+    private let newTenants: NewTenantRule
     private let timeout: Duration
     private let settings: Settings
     private let world: World
@@ -20,7 +27,13 @@ package final class APIClient: Sendable {
     private let state: Mutex<State>
 
     /// `timeout`: How long one master is waited for.
-    init(settings: Settings, world: World, timeout: Duration = .seconds(15)) {
+    init(
+        settings: Settings,
+        world: World,
+        newTenants: NewTenantRule,
+        timeout: Duration = .seconds(15)
+    ) {
+        self.newTenants = newTenants
         self.timeout = timeout
         self.settings = settings
         self.world = world
@@ -74,7 +87,16 @@ package final class APIClient: Sendable {
         var headers: [(name: String, value: String)] = []
         if let version { headers.append(("If-Match", "\"\(version)\"")) }
         if let key { headers.append(("Idempotency-Key", key)) }
-        let answer = try await request(method, path, query, headers: headers, body: body)
+        let answer = try await askingForNewTenant { more async throws(Failure) in
+            try await request(method, path, query, headers: headers + more, body: body)
+        }
+        if let tenant = answer.header(Self.newTenantHeader), settings.verbosity != .quiet {
+            let verb = query.contains { $0.0 == "dry_run" } ? "This would make" : "Made"
+            world.terminal.write(
+                Array("\(verb) the new tenant \(tenant.plain).\n".utf8),
+                to: .errors
+            )
+        }
         let revision = answer.header("Rota-Revision")
         if let revision, Revision(revision) != nil {
             state.withLock { $0.minimumRevision = revision }
@@ -82,6 +104,20 @@ package final class APIClient: Sendable {
         }
         let object = answer.body.isEmpty ? .null : try object(answer)
         return (object, revision ?? object["rev"]?.string)
+    }
+
+    /// Has `send` make a change with the headers that it is given, and asks before a new tenant.
+    private func askingForNewTenant(
+        _ send: ([(name: String, value: String)]) async throws(Failure) -> APIAnswer
+    ) async throws(Failure) -> APIAnswer {
+        guard newTenants == .ask else { return try await send([]) }
+        do throws(Failure) {
+            return try await send([(name: Self.newTenantHeader, value: "refuse")])
+        } catch {
+            guard let tenant = error.newTenant else { throw error }
+            try world.demandYes(to: "There is no tenant \(tenant). Make it")
+            return try await send([])
+        }
     }
 
     /// Text or another body as it is; `type` is a media type that is preferred to JSON.

@@ -55,6 +55,8 @@ package struct Failure: Error, Equatable, Sendable {
     package let faults: [Fault]
     /// Whether the command line itself is at fault.
     package let isUsage: Bool
+    /// The tenant that a refused change would have made.
+    private(set) var newTenant: String?
 
     /// A fault in a request's body, as the answer names it.
     package struct Fault: Equatable, Sendable {
@@ -110,6 +112,7 @@ package struct Failure: Error, Equatable, Sendable {
             requestID: (problem?["request_id"]?.string ?? "").plain,
             faults: Self.faults(in: problem ?? .null)
         )
+        newTenant = problem?["new_tenant"]?.string
     }
 
     /// The same failure with the names of `items` where the API counts them: people know

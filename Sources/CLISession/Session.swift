@@ -13,12 +13,15 @@ package struct Session: Sendable {
     package let api: APIClient
     package let zones: ZoneCatalog
     package let times: TimeText
+    private let newTenants: APIClient.NewTenantRule
 
     package init(_ invocation: Invocation, world: World) throws(Failure) {
         self.invocation = invocation
         self.world = world
         settings = try Settings(invocation, world: world)
-        api = APIClient(settings: settings, world: world)
+        let isMeant = invocation.flag("yes") || invocation.path == ["tenant", "set"]
+        newTenants = world.canAsk && !isMeant ? .ask : .make
+        api = APIClient(settings: settings, world: world, newTenants: newTenants)
         let files = world.files
         zones = ZoneCatalog { files.zone(named: $0) }
         times = TimeText(
@@ -56,7 +59,7 @@ package struct Session: Sendable {
 
     /// The API, for requests at which a master waits for other members.
     package var patientAPI: APIClient {
-        APIClient(settings: settings, world: world, timeout: .seconds(300))
+        APIClient(settings: settings, world: world, newTenants: newTenants, timeout: .seconds(300))
     }
 
     /// Prints data.
@@ -132,9 +135,7 @@ package struct Session: Sendable {
     }
 
     /// Whether a question can be asked and answered.
-    package var canAsk: Bool {
-        world.terminal.isTerminal(.input) && world.terminal.isTerminal(.errors)
-    }
+    package var canAsk: Bool { world.canAsk }
 
     /// Goes on only with a yes: from `--yes`, or from whoever sits at the terminal.
     package func confirm(_ effect: String) throws(Failure) {
@@ -147,11 +148,20 @@ package struct Session: Sendable {
                 next: "the same with --yes"
             )
         }
-        world.terminal.write(Array("\(effect.plain)? [y/N] ".utf8), to: .errors)
+        try world.demandYes(to: effect)
+    }
+}
+
+extension World {
+    fileprivate var canAsk: Bool { terminal.isTerminal(.input) && terminal.isTerminal(.errors) }
+
+    /// Asks whoever sits at the terminal whether `effect` is wanted, and goes on only with a yes.
+    func demandYes(to effect: String) throws(Failure) {
+        terminal.write(Array("\(effect.plain)? [y/N] ".utf8), to: .errors)
         var line: [UInt8] = []
         while line.last != 0x0A, line.count < 1_024 {
             let part = try Failure.reading { () throws(SystemError) in
-                try world.terminal.read(limit: 1_024)
+                try terminal.read(limit: 1_024)
             }
             if part.isEmpty { break }
             line += part

@@ -83,7 +83,11 @@ extension RotaTable {
         ),
         Command(
             "tenant rm",
-            "Remove an empty tenant",
+            "Remove a tenant that has no jobs, calendars, tokens or users",
+            details: """
+                Its channels, templates, policies, pools, messages and settings go with it. A new \
+                tenant of the same name sees nothing of the old one.
+                """,
             arguments: [tenant],
             options: [confirmed],
             examples: [Example("rota tenant rm shop --yes", "")]
@@ -139,8 +143,13 @@ extension RotaTable {
             "user rm",
             "Remove a user",
             arguments: [user],
-            options: [confirmed],
-            examples: [Example("rota user rm ada --yes", "Tokens that she has made stay.")]
+            options: [
+                .flag("revoke-tokens", "Take back the tokens that the user has made"), confirmed,
+            ],
+            examples: [
+                Example("rota user rm ada --yes", "Tokens that she has made stay, and are listed."),
+                Example("rota user rm ada --revoke-tokens", "They end too."),
+            ]
         ),
     ]
 
@@ -162,7 +171,7 @@ extension RotaTable {
                     "What it may do; reader unless told",
                     from: .choices(roles + ["worker"])
                 ),
-                .duration("ttl", "DURATION", "How long it holds; for ever unless told"),
+                .duration("ttl", "DURATION", "How long it holds; as long as yours unless told"),
                 .text("app", "APP", "A worker's app; other roles reach only the jobs APP/…"),
                 .flag("cluster", "For all tenants, and for the hosts"),
             ],

@@ -45,7 +45,7 @@ package struct CompatAPI: Sendable {
     }
 
     /// `nil` if the request is for none of these endpoints, be it on or off.
-    package func answer(_ request: HTTPRequest) async -> HTTPResponse? {
+    package func answer(_ request: HTTPRequest, _ open: OpenAnswer) async -> HTTPResponse? {
         guard request.path.hasPrefix("/compat/") || request.path.hasPrefix("/ping/") else {
             return nil
         }
@@ -63,7 +63,12 @@ package struct CompatAPI: Sendable {
         let key = path.first?.hasPrefix("rota_") == true ? path.popFirst().map(String.init) : nil
         do throws(Problem) {
             return try await endpoint.answer(
-                ForeignCall(request: request, path: path.map(PercentCoding.decode), key: key)
+                ForeignCall(
+                    request: request,
+                    open: open,
+                    path: path.map(PercentCoding.decode),
+                    key: key
+                )
             )
         } catch { return endpoint.refusal(error) }
     }

@@ -20,6 +20,7 @@ protocol Endpoint: Sendable {
 /// A request to an endpoint.
 struct ForeignCall: Sendable {
     let request: HTTPRequest
+    let open: OpenAnswer
     /// The client's own path, behind the endpoint's name and the key.
     let path: [String]
     /// The token in the address.
@@ -58,14 +59,16 @@ struct CompatMember: Sendable {
             )
         }
         let peer = call.request.peer
-        let principal = try await authorizer.principal(
-            of: HTTPRequest(
-                method: "GET",
-                path: "/",
-                headers: [("authorization", header)],
-                peer: peer
-            )
+        let proof = HTTPRequest(
+            method: "GET",
+            path: "/",
+            headers: [("authorization", header)],
+            peer: peer
         )
+        let principal = try await authorizer.principal(of: proof)
+        call.open.tie(to: principal, credential: header) { [authorizer] () async throws(Problem) in
+            try await authorizer.principal(of: proof)
+        }
         try admit(
             Call(request: call.request, principal: principal, tenant: principal.home, captures: [:])
         )
@@ -87,9 +90,7 @@ struct CompatMember: Sendable {
 
     /// The newest runs that fit `filter`.
     func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
-        do throws(StoreError) { return try await services.store.runs(filter) } catch {
-            throw Problem(error)
-        }
+        try await operations.tenancy.runs(filter)
     }
 
     func runs(of job: UID, limit: Int) async throws(Problem) -> [RunRecord] {

@@ -14,6 +14,10 @@ package struct TokenScope: Equatable, Sendable {
     /// It reaches only the job of this name, the jobs below `app/`, and their runs.
     package var app: String?
     package var expires: Instant?
+    /// The user who has made it, be it by way of other tokens.
+    ///
+    /// Of a token that does not say so, it is the author of its edit.
+    package var maker: String?
 
     package init(name: String, tenant: String, role: Role) {
         self.name = name
@@ -30,6 +34,7 @@ package struct TokenScope: Equatable, Sendable {
         self.init(name: name, tenant: tenant, role: role)
         app = body["limited"]?["app"]?.string
         expires = body["limited"]?["expires"]?.instant
+        maker = body["made_by"]?.string ?? record.author
     }
 
     /// Reads a request for a token of `tenant`: `name`, `role`, `app` and `ttl`.
@@ -85,9 +90,11 @@ package struct TokenScope: Equatable, Sendable {
             app == nil && expires == nil
             ? ["role": .string(role.word)]
             : ["limited": ["role": .string(role.word), "app": .of(app), "expires": .of(expires)]]
-        return JSON.bytes(
-            Value.object(rights).with(["name": .string(name), "tenant": .string(tenant)])
-        )
+        var members = rights
+        members["name"] = .string(name)
+        members["tenant"] = .string(tenant)
+        members["made_by"] = maker.map(Value.string)
+        return JSON.bytes(Value.object(members))
     }
 
     /// The edit that makes the token with `digest` one of this scope.

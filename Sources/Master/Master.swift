@@ -171,6 +171,7 @@ package struct Master: Sendable {
                 try await parts.store.pruneAudit(
                     before: now.advanced(by: .zero - parts.api.auditAge)
                 )
+                try await parts.operations.tenancy.finishRemovals()
             } catch {
                 parts.log.warning("prune.failed", ["error": "\(error)"])
             }

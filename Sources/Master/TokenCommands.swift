@@ -15,7 +15,6 @@ internal import Vocabulary
 enum TokenCommands {
     /// Of an id's digits, the fewest that name a token.
     private static let fewestDigits = 6
-    private static let pageLimit = 500
 
     static let all: [Command] = [
         Command(
@@ -184,15 +183,7 @@ enum TokenCommands {
 
     /// Every token that was not taken back, the oldest first.
     private static func tokens(in store: any LeaseStore) async throws -> [ObjectRecord] {
-        var found: [ObjectRecord] = []
-        var after = ObjectKey(tenant: "system", kind: .token, name: "")
-        while true {
-            let page = try await store.snapshot(after: after, limit: pageLimit).records
-            let tokens = page.prefix { $0.key.tenant == "system" && $0.key.kind == .token }
-            found += tokens.filter { !$0.isDeleted }
-            guard let last = tokens.last, tokens.count == page.count else { break }
-            after = last.key
-        }
+        let found = try await store.objects(of: .token, in: "system") { !$0.isDeleted }
         return found.sorted { ($0.createdAt, $0.key) < ($1.createdAt, $1.key) }
     }
 
@@ -203,7 +194,8 @@ enum TokenCommands {
     ) async throws {
         let trail = EditTrail(by: .command(author), at: SystemClock.wall)
         let writes = trail.writes(for: edit, replacing: try await store.object(edit.key))
-        _ = try await store.commit([edit], id: .random, author: author, posting: writes)
+        let guards = try await Tenancy(store).admit(to: [edit].growingTenants)
+        _ = try await store.commit([edit], id: .random, author: author, posting: guards + writes)
     }
 }
 

@@ -1,6 +1,7 @@
 // Who asks, and what they may do.
 
 package import Manifests
+internal import Operations
 package import Vocabulary
 
 /// What a route asks of its caller, and so whose things it touches.
@@ -43,6 +44,8 @@ package struct Principal: Equatable, Sendable {
     /// The digest of the token whose rights these are.
     package internal(set) var token: String?
     package internal(set) var scope: TokenScope?
+    /// The commit that has made the token.
+    var tokenRevision: Revision?
     /// The id of the browser's session.
     package var session: String?
 
@@ -86,12 +89,5 @@ package struct Principal: Equatable, Sendable {
             )
         case .open, .signedIn, .role, .clusterRole, .cluster, .worker: break
         }
-    }
-}
-
-extension Problem {
-    /// The refusal of a tenant that is not there, or is somebody else's.
-    package static func noTenant(_ name: String) -> Self {
-        Self(.notFound, "There is no tenant \(name.plain) here.", hint: "rota tenant list")
     }
 }

@@ -71,6 +71,7 @@ package final class Authorizer: Sendable {
         recordUse(of: digest, from: address)
         var principal = Principal(name: scope.name, tenant: scope.tenant, role: scope.role)
         (principal.token, principal.scope) = (digest, scope)
+        principal.tokenRevision = record.revision
         return principal
     }
 

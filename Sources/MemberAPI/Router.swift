@@ -2,17 +2,24 @@
 
 internal import Manifests
 package import HTTPService
+package import Operations
 internal import Vocabulary
 
 /// Answers requests by a table of routes; no route checks access itself.
+///
+/// An answer lasts no longer than the rights of its caller: see ``OpenAnswer``.
 package struct Router: Sendable {
     package typealias Identify = @Sendable (HTTPRequest) async throws(Problem) -> Principal
 
     package let routes: [Route]
     /// The addresses of reverse proxies that say truly whom they pass a request on for.
     package var trustedProxies: Set<String> = []
-    /// Asked first; it answers other protocols, and identifies their callers itself.
-    package var foreign: @Sendable (HTTPRequest) async -> HTTPResponse? = { _ in nil }
+    /// Asked first; it answers other protocols, identifies their callers, and ties answers to them.
+    package var foreign: @Sendable (HTTPRequest, OpenAnswer) async -> HTTPResponse? = { _, _ in nil
+    }
+    /// Tells which tenants were removed and made anew.
+    package var tenancy: Tenancy?
+    private let watch = AccessWatch()
     private let patterns: [PathPattern]
     private let identify: Identify
     private let hasTenant: @Sendable (String) async -> Bool
@@ -47,15 +54,20 @@ package struct Router: Sendable {
         while trustedProxies.contains(request.peer), let hop = hops.popLast() {
             request.peer = String(hop.prefix(64))
         }
-        if let response = await foreign(request) { return finish(request, response) }
-        do throws(Problem) {
-            return finish(request, try await dispatch(request))
-        } catch {
-            return finish(request, error.response)
+        let open = OpenAnswer(watchedBy: watch)
+        let response = await open.response { [request] in
+            if let response = await foreign(request, open) { return response }
+            do throws(Problem) { return try await dispatch(request, open) } catch {
+                return error.response
+            }
         }
+        return finish(request, response)
     }
 
-    private func dispatch(_ request: HTTPRequest) async throws(Problem) -> HTTPResponse {
+    private func dispatch(
+        _ request: HTTPRequest,
+        _ open: OpenAnswer
+    ) async throws(Problem) -> HTTPResponse {
         let method = request.method == "HEAD" ? "GET" : request.method
         var others: Set<String> = []
         let path = PathPattern(request.path)
@@ -65,7 +77,7 @@ package struct Router: Sendable {
                 others.insert(route.method)
                 continue
             }
-            return try await call(route, request, captures)
+            return try await call(route, request, captures, open)
         }
         // Who is not signed in does not learn which paths exist.
         guard try await identify(request) != .anonymous else { throw Self.notSignedIn }
@@ -83,7 +95,8 @@ package struct Router: Sendable {
     private func call(
         _ route: Route,
         _ request: HTTPRequest,
-        _ captures: [String: String]
+        _ captures: [String: String],
+        _ open: OpenAnswer
     ) async throws(Problem) -> HTTPResponse {
         // What is open to all does not look at who asks: gateways sign in everywhere they call.
         guard route.access != .open else {
@@ -93,12 +106,16 @@ package struct Router: Sendable {
         }
         let principal = try await identify(request)
         guard principal != .anonymous else { throw Self.notSignedIn }
+        let credential = principal.session ?? request.header("authorization") ?? ""
+        open.tie(to: principal, credential: credential) { [identify] () async throws(Problem) in
+            try await identify(request)
+        }
         let wanted = captures["tenant"] ?? request.parameter("tenant")
         let tenant = wanted == "*" ? principal.home : wanted ?? principal.home
         try principal.demand(route.access, in: tenant)
         try Self.demandApp(of: principal, route, captures)
         try await checkName(of: wanted, principal, route)
-        var response = try await route.answer(
+        let response = try await answer(
             Call(
                 request: request,
                 principal: principal,
@@ -106,17 +123,9 @@ package struct Router: Sendable {
                 isForAllTenants: wanted == "*" && principal.clusterRole != nil,
                 captures: captures,
                 body: try route.document(of: request)
-            )
+            ),
+            by: route
         )
-        if case .stream(let feed) = response.body, feed.isEndless, !principal.isMember {
-            response.body = .stream(
-                GuardedFeed(feed) { [identify] in
-                    do throws(Problem) { return try await identify(request) == principal } catch {
-                        return error.kind != .notSignedIn
-                    }
-                }
-            )
-        }
         return response.asYAML(ifWantedBy: request)
     }
 

@@ -49,16 +49,15 @@ extension Operations {
         let oldest = question.from.map {
             AuditEntry.firstNumber(at: $0.advanced(by: .seconds(-3_600)))
         }
+        // What a removed tenant of that name has done is for the cluster's admins alone.
+        let removal = caller.may(.governAccess) ? nil : try await tenancy.removal(of: caller.tenant)
+        let floor = max(question.after, oldest ?? 0, removal?.auditNumber ?? 0)
         var page = AuditPage(next: question.before, head: question.after)
         var budget = ByteBudget(PageLimits.bytes)
         for _ in 0..<20 {
             guard let before = page.next else { break }
             let found = try await ask { store async throws(StoreError) in
-                try await store.audit(
-                    after: max(question.after, oldest ?? 0),
-                    before: before,
-                    limit: 500
-                )
+                try await store.audit(after: floor, before: before, limit: 500)
             }
             for (number, entry) in found {
                 if question.isForAllTenants || entry.tenant == caller.tenant, question.wants(entry)

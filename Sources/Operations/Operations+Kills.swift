@@ -43,8 +43,7 @@ extension Operations {
 
     /// The run called `id`, unless it is another tenant's.
     func run(_ id: RunID, of caller: Caller) async throws(Problem) -> RunRecord {
-        let run = try await ask { store async throws(StoreError) in try await store.run(id) }
-        guard let run, run.name.tenant == caller.tenant,
+        guard let run = try await tenancy.run(id, of: caller.tenant),
             TokenScope.app(caller.app, reaches: run.name.name)
         else { throw .noRun(id) }
         return run

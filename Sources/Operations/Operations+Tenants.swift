@@ -6,12 +6,22 @@ internal import Manifests
 package import Vocabulary
 
 extension Operations {
-    /// The tenants that have settings, jobs or calendars, and `default`; in order.
+    /// The tenants that were made and not removed, and `default`; in order.
     package func tenants() async throws(Problem) -> [String] {
-        var names = Set(
-            try await Ledger(store).values(under: Editor.tenants).map(\.name) + ["default"]
-        )
-        for kind in [ObjectKind.job, .calendar] {
+        var names: Set = [Tenancy.standard]
+        for kind in [LedgerKind.addition, .settings] {
+            names.formUnion(try await Ledger(store).values(under: kind.prefix).map(\.name))
+        }
+        // Releases up to 0.2.0 noted no additions.
+        names.formUnion(try await accounts.users().flatMap(\.roles.keys))
+        for kind in ObjectKind.allCases where kind.owner == .namedInBody {
+            try await editor.replica.forEach(kind, in: "system") { record in
+                if let name = ObjectKind.tenant(of: record.key, body: record.body) {
+                    names.insert(name)
+                }
+            }
+        }
+        for kind in ObjectKind.allCases where [.tenantsWork, .tenantsSetup].contains(kind.owner) {
             var after: ObjectKey?
             while let key = try await editor.replica.page(of: kind, in: nil, after: after, limit: 1)
                 .first?.key
@@ -43,43 +53,17 @@ extension Operations {
         }
     }
 
-    /// Removes the settings of the caller's tenant.
-    ///
-    /// - Throws: That it still has jobs, calendars, tokens or users.
-    package func removeTenant(as caller: Caller) async throws(Problem) {
-        try caller.demand(.governTenants)
-        try await editor.catchUp()
-        let name = caller.tenant
-        let counts = [
-            ("job", try await editor.use(of: .jobs, in: name)),
-            (
-                "calendar",
-                try await editor.replica.page(of: .calendar, in: name, after: nil, limit: 1).count
-            ),
-            ("token", try await editor.use(of: .tokens, in: name)),
-            ("user", try await accounts.users().count { $0.roles[name] != nil }),
-        ]
-        if let (noun, _) = counts.first(where: { $1 > 0 }) {
-            throw Problem(
-                .conflict,
-                "Tenant \(name) still has \(noun)s.",
-                hint: "rota \(noun) list --tenant \(name)"
-            )
-        }
-        try await changeTenant(as: caller) { _ in nil }
-    }
-
     private func changeTenant(
         as caller: Caller,
-        _ change: (TenantSpec) throws(Problem) -> TenantSpec?
+        _ change: (TenantSpec) throws(Problem) -> TenantSpec
     ) async throws(Problem) {
         try await Ledger.retrying { () async throws(Problem) in
             let stored = try await Ledger(store).tenant(caller.tenant)
             let old = stored.spec
             let new = try change(old)
             guard new != (stored.exists ? old : nil) else { return }
-            if new?.quotas != old.quotas { try caller.demand(.governTenants) }
-            let quota = RunQuota(running: new?.quotas[.running], starts: new?.quotas[.starts])
+            if new.quotas != old.quotas { try caller.demand(.governTenants) }
+            let quota = RunQuota(running: new.quotas[.running], starts: new.quotas[.starts])
             let outdated = fleet.ignoringQuotas.map(\.text).joined(separator: ", ")
             if quota != RunQuota(running: nil, starts: nil), !outdated.isEmpty {
                 throw Problem(
@@ -88,16 +72,18 @@ extension Operations {
                     hint: "Update \(outdated) first"
                 )
             }
-            try demandObedience(to: new?.quotas.filter { old.quotas[$0.key] != $0.value } ?? [:])
-            let verb = new == nil ? "delete" : stored.exists ? "update" : "create"
+            try demandObedience(to: new.quotas.filter { old.quotas[$0.key] != $0.value })
+            let verb = stored.exists ? "update" : "create"
             let entry = audit(
                 "tenant.\(verb)",
                 caller.tenant,
                 by: caller,
-                diff: SpecDiff.lines(from: old.value, to: new?.value ?? [:])
+                diff: SpecDiff.lines(from: old.value, to: new.value)
             )
+            let guards = try await tenancy.admit(to: [caller.tenant])
             try await Ledger(store).post(
                 stored.writes(replacingBy: new) + [quota.write(for: caller.tenant)] + entry
+                    + guards
             )
         }
     }

@@ -9,12 +9,25 @@ package import Vocabulary
 extension Operations {
     /// Makes a token; only its digest is kept.
     ///
-    /// - Throws: That its tenant is not the caller's, or has as many tokens as it may.
+    /// It does not outlast the caller's own token, whose end it gets if it has none.
+    ///
+    /// - Throws: That its tenant is not the caller's, or has as many tokens as it may; that its end
+    ///   is later than that of the caller's token.
     package func createToken(
         _ scope: TokenScope,
         as caller: Caller
     ) async throws(Problem) -> (token: AccessToken, record: ObjectRecord) {
         try caller.demand(scope.tenant == caller.tenant ? .manageTokens : .governAccess)
+        if let limit = caller.expires, let end = scope.expires, end > limit {
+            throw Problem(
+                .notAllowed,
+                "Your token runs out at \(limit), and makes none that lasts longer.",
+                hint: "a shorter --ttl, or none; or ask as a user, or by a token without an end"
+            )
+        }
+        var scope = scope
+        scope.expires = scope.expires ?? caller.expires
+        scope.maker = caller.maker
         let token = AccessToken.generate()
         return (token, try await editor.change(scope.edit(for: token.digest), as: caller, .once))
     }
@@ -30,6 +43,25 @@ extension Operations {
             }
         }
         return found.sorted { ($0.createdAt, $0.key) < ($1.createdAt, $1.key) }
+    }
+
+    /// Those of ``tokens(as:)`` that the user `name` has made, and that still work.
+    func tokens(madeBy name: String, as caller: Caller) async throws(Problem) -> [ObjectRecord] {
+        try await tokens(as: caller).filter { record in
+            guard let scope = TokenScope(record) else { return false }
+            return scope.maker == name && scope.expires.map { $0 > clock.now } ?? true
+        }
+    }
+
+    /// Takes those back in one commit, and answers them.
+    func removeTokens(
+        madeBy name: String,
+        as caller: Caller
+    ) async throws(Problem) -> [ObjectRecord] {
+        let tokens = try await tokens(madeBy: name, as: caller)
+        let edits = tokens.map { Editor.delete($0, expecting: .version($0.version)) }
+        if !edits.isEmpty { _ = try await editor.change(edits, as: caller, .once) }
+        return tokens
     }
 
     /// Takes a token back, with its sessions; members refuse it once gossip has reached them.

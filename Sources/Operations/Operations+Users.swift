@@ -4,6 +4,18 @@ internal import LockLease
 package import Manifests
 package import Vocabulary
 
+/// A user after a change of his roles.
+package struct ChangedUser: Sendable {
+    package let user: User
+    /// Which of `password`, `link` and `sessions` have ended, since their issuer has fewer rights.
+    package let ended: [String]
+    /// Of the link that takes the place of a password or link that has ended.
+    package let code: LoginSecret?
+}
+
+/// What becomes of the tokens that a user has made, when he is removed.
+package enum UserTokens: Sendable { case kept, revoked }
+
 /// A tenant's admin sees its users and sets their role in it. All else he may do only to users who
 /// have no right beyond that tenant: whoever can make a link can become the user.
 extension Operations {
@@ -20,7 +32,7 @@ extension Operations {
     ) async throws(Problem) -> (user: User, sessions: [Login.Pass]) {
         try caller.demand(.manageUsers)
         let state = try await accounts.state(of: .user(name))
-        guard let user = state.user, caller.sees(user) else { throw .noUser(name) }
+        let user = try caller.visible(state.user, name)
         return (caller.view(user), caller.governs(user) ? state.login.sessions : [])
     }
 
@@ -48,16 +60,18 @@ extension Operations {
                 )
             }
             state.user = user
-            return (user, try accounts.addLink(to: &state, of: .user(user.name)))
+            return (user, try accounts.addLink(to: &state, of: .user(user.name), by: caller.issuer))
         }
     }
 
     /// Changes a user as ``User/patched(with:in:zones:)`` does; it holds from his next request on.
+    ///
+    /// Rights beyond one tenant end the ways in that an admin of that tenant could have.
     package func setUser(
         _ name: String,
         _ patch: Value,
         as caller: Caller
-    ) async throws(Problem) -> User {
+    ) async throws(Problem) -> ChangedUser {
         let isRoleAlone = patch.object?.keys.allSatisfy { $0 == "role" } == true
         return try await changeUser(name, "user.update", isRoleAlone: isRoleAlone, caller) {
             user,
@@ -66,7 +80,13 @@ extension Operations {
             if changed.clusterRole != user.clusterRole { try caller.demand(.governAccess) }
             if user.subject != nil { throw .ofProvider(name) }
             state.user = changed
-            return caller.view(changed)
+            let isLockedOut = state.ended.contains { $0 != "sessions" } && state.login.isLocked
+            let hasRole = changed.clusterRole != nil || !changed.roles.isEmpty
+            var code: LoginSecret?
+            if isLockedOut, hasRole, caller.governs(changed) {
+                code = try accounts.addLink(to: &state, of: .user(name), by: caller.issuer)
+            }
+            return ChangedUser(user: caller.view(changed), ended: state.ended, code: code)
         }
     }
 
@@ -80,16 +100,34 @@ extension Operations {
         }
     }
 
-    /// Removes a user with his password and sessions; tokens that he has made stay.
-    package func removeUser(_ name: String, as caller: Caller) async throws(Problem) {
+    /// Removes a user with his password and sessions.
+    ///
+    /// - Returns: The working tokens that he has made, as far as the caller may manage them.
+    package func removeUser(
+        _ name: String,
+        tokens fate: UserTokens = .kept,
+        as caller: Caller
+    ) async throws(Problem) -> [ObjectRecord] {
+        var revoked: [ObjectRecord] = []
+        if fate == .revoked {
+            // First, so that the same request can be sent again if this master dies in between.
+            try caller.demand(.manageUsers)
+            let user = try caller.visible(try await accounts.state(of: .user(name)).user, name)
+            if !caller.governs(user) { try caller.demand(.governAccess) }
+            revoked = try await removeTokens(madeBy: name, as: caller)
+        }
         try await changeUser(name, "user.delete", caller) { _, state in state.user = nil }
+        switch fate {
+        case .kept: return try await tokens(madeBy: name, as: caller)
+        case .revoked: return revoked + (try await removeTokens(madeBy: name, as: caller))
+        }
     }
 
     /// The code of a new link, by which a user signs in once and chooses a password.
     package func link(forUser name: String, as caller: Caller) async throws(Problem) -> LoginSecret
     {
         try await changeUser(name, "user.link", caller) { _, state throws(Problem) in
-            try accounts.addLink(to: &state, of: .user(name))
+            try accounts.addLink(to: &state, of: .user(name), by: caller.issuer)
         }
     }
 
@@ -114,7 +152,7 @@ extension Operations {
             by: caller.source,
             in: isRoleAlone ? caller.tenant : nil
         ) { state throws(Problem) in
-            guard let user = state.user, caller.sees(user) else { throw .noUser(name) }
+            let user = try caller.visible(state.user, name)
             if !isRoleAlone, !caller.governs(user) { try caller.demand(.governAccess) }
             return try change(user, &state)
         }
@@ -123,6 +161,14 @@ extension Operations {
 
 extension Caller {
     fileprivate func sees(_ user: User) -> Bool { may(.governAccess) || user.roles[tenant] != nil }
+
+    fileprivate var issuer: Issuer { may(.governAccess) ? .cluster : .tenant(tenant) }
+
+    /// `user`, unless there is none called `name` for this caller.
+    fileprivate func visible(_ user: User?, _ name: String) throws(Problem) -> User {
+        guard let user, sees(user) else { throw .noUser(name) }
+        return user
+    }
 
     fileprivate func governs(_ user: User) -> Bool {
         may(.governAccess) || user.onlyTenant == tenant

@@ -16,9 +16,7 @@ extension Operations {
         limit: Int = PageLimits.items,
         as caller: Caller
     ) async throws(Problem) -> ListPage<Value> {
-        let found = try await ask { store async throws(StoreError) in
-            try await store.object(caller.job(name))
-        }
+        let found = try await tenancy.objectOrTombstone(caller.job(name))
         let record = if let found { found } else { try await editor.record(caller.job(name)) }
         let present = record.version.rawValue
         let former = try await newestVersions(of: record.uid, before: min(cursor, present))

@@ -7,6 +7,7 @@ internal import JobList
 internal import LockLease
 internal import LogSink
 internal import MemberAPI
+internal import Operations
 internal import Membership
 package import Platform
 internal import Runner
@@ -34,6 +35,7 @@ package struct Node: Sendable {
             try await authorizer.principal(of: request)
         }
         router.foreign = parts.compat.answer
+        router.tenancy = parts.operations.tenancy
         server.gate.open(router)
         return Node(parts: parts, server: server)
     }

@@ -28,6 +28,8 @@ package struct OfferMachine: Sendable {
         let document: Value
         var until: MonotonicInstant
         var holder: WorkerID?
+        /// The poll in whose answer it last stood.
+        var poll: Int?
         /// Those who have let it run out.
         var passed: Set<WorkerID> = []
     }
@@ -71,6 +73,18 @@ package struct OfferMachine: Sendable {
     /// The connection of a poll is closed.
     package mutating func hangUp(_ number: Int, of worker: WorkerID) {
         if workers[worker]?.poll?.number == number { answer(worker, with: []) }
+    }
+
+    /// The answer to poll `number` was not sent to its end: its runs wait for others at once.
+    ///
+    /// The worker is not held to have passed them over; it may come back with a new token.
+    package mutating func withdrawOffers(inPoll number: Int, at now: MonotonicInstant) {
+        let unsent = offers.filter { $1.holder != nil && $1.poll == number }.keys.sorted()
+        for run in unsent {
+            offers[run]?.holder = nil
+            offers[run]?.until = now.advanced(by: Self.pollWait)
+        }
+        waiting.insert(contentsOf: unsent, at: 0)
     }
 
     /// A worker has sent `report` to this very node.
@@ -145,6 +159,7 @@ package struct OfferMachine: Sendable {
             }
             polls[best].given.append(offer.document)
             offers[run]?.holder = polls[best].id
+            offers[run]?.poll = workers[polls[best].id]?.poll?.number
             offers[run]?.until = now.advanced(by: Self.offerTerm)
         }
         for poll in polls where !poll.given.isEmpty { answer(poll.id, with: poll.given) }

@@ -42,6 +42,19 @@ import Workers
         #expect(machine.isTooLate(first.worker, for: RunID("R")))
     }
 
+    @Test mutating func `go to another worker at once if their answer was not sent`() throws {
+        let first = try poll("a", free: 2)
+        machine.open(first, as: 1, at: at(0))
+        machine.open(try poll("b"), as: 2, at: at(0))
+        try add("R")
+        #expect(step(0) == [.answer(poll: 1, offers: ["R"])])
+        machine.withdrawOffers(inPoll: 7, at: at(0))
+        #expect(step(0) == [])
+        machine.withdrawOffers(inPoll: 1, at: at(0))
+        #expect(step(0) == [.answer(poll: 2, offers: ["R"])])
+        #expect(!machine.isTooLate(first.worker, for: RunID("R")))
+    }
+
     @Test mutating func `end for a worker that leaves, whose poll is answered`() throws {
         machine.open(try poll("a", build: 0), as: 1, at: at(0))
         machine.hear(try report("a", "running", leaving: true), at: at(1))

@@ -6,6 +6,7 @@ internal import JobList
 internal import Membership
 internal import HTTPService
 internal import MemberAPI
+internal import Operations
 internal import Synchronization
 
 /// Puts the routes of all resources together.
@@ -73,6 +74,7 @@ enum MasterAPI {
         }
         router.trustedProxies = master.api.trustedProxies
         router.foreign = master.compat.answer
+        router.tenancy = master.operations.tenancy
         return router
     }
 }

@@ -90,9 +90,7 @@ struct RunRoutes: Sendable {
 
     /// The job called `key`, or what is left of a deleted one: its runs are kept for longer.
     private func known(_ key: ObjectKey) async throws(Problem) -> ObjectRecord {
-        let record = try await master.ask { store async throws(StoreError) in
-            try await store.object(key)
-        }
+        let record = try await master.operations.tenancy.objectOrTombstone(key)
         guard let record else { return try await master.editor.record(key) }
         return record
     }

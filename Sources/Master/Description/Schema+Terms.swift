@@ -71,6 +71,7 @@ extension Schema {
         "version": .integer.saying("A version of the object.", as: 1),
         "uid": .text, "rev": .text, "created": .instant, "updated": .instant, "updated_by": .text,
         "status": .mapping.saying("What GET has answered; it is ignored."),
+        "revoke_tokens": .flag.saying("Take back the tokens that the user has made."),
         "dry_run": .flag.saying("Change nothing, and answer what would happen."),
         "prune": .flag.saying("Delete the jobs that no manifest names."),
         "reason": .text.saying("Why.", as: "moving the disk"),

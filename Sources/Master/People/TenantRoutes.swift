@@ -58,7 +58,7 @@ struct TenantRoutes: Sendable {
                 "DELETE",
                 "/v1/tenants/{tenant}",
                 .to(.governTenants),
-                .does("Removes an empty tenant", .deleted),
+                .does("Removes a tenant without jobs and people, and all else of it", .deleted),
                 remove
             ),
         ]
@@ -93,7 +93,6 @@ struct TenantRoutes: Sendable {
     }
 
     private func remove(_ call: Call) async throws(Problem) -> HTTPResponse {
-        _ = try await show(call)
         try await master.operations.removeTenant(as: master.caller(call))
         return .json(["name": .string(call.tenant), "deleted": true])
     }

@@ -75,7 +75,7 @@ struct TokenRoutes: Sendable {
         return .json(["name": .string(call.capture("id")), "deleted": true], headers: record.tags)
     }
 
-    private static func view(_ record: ObjectRecord, use: Value?) -> Value {
+    static func view(_ record: ObjectRecord, use: Value?) -> Value {
         let scope = TokenScope(record)
         return [
             "kind": "token", "id": .string(TokenScope.id(of: record.key.name)),

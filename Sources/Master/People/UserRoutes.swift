@@ -48,7 +48,14 @@ struct UserRoutes: Sendable {
                 body: BodyRule(Self.fields),
                 set
             ),
-            Route("DELETE", "/v1/users/{user}", access, .does("Removes a user", .deleted), remove),
+            Route(
+                "DELETE",
+                "/v1/users/{user}",
+                access,
+                .does("Removes a user, and lists the tokens that he has made", .deletedUser),
+                takes: [.toggle("revoke_tokens")],
+                remove
+            ),
             Route(
                 "POST",
                 "/v1/users/{user}:link",
@@ -95,18 +102,23 @@ struct UserRoutes: Sendable {
     }
 
     private func set(_ call: Call) async throws(Problem) -> HTTPResponse {
-        .json(
-            try await master.operations.setUser(
-                call.capture("user"),
-                try call.document(),
-                as: master.caller(call)
-            ).value
+        let changed = try await master.operations.setUser(
+            call.capture("user"),
+            try call.document(),
+            as: master.caller(call)
         )
+        let user = changed.user.value.with(changed.code.map { link($0, call) } ?? [:])
+        return .json(changed.ended.isEmpty ? user : user.with(["ended": .of(changed.ended)]))
     }
 
     private func remove(_ call: Call) async throws(Problem) -> HTTPResponse {
-        try await master.operations.removeUser(call.capture("user"), as: master.caller(call))
-        return .json(["name": .string(call.capture("user")), "deleted": true])
+        let name = call.capture("user")
+        let tokens = try await master.operations.removeUser(
+            name,
+            tokens: call.toggle("revoke_tokens") ? .revoked : .kept,
+            as: master.caller(call)
+        ).map { TokenRoutes.view($0, use: nil) }
+        return .json(["name": .string(name), "deleted": true, "tokens": .array(tokens)])
     }
 
     private func link(_ call: Call) async throws(Problem) -> HTTPResponse {

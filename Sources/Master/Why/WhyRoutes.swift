@@ -131,9 +131,7 @@ struct WhyRoutes: Sendable {
         } catch {
             guard error.kind == .notFound else { throw error }
             let key = ObjectKey(tenant: call.tenant, kind: .job, name: call.capture("name"))
-            let record = try await master.ask { store async throws(StoreError) in
-                try await store.object(key)
-            }
+            let record = try await master.operations.tenancy.objectOrTombstone(key)
             guard let record else { throw error }
             return (record, Job(spec: JobSpec(task: .shell(ShellTask(command: "")))))
         }

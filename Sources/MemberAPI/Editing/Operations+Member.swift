@@ -43,6 +43,8 @@ extension Principal {
             master: member.text
         )
         caller.app = scope?.app
+        caller.expires = scope?.expires
+        caller.maker = isMember ? "" : scope?.maker ?? name
         return caller
     }
 }

@@ -5,6 +5,7 @@ internal import HTTPService
 package import LockLease
 internal import LogSink
 internal import Manifests
+internal import Operations
 package import Vocabulary
 
 /// One member as the place where any run's log can be read; masters and nodes are alike.
@@ -30,13 +31,7 @@ package struct LogOrigin: Sendable {
     /// The run that a request is about, unless it is another tenant's.
     package func run(of call: Call) async throws(Problem) -> RunRecord {
         let id = RunID(call.capture("id").uppercased())
-        let run: RunRecord?
-        do throws(StoreError) {
-            run = try await store.run(id)
-        } catch {
-            throw Problem(error)
-        }
-        guard let run, run.name.tenant == call.tenant,
+        guard let run = try await Tenancy(store).run(id, of: call.tenant),
             TokenScope.app(call.principal.scope?.app, reaches: run.name.name)
         else { throw .noRun(id) }
         return run

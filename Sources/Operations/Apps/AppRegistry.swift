@@ -24,7 +24,7 @@ package struct AppRegistry: Sendable {
     private var ledger: Ledger { Ledger(operations.store) }
 
     static func drainKey(_ tenant: String, _ host: String = "") -> String {
-        "worker-drain/\(tenant) \(host)"
+        LedgerKind.workerDrain.key("\(tenant) \(host)")
     }
 
     /// The hosts and processes that take no runs of `tenant`.
@@ -40,7 +40,8 @@ package struct AppRegistry: Sendable {
         as caller: Caller
     ) async throws(Problem) {
         try caller.demandWork(of: app)
-        let (prefix, now) = ("local/executor/\(caller.tenant) \(app) ", operations.clock.now)
+        let prefix = LedgerKind.executor.key("\(caller.tenant) \(app) ")
+        let now = operations.clock.now
         let present = try await ledger.values(under: prefix)
         let others = present.filter { $0.name != address }
         let stale = others.filter { Self.isStale($1, at: now) }
@@ -69,7 +70,7 @@ package struct AppRegistry: Sendable {
 
     /// Refuses a new executor beyond its tenant's limit, and forgets some that are long gone.
     private func makeRoom(in tenant: String, at now: Instant) async throws(Problem) {
-        let prefix = "local/executor/\(tenant) "
+        let prefix = LedgerKind.executor.key("\(tenant) ")
         let all = try await ledger.values(under: prefix)
         let stale = all.filter { Self.isStale($1, at: now) }
         try TenantLimit.executors.demandRoom(beside: all.count - stale.count, in: tenant)
@@ -84,7 +85,7 @@ package struct AppRegistry: Sendable {
     ) async throws(Problem) -> [Executor] {
         let drained = try await drained(in: tenant)
         return try await ledger.values(
-            under: "local/executor/\(tenant) " + (app.map { $0 + " " } ?? "")
+            under: LedgerKind.executor.key("\(tenant) ") + (app.map { $0 + " " } ?? "")
         ).compactMap { _, entry in
             guard let seen = entry["seen"]?.instant,
                 seen.duration(to: operations.clock.now) < Self.term
@@ -109,7 +110,7 @@ package struct AppRegistry: Sendable {
         of wanted: [String: Int?],
         in tenant: String
     ) async throws(Problem) -> [String: Int] {
-        let key = "executor-groups/\(tenant)"
+        let key = LedgerKind.executorGroups.key(tenant)
         return try await Ledger.retrying { () async throws(Problem) in
             let former = try await ledger.value(key)
             var numbers = (former?.object ?? [:]).compactMapValues { $0.integer.map { Int($0) } }

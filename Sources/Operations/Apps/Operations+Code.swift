@@ -26,9 +26,9 @@ extension Operations {
         // Code has a worker's rights, whatever token it has been given.
         let caller = caller.asWorker(of: app)
         let specs = try await specs(of: items, app, as: caller)
-        let key = "worker-code/\(caller.tenant) \(app)"
+        let key = LedgerKind.workerCode.key("\(caller.tenant) \(app)")
         // Beside it, since it changes every minute, and nodes of release 0.2.0 would drop it.
-        let setsKey = "worker-sets/\(caller.tenant) \(app)"
+        let setsKey = LedgerKind.workerSets.key("\(caller.tenant) \(app)")
         return try await Ledger.retrying { () async throws(Problem) in
             let found = try await Ledger(store).values([key, setsKey])
             let former = found[key]

@@ -114,5 +114,7 @@ extension Operations {
         )
     }
 
-    private static func originKey(_ job: ObjectKey) -> String { "origin/\(job.tenant) \(job.name)" }
+    private static func originKey(_ job: ObjectKey) -> String {
+        LedgerKind.origin.key("\(job.tenant) \(job.name)")
+    }
 }

@@ -114,7 +114,7 @@ extension LeaseStore {
 }
 
 extension Editor {
-    private static let uuids = "ping-uuid/"
+    private static let uuids = LedgerKind.pingUUID.prefix
 
     fileprivate func job(withUUID digits: String) async throws(Problem) -> ObjectRecord? {
         guard let entry = try await Ledger(store).value(Self.uuids + digits),

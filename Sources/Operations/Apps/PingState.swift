@@ -7,7 +7,7 @@ package import Vocabulary
 ///
 /// - SeeAlso: Healthchecks, "Pinging API".
 package struct PingState: Equatable, Sendable {
-    package static let prefix = "ping/"
+    package static let prefix = LedgerKind.ping.prefix
     package static let textBytes = 10_000
 
     package enum Signal: Equatable, Sendable {

@@ -15,12 +15,17 @@ package struct Caller: Equatable, Sendable {
     package let clusterRole: Role?
     /// The app to whose jobs his token is limited.
     package var app: String?
+    /// When his token runs out.
+    package var expires: Instant?
+    /// The user to whom the tokens that he makes are put down: himself, or his token's maker.
+    package var maker: String
 
     package init(name: String, tenant: String, role: Role, clusterRole: Role? = nil) {
         source = AuditSource(name: name)
         self.tenant = tenant
         self.role = role
         self.clusterRole = clusterRole
+        maker = name
     }
 
     /// What stands as the author of his changes.

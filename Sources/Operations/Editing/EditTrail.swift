@@ -11,7 +11,7 @@ package struct EditTrail {
     static let keptVersions: Int64 = 50
     /// So many former versions are read at once; each may have megabytes.
     static let versionsAtOnce = 20
-    static let versionsPrefix = "version/"
+    static let versionsPrefix = LedgerKind.version.prefix
 
     private let source: AuditSource
     private let now: Instant

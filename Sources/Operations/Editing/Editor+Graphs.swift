@@ -32,7 +32,7 @@ extension Editor {
         commit: ([Replacement], [LedgerWrite]) async throws(Problem) -> ChangeBatch
     ) async throws(Problem) -> ChangeBatch {
         if edits.contains(where: { $0.body != nil }) { try demandUpdatedFleet() }
-        let key = "local/graphs/" + tenant
+        let key = LedgerKind.graphTurn.key(tenant)
         return try await Ledger.retrying { () async throws(Problem) in
             let turn = try await Ledger(store).value(key)
             let linked = try await link(edits, in: tenant)

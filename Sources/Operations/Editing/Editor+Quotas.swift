@@ -7,7 +7,7 @@ package import Manifests
 package import Vocabulary
 
 extension Editor {
-    static let tenants = "tenant/"
+    static let tenants = LedgerKind.settings.prefix
 
     /// What is set for a tenant; one read of the store.
     package func tenant(_ name: String) async throws(Problem) -> TenantSpec {
@@ -24,7 +24,7 @@ extension Editor {
         let isToken = first.key.kind == .token
         let name =
             isToken ? (try? JSON.parse(first.body ?? []))?.text("tenant") ?? "" : first.key.tenant
-        let turn = "local/edits/" + name
+        let turn = LedgerKind.editTurn.key(name)
         let found = try await Ledger(store).values(StoredTenant.keys(of: name) + [turn])
         let limits = try StoredTenant(name, among: found).spec.quotas
         let kinds = Set(edits.map(\.key.kind))

@@ -64,13 +64,15 @@ package struct Editor: Sendable {
     ) async throws(Problem) -> ChangeBatch {
         let edits = steps.map(\.0)
         guard case .change(let id) = intent else {
+            try await Tenancy(store).announce(edits.growingTenants)
             _ = try await admit(edits)
             return try await plan(edits, author: caller.name)
         }
         let trail = EditTrail(by: caller.source, at: clock.now)
         let writes = steps.flatMap(trail.writes)
         func attempt() async throws(Problem) -> ChangeBatch {
-            let guards = try await admit(edits) + ownGuards
+            let tenancy = try await Tenancy(store).admit(to: edits.growingTenants)
+            let guards = try await admit(edits) + ownGuards + tenancy
             do throws(Problem) {
                 return try await commit(
                     edits,

@@ -6,7 +6,7 @@ internal import Vocabulary
 
 /// The settings are two entries, since release 0.2.0 refuses a quota that it does not know.
 struct StoredTenant {
-    static let laterQuotas = "tenant-quotas/"
+    static let laterQuotas = LedgerKind.laterQuotas.prefix
 
     let name: String
     let spec: TenantSpec

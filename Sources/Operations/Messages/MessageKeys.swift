@@ -12,20 +12,20 @@ package import Vocabulary
 /// A space ends a tenant's name, which may have slashes in it.
 package enum MessageKeys {
     /// Who is the courier, and how far it has read the events.
-    package static let courier = "local/courier"
+    package static let courier = LedgerKind.courier.prefix
     /// The ids that the courier has not seen yet, that it has to send, and that it is to take back.
-    package static let inbox = "local/inbox/"
-    package static let outbox = "local/outbox/"
+    package static let inbox = LedgerKind.inbox.prefix
+    package static let outbox = LedgerKind.outbox.prefix
     package static let withdrawal = " withdrawn"
-    package static let incidents = "local/incident/"
-    package static let silences = "local/silence/"
+    package static let incidents = LedgerKind.incident.prefix
+    package static let silences = LedgerKind.silence.prefix
     /// Before a tenant's name: its use of the quota of messages.
-    static let posted = "local/posted/"
+    static let posted = LedgerKind.postedMessages.prefix
 
-    static func prefix(_ id: String) -> String { "local/message/\(id)/" }
+    static func prefix(_ id: String) -> String { LedgerKind.message.key(id + "/") }
     static func state(_ id: String) -> String { prefix(id) + "state" }
     static func document(_ id: String) -> String { prefix(id) + "document" }
-    static func log(of tenant: String) -> String { "local/messages/\(tenant) " }
+    static func log(of tenant: String) -> String { LedgerKind.messageLog.key(tenant + " ") }
 
     /// A new message, and its line in the log, which has the newest first.
     package static func writes(adding message: Message, keep: Duration?) -> [LedgerWrite] {

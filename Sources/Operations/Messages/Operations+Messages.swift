@@ -176,9 +176,7 @@ extension Operations {
         (filter.tenant, filter.from, filter.limit) = (caller.tenant, start, 1_000)
         var (runs, jobs): ([RunRecord], [UID: JobSpec]) = ([], [:])
         repeat {
-            let page = try await ask { [filter] store async throws(StoreError) in
-                try await store.runs(filter)
-            }
+            let page = try await tenancy.runs(filter)
             runs += page
             filter.before = page.last?.id
         } while filter.before != nil && runs.count < 20_000

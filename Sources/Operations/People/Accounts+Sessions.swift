@@ -4,6 +4,22 @@ package import LockLease
 internal import Manifests
 package import Vocabulary
 
+/// What opens a session.
+enum SessionProof {
+    case password
+    case link
+    /// A token, or the provider's word.
+    case vouched
+
+    func issuer(in login: Login) -> Issuer {
+        switch self {
+        case .password: login.passwordIssuer
+        case .link: login.link?.issuer ?? .unknown
+        case .vouched: .cluster
+        }
+    }
+}
+
 extension Accounts {
     /// How long a session lasts.
     package static let sessionLifetime = Duration.seconds(14 * 86_400)
@@ -28,7 +44,8 @@ extension Accounts {
         browser: String
     ) async throws(Problem) -> LoginSecret {
         let hash = try await check(password, of: source)
-        return try await open(.user(source.name), source, browser) { state throws(Problem) in
+        return try await open(.user(source.name), source, browser, by: .password) {
+            state throws(Problem) in
             guard state.login.password == hash else { throw Self.wrongPassword }
         }
     }
@@ -67,10 +84,13 @@ extension Accounts {
     ) async throws(Problem) -> LoginSecret {
         var hash: String?
         if let password { hash = try await PasswordHasher.shared.hash(password) }
-        return try await open(code.account, source, browser) { state throws(Problem) in
-            guard state.login.link?.id == code.id else { throw Self.spentLink }
+        return try await open(code.account, source, browser, by: .link) { state throws(Problem) in
+            guard let link = state.login.link, link.id == code.id else { throw Self.spentLink }
             state.login.link = nil
-            if hash != nil { (state.login.password, state.login.sessions) = (hash, []) }
+            guard hash != nil else { return }
+            state.login.password = hash
+            state.login.passwordIssuer = link.issuer
+            state.login.sessions = []
         }
     }
 
@@ -87,9 +107,11 @@ extension Accounts {
         _ account: Account,
         _ source: AuditSource,
         _ browser: String,
+        by proof: SessionProof = .vouched,
         _ admit: (inout State) throws(Problem) -> Void
     ) async throws(Problem) -> LoginSecret {
         try await change(account, "session.create", by: source) { state throws(Problem) in
+            let issuer = proof.issuer(in: state.login)
             try admit(&state)
             let secret = LoginSecret(for: account)
             let lifetime = state.user?.subject == nil ? Self.sessionLifetime : Self.providedLifetime
@@ -98,6 +120,7 @@ extension Accounts {
                     id: secret.id,
                     created: now(),
                     expires: now().advanced(by: lifetime),
+                    issuer: issuer,
                     address: source.address,
                     browser: String(browser.unicodeScalars.prefix(200))
                 )

@@ -11,18 +11,29 @@ package struct Accounts: Sendable {
     /// One account as it is now.
     package struct State: Sendable {
         /// `nil` for a token, and for a name that nobody has.
-        package internal(set) var user: User?
+        ///
+        /// However his roles change, the login keeps only what its issuers may still have.
+        package internal(set) var user: User? {
+            didSet {
+                guard let user, let oldValue else { return }
+                ended += login.restrict(to: user, formerly: oldValue)
+            }
+        }
         package internal(set) var login: Login
+        /// What changes of the user have ended, as ``Login/restrict(to:formerly:)`` names it.
+        var ended: [String] = []
     }
 
     /// How long a link holds that is sent to a person.
     package static let linkLifetime = Duration.seconds(3 * 86_400)
 
     let ledger: Ledger
+    private let tenancy: Tenancy
     let now: @Sendable () -> Instant
 
     package init(store: any LeaseStore, now: @escaping @Sendable () -> Instant) {
         ledger = Ledger(store)
+        tenancy = Tenancy(store)
         self.now = now
     }
 
@@ -69,7 +80,10 @@ package struct Accounts: Sendable {
                 by: source,
                 at: now(),
                 diff: SpecDiff.lines(from: (old ?? blank).value, to: (state.user ?? blank).value)
+                    + state.ended.map { "\($0): ended" }
             )
+            let joined = Set((state.user?.roles ?? [:]).keys.filter { old?.roles[$0] == nil })
+            let more = more + (try await tenancy.admit(to: joined))
             let isRemoved = old != nil && state.user == nil
             try await ledger.post(
                 LedgerWrite.replace(account.userKey, stored[account.userKey], by: state.user?.value)
@@ -84,6 +98,8 @@ package struct Accounts: Sendable {
     }
 
     /// Makes the code of a link that signs in once; the account's former link ends.
+    ///
+    /// It is for those who may act as the account whatever rights that gets.
     package func link(
         for account: Account,
         lasting lifetime: Duration = linkLifetime,
@@ -91,13 +107,14 @@ package struct Accounts: Sendable {
     ) async throws(Problem) -> LoginSecret {
         try await change(account, "user.link", by: source) { state throws(Problem) in
             if case .user(let name) = account, state.user == nil { throw .noUser(name) }
-            return try addLink(to: &state, of: account, lasting: lifetime)
+            return try addLink(to: &state, of: account, by: .cluster, lasting: lifetime)
         }
     }
 
     func addLink(
         to state: inout State,
         of account: Account,
+        by issuer: Issuer,
         lasting lifetime: Duration = linkLifetime
     ) throws(Problem) -> LoginSecret {
         if let user = state.user, user.subject != nil { throw .ofProvider(user.name) }
@@ -105,14 +122,15 @@ package struct Accounts: Sendable {
         state.login.link = Login.Pass(
             id: code.id,
             created: now(),
-            expires: now().advanced(by: lifetime)
+            expires: now().advanced(by: lifetime),
+            issuer: issuer
         )
         return code
     }
 
     /// Makes the user `admin` and answers his link, once in the life of a store; later `nil`.
     package func welcome(by source: AuditSource) async throws(Problem) -> LoginSecret? {
-        let mark = "welcomed"
+        let mark = LedgerKind.welcome.prefix
         guard try await ledger.value(mark) == nil else { return nil }
         return try await change(
             .user("admin"),
@@ -124,7 +142,7 @@ package struct Accounts: Sendable {
                 throw Problem(.nameTaken, "Another master has made the first user.")
             }
             state.user = User(["name": "admin", "cluster_role": "admin"])
-            return try addLink(to: &state, of: .user("admin"))
+            return try addLink(to: &state, of: .user("admin"), by: .cluster)
         }
     }
 }

@@ -18,8 +18,8 @@ package enum Account: Equatable, Sendable {
         }
     }
 
-    var loginKey: String { "login/" + text }
-    var userKey: String { "user/" + text }
+    var loginKey: String { LedgerKind.login.key(text) }
+    var userKey: String { LedgerKind.user.key(text) }
 }
 
 /// The text of a session's cookie or of a link's code: an account, and 192 random bits.
@@ -52,6 +52,7 @@ package struct Login: Sendable {
         package let id: String
         let created: Instant
         let expires: Instant
+        let issuer: Issuer
         var address = ""
         var browser = ""
 
@@ -61,6 +62,8 @@ package struct Login: Sendable {
                 "address": .string(address), "browser": .string(browser),
             ]
         }
+
+        fileprivate var stored: Value { value.with(["issuer": issuer.value]) }
     }
 
     /// A further session ends the oldest.
@@ -68,6 +71,7 @@ package struct Login: Sendable {
 
     /// The hash.
     var password: String?
+    var passwordIssuer: Issuer
     var link: Pass?
     /// Oldest first.
     package internal(set) var sessions: [Pass]
@@ -81,19 +85,46 @@ package struct Login: Sendable {
                 id: value.text("id"),
                 created: created,
                 expires: end,
+                issuer: Issuer(value["issuer"]),
                 address: value.text("address"),
                 browser: value.text("browser")
             )
         }
         password = value?["password"]?.string
+        passwordIssuer = Issuer(value?["password_issuer"])
         link = value?["link"].flatMap(pass)
         sessions = (value?["sessions"]?.array ?? []).compactMap(pass)
     }
 
+    /// Whether there is neither a password nor a link to sign in by.
+    var isLocked: Bool { password == nil && link == nil }
+
+    /// Ends what somebody has issued who may not act as `user`, who was `former` until now.
+    ///
+    /// - Returns: Which of `password`, `link` and `sessions` that has hit.
+    mutating func restrict(to user: User, formerly former: User) -> [String] {
+        func isOver(_ issuer: Issuer) -> Bool { !issuer.mayActAs(user, formerly: former) }
+        var ended: [String] = []
+        if password != nil, isOver(passwordIssuer) {
+            password = nil
+            ended.append("password")
+        }
+        if let issuer = link?.issuer, isOver(issuer) {
+            link = nil
+            ended.append("link")
+        }
+        if sessions.contains(where: { isOver($0.issuer) }) {
+            sessions.removeAll { isOver($0.issuer) }
+            ended.append("sessions")
+        }
+        return ended
+    }
+
     var value: Value {
         [
-            "password": .of(password), "link": link?.value ?? .null,
-            "sessions": .array(sessions.suffix(Self.sessionLimit).map(\.value)),
+            "password": .of(password), "password_issuer": passwordIssuer.value,
+            "link": link?.stored ?? .null,
+            "sessions": .array(sessions.suffix(Self.sessionLimit).map(\.stored)),
         ]
     }
 }

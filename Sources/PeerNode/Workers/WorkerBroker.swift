@@ -52,6 +52,7 @@ actor WorkerBroker {
             self.loop.call {
                 self.assumeIsolated {
                     $0.machine.hangUp(number, of: poll.worker)
+                    $0.machine.withdrawOffers(inPoll: number, at: SystemClock.monotonic)
                     $0.stepSoon()
                 }
             }

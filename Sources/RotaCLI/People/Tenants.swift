@@ -56,7 +56,12 @@ enum Tenants {
     }
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        try await session.delete("tenant", session.invocation.argument("TENANT") ?? "")
+        _ = try await session.deletion(
+            "tenant",
+            session.invocation.argument("TENANT") ?? "",
+            with: "its channels, policies, pools, messages and runs"
+        )
+        return .done
     }
 
     private static func path(_ name: String) -> String { "/v1/tenants/\(name.percentEncoded)" }
@@ -85,12 +90,25 @@ enum Tenants {
 }
 
 extension Session {
-    /// Asks, and deletes the tenant, user or token `name`.
+    /// Asks, and deletes the object, user or token `name`.
     func delete(_ kind: String, _ name: String) async throws(Failure) -> ExitCode {
-        try confirm("Delete \(kind)/\(name)")
-        let (object, revision) = try await api.change(
+        _ = try await deletion(kind, name)
+        return .done
+    }
+
+    /// The same with the master's answer; `belongings` names what goes with it.
+    func deletion(
+        _ kind: String,
+        _ name: String,
+        _ query: [(String, String)] = [],
+        with belongings: String? = nil
+    ) async throws(Failure) -> Value {
+        try confirm("Delete \(kind)/\(name)" + (belongings.map { " with \($0)" } ?? ""))
+        // A tenant may have many messages.
+        let (object, revision) = try await (kind == "tenant" ? patientAPI : api).change(
             "DELETE",
-            "/v1/\(kind.plural)/\(name.percentEncoded)"
+            "/v1/\(kind.plural)/\(name.percentEncoded)",
+            query
         )
         report(
             "\(kind)/\(name) deleted",
@@ -98,6 +116,6 @@ extension Session {
             object: object,
             as: ["\(kind)/\(name)"]
         )
-        return .done
+        return object
     }
 }

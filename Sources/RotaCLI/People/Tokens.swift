@@ -37,6 +37,9 @@ enum Tokens {
                 "tenant": given.flag("cluster") ? "*" : .null,
             ]
         )
+        if given.duration("ttl") == nil, let end = token["expires"]?.instant {
+            session.note("It runs out with your own token, at \(session.times.absolute(end)).")
+        }
         session.print(
             "token",
             of: token,

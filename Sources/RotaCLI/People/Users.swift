@@ -89,6 +89,12 @@ enum Users {
             object: user,
             as: [title(session)]
         )
+        let ended = user.texts("ended").joined(separator: ", ")
+        guard !ended.isEmpty else { return .done }
+        session.note("Ended, since they may come from somebody with fewer rights: \(ended.plain).")
+        if user["link"] != nil, session.settings.format.isForPeople {
+            session.print("link", of: user, as: title(session), saying: linkWords)
+        }
         return .done
     }
 
@@ -110,7 +116,22 @@ enum Users {
     }
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        try await session.delete("user", name(session))
+        let isRevoking = session.invocation.flag("revoke-tokens")
+        let tokens = try await session.deletion(
+            "user",
+            name(session),
+            isRevoking ? [("revoke_tokens", "1")] : [],
+            with: isRevoking ? "the tokens that this user has made" : nil
+        ).items("tokens")
+        guard !tokens.isEmpty else { return .done }
+        let fate = isRevoking ? "are taken back" : "still work; rota token rm ID takes one back"
+        session.note("These tokens that \(name(session).plain) has made \(fate):")
+        for token in tokens {
+            let tenant = token.text("tenant")
+            let role = token.text("role") + (tenant == "*" ? " of the cluster" : " in \(tenant)")
+            session.note("  \(token.text("id"))  \(token.text("name")), \(role)".plain)
+        }
+        return .done
     }
 
     private static let linkWords = "Send this link; it works once, within three days:"

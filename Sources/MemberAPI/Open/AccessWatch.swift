@@ -1,0 +1,41 @@
+// Looks after all open answers of one member.
+
+internal import Synchronization
+
+/// Asks once a second whether each token or session that has an open answer still holds.
+///
+/// A thousand feeds of one session cost one read of the store. Each credential has a task of its
+/// own, so a session that waits for the store does not keep a revoked token's answers open.
+final class AccessWatch: Sendable {
+    static let interval = Duration.seconds(1)
+
+    /// By credential; there is a key for as long as its task runs.
+    private let answers = Mutex<[String: [ObjectIdentifier: OpenAnswer]]>([:])
+
+    func add(_ answer: OpenAnswer, under credential: String) {
+        let isWatched = answers.withLock { answers in
+            defer { answers[credential, default: [:]][ObjectIdentifier(answer)] = answer }
+            return answers[credential] != nil
+        }
+        if !isWatched { Task { await self.watch(credential) } }
+    }
+
+    func remove(_ answer: OpenAnswer, under credential: String) {
+        answers.withLock { $0[credential]?[ObjectIdentifier(answer)] = nil }
+    }
+
+    private func watch(_ credential: String) async {
+        while true {
+            try? await Task.sleep(for: Self.interval)
+            let open = answers.withLock { answers in
+                let open = Array(answers[credential, default: [:]].values)
+                if open.isEmpty { answers[credential] = nil }
+                return open
+            }
+            guard !open.isEmpty else { return }
+            let lasting = open.filter(\.isLasting)
+            guard let standing = await lasting.first?.standing() else { continue }
+            for answer in lasting { answer.review(by: standing) }
+        }
+    }
+}

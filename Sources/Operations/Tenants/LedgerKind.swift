@@ -1,0 +1,104 @@
+// Every kind of entry in the ledger, and whose it is.
+
+/// A kind of entry in the ledger, by how its keys begin.
+///
+/// The removal of a tenant goes through the cases in their order: what leads to further entries
+/// comes before those, and what others are found by comes after them. A tidy test refuses a key in
+/// the sources that is not listed here, and those that the store itself writes are listed too.
+package enum LedgerKind: String, CaseIterable, Sendable {
+    case incident = "local/incident/"
+    case silence = "local/silence/"
+    case inbox = "local/inbox/"
+    case outbox = "local/outbox/"
+    case message = "local/message/"
+    case messageLog = "local/messages/"
+
+    case version = "version/"
+    case flowStep = "local/flow/"
+    case ping = "ping/"
+    case pingUUID = "ping-uuid/"
+    case origin = "origin/"
+    case totals = "totals/"
+    case poolLimit = "pool/"
+    case poolUse = "local/pool/"
+
+    case workerCode = "worker-code/"
+    case workerSets = "worker-sets/"
+    case workerDrain = "worker-drain/"
+    case executor = "local/executor/"
+    case executorGroups = "executor-groups/"
+
+    case settings = "tenant/"
+    /// Changes whenever a tenant gets something new; that it is there keeps an empty tenant listed.
+    case addition = "tenant-added/"
+    case laterQuotas = "tenant-quotas/"
+    case postedMessages = "local/posted/"
+    case runQuota = "quota/"
+    case starts = "local/starts/"
+    case editTurn = "local/edits/"
+    case graphTurn = "local/graphs/"
+
+    /// A ``TenantRemoval``.
+    case removal = "tenant-removed/"
+    /// Changes whenever any tenant is removed.
+    case removalTurn = "local/removals"
+    case user = "user/"
+    case login = "login/"
+    case tokenUse = "token-use/"
+    case welcome = "welcomed"
+    case audit = "audit/"
+    case auditCounter = "local/audit"
+    case totalsMark = "local/totals"
+    case courier = "local/courier"
+    case request = "local/request/"
+    case expiry = "expiry/"
+
+    /// How the entries of one tenant are found, by what follows the kind's prefix.
+    package enum Owner: Equatable, Sendable {
+        /// None is a tenant's: they stay.
+        case cluster
+        /// The tenant's name.
+        case tenant
+        /// The tenant's name, a separator and more.
+        case tenantAnd(String)
+        /// A day, a slash and the tenant's name; perhaps a colon and more.
+        case dayAndTenant
+        /// The uid of one of its jobs.
+        case job
+        /// The uid of one of its jobs, a slash and more.
+        case jobAndPart
+        /// The id of one of its messages, perhaps marked as withdrawn.
+        case message
+        /// The id of one of its messages, a slash and more.
+        case messageAndPart
+        /// Anything; the value has a member `tenant`.
+        case namedInValue
+    }
+
+    package var prefix: String { rawValue }
+
+    package var owner: Owner {
+        switch self {
+        case .incident, .silence, .pingUUID: .namedInValue
+        case .inbox, .outbox: .message
+        case .message: .messageAndPart
+        case .version, .flowStep: .jobAndPart
+        case .ping: .job
+        case .totals: .dayAndTenant
+        case .poolLimit, .poolUse: .tenantAnd(":")
+        case .messageLog, .origin, .workerCode, .workerSets, .workerDrain, .executor:
+            .tenantAnd(" ")
+        case .executorGroups, .settings, .addition, .runQuota, .starts, .editTurn, .graphTurn,
+            .laterQuotas, .postedMessages:
+            .tenant
+        // A tenant that has users or tokens is not removed.
+        case .user, .login, .tokenUse: .cluster
+        case .removal, .removalTurn, .welcome, .audit, .auditCounter, .totalsMark, .courier,
+            .request, .expiry:
+            .cluster
+        }
+    }
+
+    /// The key that goes on with `rest`.
+    package func key(_ rest: String) -> String { prefix + rest }
+}

@@ -1,0 +1,93 @@
+// Removing a tenant: whole, or not at all.
+
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+extension Operations {
+    /// Which tenants there are, and what is theirs.
+    package var tenancy: Tenancy { Tenancy(store) }
+
+    /// Removes the caller's tenant with all that it owns; the next one of its name begins empty.
+    ///
+    /// - Throws: That there is none, or that it still has jobs, calendars, tokens, users or open
+    ///   runs. Nothing is changed then.
+    /// - Complexity: A read of the store for each of its messages, and two for each deleted job.
+    package func removeTenant(as caller: Caller) async throws(Problem) {
+        try await beginRemovingTenant(as: caller)
+        // The tenant is gone. If the rest fails, upkeep does it, or whoever uses the name again.
+        try? await tenancy.finishRemoval(of: caller.tenant)
+    }
+
+    /// The one commit that ends the tenant: its objects and settings go, and the rest is due.
+    func beginRemovingTenant(as caller: Caller) async throws(Problem) {
+        try caller.demand(.governTenants)
+        let name = caller.tenant
+        try await Ledger.retrying { () async throws(Problem) in
+            let guards = try await tenancy.writes(removing: name)
+            if try await tenancy.removal(of: name)?.isFinished == false { return }
+            if try await !tenancy.exists(name), try await !tenancy.hasTombstones(name) {
+                throw Problem.noTenant(name)
+            }
+            let objects = try await setup(ofIdleTenant: name)
+            let entry = AuditEntry(
+                "tenant.delete",
+                name,
+                in: name,
+                by: caller.source,
+                at: await clock.moment(),
+                diff: SpecDiff.lines(from: try await editor.tenant(name).value, to: [:])
+                    + objects.map { "\($0.key.kind.rawValue) \($0.key.name)" }
+            )
+            try await delete(objects, posting: guards + [.audit(entry)], as: caller)
+        }
+    }
+
+    /// The objects that go with the tenant.
+    ///
+    /// - Throws: That it still has something that somebody has to remove by name.
+    private func setup(ofIdleTenant name: String) async throws(Problem) -> [ObjectRecord] {
+        func refusal(_ noun: String) -> Problem {
+            Problem(
+                .conflict,
+                "Tenant \(name) still has \(noun)s.",
+                hint: "rota \(noun) list --tenant \(name)"
+            )
+        }
+        var setup: [ObjectRecord] = []
+        for kind in ObjectKind.allCases {
+            switch kind.owner {
+            case .cluster: break
+            case .tenantsSetup: setup += try await tenancy.objects(of: kind, ownedBy: name)
+            case .tenantsWork, .namedInBody:
+                guard try await tenancy.objects(of: kind, ownedBy: name, limit: 1).isEmpty else {
+                    throw refusal(kind.rawValue)
+                }
+            }
+        }
+        guard try await !tenancy.hasUsers(name) else { throw refusal("user") }
+        guard try await editor.use(of: .running, in: name) == 0 else {
+            throw Problem(
+                .conflict,
+                "Tenant \(name) still has runs under way.",
+                hint: "rota run list --state running --tenant \(name)"
+            )
+        }
+        return setup
+    }
+
+    private func delete(
+        _ objects: [ObjectRecord],
+        posting writes: [LedgerWrite],
+        as caller: Caller
+    ) async throws(Problem) {
+        guard !objects.isEmpty else { return try await Ledger(store).post(writes) }
+        let edits = objects.map { Editor.delete($0, expecting: .any) }
+        do throws(Problem) {
+            _ = try await editor.commit(edits, id: .random, author: caller.name, posting: writes)
+        } catch {
+            // Somebody else has deleted one of them meanwhile.
+            throw error.kind == .notFound ? .overtaken : error
+        }
+    }
+}

@@ -1,0 +1,86 @@
+// The line between a removed tenant and the next one of its name.
+
+package import LockLease
+package import Vocabulary
+
+/// Where the histories that all tenants share stood when a tenant was last removed.
+///
+/// Runs, tombstones, feeds and the audit log are pruned by age. What they have under the tenant's
+/// name up to these places is not shown to the next tenant of that name. No clock takes part.
+package struct TenantRemoval: Equatable, Sendable {
+    /// Of the list.
+    package let revision: Revision
+    package let events: EventPosition
+    /// The number of the audit log's newest entry.
+    let auditNumber: Int64
+    /// Whether the tenant's entries have left the ledger; until then everything is behind the line.
+    let isFinished: Bool
+
+    /// A finished removal, at the places where `store` is now.
+    init(endingIn store: any LeaseStore) async throws(StoreError) {
+        revision = try await store.identify().head.revision
+        events = try await store.eventHead()
+        auditNumber = try await store.audit(limit: 1).first?.number ?? 0
+        isFinished = true
+    }
+
+    /// Reads what ``value`` or ``begun()`` wrote.
+    init(_ value: Value) {
+        let stored = Revision(value.text("revision"))
+        revision = stored ?? Revision(epoch: .max, sequence: .max)
+        events = EventPosition(
+            epoch: UInt32(clamping: value["epoch"]?.integer ?? .max),
+            commit: value["commit"]?.integer ?? .max
+        )
+        auditNumber = value["audit"]?.integer ?? .max
+        isFinished = stored != nil
+    }
+
+    /// What is stored of a removal that has just begun; no two are alike.
+    static func begun() -> Value { ["turn": .string(RequestID.random.text)] }
+
+    var value: Value {
+        [
+            "revision": .string(revision.description), "epoch": .integer(Int64(events.epoch)),
+            "commit": .integer(events.commit), "audit": .integer(auditNumber),
+        ]
+    }
+}
+
+extension Tenancy {
+    /// The last removal of a tenant called `name`, if there was one.
+    package func removal(of name: String) async throws(Problem) -> TenantRemoval? {
+        try await ledger.value(LedgerKind.removal.key(name)).map { TenantRemoval($0) }
+    }
+
+    /// The run `id` if it is of `tenant`, and not of a removed one of that name.
+    package func run(_ id: RunID, of tenant: String) async throws(Problem) -> RunRecord? {
+        let run = try await ask { () async throws(StoreError) in try await store.run(id) }
+        guard let run, run.name.tenant == tenant else { return nil }
+        return try await own([run], of: tenant).first
+    }
+
+    /// The runs that fit `filter`; if it names a tenant, without those of a removed namesake.
+    package func runs(_ filter: RunFilter) async throws(Problem) -> [RunRecord] {
+        let runs = try await ask { () async throws(StoreError) in try await store.runs(filter) }
+        guard let tenant = filter.tenant else { return runs }
+        return try await own(runs, of: tenant)
+    }
+
+    /// The object called `key` or its tombstone, unless a removed tenant has left that.
+    package func objectOrTombstone(_ key: ObjectKey) async throws(Problem) -> ObjectRecord? {
+        let record = try await ask { () async throws(StoreError) in try await store.object(key) }
+        guard let record, record.isDeleted, let removal = try await removal(of: key.tenant) else {
+            return record
+        }
+        return record.revision > removal.revision ? record : nil
+    }
+
+    private func own(_ runs: [RunRecord], of tenant: String) async throws(Problem) -> [RunRecord] {
+        // No tenant is removed while one of its runs is open.
+        guard runs.contains(where: { !$0.state.isOpen }),
+            let removal = try await removal(of: tenant)
+        else { return runs }
+        return runs.filter { $0.revision > removal.revision }
+    }
+}

@@ -1,0 +1,157 @@
+// Clears the ledger of a tenant that was removed.
+
+internal import Documents
+internal import LockLease
+internal import Manifests
+internal import Vocabulary
+
+/// Removes a tenant's entries of every ``LedgerKind`` in small commits, then ends its removal.
+///
+/// It may stop anywhere and begin again, also on several masters at once. Each commit holds only
+/// while the removal lasts, so a slow sweep takes nothing from the next tenant of that name.
+struct TenantSweep {
+    private static let pageSize = 100
+    /// Thrown within the sweep, to leave it.
+    private static let finishedElsewhere = Problem(.conflict, "Another master has finished this.")
+    /// The courier has these in memory too, and would write them again.
+    private static let couriersKinds: Set<LedgerKind> = [.incident, .inbox, .outbox]
+
+    let tenancy: Tenancy
+    let tenant: String
+    /// What is stored of the removal while it lasts.
+    let begun: Value
+
+    private var store: any LeaseStore { tenancy.store }
+    private var removalKey: String { LedgerKind.removal.key(tenant) }
+
+    func run() async throws(Problem) {
+        let jobs = try await tenancy.ask { () async throws(StoreError) in
+            // The sums of its last runs would be written later.
+            try await store.addUpRuns()
+            return try await store.objects(of: .job, in: tenant, where: \.isDeleted).map(\.uid.text)
+        }
+        do throws(Problem) {
+            for kind in LedgerKind.allCases { try await clear(kind, jobs: jobs) }
+            let end = try await tenancy.ask { () async throws(StoreError) in
+                try await TenantRemoval(endingIn: store)
+            }
+            try await post([.put(removalKey, JSON.bytes(end.value))], of: .removal)
+        } catch {
+            guard error == Self.finishedElsewhere else { throw error }
+        }
+    }
+
+    private func clear(_ kind: LedgerKind, jobs: [String]) async throws(Problem) {
+        switch kind.owner {
+        case .cluster: break
+        case .tenant: try await clear(kind, keys: [tenant])
+        case .tenantAnd(let separator): try await clear(kind, under: tenant + separator)
+        case .dayAndTenant:
+            for day in try await days(of: kind) {
+                try await clear(kind, under: "\(day)/\(tenant):")
+                try await clear(kind, keys: ["\(day)/\(tenant)"])
+            }
+        case .job: try await clear(kind, keys: jobs)
+        case .jobAndPart:
+            for job in jobs { try await clear(kind, under: job + "/") }
+        case .message:
+            try await forEachPageOfMessages { ids async throws(Problem) in
+                try await clear(kind, keys: ids + ids.map { $0 + MessageKeys.withdrawal })
+            }
+        case .messageAndPart:
+            try await forEachPageOfMessages { ids async throws(Problem) in
+                var keys: [String] = []
+                for id in ids { keys += try await self.keys(under: kind.key(id + "/")) }
+                try await remove(keys, of: kind)
+            }
+        case .namedInValue:
+            // Until the first commit has relieved it, the courier may add more.
+            while case let own = try await keysNamingTenant(of: kind), !own.isEmpty {
+                try await remove(own, of: kind)
+            }
+        }
+    }
+
+    // MARK: Finding
+
+    private func keys(under prefix: String) async throws(Problem) -> [String] {
+        try await tenancy.ask { () async throws(StoreError) in
+            try await store.ledger(under: prefix).map(\.key)
+        }
+    }
+
+    private func keysNamingTenant(of kind: LedgerKind) async throws(Problem) -> [String] {
+        try await tenancy.ledger.values(under: kind.prefix)
+            .filter { $0.value.text("tenant") == tenant }.map { kind.key($0.name) }
+    }
+
+    private func page(
+        in range: LedgerRange,
+        limit: Int = TenantSweep.pageSize
+    ) async throws(Problem) -> [LedgerEntry] {
+        try await tenancy.ask { () async throws(StoreError) in
+            try await store.ledger(in: range, limit: limit)
+        }
+    }
+
+    /// The days of which any tenant has an entry; one read for each.
+    private func days(of kind: LedgerKind) async throws(Problem) -> [String] {
+        var days: [String] = []
+        var range = LedgerRange(under: kind.prefix)
+        while let first = try await page(in: range, limit: 1).first {
+            let day = String(first.key.dropFirst(kind.prefix.count).prefix { $0 != "/" })
+            days.append(day)
+            range.after = LedgerRange(under: kind.key(day)).before
+        }
+        return days
+    }
+
+    private func forEachPageOfMessages(
+        _ visit: ([String]) async throws(Problem) -> Void
+    ) async throws(Problem) {
+        var range = LedgerRange(under: MessageKeys.log(of: tenant))
+        while case let lines = try await page(in: range), let last = lines.last {
+            try await visit(lines.map { String(decoding: $0.value, as: UTF8.self) })
+            range.after = last.key
+        }
+    }
+
+    // MARK: Removing
+
+    private func clear(_ kind: LedgerKind, keys rests: [String]) async throws(Problem) {
+        for start in stride(from: 0, to: rests.count, by: Self.pageSize) {
+            let keys = rests[start...].prefix(Self.pageSize).map(kind.key)
+            let found = try await tenancy.ask { () async throws(StoreError) in
+                try await store.ledger(keys: keys)
+            }
+            try await remove(found.keys.sorted(), of: kind)
+        }
+    }
+
+    private func clear(_ kind: LedgerKind, under rest: String) async throws(Problem) {
+        let range = LedgerRange(under: kind.key(rest))
+        while case let entries = try await page(in: range), !entries.isEmpty {
+            try await remove(entries.map(\.key), of: kind)
+        }
+    }
+
+    private func remove(_ keys: [String], of kind: LedgerKind) async throws(Problem) {
+        for start in stride(from: 0, to: keys.count, by: Self.pageSize) {
+            try await post(keys[start...].prefix(Self.pageSize).map { .remove($0) }, of: kind)
+        }
+    }
+
+    private func post(_ writes: [LedgerWrite], of kind: LedgerKind) async throws(Problem) {
+        try await Ledger.retrying { () async throws(Problem) in
+            let found = try await tenancy.ledger.values([removalKey, MessageKeys.courier])
+            guard found[removalKey] == begun else { throw Self.finishedElsewhere }
+            var guards = [LedgerWrite.expect(removalKey, JSON.bytes(begun))]
+            // A courier whose record has changed commits nothing more, and reads the store afresh.
+            if Self.couriersKinds.contains(kind), let record = found[MessageKeys.courier] {
+                let next = record.with(["turn": .string(RequestID.random.text)])
+                guards += LedgerWrite.replace(MessageKeys.courier, record, by: next)
+            }
+            try await tenancy.ledger.post(guards + writes)
+        }
+    }
+}

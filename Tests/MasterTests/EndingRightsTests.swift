@@ -1,0 +1,165 @@
+import HTTPClient
+import LockLease
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Master
+
+@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+struct `Rights at a master` {
+    private func token(
+        _ yard: ClusterYard,
+        _ wish: Value,
+        by maker: String? = nil
+    ) async throws -> Value {
+        try await yard.ask("POST", "/v1/tokens", wish, token: maker).document
+    }
+
+    @Test func `do not grow for a tenant's admin who has kept a link`() async throws {
+        let yard = try await ClusterYard()
+        let admin = try await yard.token(tenant: "shop", role: .admin)
+        _ = try await yard.ask("POST", "/v1/users?tenant=shop", ["name": "ada"])
+        func code(_ answer: Value) -> Value {
+            .string(String(answer.text("link").drop { $0 != "=" }.dropFirst()))
+        }
+        func link() async throws -> Value {
+            code(try await yard.ask("POST", "/v1/users/ada:link", token: admin).document)
+        }
+        let browser = Browser(yard)
+        #expect(try await browser.send("POST", "/v1/sessions", ["code": link()]).status == 201)
+        let kept = try await link()
+        let user = try await yard.ask("PATCH", "/v1/users/ada", ["cluster_role": "admin"]).document
+        #expect(user["ended"] == ["link", "sessions"])
+        #expect(try await browser.send("GET", "/v1/whoami").status == 401)
+        #expect(try await Browser(yard).send("POST", "/v1/sessions", ["code": kept]).status == 401)
+        let own = try await Browser(yard).send("POST", "/v1/sessions", ["code": code(user)])
+        #expect(own.document["cluster_role"] == "admin")
+        try await yard.end()
+    }
+
+    @Test func `of a token do not outlast the token that has made it`() async throws {
+        let yard = try await ClusterYard()
+        let brief = try await token(yard, ["name": "brief", "role": "admin", "ttl": "1h"])
+        let maker = brief.text("token")
+        #expect(try await token(yard, ["name": "a"], by: maker)["expires"] == brief["expires"])
+        #expect(try await token(yard, ["name": "b", "ttl": "2h"], by: maker)["status"] == 403)
+        let shorter = try await token(yard, ["name": "c", "ttl": "5m"], by: maker)
+        #expect(shorter["token"] != nil && shorter.text("expires") < brief.text("expires"))
+        try await yard.end()
+    }
+
+    @Test(arguments: [false, true])
+    func `of the tokens that a removed user has made are listed, or end`(
+        isRevoking: Bool
+    ) async throws {
+        let yard = try await ClusterYard()
+        let ada = try await Browser(yard, as: ["name": "ada", "role": "admin"])
+        let first = try await ada.send("POST", "/v1/tokens", ["name": "ci", "role": "admin"])
+            .document
+        let second = try await token(yard, ["name": "deploy"], by: first.text("token"))
+        let namesake = try await token(yard, ["name": "ada", "role": "admin"])
+        let other = try await token(yard, ["name": "other"], by: namesake.text("token"))
+        let answer = try await yard.ask("DELETE", "/v1/users/ada?revoke_tokens=\(isRevoking)")
+        #expect(
+            answer.document.items("tokens").map { $0.text("name") }.sorted() == ["ci", "deploy"]
+        )
+        for (made, isOver) in [(first, isRevoking), (second, isRevoking), (other, false)] {
+            let status = try await yard.ask("GET", "/v1/whoami", token: made.text("token")).status
+            #expect(status == (isOver ? 401 : 200))
+        }
+        try await yard.end()
+    }
+
+    @Test func `end a start that waits for its run`() async throws {
+        let yard = try await ClusterYard()
+        try await yard.make("a")
+        let made = try await token(yard, ["name": "ci", "role": "operator"])
+        let waiting = Task {
+            try await yard.ask("POST", "/v1/jobs/a/runs?wait=10s", token: made.text("token"))
+        }
+        try await requireEventually {
+            try await !yard.store.waitingTriggers(in: nil, limit: 1).isEmpty
+        }
+        _ = try await yard.ask("DELETE", "/v1/tokens/\(made.text("id"))")
+        #expect(try await waiting.value.status == 401)
+        try await yard.end()
+    }
+}
+
+@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+struct `A new tenant` {
+    private static let header = "Rota-New-Tenant"
+
+    @Test func `is told by whichever edit makes it, and can be refused`() async throws {
+        let yard = try await ClusterYard()
+        let edits: [(method: String, path: String, body: Value)] = [
+            ("POST", "/v1/jobs?tenant=t0", ["name": "a", "spec": ["shell": "true"]]),
+            (
+                "POST", "/v1/apply?tenant=t1",
+                ["items": [["kind": "pool", "name": "a", "spec": ["limit": 1]]]]
+            ),
+            ("POST", "/v1/tokens", ["name": "a", "tenant": "t2"]),
+            ("POST", "/v1/users?tenant=t3", ["name": "ada"]),
+            ("PATCH", "/v1/users/ada?tenant=t4", ["role": "reader"]),
+            ("PATCH", "/v1/tenants/t5", ["spec": [:]]),
+        ]
+        let refusing = [Self.header: "refuse"]
+        for (number, edit) in edits.enumerated() {
+            let name = "t\(number)"
+            let refused = try await yard.ask(edit.method, edit.path, edit.body, headers: refusing)
+            #expect(refused.status == 409 && refused.document.text("new_tenant") == name)
+            #expect(try await !yard.names("/v1/tenants").contains(name))
+            #expect(
+                try await yard.send(edit.method, edit.path, edit.body).header(Self.header) == name
+            )
+            #expect(try await yard.names("/v1/tenants").contains(name))
+            let job: Value = ["name": "b", "spec": ["shell": "true"]]
+            let next = try await yard.send(
+                "POST",
+                "/v1/jobs?tenant=\(name)",
+                job,
+                headers: refusing
+            )
+            #expect(next.status == 201 && next.header(Self.header) == nil)
+        }
+        let trial = try await yard.send(
+            "POST",
+            "/v1/jobs?tenant=x&dry_run=1",
+            edits[0].body,
+            headers: refusing
+        )
+        #expect(trial.header(Self.header) == "x")
+        #expect(try await !yard.names("/v1/tenants").contains("x"))
+        #expect(
+            try await yard.send("POST", "/v1/jobs", edits[0].body, headers: refusing).status == 201
+        )
+        try await yard.end()
+    }
+
+    @Test func `can replay nothing of a removed one of its name`() async throws {
+        let yard = try await ClusterYard()
+        let start = try await yard.make("first").text("rev")
+        let past = try await yard.store.eventHead()
+        try await yard.make("old", tenant: "shop")
+        _ = try await yard.ask("DELETE", "/v1/jobs/old?tenant=shop", headers: ["If-Match": "*"])
+        #expect(try await yard.ask("DELETE", "/v1/tenants/shop").status == 200)
+        let token = try await yard.token(tenant: "shop", role: .admin)
+        let now = try await yard.make("new", tenant: "shop").text("rev")
+        let events = try await yard.store.eventHead()
+        let statuses = [
+            "events?since=\(start)": 410, "jobs?watch=1&since=\(start)": 410,
+            "events?topics=runs&since=\(now)~\(past.epoch).\(past.commit - 1)": 410,
+            "events?topics=runs&since=0.0~\(events.epoch).\(events.commit)": 200,
+            "events?since=\(now)": 200, "jobs/old/runs": 404, "jobs/old/versions": 404,
+            "jobs/old/why": 404,
+        ]
+        for (path, status) in statuses {
+            #expect(
+                try await yard.send("HEAD", "/v1/" + path, token: token).status == status,
+                "\(path)"
+            )
+        }
+        try await yard.end()
+    }
+}

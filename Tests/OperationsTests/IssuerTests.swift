@@ -1,0 +1,109 @@
+import LockLease
+import Manifests
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+@Suite struct `A login` {
+    private let shop: Workshop
+    private let root = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
+    private let local = Caller(name: "li", tenant: "acme", role: .admin)
+    private let ada = AuditSource(name: "ada")
+    private var operations: Operations { shop.operations }
+
+    init() throws { shop = try Workshop() }
+
+    private func login() async throws -> Login {
+        try await operations.accounts.state(of: .user("ada")).login
+    }
+
+    /// Stores a password, a link and a session as release 0.2.0 does.
+    private func storeOldLogin() async throws {
+        let pass: Value = [
+            "id": "x", "created": .of(Workshop.start),
+            "expires": .of(Workshop.start.advanced(by: .seconds(60))),
+        ]
+        let key = Account.user("ada").loginKey
+        let ledger = Ledger(shop.store)
+        let old: Value = ["password": "hash", "link": pass, "sessions": [pass]]
+        try await ledger.post(LedgerWrite.replace(key, try await ledger.value(key), by: old))
+    }
+
+    private func setRole(_ role: Value, in tenant: String) async throws -> ChangedUser {
+        let name = tenant == "*" ? "acme" : tenant
+        let caller = Caller(name: "root", tenant: name, role: .admin, clusterRole: .admin)
+        let patch = Value.object([tenant == "*" ? "cluster_role" : "role": role])
+        return try await operations.setUser("ada", patch, as: caller)
+    }
+
+    @Test(arguments: ["*", "bank"])
+    func `loses all that came from a tenant's admin when it gets a role in`(
+        tenant: String
+    ) async throws {
+        let accounts = operations.accounts
+        let code = try await operations.addUser(["name": "ada"], as: local).code
+        let session = try await accounts.signIn(
+            ada,
+            code: code,
+            password: "chosen by li",
+            browser: ""
+        )
+        try await accounts.changePassword(
+            of: ada,
+            from: "chosen by li",
+            to: "changed by li",
+            keeping: session.id
+        )
+        _ = try await accounts.signIn(ada, password: "changed by li", browser: "")
+        let kept = try await operations.link(forUser: "ada", as: local)
+        #expect(try await setRole("admin", in: "acme").ended == [])
+        #expect(try await login().sessions.count == 2)
+
+        let changed = try await setRole("reader", in: tenant)
+        #expect(changed.ended == ["password", "link", "sessions"])
+        #expect(try await login().sessions.isEmpty)
+        #expect(try await login().password == nil)
+        await #expect(throws: Problem.self) { try await accounts.code(kept.text) }
+        _ = try await accounts.signIn(
+            ada,
+            code: try #require(changed.code),
+            password: nil,
+            browser: ""
+        )
+        #expect(try await setRole("admin", in: "*").ended == [])
+    }
+
+    @Test func `keeps what came from an admin of the cluster`() async throws {
+        let accounts = operations.accounts
+        let code = try await operations.addUser(["name": "ada"], as: root).code
+        let own = try await accounts.signIn(ada, code: code, password: "chosen by ada", browser: "")
+        let link = try await operations.link(forUser: "ada", as: local)
+        _ = try await accounts.signIn(ada, code: link, password: nil, browser: "")
+        let changed = try await setRole("admin", in: "*")
+        #expect(changed.ended == ["sessions"] && changed.code == nil)
+        #expect(try await login().sessions.map(\.id) == [own.id])
+        #expect(try await login().password != nil)
+    }
+
+    @Test func `of release 0.2.0 ends with every right that may be new to its issuer`() async throws
+    {
+        _ = try await operations.addUser(["name": "ada"], as: root)
+        let steps: [(role: Value, tenant: String, isEnded: Bool)] = [
+            ("admin", "acme", false), ("reader", "bank", true), ("editor", "bank", true),
+            ("reader", "bank", false), ("reader", "*", true), ("admin", "*", true),
+            ("admin", "shop", false), (.null, "*", false),
+        ]
+        for step in steps {
+            try await storeOldLogin()
+            let ended = try await setRole(step.role, in: step.tenant).ended
+            #expect(ended == (step.isEnded ? ["password", "link", "sessions"] : []), "\(step)")
+        }
+    }
+
+    @Test func `gives a former tenant's admin no way into the next of that name`() async throws {
+        _ = try await operations.addUser(["name": "ada"], as: local)
+        let changed = try await operations.setUser("ada", ["role": .null], as: local)
+        #expect(changed.ended == ["link"] && changed.code == nil)
+    }
+}

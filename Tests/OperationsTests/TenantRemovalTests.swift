@@ -1,0 +1,322 @@
+import LockLease
+import Manifests
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+/// Gives one tenant things of every kind, by the operations that people use.
+///
+/// Its switches have no default: whoever adds a kind has to say here how a tenant gets one.
+private struct Furnisher {
+    let shop: Workshop
+    let tenant: String
+    var uuid = "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278"
+
+    var admin: Caller { Caller(name: "root", tenant: tenant, role: .admin, clusterRole: .admin) }
+    private var operations: Operations { shop.operations }
+
+    func add(_ kind: ObjectKind) async throws {
+        switch kind {
+        case .job: try await apply(kind, "plain", ["shell": "true"])
+        case .calendar:
+            _ = try await operations.putCalendar("days", [:], expecting: .absent, as: admin)
+        case .channel: try await apply(kind, "ops", ["type": "sendmail", "to": "ada"])
+        case .template: try await apply(kind, "short", ["text": "x"])
+        case .pool: try await apply(kind, "db", ["limit": 2])
+        case .policy:
+            try await add(ObjectKind.channel)
+            try await apply(kind, "all", ["when": "lost", "channel": "ops"])
+        case .token:
+            let scope = TokenScope(name: "ci", tenant: tenant, role: .reader)
+            _ = try await operations.createToken(scope, as: admin)
+        case .node, .member, .keyring: #expect(kind.owner == .cluster)
+        }
+    }
+
+    func add(entry kind: LedgerKind) async throws {
+        switch kind {
+        case .silence:
+            _ = try await operations.silence("*", for: .seconds(60), reason: "", as: admin)
+        case .inbox, .postedMessages:
+            _ = try await operations.send(Self.message, key: nil, as: admin)
+        case .incident: try await post(kind.key("of-\(tenant)"), #"{"tenant":"\#(tenant)"}"#)
+        case .outbox:
+            for id in try await operations.send(Self.message, key: nil, as: admin) {
+                try await post(kind.key(id), "1")
+                try await operations.messages.withdraw([id])
+            }
+        case .ping:
+            try await apply(.job, "beat", ["ping": ["period": "1d", "uuid": .string(uuid)]])
+            let job = try await operations.editor.job("beat", tenant: tenant).record
+            try await operations.ping(job, .start, id: "", body: "", as: admin)
+        case .origin:
+            _ = try await operations.adopt("taken", ["shell": "true"], original: [:], as: admin)
+        case .totals:
+            try await operations.setTenant(["quotas": ["starts": 9, "jobs": 99]], as: admin)
+            try await apply(.job, "pooled", ["shell": "true", "pool": "db"])
+            try await apply(.job, "next", ["shell": "true", "after": "pooled"])
+            _ = try await run("pooled")
+            try await shop.store.addUpRuns()
+        case .workerCode:
+            let jobs: [Value] = [["name": "close", "spec": ["schedule": "@daily"]]]
+            _ = try await operations.declare(
+                jobs,
+                of: "billing",
+                build: 1,
+                greatestLiving: 1,
+                as: admin
+            )
+        case .workerDrain: try await operations.setDrained(true, host: "web1", as: admin)
+        case .executor:
+            try await operations.apps.register("http://a", token: "t", of: "x", as: admin)
+        case .executorGroups: _ = try await operations.apps.numbers(of: ["x": 1], in: tenant)
+        case .version: try await apply(.job, "plain", ["shell": "false"])
+        case .laterQuotas: try await operations.setTenant(["quotas": ["messages": 99]], as: admin)
+        // These come with the others.
+        case .message, .messageLog, .flowStep, .pingUUID, .poolLimit, .poolUse, .workerSets,
+            .settings, .addition, .runQuota, .starts, .editTurn, .graphTurn:
+            break
+        case .removal, .removalTurn, .user, .login, .tokenUse, .welcome, .audit, .auditCounter,
+            .totalsMark, .courier, .request, .expiry:
+            #expect(kind.owner == .cluster)
+        }
+    }
+
+    func addEverything() async throws {
+        for kind in ObjectKind.allCases { try await add(kind) }
+        for kind in LedgerKind.allCases { try await add(entry: kind) }
+    }
+
+    /// Deletes what keeps a tenant from being removed.
+    func deleteWork() async throws {
+        for (job, _) in try await operations.jobs(in: tenant, where: { _ in true }) {
+            _ = try await operations.removeJob(job.key.name, expecting: .anything, as: admin)
+        }
+        for calendar in try await operations.tenancy.objects(of: .calendar, ownedBy: tenant) {
+            _ = try await operations.editor.change(
+                Editor.delete(calendar, expecting: .any),
+                as: admin,
+                .once
+            )
+        }
+        for token in try await operations.tenancy.objects(of: .token, ownedBy: tenant) {
+            _ = try await operations.removeToken(TokenScope.id(of: token.key.name), as: admin)
+        }
+    }
+
+    /// Has `job` run once.
+    func run(_ job: String) async throws -> RunID {
+        let run = try await shop.claim(try await operations.start(job, as: admin))
+        try await shop.finish(run, as: .succeeded)
+        try await shop.store.closeSession(run.session)
+        return run.grant.run
+    }
+
+    private static let message: Value = ["channel": "ops", "text": "secret"]
+
+    private func apply(_ kind: ObjectKind, _ name: String, _ spec: Value) async throws {
+        let manifest: Value = ["kind": .string(kind.rawValue), "name": .string(name), "spec": spec]
+        _ = try await operations.apply([manifest], as: admin)
+    }
+
+    private func post(_ key: String, _ text: String) async throws {
+        try await shop.store.post([.put(key, Array(text.utf8))])
+    }
+}
+
+extension Workshop {
+    /// The ledger without the cluster's own records, which go on whatever tenants do.
+    fileprivate func entries() async throws -> [String: [UInt8]] {
+        let records: [LedgerKind] = [
+            .audit, .auditCounter, .expiry, .totalsMark, .removal, .removalTurn,
+        ]
+        let entries = try await store.ledger(under: "").filter { entry in
+            !records.contains { entry.key.hasPrefix($0.prefix) }
+        }
+        return Dictionary(uniqueKeysWithValues: entries.map { ($0.key, $0.value) })
+    }
+
+    fileprivate func objects() async throws -> [ObjectRecord] {
+        try await (store as any LeaseStore).snapshot(after: nil, limit: 1_000).records.filter {
+            !$0.isDeleted
+        }
+    }
+}
+
+@Suite struct `The removal of a tenant` {
+    private let shop: Workshop
+    private let acme: Furnisher
+    private var operations: Operations { shop.operations }
+
+    init() throws {
+        shop = try Workshop()
+        acme = Furnisher(shop: shop, tenant: "acme")
+    }
+
+    @Test func `leaves no object and no entry of any kind, and all of its neighbours'`()
+        async throws
+    {
+        for (digit, name) in ["acm", "acme/eu", "acme2"].enumerated() {
+            let uuid = "\(digit)" + acme.uuid.dropFirst()
+            try await Furnisher(shop: shop, tenant: name, uuid: uuid).addEverything()
+        }
+        let entries = try await shop.entries()
+        let objects = try await shop.objects()
+        try await acme.addEverything()
+        let ownKeys = Set(try await shop.entries().keys).subtracting(entries.keys)
+        let ownKinds = try await shop.objects().filter { !objects.contains($0) }.map(\.key.kind)
+        for kind in LedgerKind.allCases where kind.owner != .cluster {
+            #expect(ownKeys.contains { $0.hasPrefix(kind.prefix) }, "nothing tries \(kind)")
+        }
+        #expect(Set(ownKinds) == Set(ObjectKind.allCases.filter { $0.owner != .cluster }))
+
+        try await acme.deleteWork()
+        try await operations.removeTenant(as: acme.admin)
+        let left = try await shop.entries()
+        #expect(Set(left.keys).symmetricDifference(entries.keys) == [])
+        #expect(left == entries)
+        #expect(try await shop.objects() == objects)
+        #expect(try await operations.tenants() == ["acm", "acme/eu", "acme2", "default"])
+    }
+
+    @Test(
+        arguments: ObjectKind.allCases.filter { [.tenantsWork, .namedInBody].contains($0.owner) }
+    )
+    func `changes nothing while it has`(kind: ObjectKind) async throws {
+        try await acme.add(ObjectKind.policy)
+        try await acme.add(kind)
+        let entries = try await shop.entries()
+        let objects = try await shop.objects()
+        #expect(await refusal()?.detail == "Tenant acme still has \(kind.rawValue)s.")
+        #expect(try await shop.entries() == entries)
+        #expect(try await shop.objects() == objects)
+    }
+
+    @Test func `waits for the last run of a deleted job`() async throws {
+        try await shop.make("a")
+        let run = try await shop.claim(try await operations.start("a", as: .editor))
+        try await acme.deleteWork()
+        #expect(await refusal()?.detail == "Tenant acme still has runs under way.")
+        try await shop.finish(run, as: .succeeded)
+        try await operations.removeTenant(as: acme.admin)
+        #expect(await refusal()?.kind == .notFound)
+    }
+
+    @Test(arguments: ObjectKind.allCases.filter { $0.owner != .cluster })
+    func `notices what somebody adds meanwhile`(kind: ObjectKind) async throws {
+        try await operations.setTenant([:], as: acme.admin)
+        shop.clock.interrupt { [acme] in try? await acme.add(kind) }
+        let isRemoved = (try? await operations.removeTenant(as: acme.admin)) != nil
+        #expect(isRemoved == (kind.owner == .tenantsSetup))
+        #expect(try await shop.objects().map(\.key.kind) == (isRemoved ? [] : [kind]))
+        #expect(try await operations.tenants().contains("acme") == !isRemoved)
+    }
+
+    @Test func `notices a user who is added meanwhile`() async throws {
+        try await operations.setTenant([:], as: acme.admin)
+        shop.clock.interrupt { [operations, acme] in
+            _ = try? await operations.addUser(["name": "ada"], as: acme.admin)
+        }
+        #expect(await refusal()?.detail == "Tenant acme still has users.")
+    }
+
+    @Test func `overtakes an addition that was decided before it`() async throws {
+        try await acme.add(ObjectKind.channel)
+        let writes = try await operations.tenancy.admit(to: ["acme"])
+        try await operations.removeTenant(as: acme.admin)
+        await #expect(throws: Problem.overtaken) { try await Ledger(shop.store).post(writes) }
+    }
+
+    @Test(arguments: ["upkeep", "the same request", "the next tenant"])
+    func `that a master has left half done is finished by`(finisher: String) async throws {
+        try await acme.addEverything()
+        try await acme.deleteWork()
+        try await operations.beginRemovingTenant(as: acme.admin)
+        #expect(try await shop.objects() == [])
+        #expect(try await operations.tenants() == ["default"])
+        #expect(try await !shop.entries().isEmpty)
+        var expected: [String] = []
+        switch finisher {
+        case "upkeep": try await operations.tenancy.finishRemovals()
+        case "the same request": try await operations.removeTenant(as: acme.admin)
+        default:
+            try await acme.add(ObjectKind.template)
+            expected = [LedgerKind.addition.key("acme")]
+        }
+        #expect(try await shop.entries().keys.sorted() == expected)
+    }
+
+    @Test func `by a master that is slow takes nothing from the next tenant`() async throws {
+        try await acme.add(ObjectKind.pool)
+        try await operations.beginRemovingTenant(as: acme.admin)
+        let begun = try #require(await Ledger(shop.store).value(LedgerKind.removal.key("acme")))
+        try await acme.addEverything()
+        let entries = try await shop.entries()
+        try await TenantSweep(tenancy: operations.tenancy, tenant: "acme", begun: begun).run()
+        #expect(try await shop.entries() == entries)
+    }
+
+    @Test(arguments: [false, true])
+    func `relieves the courier only if that knows of it`(hasIncident: Bool) async throws {
+        try await Ledger(shop.store).post(
+            LedgerWrite.replace(
+                MessageKeys.courier,
+                nil,
+                by: ["commit": 7, "node": "n1", "turn": "a"]
+            )
+        )
+        try await acme.add(ObjectKind.channel)
+        if hasIncident { try await acme.add(entry: .incident) }
+        try await operations.removeTenant(as: acme.admin)
+        let present = try #require(await Ledger(shop.store).value(MessageKeys.courier))
+        #expect((present["turn"] != "a") == hasIncident)
+        #expect(present["commit"] == 7 && present["node"] == "n1")
+    }
+
+    @Test func `hides its runs, deleted jobs and audit log from the next of its name`() async throws
+    {
+        let newcomer = Caller(name: "new", tenant: "acme", role: .admin)
+        var filter = RunFilter()
+        filter.tenant = "acme"
+        try await shop.make("old")
+        let old = try await acme.run("old")
+        try await acme.deleteWork()
+        #expect(try await operations.tenancy.runs(filter).map(\.id) == [old])
+        try await operations.removeTenant(as: acme.admin)
+
+        try await shop.make("new")
+        let new = try await acme.run("new")
+        try await acme.deleteWork()
+        #expect(try await operations.tenancy.runs(filter).map(\.id) == [new])
+        await #expect(throws: Problem.noRun(old)) { try await operations.run(old, of: newcomer) }
+        await #expect(throws: Problem.self) {
+            try await operations.versions(of: "old", as: newcomer)
+        }
+        #expect(try await operations.versions(of: "new", as: newcomer).items.count == 2)
+        for (caller, subjects) in [(newcomer, ["new"]), (acme.admin, ["acme", "new", "old"])] {
+            let page = try await operations.audit(AuditQuestion(), as: caller)
+            #expect(Set(page.items.map(\.entry.subject)).sorted() == subjects)
+        }
+    }
+
+    @Test func `reaches what an older release has left of it`() async throws {
+        try await acme.add(ObjectKind.channel)
+        try await shop.store.post([.remove(LedgerKind.addition.key("acme"))])
+        #expect(try await operations.tenants() == ["acme", "default"])
+        _ = try await operations.remove(
+            .channel,
+            "ops",
+            expecting: .anything,
+            as: acme.admin,
+            .once
+        )
+        try await acme.add(entry: .workerDrain)
+        try await operations.removeTenant(as: acme.admin)
+        #expect(try await shop.entries() == [:])
+    }
+
+    private func refusal() async -> Problem? {
+        await #expect(throws: Problem.self) { try await operations.removeTenant(as: acme.admin) }
+    }
+}

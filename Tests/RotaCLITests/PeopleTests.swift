@@ -1,0 +1,67 @@
+import CLISession
+import Platform
+import Testing
+
+@Suite struct `A command that would make a tenant` {
+    private func world(terminals: Set<Terminal.Stream>, typing input: String = "") -> FakeWorld {
+        FakeWorld(
+            terminals: terminals,
+            input: input,
+            answer: { call in
+                guard call.headers.contains(where: { $0 == ("Rota-New-Tenant", "refuse") }) else {
+                    let body = Array(#"{"name": "ada", "link": "http://m1/welcome"}"#.utf8)
+                    return APIAnswer(
+                        status: 201,
+                        headers: [("rota-new-tenant", "shpo")],
+                        body: body
+                    )
+                }
+                return Canned.json(#"{"title": "In conflict", "new_tenant": "shpo"}"#, status: 409)
+            }
+        )
+    }
+
+    @Test(arguments: [("y\n", ExitCode.done, 2), ("\n", .refused, 1)])
+    func `asks first on a terminal`(input: String, code: ExitCode, calls: Int) async {
+        let fake = world(terminals: [.input, .errors], typing: input)
+        #expect(await fake.rota(line: "user add ada --tenant shpo") == code)
+        #expect(fake.errors.hasPrefix("There is no tenant shpo. Make it? [y/N] "))
+        #expect(fake.errors.contains("Made the new tenant shpo.") == (code == .done))
+        #expect(fake.calls.count == calls)
+    }
+
+    @Test func `only says so in a script, or where that is its purpose`() async {
+        let cases: [(String, Set<Terminal.Stream>)] = [
+            ("user add ada --tenant shpo", [.errors]), ("tenant set shpo", [.input, .errors]),
+        ]
+        for (line, terminals) in cases {
+            let fake = world(terminals: terminals)
+            #expect(await fake.rota(line: line) == .done)
+            #expect(fake.errors.hasPrefix("Made the new tenant shpo.\n") && fake.calls.count == 1)
+        }
+    }
+}
+
+@Suite struct `A command about a user` {
+    @Test(arguments: [("", "still work"), (" --revoke-tokens", "are taken back")])
+    func `lists the tokens that she has made`(option: String, fate: String) async {
+        let fake = FakeWorld(answer: { _ in
+            Canned.json(
+                #"{"tokens": [{"id": "5f0c", "name": "ci", "tenant": "*", "role": "admin"}]}"#
+            )
+        })
+        #expect(await fake.rota(line: "user rm ada --yes" + option) == .done)
+        #expect(fake.errors.hasPrefix("These tokens that ada has made \(fate)"))
+        #expect(fake.errors.hasSuffix("\n  5f0c  ci, admin of the cluster\n"))
+        #expect(fake.calls.map { $0.url.contains("revoke_tokens=1") } == [!option.isEmpty])
+    }
+
+    @Test func `says what wider rights have ended, and prints the new link`() async {
+        let fake = FakeWorld(answer: { _ in
+            Canned.json(#"{"ended": ["password", "sessions"], "link": "http://m1/welcome"}"#)
+        })
+        #expect(await fake.rota(line: "user set ada --cluster-role admin") == .done)
+        #expect(fake.errors.contains("fewer rights: password, sessions."))
+        #expect(fake.output.hasSuffix("\nhttp://m1/welcome\n"))
+    }
+}
