@@ -51,6 +51,21 @@ const remove = (name, route) =>
     () => send('DELETE', route),
   );
 
+/**
+ * @param {string} name
+ * @param {string} route
+ */
+const removeUser = (name, route) =>
+  ask(
+    t`Delete ${name}`,
+    () => [
+      h('p', t`This cannot be undone.`),
+      checkbox(t`Also take back the tokens that this user has made`, { name: 'revoke', value: '1' }),
+    ],
+    t`Delete`,
+    ({ revoke }) => send('DELETE', route, undefined, { query: revoke ? { revoke_tokens: 1 } : {} }),
+  );
+
 /** @param {Mapping} [user] */
 const roleFields = user => [
   roleField(t`Role in ${tenant()}`, 'role', user ? user.roles[tenant()] : 'reader'),
@@ -82,11 +97,14 @@ function editUser(user) {
           reveal(t`Send this link to ${user.name}`, (await send('POST', `${route}:link`)).link),
         ),
         button(t`Sign out everywhere`, () => send('DELETE', `${route}/sessions`).then(dismiss)),
-        button(t`Delete`, () => remove(user.name, route), '.bad'),
+        button(t`Delete`, () => removeUser(user.name, route), '.bad'),
       ),
     ],
     t`Save`,
-    values => send('PATCH', route, withNulls(values)),
+    async values => {
+      const { link } = await send('PATCH', route, withNulls(values));
+      if (link) return reveal(t`With these rights, ${user.name} needs a new password. Send this link`, link);
+    },
   );
 }
 

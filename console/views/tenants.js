@@ -89,7 +89,7 @@ const tenantCard = ({ name, spec, status: { used } }) =>
       button(t`Delete`, () =>
         ask(
           t`Delete ${name}`,
-          () => h('p', t`This cannot be undone.`),
+          () => [h('p', t`Its channels, policies, pools, messages and runs go with it.`), h('p', t`This cannot be undone.`)],
           t`Delete`,
           () => send('DELETE', path`tenants/${name}`),
         ),
