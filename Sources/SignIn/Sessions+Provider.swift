@@ -4,6 +4,7 @@ internal import HTTPService
 internal import LockLease
 internal import Operations
 internal import Platform
+internal import Synchronization
 internal import Vocabulary
 
 extension Sessions {
@@ -30,6 +31,10 @@ extension Sessions {
             return secret
         } catch {
             logRefusal(error, of: source.name, request, details: details)
+            let wait = refusalThrottle.withLock {
+                $0.attempt(source.name, from: request.peer, at: SystemClock.monotonic)
+            }
+            guard wait == nil else { throw error }
             // If the store is away, the line in the log has to do.
             try? await accounts.recordRefusal(
                 of: source,

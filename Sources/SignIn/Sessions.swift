@@ -51,6 +51,8 @@ package final class Sessions: Sendable {
     let log: DaemonLog
     private let authorizer: Authorizer
     private let throttle = Mutex(AttemptThrottle())
+    /// Of entries in the audit log: anybody with an account at the provider can be refused.
+    let refusalThrottle = Mutex(AttemptThrottle())
 
     package init(
         site: Site,

@@ -70,6 +70,23 @@ struct `Credentials in edits` {
         try await yard.end()
     }
 
+    @Test func `may be two in a channel, which has a secret for one`() async throws {
+        let yard = try await ClusterYard()
+        func status(_ headers: Value) async throws -> Int {
+            let spec: Value = [
+                "type": "http", "url": "https://chat.example.org/", "secret": "hunter2",
+                "headers": headers,
+            ]
+            return try await apply("channel", spec, in: yard).status
+        }
+        let both: Value = [
+            "Authorization": "Bearer {{secret}}", "Proxy-Authorization": "Basic eDp5",
+        ]
+        #expect(try await status(both) == 200)
+        #expect(try await status(["Authorization": "Bearer hunter2"]) == 422)
+        try await yard.end()
+    }
+
     @Test func `stay sealed in a channel only while they travel as safely`() async throws {
         let yard = try await ClusterYard()
         let mail: Value = [

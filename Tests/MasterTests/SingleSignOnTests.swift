@@ -148,6 +148,29 @@ struct `Single sign-on` {
         try await yard.end()
     }
 
+    @Test func `lets nobody fill the audit log with refusals`() async throws {
+        let yard = try await provider.yard()
+        for _ in 1...16 {
+            let page = try await provider.signIn(Browser(yard), ["preferred_username": "eve"])
+            #expect(page.status == 403)
+        }
+        // Five at once, and then after pauses that double from a second on.
+        #expect((5...11).contains(try await refusals(yard).count))
+        try await yard.end()
+    }
+
+    @Test func `tells no tenant's audit log of roles in another`() async throws {
+        let yard = try await provider.yard()
+        _ = try await browser(yard, ["preferred_username": "ada", "groups": ["it", "ops"]])
+        _ = try await browser(yard, ["preferred_username": "ada", "groups": ["ops"]])
+        for (tenant, count) in [("shop", 0), ("*", 2)] {
+            let entries = try await yard.ask("GET", "/v1/audit?tenant=\(tenant)").document
+            let lines: [String] = entries.items("items").flatMap { $0.texts("diff") }
+            #expect(lines.count { $0.hasPrefix("cluster_role") } == count, "\(lines)")
+        }
+        try await yard.end()
+    }
+
     @Test func `keeps the roles of somebody whose groups it has not learnt`() async throws {
         let yard = try await provider.yard()
         provider.change { $0.userInfo = nil }

@@ -88,8 +88,9 @@ package enum ChannelDocument {
         for name in ["url", "headers", "variables", "body"] {
             fields.checkTexts(name, by: Channel.parse)
         }
+        // A channel has one secret, so a second credential, for a proxy, could not be hidden.
         for (name, text) in fields["headers"]?.object ?? [:]
-        where CredentialHeader.isOne(name) && text.string?.contains("{{secret}}") == false {
+        where name.lowercased() == "authorization" && text.string?.contains("{{secret}}") == false {
             fields.fault("headers", "everybody would see \(name); write {{secret}} in it")
         }
     }

@@ -73,10 +73,13 @@ package struct Accounts: Sendable {
             let answer = try change(&state)
             let user = state.user ?? old
             let blank = User(["name": .of(user?.name)])
+            // The entry shows the former roles too.
+            let hadNoRole = old.map { $0.roles.isEmpty && $0.clusterRole == nil } ?? true
+            let only = hadNoRole || old?.onlyTenant == user?.onlyTenant ? user?.onlyTenant : nil
             let entry = AuditEntry(
                 action,
                 user?.name ?? source.name,
-                in: tenant ?? user?.onlyTenant ?? AuditEntry.cluster,
+                in: tenant ?? only ?? AuditEntry.cluster,
                 by: source,
                 at: now(),
                 diff: SpecDiff.lines(from: (old ?? blank).value, to: (state.user ?? blank).value)
