@@ -137,6 +137,32 @@ import Vocabulary
         #expect(await refusal { try await shop.operations.pause("billing/y", as: editor) } == "")
     }
 
+    @Test func `cannot take away what an editor has granted`() async throws {
+        let name = "billing/pay"
+        let granted: Value = ["after": "payroll", "pool": "db", "priority": 3]
+        #expect(await declaring([name: [:]]) == "")
+        #expect(await patching(name, granted, as: .editor) == "")
+        #expect(await declaring([name: granted]) == "")
+        let loosened: Value = ["after": ["payroll": "ended"]]
+        #expect(await declaring([name: granted.with(loosened.object ?? [:])]).contains("waits for"))
+        let patches: [Value] = [loosened, ["after": .null], ["pool": "billing/db"]]
+        for patch in patches {
+            #expect(await patching(name, patch, as: editor).contains("a token of the app billing"))
+        }
+        let omitted = try await shop.operations.declare(
+            [["name": .string(name)]],
+            of: "billing",
+            build: 1,
+            greatestLiving: 0,
+            as: worker
+        )
+        #expect(omitted.items("results").first?["kept"] == ["after", "pool", "priority"])
+        let flow = try await shop.operations.editor.job(name, tenant: "acme").job.spec.flow
+        #expect(flow.after == ["payroll": .succeeded])
+        #expect(flow.pool == "db" && flow.priority == 3)
+        #expect(await declaring([name: granted]) == "")
+    }
+
     @Test func `changes no other object`() async {
         let operations = shop.operations
         let refusals = [

@@ -7,7 +7,7 @@ internal import Vocabulary
 ///
 /// A field that is not in the list is refused, so a new field of jobs stays out of an app's reach
 /// until it is added here. Only what an edit changes is judged: what an editor of the tenant has
-/// written into an app's job may stay.
+/// written into an app's job may stay, and another's job or pool in it must.
 struct AppScope {
     /// What a field may be changed to.
     private enum Rule {
@@ -82,7 +82,7 @@ struct AppScope {
     ///   - old: `nil` for a new job.
     ///   - new: What it is to be.
     ///   - job: Its name.
-    ///   - others: The jobs that `new` comes after, by name, as far as they are there.
+    ///   - others: The jobs that `old` or `new` comes after, by name, as far as they are there.
     /// - Throws: The first field that is refused.
     func demandAllowed(
         from old: JobSpec?,
@@ -102,8 +102,15 @@ struct AppScope {
                 where old?.flow.after[name] == nil && !owns(name, others[name]) {
                     throw refusal(job, "may not put it after \(name), which is no job of that app")
                 }
+                for name in foreignJobs(before: old, among: others)
+                where old?.flow.after[name] != new.flow.after[name] {
+                    throw refusal(job, "may not change how it waits for \(name)")
+                }
             case .inOwnPool?:
-                guard let pool = new.flow.pool, !isOwn(pool) else { break }
+                if let pool = foreignPool(of: old), pool != new.flow.pool {
+                    throw refusal(job, "may not take it out of the pool \(pool)")
+                }
+                guard let pool = foreignPool(of: new) else { break }
                 throw refusal(
                     job,
                     "may write \(field) only for a pool of that app, not for \(pool)"
@@ -119,6 +126,17 @@ struct AppScope {
                 }
             }
         }
+    }
+
+    /// The jobs in the `after` of `spec` that are not the app's; `others` has their specs by name.
+    func foreignJobs(before spec: JobSpec?, among others: [String: JobSpec]) -> [String] {
+        (spec?.flow.after.keys.sorted() ?? []).filter { !owns($0, others[$0]) }
+    }
+
+    /// The pool of `spec`, if it is not the app's.
+    func foreignPool(of spec: JobSpec?) -> String? {
+        guard let pool = spec?.flow.pool, !isOwn(pool) else { return nil }
+        return pool
     }
 
     /// Names are in small letters, also those of an app whose own name has capitals.

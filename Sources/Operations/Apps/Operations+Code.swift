@@ -13,7 +13,7 @@ extension Operations {
     ///
     /// - Returns: `results`, with `name`, `action` and `kept` for each job.
     /// - Throws: What is wrong with a manifest, or beyond `AppScope`; that a name is another's.
-    /// - Complexity: One read of the store for each job, and one commit if anything changes.
+    /// - Complexity: One read of the store for each job and each `after`, and at most one commit.
     package func declare(
         _ items: [Value],
         of app: String,
@@ -165,7 +165,7 @@ private struct CodePlan {
         let appPause = Operations.pauseReason(of: app)
         for name in names where specs[name] != nil || !named.contains(name) {
             if let (record, job) = present[name] {
-                try await change(job, record, to: specs[name], editor)
+                try await change(job, record, to: specs[name], editor, caller)
             } else if let spec = specs[name] {
                 guard said.updateValue(["spec": spec], forKey: name) != ["spec": spec] else {
                     results.append(Self.result(name, "unchanged", kept: ["deleted"]))
@@ -187,7 +187,8 @@ private struct CodePlan {
         _ job: Job,
         _ record: ObjectRecord,
         to spec: Value?,
-        _ editor: Editor
+        _ editor: Editor,
+        _ caller: Caller
     ) async throws(Problem) {
         let (name, reason) = (record.key.name, "the code of \(app) no longer names it")
         guard case .worker(let task) = job.spec.task, task.app == app else {
@@ -203,11 +204,24 @@ private struct CodePlan {
         }
         var changed = job
         if let spec {
-            let merge = SpecMerge(
+            var merge = SpecMerge(
                 former: said[name]?["spec"] ?? [:],
                 next: spec,
                 present: JobDocument.encodeSpec(job.spec)
             )
+            if let scope = AppScope(caller) {
+                let flow = job.spec.flow
+                var others: [String: JobSpec] = [:]
+                for other in flow.after.keys {
+                    others[other] = try await editor.current(caller.job(other))?.jobSpec
+                }
+                let foreign = scope.foreignJobs(before: job.spec, among: others)
+                merge.keepGranted(
+                    after: flow.after.filter { foreign.contains($0.key) },
+                    pool: scope.foreignPool(of: job.spec),
+                    priority: flow.priority
+                )
+            }
             let merged = try await editor.spec(merge.spec, tenant: record.key.tenant)
             if merged != job.spec { changed = job.edited(with: merged, at: moment) }
             changed = changed.with(pause: false, reason, at: moment)

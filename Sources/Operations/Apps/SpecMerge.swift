@@ -13,6 +13,40 @@ struct SpecMerge: Equatable {
         spec = merge(former, next, present, prefix: "")
     }
 
+    /// Puts back what code cannot take away: another's jobs in `after`, and another's pool.
+    ///
+    /// - Parameters:
+    ///   - jobs: Those jobs, with their wanted ends.
+    ///   - pool: That pool, if the job is in one.
+    ///   - priority: The job's place in it.
+    mutating func keepGranted(after jobs: [String: WantedEnd], pool: String?, priority: Int) {
+        var granted: [String: Value] = [:]
+        var after = Self.ends(in: spec["after"])
+        for (name, end) in jobs where after[name] == nil {
+            after[name] = .string(end.rawValue)
+            granted["after"] = .object(after)
+        }
+        if let pool {
+            let isMoved = spec["pool"]?.string != pool
+            if isMoved { granted["pool"] = .string(pool) }
+            let merged = spec["priority"]?.integer
+            if isMoved || merged == nil, merged ?? 0 != Int64(priority) {
+                granted["priority"] = .of(priority)
+            }
+        }
+        spec = spec.with(granted)
+        kept = Set(kept).union(granted.keys).sorted()
+    }
+
+    /// The wanted ends by name, from any of the forms in which the list writes `after`.
+    private static func ends(in after: Value?) -> [String: Value] {
+        guard let after else { return [:] }
+        if let ends = after.object { return ends }
+        let succeeded = Value.string(WantedEnd.succeeded.rawValue)
+        let names = (after.array ?? [after]).compactMap(\.string)
+        return Dictionary(names.map { ($0, succeeded) }) { first, _ in first }
+    }
+
     private mutating func merge(
         _ former: Value?,
         _ next: Value?,

@@ -17,11 +17,13 @@ extension Editor {
         }
         for (edit, former) in steps {
             guard let spec = edit.job?.spec else { continue }
-            for name in spec.flow.after.keys where specs[name] == nil {
+            let old = former?.jobSpec
+            let named = Set(spec.flow.after.keys).union(old?.flow.after.keys.sorted() ?? [])
+            for name in named where specs[name] == nil {
                 specs[name] = try await current(caller.job(name))?.jobSpec
             }
             try scope.demandAllowed(
-                from: former?.jobSpec,
+                from: old,
                 to: spec,
                 of: edit.key.name,
                 after: specs
