@@ -19,6 +19,16 @@ extension JobSpec {
             .filter { seen.insert($0).inserted }
     }
 
+    /// The same for the spec of a stored job, whose `uid` every reader sees.
+    package func warnings(ofJob uid: UID) -> [String] {
+        guard case .ping(let ping) = task, ping.uuid.flatMap(PingTask.digits(of:)) == uid.text
+        else { return warnings }
+        return [
+            "ping: its uuid is its uid, so every reader can ping this job; "
+                + "write ping.uuid, as uuidgen prints it"
+        ]
+    }
+
     private func warning(_ place: TaskTemplate.JSONPlace, _ field: String) -> String? {
         let name = place.name
         let parameter = flow.parameters.first { InputName.parameter($0.key) == name }?.value

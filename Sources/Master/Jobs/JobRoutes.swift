@@ -133,7 +133,7 @@ struct JobRoutes: Sendable {
             }
             status["next"] = .of(pause == nil ? schedule?.next(after: now) : nil)
             status["words"] = .string(Views.words(of: job, schedule, in: language))
-            if case let warnings = job.spec.warnings, !warnings.isEmpty {
+            if case let warnings = job.spec.warnings(ofJob: record.uid), !warnings.isEmpty {
                 status["warnings"] = .of(warnings)
             }
             view = Views.job(record, job, status: .object(status))

@@ -138,6 +138,13 @@ extension Editor {
             guard old?.digits != new?.digits else { continue }
             if let digits = old?.digits { writes.append(.remove(Self.uuids + digits)) }
             guard let digits = new?.digits else { continue }
+            guard UID(digits) != former?.uid else {
+                throw Problem(
+                    .fieldInvalid,
+                    "The uuid of \(edit.key.name) is its uid, so every reader could ping it.",
+                    hint: "Make a new one: uuidgen"
+                )
+            }
             let namesake = try? await replica.record(uid: UID(digits))
             guard named.insert(digits).inserted, try await job(withUUID: digits) == nil,
                 namesake.map({ $0.isDeleted || $0.key == edit.key }) ?? true

@@ -190,7 +190,7 @@ struct ManifestReader {
                 from: ObjectDocument.value(of: present)["spec"] ?? [:],
                 to: JobDocument.encodeSpec(spec)
             ) + (pause.map { ["paused: \(PauseParts($0).words)"] } ?? []),
-            warnings: spec.warnings,
+            warnings: spec.warnings(ofJob: present.uid),
             edit: Editor.put(edited, as: key, expecting: .version(present.version))
         )
     }
