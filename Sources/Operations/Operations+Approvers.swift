@@ -7,18 +7,26 @@ internal import Vocabulary
 extension Operations {
     /// Refuses `caller` to start `jobs` by hand unless he may answer every approval before them.
     ///
-    /// A start by hand waits for nothing, so it would go round the approval.
+    /// A start by hand waits for nothing, so it would go round the approval. An approval that
+    /// was given at the instant `excused` needs no approver.
     ///
     /// - Complexity: One read of the store for each job before them, however far.
-    func demandApprover(before jobs: [ObjectRecord], _ caller: Caller) async throws(Problem) {
+    func demandApprover(
+        before jobs: [ObjectRecord],
+        unlessGivenAt excused: Instant? = nil,
+        _ caller: Caller
+    ) async throws(Problem) {
         var seen: Set<String> = []
         for job in jobs {
             var rest = job.jobSpec?.flow.after.keys.sorted() ?? []
             while let name = rest.popLast() {
                 guard seen.insert(name).inserted,
-                    let spec = try await editor.current(caller.job(name))?.jobSpec
+                    let record = try await editor.current(caller.job(name)),
+                    let spec = record.jobSpec
                 else { continue }
-                if case .approval(let task) = spec.task, !task.admits(caller.name) {
+                if case .approval(let task) = spec.task, !task.admits(caller.name),
+                    try await !hasSucceeded(record, at: excused)
+                {
                     let approvers = task.approvers.joined(separator: ", ").plain
                     throw Problem(
                         .notAllowed,
@@ -34,7 +42,8 @@ extension Operations {
 
     /// The same for all that a retry of `instant` would start, from the job `first` on.
     ///
-    /// So anybody may have a refused approval asked again: what follows it waits for the answer.
+    /// So anybody may have a refused approval asked again, if the approvals before it were given:
+    /// what follows it waits for the answer.
     ///
     /// - Complexity: One read of the store for each job of the chain, and for each before it.
     func demandApprover(
@@ -43,6 +52,7 @@ extension Operations {
         _ caller: Caller
     ) async throws(Problem) {
         var retried: [ObjectRecord] = []
+        var askedAgain: [ObjectRecord] = []
         var seen: Set = [first]
         var rest = [first]
         while let name = rest.popLast() {
@@ -52,13 +62,34 @@ extension Operations {
             else { continue }
             rest += job.links.followers.keys.sorted().filter { seen.insert($0).inserted }
             guard !job.spec.flow.after.isEmpty else { continue }
-            let key = RunKey(job: record.uid, instant: instant, attempt: 1)
-            let step = try await ask { store async throws(StoreError) in
-                try await store.steps(of: [key])[0]
+            let step = try await flowStep(of: record, at: instant)
+            guard step?.mayStartAtOnce(job.spec) == true else { continue }
+            if case .approval = job.spec.task {
+                askedAgain.append(record)
+            } else {
+                retried.append(record)
             }
-            if step?.mayStartAtOnce(job.spec) == true { retried.append(record) }
         }
         try await demandApprover(before: retried, caller)
+        try await demandApprover(before: askedAgain, unlessGivenAt: instant, caller)
+    }
+
+    private func hasSucceeded(
+        _ job: ObjectRecord,
+        at instant: Instant?
+    ) async throws(Problem) -> Bool {
+        guard let instant, let step = try await flowStep(of: job, at: instant) else { return false }
+        return step.phase == .ended && step.state == .succeeded
+    }
+
+    private func flowStep(
+        of job: ObjectRecord,
+        at instant: Instant
+    ) async throws(Problem) -> FlowStep? {
+        let key = RunKey(job: job.uid, instant: instant, attempt: 1)
+        return try await ask { store async throws(StoreError) in
+            try await store.steps(of: [key])[0]
+        }
     }
 }
 

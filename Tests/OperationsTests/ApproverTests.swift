@@ -97,6 +97,24 @@ import Vocabulary
         #expect(await waiting().isEmpty)
     }
 
+    @Test func `is asked again by anybody if the approvals before it were given`() async throws {
+        try await shop.make("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
+        try await shop.make("pay", ["after": "audit", "shell": "true"])
+        _ = try await operations.start("build", as: bo)
+        try await run("build", to: .succeeded)
+        try await run("sign-off", to: .succeeded)
+        let refused = try await run("audit", to: .failed)
+        #expect(await refusal { try await operations.retry(refused, as: bo) } == "")
+        #expect(await waiting().sorted() == ["audit", "release"])
+    }
+
+    @Test func `is not asked again round an approval that was never given`() async throws {
+        try await shop.make("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
+        _ = try await operations.start("audit", as: ada)
+        let refused = try await run("audit", to: .failed)
+        #expect(await refusal { try await operations.retry(refused, as: bo) }.contains("sign-off"))
+    }
+
     @Test func `lets anybody retry what comes before, and ask again`() async throws {
         _ = try await operations.start("build", as: bo)
         _ = try await operations.retry(try await run("build", to: .failed), as: bo)
