@@ -163,6 +163,26 @@ import Vocabulary
         #expect(await declaring([name: granted]) == "")
     }
 
+    @Test func `does not go on following a name that another takes over`() async throws {
+        #expect(await declaring(["wages": [:], "listen": ["after": "wages"]]) == "")
+        let theirs: [Value] = [["name": "wages", "spec": ["shell": "true"]]]
+        let problem = await #expect(throws: Problem.self) {
+            try await shop.operations.replaceJob(
+                "wages",
+                with: ["shell": "true"],
+                expecting: .anything,
+                as: .editor
+            )
+        }
+        #expect(problem?.detail.contains("results in listen") == true)
+        #expect(await patching("wages", ["owner": "li"], as: .editor) == "")
+        #expect(await patching("listen", ["after": .null], as: .editor) == "")
+        _ = try await shop.operations.apply(theirs, as: .editor)
+        #expect(await declaring(["wages": [:], "listen": ["after": "wages"]]) == "")
+        let listen = try await shop.operations.editor.job("listen", tenant: "acme").job
+        #expect(listen.spec.flow.after.isEmpty)
+    }
+
     @Test func `changes no other object`() async {
         let operations = shop.operations
         let refusals = [

@@ -52,6 +52,12 @@ struct AppScope {
         isCode = caller.role == .worker
     }
 
+    /// The scope of the code of `app`.
+    init(codeOf app: String) {
+        self.app = app
+        isCode = true
+    }
+
     private var rules: [String: Rule] { isCode ? Self.ofCode : Self.ofPeople }
 
     /// Whether the job `name` is the app's, by its name or because the app carries it out.

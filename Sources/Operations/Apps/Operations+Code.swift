@@ -26,7 +26,7 @@ extension Operations {
         // Code has a worker's rights, whatever token it has been given.
         let caller = caller.asWorker(of: app)
         let specs = try await specs(of: items, app, as: caller)
-        let key = LedgerKind.workerCode.key("\(caller.tenant) \(app)")
+        let key = Self.codeKey(of: app, in: caller.tenant)
         // Beside it, since it changes every minute, and nodes of release 0.2.0 would drop it.
         let setsKey = LedgerKind.workerSets.key("\(caller.tenant) \(app)")
         return try await Ledger.retrying { () async throws(Problem) in
@@ -68,6 +68,11 @@ extension Operations {
             }
             return ["results": .array(plan.results)]
         }
+    }
+
+    /// Where the ledger keeps what the code of `app` said last, by name under `jobs`.
+    static func codeKey(of app: String, in tenant: String) -> String {
+        LedgerKind.workerCode.key("\(tenant) \(app)")
     }
 
     private func post(

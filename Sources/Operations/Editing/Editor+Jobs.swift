@@ -31,6 +31,41 @@ extension Editor {
         }
     }
 
+    /// Refuses to take a job from an app while jobs that its code has declared come after it.
+    ///
+    /// They would get the results of another's job, which nobody has granted them.
+    ///
+    /// - Complexity: For a job that leaves its app, one read of the store for each follower.
+    func checkHandovers(_ steps: [Replacement]) async throws(Problem) {
+        for (edit, former) in steps {
+            let key = edit.key
+            guard let spec = edit.job?.spec, let former,
+                let old = JobDocument.salvage(former.body)?.job, let app = old.spec.task.app,
+                !old.links.followers.isEmpty, !AppScope(codeOf: app).owns(key.name, spec)
+            else { continue }
+            let code = try await Ledger(store).value(Operations.codeKey(of: app, in: key.tenant))
+            var listeners: [String] = []
+            for name in old.links.followers.keys.sorted() where code?["jobs"]?[name] != nil {
+                let other = ObjectKey(tenant: key.tenant, kind: .job, name: name)
+                let follower: JobSpec?
+                if let step = steps.first(where: { $0.0.key == other }) {
+                    follower = step.0.job?.spec
+                } else {
+                    follower = try await current(other)?.jobSpec
+                }
+                guard let follower, follower.task.app == app else { continue }
+                if follower.flow.after[key.name] != nil { listeners.append(name) }
+            }
+            guard let first = listeners.first else { continue }
+            throw Problem(
+                .conflict,
+                "\(key.name) is a job of the app \(app), whose code would go on getting its "
+                    + "results in \(listeners.joined(separator: ", ")).",
+                hint: "Give yours another name, or take it out of after: rota job edit \(first)"
+            )
+        }
+    }
+
     /// Refuses to give a job a `{{json.NAME}}` while a member is there that could not fill it.
     func checkJSONNames(_ steps: [Replacement]) throws(Problem) {
         let outdated = fleet.ignoringJSONNames.map(\.text).joined(separator: ", ")

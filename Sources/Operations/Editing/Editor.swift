@@ -46,6 +46,7 @@ package struct Editor: Sendable {
         guard zip(edits, former).contains(where: Self.touchesFlows) else {
             return try await change(Array(zip(edits, former)), guarded: writes, as: caller, intent)
         }
+        try await checkHandovers(Array(zip(edits, former)))
         return try await linking(edits, in: caller.tenant) { linked, guards async throws(Problem) in
             try await change(
                 linked,
