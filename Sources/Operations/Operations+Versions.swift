@@ -37,6 +37,24 @@ extension Operations {
         return page
     }
 
+    /// Refuses `caller` unless he may do the work of the app whose executor was given `run`.
+    ///
+    /// The job may be edited or deleted by now, and its name another's. So the version that the run
+    /// was claimed under counts, or the newest if that is kept no more.
+    package func demandExecutor(of run: RunRecord, _ caller: Caller) async throws(Problem) {
+        var known: [Value] = []
+        if let record = try await editor.current(run.name), record.uid == run.key.job {
+            known = [ObjectDocument.value(of: record)]
+        }
+        let isClaimed = { (version: Value) in version.text("rev") == run.revision.description }
+        if !known.contains(where: isClaimed) {
+            let former = try await newestVersions(of: run.key.job, before: .max)
+            known = former.documents + known
+        }
+        let version = known.first(where: isClaimed) ?? known.last { $0["spec"] != nil }
+        try caller.demandWork(of: version?["spec"]?["executor"]?["app"]?.string ?? "")
+    }
+
     /// The last former versions before `end`, oldest first: what a page holds, and one more.
     ///
     /// The ledger is read upwards only, so the older ones are read and dropped.

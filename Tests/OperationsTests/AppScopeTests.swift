@@ -183,6 +183,24 @@ import Vocabulary
         #expect(listen.spec.flow.after.isEmpty)
     }
 
+    @Test func `ends only its own executor's run, also of a deleted job`() async throws {
+        let operations = shop.operations
+        let job = try await shop.make("sweep", ["executor": ["app": "hr", "handler": "sweep"]])
+        _ = try await operations.start("sweep", as: .editor)
+        let trigger = try #require(await shop.store.waitingTriggers(of: job.uid).first)
+        let id = try await shop.claim(trigger).grant.run
+        let run = try await operations.run(id, of: .editor)
+        func mayEnd(_ app: String) async -> Bool {
+            let caller = Caller.of(app, role: .worker)
+            return await refusal { try await operations.demandExecutor(of: run, caller) }.isEmpty
+        }
+        #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
+        _ = try await operations.removeJob("sweep", expecting: .anything, as: .editor)
+        #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
+        #expect(await declaring(["sweep": [:]]) == "")
+        #expect(await [mayEnd("hr"), mayEnd("billing")] == [true, false])
+    }
+
     @Test func `changes no other object`() async {
         let operations = shop.operations
         let refusals = [

@@ -67,11 +67,7 @@ struct XXLJobEndpoint: Endpoint {
         var unreached: NodeName?
         for item in items {
             guard let run = item["logId"]?.integer.flatMap({ runs[$0] }) else { continue }
-            // The job may be deleted by now, and its run still open.
-            let job = try await member.operations.editor.current(run.name).flatMap {
-                try? JobDocument.decodeBody($0.body)
-            }
-            try caller.demandWork(of: job?.spec.task.app ?? caller.app ?? "")
+            try await member.operations.demandExecutor(of: run, caller)
             let outcome: Value = [
                 "succeeded": .bool(item["handleCode"] ?? item["executeResult"]?["code"] == 200),
                 "message": .string(
