@@ -8,7 +8,7 @@ export default {
   'ping: without a uuid, every reader can ping this job by its uid; {0}':
     'ping：没有 uuid 时，任何只读用户都能用 uid 向此任务发送心跳；请填写 ping.uuid（可用 uuidgen 生成）',
   'ping: its uuid is its uid, so every reader can ping this job; {0}':
-    'ping：uuid 与 uid 相同，任何只读用户都能 ping 此任务；请用 uuidgen 生成新的 ping.uuid',
+    'ping：uuid 与 uid 相同，任何只读用户都能向此任务发送心跳；请用 uuidgen 生成新的 ping.uuid',
   '{0} comes after the approval {1}, so only {2} may start it by hand.':
     '{0} 在审批 {1} 之后，因此只有 {2} 可以手动启动它。',
   chain: '任务链',

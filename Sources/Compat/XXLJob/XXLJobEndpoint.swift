@@ -3,7 +3,6 @@
 internal import Gossip
 internal import HTTPClient
 internal import HTTPService
-internal import Manifests
 internal import MemberAPI
 internal import Membership
 internal import Operations
