@@ -93,6 +93,13 @@ import Vocabulary
         #expect(try await shop.pause(of: "a")?.reason == "too large")
     }
 
+    @Test func `does not count the stored objects that it leaves as they are`() async throws {
+        for name in ["a", "b"] { try await make(name, bytes: Limits.commitBytes / 2) }
+        #expect(await refusal([manifest("a"), manifest("b")]) == nil)
+        // Nobody has one object read again and again for nothing.
+        #expect(await refusal(Array(repeating: manifest("a"), count: 3))?.kind == .tooLarge)
+    }
+
     @Test func `keeps the task of a job whose links it changes, though graphs hold none`()
         async throws
     {

@@ -23,6 +23,8 @@ struct ManifestReader {
     private var jobs: Set<String> = []
     /// What the manifests so far come to, whether they change anything or not.
     private var budget = CommitBudget()
+    /// The objects that they name.
+    private var seen: Set<ObjectKey> = []
 
     init(_ operations: Operations, tenant: String, defaults: TenantSpec, moment: Instant) {
         self.operations = operations
@@ -92,34 +94,58 @@ struct ManifestReader {
         }
         let spec = item["spec"] ?? [:]
         let version = try Self.version(item, at: "\(pointer)/version")
+        let key = ObjectKey(tenant: tenant, kind: try Self.kind(item, at: pointer), name: name)
+        let pause = try pause(item, at: pointer)
+        let present = try await operations.editor.current(key)
+        let value = key.kind == .job ? defaults.completing(spec, replacing: present) : spec
+        let bytes = JSON.bytes(value).count
+        let isRepeated = !seen.insert(key).inserted
+        let found: ManifestStep
+        do throws(Problem) {
+            if key.kind == .job {
+                found = try await job(
+                    key,
+                    value,
+                    present,
+                    pausing: pause,
+                    basedOn: version,
+                    at: pointer
+                )
+            } else if key.kind == .calendar {
+                found = try await calendar(key, value, present, basedOn: version, at: pointer)
+            } else {
+                found = try plain(key, value, present, basedOn: version, at: pointer)
+            }
+        } catch {
+            try budget.add(bytes, replacing: present)
+            throw error
+        }
+        // What stays as it is was read once and is not held, so a file that fitted fits again.
+        try budget.add(bytes, replacing: found.edit == nil && !isRepeated ? nil : present)
+        return found
+    }
+
+    /// The kind of a manifest; only that of a job may have a `pause`.
+    private static func kind(_ item: Value, at pointer: String) throws(Problem) -> ObjectKind {
         switch item["kind"]?.string ?? "job" {
-        case "job":
-            let key = ObjectKey(tenant: tenant, kind: .job, name: name)
-            let pause = try pause(item, at: pointer)
-            return try await job(key, spec, pausing: pause, basedOn: version, at: pointer)
+        case "job": return .job
         case "calendar":
             guard item["pause"] == nil else {
                 let detail = "a calendar cannot be paused; remove this"
-                throw Self.fault("pause is of jobs", detail, "\(pointer)/pause")
+                throw fault("pause is of jobs", detail, "\(pointer)/pause")
             }
-            let key = ObjectKey(tenant: tenant, kind: .calendar, name: name)
-            return try await calendar(key, spec, basedOn: version, at: pointer)
+            return .calendar
         case let other:
             if let kind = ObjectKind(rawValue: other),
                 kind == .pool || MessageRules.kinds.contains(kind)
             {
-                try item.demandMembers(Self.fields.filter { $0 != "pause" }, at: pointer)
-                return try await plain(
-                    ObjectKey(tenant: tenant, kind: kind, name: name),
-                    spec,
-                    basedOn: version,
-                    at: pointer
-                )
+                try item.demandMembers(fields.filter { $0 != "pause" }, at: pointer)
+                return kind
             }
             let detail =
                 "there are no manifests of kind \(other); write job, calendar, pool, "
                 + "channel, template or policy"
-            throw Self.fault(detail, detail, "\(pointer)/kind")
+            throw fault(detail, detail, "\(pointer)/kind")
         }
     }
 
@@ -146,25 +172,19 @@ struct ManifestReader {
         Problem(.fieldInvalid, "\(detail).", faults: [.init(pointer: pointer, detail: short)])
     }
 
-    private mutating func count(_ spec: Value, replacing present: ObjectRecord?) throws(Problem) {
-        try budget.add(JSON.bytes(spec).count, replacing: present)
-    }
-
     // MARK: Kinds
 
     private mutating func job(
         _ key: ObjectKey,
         _ value: Value,
+        _ present: ObjectRecord?,
         pausing pause: Pause?,
         basedOn version: Version?,
         at pointer: String
     ) async throws(Problem) -> ManifestStep {
-        let present = try await operations.editor.current(key)
         if present == nil { try ObjectName.check(key.name, at: "\(pointer)/name") }
-        let completed = defaults.completing(value, replacing: present)
-        try count(completed, replacing: present)
         let spec = try await operations.editor.spec(
-            completed,
+            value,
             replacing: present,
             tenant: tenant,
             besides: calendars,
@@ -198,12 +218,11 @@ struct ManifestReader {
     private mutating func calendar(
         _ key: ObjectKey,
         _ value: Value,
+        _ present: ObjectRecord?,
         basedOn version: Version?,
         at pointer: String
     ) async throws(Problem) -> ManifestStep {
-        let present = try await operations.editor.current(key)
         if present == nil { try ObjectName.check(key.name, at: "\(pointer)/name") }
-        try count(value, replacing: present)
         let spec: CalendarSpec
         do {
             spec = try CalendarDocument.decodeSpec(value)
@@ -233,16 +252,15 @@ struct ManifestReader {
     }
 
     /// An object that is its spec and no more.
-    private mutating func plain(
+    private func plain(
         _ key: ObjectKey,
         _ value: Value,
+        _ present: ObjectRecord?,
         basedOn version: Version?,
         at pointer: String
-    ) async throws(Problem) -> ManifestStep {
+    ) throws(Problem) -> ManifestStep {
         try ObjectName.check(key.name, at: "\(pointer)/name")
         let place = "\(pointer)/spec"
-        let present = try await operations.editor.current(key)
-        try count(value, replacing: present)
         let checked =
             switch key.kind {
             case .channel: try ChannelDocument.spec(value, at: place)
