@@ -28,7 +28,7 @@ extension Operations {
     /// - Returns: What became of each object, or would.
     /// - Throws: All faults at once, each where it stands below `#/items`; ``Problem/namesNoJob``
     ///   if everything would be deleted.
-    /// - Complexity: One read of the store for each manifest and each calendar that its job names,
+    /// - Complexity: One read of the store for each manifest and each calendar that jobs name,
     ///   and one commit. O(jobs of the tenant) if it prunes.
     package func apply(
         _ manifests: [Value],

@@ -100,6 +100,24 @@ import Vocabulary
         #expect(await refusal(Array(repeating: manifest("a"), count: 3))?.kind == .tooLarge)
     }
 
+    @Test func `counts each calendar that its jobs name, and each once`() async throws {
+        let short = CalendarDocument.encodeBody(CalendarBody(spec: CalendarSpec()))
+        let body = short + [UInt8](repeating: 0x20, count: Limits.commitBytes / 2)
+        for name in ["x", "y"] {
+            let edit = ObjectEdit(
+                key: ObjectKey(tenant: "acme", kind: .calendar, name: name),
+                expecting: .absent,
+                uid: Editor.newUID(),
+                change: .put(body: body, gate: nil)
+            )
+            _ = try await shop.store.commit([edit], id: .random, author: "li")
+        }
+        let x: Value = ["schedule": "@daily", "calendar": ["except": ["x"]]]
+        let y: Value = ["schedule": "@daily", "calendar": ["except": ["y"]]]
+        #expect(await refusal([manifest("a", x), manifest("b", y)])?.kind == .tooLarge)
+        #expect(await refusal([manifest("a", x), manifest("b", x)]) == nil)
+    }
+
     @Test func `keeps the task of a job whose links it changes, though graphs hold none`()
         async throws
     {

@@ -3,7 +3,7 @@
 package import CronEval
 internal import JobList
 internal import LockLease
-package import Manifests
+internal import Manifests
 package import Vocabulary
 
 extension Editor {
@@ -91,15 +91,25 @@ extension Editor {
 
     /// What people wrote, as a typed spec whose calendars are there and leave it something to do.
     ///
-    /// `value` is the mapping under `spec`, which `pointer` places in the request. `besides` are
-    /// calendars of the same request, by name: they go before those that `tenant` has. What was
-    /// hidden from a reader is taken from `present`, the job that the spec is for.
+    /// `value` is the mapping under `spec`, which `pointer` places in the request. What was hidden
+    /// from a reader is taken from `present`, the job that the spec is for.
     func spec(
         _ value: Value,
         replacing present: ObjectRecord? = nil,
         tenant: String,
-        besides: [String: CalendarSpec] = [:],
         at pointer: String = "#/spec"
+    ) async throws(Problem) -> JobSpec {
+        var cache = NamedCalendars()
+        return try await spec(value, replacing: present, tenant: tenant, cache: &cache, at: pointer)
+    }
+
+    /// The same for one of the many jobs of a request, which share `cache`.
+    func spec(
+        _ value: Value,
+        replacing present: ObjectRecord?,
+        tenant: String,
+        cache: inout NamedCalendars,
+        at pointer: String
     ) async throws(Problem) -> JobSpec {
         let spec: JobSpec
         do {
@@ -111,11 +121,11 @@ extension Editor {
             throw Problem(error, pointer: pointer)
         }
         guard let use = spec.rules.calendar else { return spec }
-        let found = try await calendars(use, tenant: tenant, besides: besides)
+        let found = try await cache.calendars(use, tenant: tenant, from: self)
         // Only what is missing needs the names of all, and one request may have thousands of jobs.
         var known: [String] = []
         if use.names.contains(where: { found[$0] == nil }) {
-            known = await names(of: .calendar, tenant: tenant) + besides.keys.sorted()
+            known = await names(of: .calendar, tenant: tenant) + cache.given.keys.sorted()
         }
         let faults = CalendarCheck.faults(of: spec, calendars: found, known: known, zones: zones)
         guard faults.isEmpty else { throw Problem(DocumentFaults(faults), pointer: pointer) }
@@ -125,17 +135,10 @@ extension Editor {
     /// The calendars that `use` names, by name, as the store has them; those missing are left out.
     package func calendars(
         _ use: CalendarUse,
-        tenant: String,
-        besides: [String: CalendarSpec] = [:]
+        tenant: String
     ) async throws(Problem) -> [String: DayCalendar] {
-        var found: [String: DayCalendar] = [:]
-        for name in use.names { found[name] = besides[name]?.calendar }
-        for name in use.names where found[name] == nil {
-            let key = ObjectKey(tenant: tenant, kind: .calendar, name: name)
-            guard let record = try await current(key) else { continue }
-            found[name] = try Self.decodeCalendar(record).spec.calendar
-        }
-        return found
+        var cache = NamedCalendars()
+        return try await cache.calendars(use, tenant: tenant, from: self)
     }
 
     /// "There is no job etl-order", with the nearest name that there is.

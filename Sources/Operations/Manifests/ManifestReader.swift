@@ -17,8 +17,8 @@ struct ManifestReader {
     let defaults: TenantSpec
     /// From when on what they say is in force.
     let moment: Instant
-    /// The calendars that could be read, by name.
-    private var calendars: [String: CalendarSpec] = [:]
+    /// The calendars that could be read, and the stored ones that jobs have named.
+    private var calendars = NamedCalendars()
     /// The names of the jobs.
     private var jobs: Set<String> = []
     /// What the manifests so far come to, whether they change anything or not.
@@ -187,7 +187,7 @@ struct ManifestReader {
             value,
             replacing: present,
             tenant: tenant,
-            besides: calendars,
+            cache: &calendars,
             at: "\(pointer)/spec"
         )
         let old = present.flatMap { try? JobDocument.decodeBody($0.body) }
@@ -229,7 +229,7 @@ struct ManifestReader {
         } catch {
             throw Problem(error, pointer: "\(pointer)/spec")
         }
-        calendars[key.name] = spec
+        calendars.given[key.name] = spec
         let old = present.flatMap { try? CalendarDocument.decodeBody($0.body) }
         if old?.spec == spec { return ManifestStep(key, .unchanged, edit: nil) }
         try Self.check(version, key, present, at: pointer)

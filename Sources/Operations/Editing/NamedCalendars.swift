@@ -1,0 +1,58 @@
+// The calendars that the jobs of one request name.
+
+internal import CronEval
+internal import Manifests
+internal import Vocabulary
+
+/// Reads, decodes and counts each stored calendar of one tenant once, however many jobs name it.
+///
+/// Those of the first job that names any always fit.
+struct NamedCalendars {
+    /// The request's own calendars, by name: they go before the stored ones.
+    var given: [String: CalendarSpec] = [:]
+    /// What came of reading, by name; those that are not there are left out.
+    private var stored: [String: Result<DayCalendar, Problem>] = [:]
+    private var budget = ByteBudget(Limits.commitBytes)
+
+    init() {}
+
+    /// The calendars that `use` names, by name; those missing are left out.
+    mutating func calendars(
+        _ use: CalendarUse,
+        tenant: String,
+        from editor: Editor
+    ) async throws(Problem) -> [String: DayCalendar] {
+        let isFirst = stored.isEmpty
+        var found: [String: DayCalendar] = [:]
+        for name in use.names {
+            if let spec = given[name] {
+                found[name] = spec.calendar
+                continue
+            }
+            let key = ObjectKey(tenant: tenant, kind: .calendar, name: name)
+            if stored[name] == nil, let record = try await editor.current(key) {
+                guard budget.spend(record.body.count) || isFirst else { throw tooLarge }
+                stored[name] = Self.decode(record)
+            }
+            if let outcome = stored[name] { found[name] = try outcome.get() }
+        }
+        return found
+    }
+
+    private static func decode(_ record: ObjectRecord) -> Result<DayCalendar, Problem> {
+        do throws(Problem) {
+            return .success(try Editor.decodeCalendar(record).spec.calendar)
+        } catch {
+            return .failure(error)
+        }
+    }
+
+    private var tooLarge: Problem {
+        Problem(
+            .tooLarge,
+            "Nothing was changed: the calendars that these jobs name have more than "
+                + "\(SizeText.format(budget.limit)) together.",
+            hint: "Change fewer objects at once"
+        )
+    }
+}
