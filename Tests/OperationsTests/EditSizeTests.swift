@@ -13,6 +13,10 @@ import Vocabulary
     /// Makes a job whose stored body has `bytes`, as a release without these limits would take it.
     private func make(_ name: String, _ spec: Value = [:], bytes: Int) async throws {
         try await shop.make(name, spec.with(["shell": "true"]))
+        try await pad(name, to: bytes)
+    }
+
+    private func pad(_ name: String, to bytes: Int) async throws {
         let (record, job) = try await operations.editor.job(name, tenant: "acme")
         let body = record.body + Array(repeating: 0x20, count: bytes - record.body.count)
         let edit = ObjectEdit(
@@ -116,6 +120,16 @@ import Vocabulary
         let y: Value = ["schedule": "@daily", "calendar": ["except": ["y"]]]
         #expect(await refusal([manifest("a", x), manifest("b", y)])?.kind == .tooLarge)
         #expect(await refusal([manifest("a", x), manifest("b", x)]) == nil)
+    }
+
+    @Test func `lets one job leave a graph, however large the neighbours that it relinks`()
+        async throws
+    {
+        try await shop.make("a")
+        try await shop.make("b", ["shell": "true", "after": "a"])
+        try await pad("a", to: Limits.commitBytes - 100)
+        #expect(await refusal([manifest("b")]) == nil)
+        #expect(try await operations.editor.job("a", tenant: "acme").job.links.followers.isEmpty)
     }
 
     @Test func `keeps the task of a job whose links it changes, though graphs hold none`()

@@ -90,6 +90,8 @@ extension Editor {
             }
             try budget.add(linked[index].0.body?.count ?? 0, replacing: linked[index].1)
         }
+        // Whoever takes a graph apart job by job cannot change fewer objects at once.
+        let isLimited = edits.count > 1 || own.contains(where: \.grows)
         for (name, member) in relinked.sorted(by: { $0.key < $1.key }) {
             let key = ObjectKey(tenant: tenant, kind: .job, name: name)
             guard let record = try await current(key), record.version == stored[name]?.version
@@ -97,7 +99,7 @@ extension Editor {
             var job = try Self.decode(record)
             job.links = member.job.links
             let edit = ObjectEdit((record.uid, job), as: key, expecting: .version(record.version))
-            try budget.add(edit.body?.count ?? 0, replacing: record)
+            if isLimited { try budget.add(edit.body?.count ?? 0, replacing: record) }
             linked.append((edit, record))
         }
         return linked
