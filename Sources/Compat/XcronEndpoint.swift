@@ -141,10 +141,12 @@ final class XcronEndpoint: Endpoint {
         guard isDue else { return }
         let bound = SystemClock.wall.advanced(by: .zero - Self.keeping).unixMilliseconds / 1_000
         Task { [operations = member.operations] in
-            let over = try await operations.jobs(in: caller.tenant) { spec in
-                spec.schedule.flatMap { Int64($0.trimmingPrefix("@at ")) } ?? .max < bound
+            // What is beyond the limit is left to the next sweep.
+            let over = try await operations.firstJobs(in: caller.tenant) { name, spec in
+                guard name.hasPrefix("xcron/") else { return false }
+                return spec.schedule.flatMap { Int64($0.trimmingPrefix("@at ")) } ?? .max < bound
             }
-            for (record, _) in over where record.key.name.hasPrefix("xcron/") {
+            for (record, _) in over.jobs {
                 try await operations.removeAdopted(record, as: caller)
             }
         }

@@ -132,6 +132,14 @@ import Vocabulary
         #expect(try await operations.editor.job("a", tenant: "acme").job.links.followers.isEmpty)
     }
 
+    @Test func `gives a sweep the first jobs where all are too many`() async throws {
+        for name in ["a", "b"] { try await make(name, bytes: Limits.unpagedJobsBytes / 2) }
+        for name in ["c", "d"] { try await shop.make(name) }
+        let found = try await operations.firstJobs(in: "acme") { _, _ in true }
+        #expect(found.jobs.map(\.record.key.name) == ["a", "b", "c"])
+        #expect(!found.fits)
+    }
+
     @Test func `keeps the task of a job whose links it changes, though graphs hold none`()
         async throws
     {

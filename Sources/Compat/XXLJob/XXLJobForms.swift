@@ -130,9 +130,11 @@ struct XXLJobForms: Sendable {
     // MARK: Jobs and groups
 
     private func jobs(in tenant: String) async throws(Problem) -> [Entry] {
-        try await member.operations.jobs(in: tenant) { $0.task.app != nil }.compactMap {
-            record,
-            job in
+        let found = try await member.operations.jobs(in: tenant) { spec in
+            guard case .executor = spec.task else { return false }
+            return true
+        }
+        return found.compactMap { record, job in
             guard case .executor(let task) = job.spec.task else { return nil }
             return (record, job, task, task.jobID(of: record.uid))
         }

@@ -79,24 +79,37 @@ extension Operations {
         in tenant: String,
         where isWanted: (JobSpec) -> Bool
     ) async throws(Problem) -> [(record: ObjectRecord, job: Job)] {
+        let found = try await firstJobs(in: tenant) { _, spec in isWanted(spec) }
+        guard found.fits else {
+            throw Problem(
+                .tooLarge,
+                "These jobs have more than \(SizeText.format(Limits.unpagedJobsBytes)) together.",
+                hint: "GET /v1/jobs lists them in pages"
+            )
+        }
+        return found.jobs
+    }
+
+    /// The jobs that are wanted by name and spec, up to the first that is beyond the limit.
+    ///
+    /// - Returns: The jobs by name, and whether they fit; if not, there may be more.
+    /// - Complexity: O(jobs of the tenant).
+    package func firstJobs(
+        in tenant: String,
+        where isWanted: (String, JobSpec) -> Bool
+    ) async throws(Problem) -> (jobs: [(record: ObjectRecord, job: Job)], fits: Bool) {
         try await editor.catchUp()
-        var found: [(ObjectRecord, Job)] = []
+        var found: [(record: ObjectRecord, job: Job)] = []
         var budget = ByteBudget(Limits.unpagedJobsBytes)
         var fits = true
         try await editor.replica.forEach(.job, in: tenant) { record in
-            guard fits, let job = try? JobDocument.decodeBody(record.body), isWanted(job.spec)
+            guard fits, let job = try? JobDocument.decodeBody(record.body),
+                isWanted(record.key.name, job.spec)
             else { return }
             fits = budget.spend(record.body.count)
             found.append((record, job))
         }
-        guard fits else {
-            throw Problem(
-                .tooLarge,
-                "These jobs have more than \(SizeText.format(budget.limit)) together.",
-                hint: "GET /v1/jobs lists them in pages"
-            )
-        }
-        return found
+        return (found, fits)
     }
 }
 
