@@ -140,6 +140,16 @@ import Vocabulary
         #expect(!found.fits)
     }
 
+    @Test func `pauses an app in parts where one commit does not hold its jobs`() async throws {
+        let names = ["a", "b", "c", "d"]
+        for name in names {
+            try await shop.make(name, ["worker": ["app": "billing", "handler": "close"]])
+        }
+        for name in ["a", "b"] { try await pad(name, to: Limits.unpagedJobsBytes / 2) }
+        #expect(try await operations.setPaused(true, app: "billing", as: .editor) == names)
+        for name in names { #expect(try await shop.pause(of: name) != nil) }
+    }
+
     @Test func `keeps the task of a job whose links it changes, though graphs hold none`()
         async throws
     {

@@ -9,35 +9,63 @@ package import Vocabulary
 extension Operations {
     package var apps: AppRegistry { AppRegistry(operations: self) }
 
-    /// Pauses all jobs of `app` in one edit, or takes back that pause and no other.
+    /// Pauses all jobs of `app`, or takes back that pause and no other.
+    ///
+    /// It is one edit where they fit into one. After a failure, a second call does the rest.
     ///
     /// - Returns: The names of its jobs.
     /// - Throws: That it has none.
-    /// - Complexity: O(jobs of the tenant), and one commit.
+    /// - Complexity: O(jobs of the tenant) for each `unpagedJobsBytes` of the app's.
     package func setPaused(
         _ isPaused: Bool,
         app: String,
         as caller: Caller
     ) async throws(Problem) -> [String] {
         try caller.demand(isPaused ? .pauseJob : .resumeJob)
-        return try await rebased(.anything) { () async throws(Problem) in
-            let jobs = try await jobs(in: caller.tenant) { $0.task.app == app }
-            guard !jobs.isEmpty else {
-                throw Problem(
-                    .notFound,
-                    "No job is of the app \(app.plain).",
-                    hint: "rota worker list"
-                )
+        var names: [String] = []
+        var isDone = false
+        while !isDone {
+            let done = Set(names)
+            let part = try await rebased(.anything) { () async throws(Problem) in
+                try await setPaused(isPaused, app: app, besides: done, as: caller)
             }
-            let moment = await clock.moment()
-            let edits = jobs.compactMap { record, job -> ObjectEdit? in
-                let changed = job.with(pause: isPaused, Self.pauseReason(of: app), at: moment)
-                return changed == job
-                    ? nil : Editor.put(changed, as: record.key, expecting: .version(record.version))
-            }
-            if !edits.isEmpty { _ = try await editor.change(edits, as: caller, .once) }
-            return jobs.map(\.record.key.name)
+            names += part.names
+            isDone = part.isLast
         }
+        guard !names.isEmpty else {
+            throw Problem(.notFound, "No job is of the app \(app.plain).", hint: "rota worker list")
+        }
+        return names
+    }
+
+    /// The same for as many further jobs as are read at once, in as few commits as hold them.
+    private func setPaused(
+        _ isPaused: Bool,
+        app: String,
+        besides done: Set<String>,
+        as caller: Caller
+    ) async throws(Problem) -> (names: [String], isLast: Bool) {
+        let found = try await firstJobs(in: caller.tenant) { name, spec in
+            spec.task.app == app && !done.contains(name)
+        }
+        let moment = await clock.moment()
+        var edits: [ObjectEdit] = []
+        var budget = CommitBudget()
+        for (record, job) in found.jobs {
+            let changed = job.with(pause: isPaused, Self.pauseReason(of: app), at: moment)
+            guard changed != job else { continue }
+            let edit = Editor.put(changed, as: record.key, expecting: .version(record.version))
+            let bytes = edit.body?.count ?? 0
+            if !budget.spend(bytes, replacing: record) {
+                _ = try await editor.change(edits, as: caller, .once)
+                edits = []
+                budget = CommitBudget()
+                try budget.add(bytes, replacing: record)
+            }
+            edits.append(edit)
+        }
+        if !edits.isEmpty { _ = try await editor.change(edits, as: caller, .once) }
+        return (found.jobs.map(\.record.key.name), found.fits)
     }
 
     static func pauseReason(of app: String) -> String { "the app \(app) is paused" }

@@ -12,9 +12,16 @@ struct CommitBudget {
     private var isFirst = true
 
     /// Counts a new body of `bytes` together with the one that it replaces, which is kept too.
-    mutating func add(_ bytes: Int, replacing former: ObjectRecord?) throws(Problem) {
+    ///
+    /// - Returns: Whether it fits.
+    mutating func spend(_ bytes: Int, replacing former: ObjectRecord?) -> Bool {
         defer { isFirst = false }
-        guard budget.spend(bytes + (former?.body.count ?? 0)) || isFirst else {
+        return budget.spend(bytes + (former?.body.count ?? 0)) || isFirst
+    }
+
+    /// The same, but refuses what does not fit.
+    mutating func add(_ bytes: Int, replacing former: ObjectRecord?) throws(Problem) {
+        guard spend(bytes, replacing: former) else {
             throw Problem(
                 .tooLarge,
                 "Nothing was changed: with defaults and what it replaces, this edit comes to more "
