@@ -28,6 +28,9 @@ static const struct {
     {"core/live.js", (text){
 #embed "../../console/core/live.js" suffix(, 0)
     }},
+    {"core/pages.js", (text){
+#embed "../../console/core/pages.js" suffix(, 0)
+    }},
     {"core/place.js", (text){
 #embed "../../console/core/place.js" suffix(, 0)
     }},

@@ -4,6 +4,7 @@ import { deepEqual, equal, match, notEqual } from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import chinese from '../chinese/texts.js';
+import { itemsUntil } from '../core/pages.js';
 import { clock, fromWall } from '../core/time.js';
 import { allFields } from '../editor/fields.js';
 import { cronOf } from '../editor/sentence.js';
@@ -109,4 +110,13 @@ test('a new ping job gets a uuid, and one that was there keeps its address', () 
   deepEqual(withPingUUID({ ping: {} }, { ping: {} }, uuid), { ping: {} });
   deepEqual(withPingUUID({ ping: { uuid: 'own' } }, undefined, uuid), { ping: { uuid: 'own' } });
   deepEqual(withPingUUID({ shell: 'true' }, undefined, uuid), { shell: 'true' });
+});
+
+test('short pages are followed until there is enough, or no more', async () => {
+  const read = async (/** @type {string} */ cursor) => {
+    const number = Number(cursor);
+    return { items: [number], next: number < 2 ? `${number + 1}` : null };
+  };
+  deepEqual(await itemsUntil(read, items => items.includes(1)), [0, 1]);
+  deepEqual(await itemsUntil(read, () => false), [0, 1, 2]);
 });

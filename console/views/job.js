@@ -4,6 +4,7 @@ import { get, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { refresh } from '../core/feed.js';
 import { Live } from '../core/live.js';
+import { itemsUntil } from '../core/pages.js';
 import { go, may } from '../core/place.js';
 import { language, t } from '../core/texts.js';
 import { timeText } from '../core/time.js';
@@ -29,6 +30,8 @@ import { chain } from '../parts/chain.js';
 import { ask } from '../parts/overlays.js';
 import { bars, icon, jobState, runTable, stateText } from '../parts/states.js';
 
+const shownVersions = 10;
+
 /**
  * @param {Job} job
  * @param {Mapping[]} versions
@@ -43,7 +46,7 @@ function history(job, versions) {
       () => send('POST', path`jobs/${job.name}/versions/${old.version}:restore`, {}, { version: job.version }),
     );
   return table(
-    versions.slice(0, 10).map(old => ({ id: old.version, old })),
+    versions.slice(0, shownVersions).map(old => ({ id: old.version, old })),
     [
       [t`Version`, ({ id }) => id, '.tight'],
       [
@@ -94,7 +97,15 @@ export function job(name) {
   /** @type {Live<{ items: string[], time_zone: string }>} */
   const next = new Live(() => get(`${route}/next`, { n: 5 }), ['job', 'run', 'skip']);
   const graph = new Live(() => get(`${route}/graph`), ['job', 'run', 'skip']);
-  const versions = new Live(() => get(`${route}/versions`), ['job']);
+  /** @type {Live<Mapping[]>} */
+  const versions = new Live(
+    () =>
+      itemsUntil(
+        cursor => get(`${route}/versions`, { cursor }),
+        items => items.length >= shownVersions,
+      ),
+    ['job'],
+  );
   return () => [
     heading(name, state.value && actions(state.value[0])),
     loaded(state, ([job, runs, triggers]) => {
@@ -137,7 +148,7 @@ export function job(name) {
               ),
             card(
               t`History`,
-              loaded(versions, ({ items }) => history(job, items)),
+              loaded(versions, items => history(job, items)),
             ),
           ),
         ),

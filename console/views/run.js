@@ -3,6 +3,7 @@
 import { get, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
+import { itemsUntil } from '../core/pages.js';
 import { choice, may } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { lengthText } from '../core/time.js';
@@ -77,8 +78,14 @@ function course(run, zone) {
 function details({ id, job, instant, claimed, state }) {
   const log = new Log(id, state !== 'succeeded', choice('line') ? Number(choice('line')) || 0 : undefined);
   const attempts = new Live(() => get('runs', { job, instant }), ['run']);
-  /** @type {Live<Page<Mapping>>} */
-  const versions = new Live(() => get(path`jobs/${job}/versions`));
+  const isBeforeClaim = (/** @type {Mapping} */ old) => Date.parse(old.updated) <= Date.parse(claimed);
+  /** @type {Live<Mapping[]>} */
+  const versions = new Live(() =>
+    itemsUntil(
+      cursor => get(path`jobs/${job}/versions`, { cursor }),
+      items => items.some(isBeforeClaim),
+    ),
+  );
   const tree = new Live(
     async () => ((await get(path`jobs/${job}/versions`)).items[0].deleted ? undefined : get(path`runs/${id}/tree`)),
     ['run', 'skip'],
@@ -89,11 +96,11 @@ function details({ id, job, instant, claimed, state }) {
     ),
   );
   return (/** @type {Run} */ run) => {
-    const spec = versions.value?.items.find(old => Date.parse(old.updated) <= Date.parse(claimed))?.spec;
+    const spec = versions.value?.find(isBeforeClaim)?.spec;
     const action =
       run.state === 'running'
         ? button(t`Kill`, () => kill(run), '.bad')
-        : !versions.value?.items[0].deleted && button(t`Start again`, () => startAgain(run), '.primary');
+        : !versions.value?.[0].deleted && button(t`Start again`, () => startAgain(run), '.primary');
     return [
       h(
         '.heading',
