@@ -95,6 +95,31 @@ extension AlertMachine {
         #expect(alerts.heard(6, after: run(.failed, 6)) == [])
     }
 
+    @Test func `stay as they are when a new courier reads their events again`() {
+        var alerts = AlertMachine(policy: [:])
+        let runs = [run(.failed, 1), run(.succeeded, 2), run(.failed, 3)]
+        for each in runs { alerts.ended(each, of: plainJob) }
+        var successor = AlertMachine(alerts.incidents.values.compactMap { Incident($0.value) })
+        successor.rules = alerts.rules
+        for each in runs { successor.ended(each, of: plainJob) }
+        #expect(successor.open == alerts.open)
+        #expect(successor.incidents.values.map(\.count) == [1, 1])
+        #expect(successor.heard(5) == ["ada", "ada ok", "ada"])
+        #expect(successor.heard(6, after: run(.succeeded, 6)) == ["ada ok"])
+    }
+
+    @Test func `of a skip are not ended by an earlier start that is read again`() {
+        var alerts = AlertMachine(policy: ["when": "not-started"])
+        var other = run(.succeeded, 1)
+        let skip = SkipRange(from: start, through: at(60), count: 1, reason: .misfire)
+        alerts.skipped(skip, of: other.name, plainJob, at: at(60))
+        alerts.started(other)
+        #expect(alerts.heard(61) == ["ada"])
+        other.claimedAt = at(120)
+        alerts.started(other)
+        #expect(alerts.heard(121) == ["ada ok"])
+    }
+
     @Test func `wait for the last retry, and for as many failures as asked`() {
         var (alerts, job) = (AlertMachine(policy: ["after": 2]), plainJob)
         job.retries.limit = 1

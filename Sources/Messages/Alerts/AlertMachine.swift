@@ -74,13 +74,15 @@ package struct AlertMachine: Sendable {
     package mutating func started(_ run: RunRecord) {
         for kind in [Incident.Kind.late, .notStarted, .noNode]
         where fact("overlap", of: run.topic(kind)) == nil {
+            if kind == .notStarted, began(run.topic(kind), after: run.claimedAt) { continue }
             close(run.topic(kind), at: run.claimedAt)
         }
     }
 
     /// A failure counts once no retry follows it.
     ///
-    /// `job` is needed only for a run in trouble.
+    /// `job` is needed only for a run in trouble. A new courier may bring runs again whose
+    /// incidents are stored already.
     package mutating func ended(_ run: RunRecord, of job: JobSpec?) {
         let now = run.finishedAt ?? run.claimedAt
         if fact("run", of: run.topic(.tooLong)) == run.id.text {
@@ -92,6 +94,7 @@ package struct AlertMachine: Sendable {
             close(run.topic(.notStarted), at: now)
         }
         for topic in [run.topic(.failed), run.topic(.lost)] where run.state.wentWell {
+            if began(topic, after: now) { continue }
             // That another part has gone well says nothing of the one that failed.
             let (failed, own) = (fact("shard", of: topic) ?? "", run.key.shard)
             if failed == own.description || !failed.hasSuffix("/\(own.count)") {
@@ -109,7 +112,9 @@ package struct AlertMachine: Sendable {
             job: job
         )
         guard let id = open[incident.topic] else { return raise(incident, at: now) }
-        guard fact("run", of: incident.topic) != run.id.text else { return }
+        guard incidents[incident.id] == nil, fact("run", of: incident.topic) != run.id.text else {
+            return
+        }
         incidents[id]?.count += 1
         // Nobody has got it so far; the channel may have been mended since.
         if let known = incidents[id], known.listeners.isEmpty, known.untold.isEmpty {
@@ -149,6 +154,14 @@ package struct AlertMachine: Sendable {
             $0.address == message.address && $0.since == message.created
         }
         changed[id] = message.tenant
+    }
+
+    /// Whether the open incident of `topic` is later than a run's event, which is then read again.
+    ///
+    /// Failures and skips bear the store's time, as `instant` does, and never the courier's.
+    private func began(_ topic: Incident.Topic, after instant: Instant) -> Bool {
+        guard let id = open[topic], let incident = incidents[id] else { return false }
+        return incident.since > instant
     }
 
     private func fact(_ name: String, of topic: Incident.Topic) -> String? {
