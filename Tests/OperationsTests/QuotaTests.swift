@@ -89,6 +89,31 @@ extension Workshop {
         try await workshop.send(key: "two", to: two)
     }
 
+    @Test(arguments: [0, 10])
+    func `count a mailing once that the store has interrupted`(stored: Int) async throws {
+        try await operations.setTenant(["quotas": ["messages": 30]], as: admin)
+        let now = workshop.clock.now
+        let mailing = (0..<25).map { number in
+            Message(
+                key: ["\(number)"],
+                tenant: "acme",
+                to: MessageAddress(channel: "ops", recipient: ""),
+                MessageDocument(text: "hello"),
+                at: now
+            )
+        }
+        let log = MessageLog(workshop.store)
+        // What a first try has left behind.
+        try await log.admit(mailing)
+        for message in mailing.prefix(stored) {
+            try await workshop.store.post(MessageKeys.writes(adding: message, keep: nil))
+        }
+        try await log.post(mailing, keep: .seconds(60))
+        #expect(try await log.messages(mailing.map(\.id)).count == 25)
+        #expect(try await log.posted(by: "acme", at: now) == 25)
+        #expect(try await workshop.store.ledger(under: MessageKeys.posted).count == 1)
+    }
+
     @Test func `are stored so that release 0.2.0 reads the tenant`() async throws {
         try await operations.setTenant(["quotas": ["jobs": 3, "pools": 4]], as: admin)
         let stored = try await Ledger(workshop.store).value("tenant/acme")

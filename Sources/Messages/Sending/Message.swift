@@ -83,7 +83,7 @@ package struct Message: Equatable, Sendable {
         )
     }
 
-    static func id(of words: [String]) -> String {
+    package static func id(of words: [String]) -> String {
         String(Hashing.digest(JSON.bytes(.of(words))).description.prefix(20))
     }
 

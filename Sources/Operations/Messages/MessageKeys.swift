@@ -49,6 +49,11 @@ package enum MessageKeys {
         )
     }
 
+    /// Takes a message back, within its tenant's share; a courier of 0.2.0 reads only the key.
+    static func write(withdrawing id: String, of tenant: String) -> LedgerWrite {
+        .put(inbox + id + withdrawal, JSON.bytes(["tenant": .string(tenant)]))
+    }
+
     /// A message as it stands now.
     package static func writes(changing message: Message) -> [LedgerWrite] {
         let gone =

@@ -6,27 +6,40 @@ package import Messages
 package import Vocabulary
 
 extension MessageLog {
+    /// How long a mailing that was counted and not stored whole may go on without a second count.
+    private static let receiptLife = Duration.seconds(86_400)
+
     /// Counts those of one tenant's `messages` that are not stored yet against its quota, if any.
     ///
+    /// A receipt is stored with the count, so that a call with the same messages counts nothing.
+    ///
+    /// - Returns: The key of the receipt, which is needed until all of them are stored.
     /// - Throws: That they do not all fit; then none is counted.
-    package func admit(_ messages: [Message]) async throws(Problem) {
+    @discardableResult
+    package func admit(_ messages: [Message]) async throws(Problem) -> String? {
         guard let first = messages.first,
             let limit = try await ledger.tenant(first.tenant).spec.quotas[.messages]
-        else { return }
+        else { return nil }
         let stored = try await self.messages(messages.map(\.id))
         let more = messages.count - stored.count { !$0.beginsAnew(in: first.run) }
-        guard more > 0 else { return }
+        guard more > 0 else { return nil }
         let key = MessageKeys.posted + first.tenant
+        let mailing = Message.id(of: [first.run] + messages.map(\.id))
+        let receipt = LedgerKind.quotaReceipt.key("\(first.tenant) \(mailing)")
         try await Ledger.retrying { () async throws(Problem) in
-            let former = try await ledger.value(key)
+            let found = try await ledger.values([key, receipt])
+            guard found[receipt] == nil else { return }
+            let former = found[key]
             var counts = Self.counts(former, at: first.created)
             let used = counts.values.reduce(0, +)
             try Quota.messages.demandRoom(for: more, used: used, limit: limit, in: first.tenant)
             counts["\(Self.minute(of: first.created))", default: 0] += more
-            try await ledger.post(
-                LedgerWrite.replace(key, former, by: .object(counts.mapValues { .of($0) }))
-            )
+            var writes = LedgerWrite.replace(key, former, by: .object(counts.mapValues { .of($0) }))
+            writes += LedgerWrite.replace(receipt, nil, by: ["count": .of(more)])
+            writes.append(.expire(receipt, at: first.created.advanced(by: Self.receiptLife)))
+            try await ledger.post(writes)
         }
+        return receipt
     }
 
     /// How many were counted in the hour before `now`.

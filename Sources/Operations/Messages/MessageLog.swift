@@ -22,7 +22,7 @@ package struct MessageLog: Sendable {
     ///
     /// - Throws: That they are more than their tenant's quota allows; then none is stored.
     package func post(_ messages: [Message], keep: Duration) async throws(Problem) {
-        try await admit(messages)
+        let receipt = try await admit(messages)
         // A commit has at most ten expectations, and room for one large document.
         let step = messages.contains { JSON.bytes($0.document.value).count > 100_000 } ? 1 : 10
         for start in stride(from: 0, to: messages.count, by: step) where !Task.isCancelled {
@@ -45,6 +45,7 @@ package struct MessageLog: Sendable {
                             old == nil ? .max : 2
                         ) + [MessageKeys.write(posting: message)]
                 }
+                if let receipt, part.endIndex == messages.count { writes.append(.remove(receipt)) }
                 if !writes.isEmpty { try await ledger.post(writes) }
             }
         }

@@ -33,6 +33,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case addition = "tenant-added/"
     case laterQuotas = "tenant-quotas/"
     case postedMessages = "local/posted/"
+    case quotaReceipt = "local/counted/"
     case runQuota = "quota/"
     case starts = "local/starts/"
     case editTurn = "local/edits/"
@@ -86,7 +87,8 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case .ping: .job
         case .totals: .dayAndTenant
         case .poolLimit, .poolUse: .tenantAnd(":")
-        case .messageLog, .origin, .workerCode, .workerSets, .workerDrain, .executor:
+        case .messageLog, .origin, .workerCode, .workerSets, .workerDrain, .executor,
+            .quotaReceipt:
             .tenantAnd(" ")
         case .executorGroups, .settings, .addition, .runQuota, .starts, .editTurn, .graphTurn,
             .laterQuotas, .postedMessages:
