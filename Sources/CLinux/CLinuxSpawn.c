@@ -235,3 +235,10 @@ int clinux_mark(pid_t process, uint64_t *mark) {
   *mark = limit.rlim_max;
   return 0;
 }
+
+int clinux_set_open_files(pid_t process, uint64_t count) {
+  struct rlimit limit;
+  if (syscall(SYS_prlimit64, process, RLIMIT_NOFILE, NULL, &limit) != 0) return -1;
+  limit.rlim_cur = count < limit.rlim_max ? count : limit.rlim_max;
+  return (int)syscall(SYS_prlimit64, process, RLIMIT_NOFILE, &limit, NULL);
+}

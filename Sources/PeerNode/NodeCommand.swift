@@ -79,6 +79,7 @@ package enum NodeCommand {
     }
 
     private static func run(_ invocation: Invocation) async throws -> Int32 {
+        OpenFileLimit.raise()
         let shared = try MemberOptions(invocation)
         let settings = try settings(invocation, shared)
         let log = DaemonLog(name: shared.name.text, lowest: shared.logLevel)

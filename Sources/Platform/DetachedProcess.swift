@@ -6,7 +6,7 @@ internal import Glibc
 /// This very program, started once more with other arguments, in a session of its own.
 ///
 /// It keeps the environment, the standard output and the standard error of this process, and no
-/// other descriptor.
+/// other descriptor. Its ``OpenFileLimit`` is the one that this process was started with.
 package final class DetachedProcess: Sendable {
     package let processID: Int32
     private let pidfd: Int32
@@ -68,6 +68,8 @@ package final class DetachedProcess: Sendable {
         let program = "/proc/self/exe"
         let code = unsafe posix_spawn(&processID, program, &actions, &attributes, words, environ)
         guard code == 0 else { throw SystemError(code: code, while: "start \(program) again") }
+        // Afterwards: to lower our own for the call would make other threads fail to open files.
+        OpenFileLimit.restore(in: processID)
         return processID
     }
 }

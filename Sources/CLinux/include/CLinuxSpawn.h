@@ -80,3 +80,7 @@ int clinux_spawn(const struct clinux_spawn_plan *plan, struct clinux_spawn_resul
 /// The hard limit RLIMIT_RTTIME of a process, its parent's or zombie's too: where a mark is kept.
 /// Returns 0, or -1 with `errno` set.
 int clinux_mark(pid_t process, uint64_t *mark);
+
+/// Sets the soft limit RLIMIT_NOFILE of a process to `count`, or to its hard limit if that is less.
+/// Returns 0, or -1 with `errno` set.
+int clinux_set_open_files(pid_t process, uint64_t count);
