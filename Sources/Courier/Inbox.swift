@@ -49,7 +49,7 @@ struct Inbox {
     static func key(posting id: String) -> String { MessageKeys.inbox + id }
     static func key(withdrawing id: String) -> String { key(posting: id) + MessageKeys.withdrawal }
 
-    /// Withdrawals, and what members of 0.2.0 post, name no tenant and have one share together.
+    /// What members of 0.2.0 post or withdraw names no tenant, and has one share together.
     private static func shares(of entries: [LedgerEntry]) -> [String] {
         var used: [String: (messages: Int, bytes: Int)] = [:]
         var ids: Set<String> = []

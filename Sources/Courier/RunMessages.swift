@@ -57,7 +57,7 @@ package struct RunMessages: Sendable {
                 return (false, "nothing was sent: " + problem.detail)
             } catch { try? await Task.sleep(for: .seconds(1)) }
         }
-        await Task { [ids] in try? await log.withdraw(ids) }.value
+        await Task { [ids] in try? await log.withdraw(ids, of: job.tenant) }.value
         return (false, "withdrawn")
     }
 

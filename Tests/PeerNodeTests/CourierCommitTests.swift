@@ -154,12 +154,21 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         #expect(ids.count == 5 && ids.contains(short.id))
     }
 
+    @Test func `gives each tenant its share of withdrawals`() async throws {
+        try await MessageLog(store).withdraw((0..<300).map { "a\($0)" }, of: "shop")
+        try await MessageLog(store).withdraw(["b"], of: "bank")
+        var inbox = Inbox()
+        let items = try await inbox.next(in: store)
+        #expect(items.count == Inbox.messageShare + 1)
+        #expect(items.last == Inbox.Item(id: "b", isPosted: false, isWithdrawn: true))
+    }
+
     @Test func `reaches a message behind any backlog, and its withdrawal with it`() async throws {
         let note = Array(#"{"tenant":"shop"}"#.utf8)
         try await store.post((0..<1_999).map { .put(Inbox.key(posting: "a\($0)"), note) })
         // As release 0.2.0 writes them; a page ends between the two.
         try await store.post([.put(Inbox.key(posting: "b"), [1])])
-        try await MessageLog(store).withdraw(["b"])
+        try await store.post([.put(Inbox.key(withdrawing: "b"), [1])])
         var inbox = Inbox()
         #expect(try await inbox.next(in: store).count == Inbox.messageShare)
         let last = try await inbox.next(in: store).last

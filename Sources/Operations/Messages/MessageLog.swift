@@ -52,12 +52,10 @@ package struct MessageLog: Sendable {
     }
 
     /// Asks the courier to drop those of `ids` that it has not begun to send.
-    package func withdraw(_ ids: [String]) async throws(Problem) {
+    package func withdraw(_ ids: [String], of tenant: String) async throws(Problem) {
         for start in stride(from: 0, to: ids.count, by: 250) {
             try await ledger.post(
-                ids[start...].prefix(250).map {
-                    .put(MessageKeys.inbox + $0 + MessageKeys.withdrawal, [1])
-                }
+                ids[start...].prefix(250).map { MessageKeys.write(withdrawing: $0, of: tenant) }
             )
         }
     }
