@@ -52,9 +52,14 @@ package final class Authorizer: Sendable {
         ofToken digest: String,
         from address: String
     ) async throws(Problem) -> Principal {
-        guard let record = try? await replica.record(TokenScope.key(of: digest)),
-            let scope = TokenScope(record)
-        else {
+        let found: ObjectRecord?
+        do {
+            found = try await replica.record(TokenScope.key(of: digest))
+        } catch {
+            // Or every open answer of the token would end as if it had been revoked.
+            throw Problem(.unavailable, "This member cannot read its list of tokens just now.")
+        }
+        guard let record = found, let scope = TokenScope(record) else {
             throw Problem(
                 .notSignedIn,
                 "The token is not known here; it was revoked, or belongs to another cluster.",

@@ -1,21 +1,19 @@
 // A streamed body that ends when its reader may no longer read it.
 
 internal import HTTPService
-internal import Platform
 internal import Synchronization
-internal import Vocabulary
 
-/// Asks again who the reader is before the first chunk, and before any that comes a second later.
+/// Asks again who the reader is before the first chunk.
 ///
-/// So the one chunk of a poll never goes to a token that is known to be revoked. While nothing
-/// comes, the ``AccessWatch`` ends the stream.
+/// So the one chunk of a poll never goes to a token that is known to be revoked. From then on it is
+/// the ``AccessWatch`` that asks, and no chunk waits for a store that is slow.
 final class GuardedStream: HTTPBodyStream {
     /// Cuts the connection: what was sent must not look whole.
     private struct Revoked: Error {}
 
     private let stream: any HTTPBodyStream
     private let answer: OpenAnswer
-    private let lastReview = Mutex<MonotonicInstant?>(nil)
+    private let hasBegun = Atomic(false)
 
     init(_ stream: any HTTPBodyStream, of answer: OpenAnswer) {
         self.stream = stream
@@ -31,7 +29,9 @@ final class GuardedStream: HTTPBodyStream {
             do { return .success(try await stream.next()) } catch { return .failure(error) }
         }
         let chunk = try await answer.unlessRevoked(read) { _ in }?.get()
-        if chunk != nil, isReviewDue() { answer.review(by: await answer.standing()) }
+        if chunk != nil, !hasBegun.exchange(true, ordering: .relaxed) {
+            answer.review(by: await answer.standing())
+        }
         guard answer.isRevoked else { return chunk }
         guard isEndless else { throw Revoked() }
         return nil
@@ -40,14 +40,5 @@ final class GuardedStream: HTTPBodyStream {
     func cancel() {
         answer.close()
         stream.cancel()
-    }
-
-    private func isReviewDue() -> Bool {
-        let now = SystemClock.monotonic
-        return lastReview.withLock { last in
-            if let last, last.duration(to: now) < AccessWatch.interval { return false }
-            last = now
-            return true
-        }
     }
 }
