@@ -53,7 +53,7 @@ extension Operations {
         }
     }
 
-    private func changeTenant(
+    func changeTenant(
         as caller: Caller,
         _ change: (TenantSpec) throws(Problem) -> TenantSpec
     ) async throws(Problem) {

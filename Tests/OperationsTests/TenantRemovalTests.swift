@@ -40,11 +40,12 @@ private struct Furnisher {
             _ = try await operations.silence("*", for: .seconds(60), reason: "", as: admin)
         case .inbox, .postedMessages:
             _ = try await operations.send(Self.message, key: nil, as: admin)
+        case .quotaReceipt: try await post(kind.key("\(tenant) 0123"), #"{"count":1}"#)
         case .incident: try await post(kind.key("of-\(tenant)"), #"{"tenant":"\#(tenant)"}"#)
         case .outbox:
             for id in try await operations.send(Self.message, key: nil, as: admin) {
                 try await post(kind.key(id), "1")
-                try await operations.messages.withdraw([id])
+                try await operations.messages.withdraw([id], of: tenant)
             }
         case .ping:
             try await apply(.job, "beat", ["ping": ["period": "1d", "uuid": .string(uuid)]])
@@ -191,6 +192,26 @@ extension Workshop {
         #expect(await refusal()?.detail == "Tenant acme still has \(kind.rawValue)s.")
         #expect(try await shop.entries() == entries)
         #expect(try await shop.objects() == objects)
+    }
+
+    @Test func `leaves the standard tenant its channels, since that one stays`() async throws {
+        let standard = Furnisher(shop: shop, tenant: "default")
+        try await standard.add(ObjectKind.policy)
+        try await operations.setTenant(["quotas": ["jobs": 9]], as: standard.admin)
+        let objects = try await shop.objects()
+        try await operations.removeTenant(as: standard.admin)
+        #expect(try await shop.objects() == objects && objects.count == 2)
+        #expect(try await operations.editor.tenant("default").quotas[.jobs] == nil)
+    }
+
+    @Test func `takes what the courier has noted of it, and of no other`() async throws {
+        try await operations.setTenant([:], as: acme.admin)
+        var record = CourierRecord(nil)
+        for tenant in ["acme", "bank"] { record.note(omission: "a job", in: tenant, at: .epoch) }
+        try await shop.store.post([.put(MessageKeys.courier, record.bytes(turn: "1"))])
+        try await operations.removeTenant(as: acme.admin)
+        let left = CourierRecord(try await shop.store.ledger(MessageKeys.courier))
+        #expect(left.troubles(since: .epoch, at: .epoch).map(\.tenant) == ["bank"])
     }
 
     @Test func `waits for the last run of a deleted job`() async throws {

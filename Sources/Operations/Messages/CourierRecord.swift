@@ -62,6 +62,14 @@ package struct CourierRecord: Sendable {
         omissions[oldest.key] = nil
     }
 
+    /// A stored record without what it says of `tenant`, and otherwise as it is.
+    static func forgetting(_ tenant: String, in stored: Value) -> Value {
+        guard var omissions = stored["omissions"]?.object,
+            omissions.removeValue(forKey: tenant) != nil
+        else { return stored }
+        return stored.with(["omissions": .object(omissions)])
+    }
+
     private static func time(of omission: Value) -> Instant { omission["at"]?.instant ?? .epoch }
 
     /// What needs somebody, where there has been a channel `since` some time.

@@ -10,10 +10,17 @@ extension Operations {
 
     /// Removes the caller's tenant with all that it owns; the next one of its name begins empty.
     ///
+    /// The standard tenant is always there, so it loses only its defaults and quotas.
+    ///
     /// - Throws: That there is none, or that it still has jobs, calendars, tokens, users or open
     ///   runs. Nothing is changed then.
     /// - Complexity: A read of the store for each of its messages, and two for each deleted job.
     package func removeTenant(as caller: Caller) async throws(Problem) {
+        guard caller.tenant != Tenancy.standard else {
+            try caller.demand(.governTenants)
+            _ = try await setup(ofIdleTenant: caller.tenant)
+            return try await changeTenant(as: caller) { _ throws(Problem) in try TenantSpec([:]) }
+        }
         try await beginRemovingTenant(as: caller)
         // The tenant is gone. If the rest fails, upkeep does it, or whoever uses the name again.
         try? await tenancy.finishRemoval(of: caller.tenant)

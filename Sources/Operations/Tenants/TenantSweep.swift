@@ -14,7 +14,7 @@ struct TenantSweep {
     /// Thrown within the sweep, to leave it.
     private static let finishedElsewhere = Problem(.conflict, "Another master has finished this.")
     /// The courier has these in memory too, and would write them again.
-    private static let couriersKinds: Set<LedgerKind> = [.incident, .inbox, .outbox]
+    private static let couriersKinds: Set<LedgerKind> = [.incident, .inbox, .outbox, .courier]
 
     let tenancy: Tenancy
     let tenant: String
@@ -32,6 +32,10 @@ struct TenantSweep {
         }
         do throws(Problem) {
             for kind in LedgerKind.allCases { try await clear(kind, jobs: jobs) }
+            let courier = try await tenancy.ledger.value(MessageKeys.courier)
+            if let courier, CourierRecord.forgetting(tenant, in: courier) != courier {
+                try await post([], of: .courier)
+            }
             let end = try await tenancy.ask { () async throws(StoreError) in
                 try await TenantRemoval(endingIn: store)
             }
@@ -148,7 +152,8 @@ struct TenantSweep {
             var guards = [LedgerWrite.expect(removalKey, JSON.bytes(begun))]
             // A courier whose record has changed commits nothing more, and reads the store afresh.
             if Self.couriersKinds.contains(kind), let record = found[MessageKeys.courier] {
-                let next = record.with(["turn": .string(RequestID.random.text)])
+                let next = CourierRecord.forgetting(tenant, in: record)
+                    .with(["turn": .string(RequestID.random.text)])
                 guards += LedgerWrite.replace(MessageKeys.courier, record, by: next)
             }
             try await tenancy.ledger.post(guards + writes)
