@@ -29,7 +29,23 @@ extension NodeParts {
                 "it has no session, and starts nothing",
                 mend: "journalctl -u rota-node"
             )
-        return [session, await runnerFinding(), cgroupFinding()]
+        return [session, await runnerFinding(), cgroupFinding()] + ruleFindings()
+    }
+
+    /// Only what is wrong with the host's rule as it is now.
+    private func ruleFindings() -> [Finding] {
+        let path = settings.host.rulePath ?? RunnerHost.standardRulePath
+        let rule: HostRule
+        do throws(HostRuleError) {
+            rule = try settings.host.readRule()
+        } catch {
+            return [.fail(.settings, "every run fails here: \(error)", mend: "edit \(path)")]
+        }
+        let users = Set(rule.tenants.values.flatMap(\.users)).sorted()
+        let missing = users.filter { (try? HostUser.named($0)) == nil }.map { user in
+            Finding.fail(.settings, "\(path): there is no user \(user)", mend: "useradd \(user)")
+        }
+        return missing + rule.gaps.map { .warn(.settings, "\(path): \($0)", mend: "edit \(path)") }
     }
 
     private func runnerFinding() async -> Finding {

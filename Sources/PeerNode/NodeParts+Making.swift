@@ -132,7 +132,7 @@ extension NodeParts {
         )
     }
 
-    /// Opens the logs for reading; the runner writes them, and is told here where.
+    /// Opens the logs for reading; the runner writes them, and is told here where, and of the host.
     private static func openLogs(_ settings: NodeSettings) throws -> any LogReader {
         let folder = RunnerPlace.folder(in: settings.member.dataFolder)
         try FileStore.makeFolder(folder, mode: 0o700)
@@ -140,6 +140,10 @@ extension NodeParts {
             RunnerPlace.logStoreFile(in: settings.member.dataFolder),
             with: Array((settings.logStore?.text ?? "").utf8),
             mode: 0o600
+        )
+        try FileStore.rewrite(
+            RunnerPlace.hostFile(in: settings.member.dataFolder),
+            with: settings.host.fileBytes
         )
         return try (settings.logStore ?? .local(in: settings.member.dataFolder)).reader()
     }

@@ -250,7 +250,7 @@ package actor RunnerServer {
 
     /// Only when a node has come: it has just proved that the new program and settings work.
     private func checkWhetherOutdated() {
-        guard !isOutdated, settings.service?.isOutdated() == true else { return }
+        guard !isOutdated, settings.isOutdated else { return }
         isOutdated = true
         log.info("runner.outdated")
         try? FileStore.rewrite(RunnerPlace.outdatedFile(in: settings.dataFolder), with: [])
@@ -259,7 +259,7 @@ package actor RunnerServer {
 
     /// systemd ends whatever is left in the unit, also what runs have left behind on purpose.
     private func leaveOnceIdle() {
-        if isIdle, cgroups?.hasLeftovers != true { return leave() }
+        if isIdle, settings.service == nil || cgroups?.hasLeftovers != true { return leave() }
         loop.call(at: SystemClock.monotonic.advanced(by: .milliseconds(230))) { [weak self] in
             self?.assumeIsolated { $0.leaveOnceIdle() }
         }

@@ -34,6 +34,14 @@ package struct RunnerSettings: Sendable {
         }
     }
 
+    /// Whether a runner that started now would be another.
+    var isOutdated: Bool {
+        if let service { return service.isOutdated() }
+        // Nodes of older releases write no such file.
+        let wanted = try? FileStore.read(RunnerPlace.hostFile(in: dataFolder))
+        return wanted.map { $0 != host.fileBytes } ?? false
+    }
+
     /// Where it is found, and what says that it is there.
     var doorFolder: String { RunnerPlace.folder(in: dataFolder) }
 }
@@ -76,6 +84,19 @@ package struct RunnerHost: Equatable, Sendable {
 
     package init() {}
 
+    /// As a runner's command line says it.
+    package var arguments: [String] {
+        var words: [String] = []
+        if let rulePath { words += ["--host-rule", rulePath] }
+        if let taskUser { words += ["--task-user", taskUser] }
+        for folder in secretFolders { words += ["--secrets", folder] }
+        if !addresses.isEmpty { words += ["--task-addresses", addresses] }
+        return words
+    }
+
+    /// What a node writes into ``RunnerPlace/hostFile(in:)``.
+    package var fileBytes: [UInt8] { arguments.flatMap { Array($0.utf8) + [0] } }
+
     /// The rule as its file has it now.
     ///
     /// - Throws: ``HostRuleError`` if it is not to be trusted or understood, or a file that was
@@ -113,6 +134,11 @@ package enum RunnerPlace {
     /// Is there while an outdated runner waits for a moment without runs.
     package static func outdatedFile(in dataFolder: String) -> String {
         folder(in: dataFolder) + "/outdated"
+    }
+
+    /// What the node that was started last has been told about tasks.
+    package static func hostFile(in dataFolder: String) -> String {
+        folder(in: dataFolder) + "/host"
     }
 
     /// The log store's address, as the node was told it: it may hold a password.

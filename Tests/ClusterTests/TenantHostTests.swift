@@ -86,6 +86,35 @@ import Testing
         #expect(try cluster.log(of: "n1").contains("tenants.untold"))
     }
 
+    @Test func `have a doctor who reads the rule`() async throws {
+        let cluster = try await cluster(rules: [""])
+        for (rule, words) in [
+            ("serve bank\ntenant bnak user nobody", "it has lines for bnak"),
+            ("serve bank\ntenant bank user nobody-at-all", "there is no user nobody-at-all"),
+            ("tenant bank users nobody", "every run fails here"),
+        ] {
+            try write(rule, for: "n1")
+            let said = try await cluster.rota("doctor", "-o", "json").out
+            #expect(said.contains(words), "\(said)")
+        }
+    }
+
+    @Test func `get a rule that their node is given when it starts again`() async throws {
+        let cluster = try await TestCluster(nodes: 1)
+        try await apply(
+            "{name: files, spec: {shell: 'test $(ulimit -n) = 77'}}",
+            in: "shop",
+            to: cluster
+        )
+        let former = try #require(cluster.runner(of: "n1"))
+        try write("limit files 77", for: "n1")
+        await cluster.crash("n1")
+        cluster.add(["--host-rule", folder.path("n1.rule")], to: "n1")
+        try await cluster.start("n1")
+        try await requireEventually { cluster.runner(of: "n1").map { $0 != former } == true }
+        try await cluster.output(of: "job run files --wait --tenant shop")
+    }
+
     @Test func `send from a node that serves them, whichever is the courier`() async throws {
         let cluster = try await cluster(rules: [
             "serve shop\ntenant shop secrets ~/shop", "serve bank\ntenant bank secrets ~/bank",

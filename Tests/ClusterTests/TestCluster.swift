@@ -12,7 +12,7 @@ import Testing
 final class TestCluster: Sendable {
     struct Member {
         let name: String
-        let arguments: [String]
+        var arguments: [String]
         let http: String
         var process: TestChild?
     }
@@ -115,6 +115,11 @@ final class TestCluster: Sendable {
         let member = Member(name: name, arguments: [program] + arguments, http: url)
         state.withLock { $0.members[name] = member }
         try await start(name)
+    }
+
+    /// Gives a member further options for its next start.
+    func add(_ options: [String], to name: String) {
+        state.withLock { $0.members[name]?.arguments += options }
     }
 
     /// Starts a member, and waits until it is ready.

@@ -37,17 +37,10 @@ enum RunnerCommand {
 
     /// The command line of a runner.
     static func arguments(_ settings: RunnerSettings, log: DaemonLog) -> [String] {
-        var words = [
+        [
             "rota-node", word, "--name", settings.name.text, "--data", settings.dataFolder,
             "--log-level", "\(log.lowest)",
-        ]
-        if let path = settings.host.rulePath { words += ["--host-rule", path] }
-        if let user = settings.host.taskUser { words += ["--task-user", user] }
-        for folder in settings.host.secretFolders { words += ["--secrets", folder] }
-        if !settings.host.addresses.isEmpty {
-            words += ["--task-addresses", settings.host.addresses]
-        }
-        return words
+        ] + settings.host.arguments
     }
 
     static func run(_ invocation: Invocation) async throws -> Int32 {

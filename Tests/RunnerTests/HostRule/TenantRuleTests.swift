@@ -171,6 +171,18 @@ import Vocabulary
         #expect(steady(HostRule(), at: 300) == HostRule())
     }
 
+    @Test func `names the gaps that a slip of the pen leaves`() throws {
+        #expect(try rule("serve shop bank").gaps == [])
+        #expect(try rule("serve shop\ntenant shop user clerk").gaps == [])
+        #expect(try rule("tenant shop user clerk").gaps.first?.contains("no serve line") == true)
+        #expect(
+            try rule("serve bank\ntenant bnak user clerk").gaps == [
+                "it has lines for bnak, which it does not serve",
+                "bank has no user of its own, and runs as the node's task user",
+            ]
+        )
+    }
+
     @Test func `leaves users and data sources the names of its new words`() throws {
         #expect(try rule("user tenant serve backup").users == ["tenant", "serve", "backup"])
         #expect(try rule("serve database limit shop").served.contains("limit"))
