@@ -35,6 +35,11 @@ package struct WhyReport: Equatable, Sendable {
         if others > 0 {
             lines.append("waiting   \(others) more start\(others == 1 ? "" : "s") of it")
         }
+        if !facts.waiting.isEmpty, facts.placement.able.isEmpty {
+            // An instant that is still to be claimed has said so already.
+            let place = Self.place(facts, "would run on")
+            if !lines.contains(place[0]) { lines += place }
+        }
         lines += mends.map { "mend      \($0)" }
         if let next = facts.next, verdict != .toCome { lines.append("next      \(next)") }
     }

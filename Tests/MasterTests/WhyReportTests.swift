@@ -89,6 +89,19 @@ import Vocabulary
         #expect(retry.wait(at: at(21)) == "for its turn as attempt 2")
     }
 
+    @Test func `names each node's obstacle, once, when a start waits and no node is able`() {
+        var stuck = facts { $0.waiting = [trigger(.retry(of: RunID("01R1")), attempt: 2)] }
+        #expect(!WhyReport(stuck).lines.contains("place     no node may run it"))
+        stuck.placement = Placement([.init(node: NodeName("n1"), obstacle: "is draining")])
+        // The start's own instant, an earlier one, and one to come.
+        for minute: Int64 in [10, 5, 30] {
+            stuck.at = at(minute)
+            let lines = WhyReport(stuck).lines
+            #expect(lines.filter { $0 == "place     no node may run it" }.count == 1)
+            #expect(lines.contains("          not: n1 is draining"))
+        }
+    }
+
     /// Every verdict there is, as people read it.
     @Test func `has a text for each verdict`() throws {
         var text = ""
