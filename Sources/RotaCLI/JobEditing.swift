@@ -86,12 +86,22 @@ enum JobEditing {
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
         let names = try await JobChoice.names(session)
-        var versions: [Int64?] = []
-        for name in names { versions.append(try await session.job(name)["version"]?.integer) }
+        var confirmed: [String: Value] = [:]
+        for name in names { confirmed[name] = try await session.job(name) }
+        let followed = Set(confirmed.values.flatMap { DeletionOrder.followed(by: $0) })
         try session.confirm("Delete \(JobChoice.titles(of: names))")
         var report = ChangeReport(of: names.count, session)
         defer { report.finish() }
-        for (name, version) in zip(names, versions) {
+        for name in DeletionOrder.of(names, confirmed) {
+            let seen = confirmed[name] ?? .null
+            var version = seen["version"]?.integer
+            if followed.contains(name) {
+                // Losing a follower gave it a new version. Somebody else's edit still stops us.
+                let current = try await session.job(name)
+                if current["uid"] == seen["uid"], current["spec"] == seen["spec"] {
+                    version = current["version"]?.integer
+                }
+            }
             let (job, revision) = try await session.api.change(
                 "DELETE",
                 path(name),

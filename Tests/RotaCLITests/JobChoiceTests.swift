@@ -1,5 +1,6 @@
 import CLISession
 import RotaCLI
+import Synchronization
 import Testing
 
 /// Which jobs and runs a command is about.
@@ -42,6 +43,28 @@ import Testing
         let pausing = world()
         #expect(await RotaProgram.run(["job", "pause"] + words, in: pausing.world) == .done)
         #expect(changed(pausing) == expected.map { "\($0):pause" })
+    }
+
+    @Test(arguments: [false, true])
+    func `followers are deleted first, and only another's edit stops that`(isEdited: Bool) async {
+        let afters = ["c2": #""c1""#, "c3": #"["c1","c2"]"#, "c4": #"{"c3":"failed"}"#]
+        let deletions = Mutex(0)
+        let fake = FakeWorld(answer: { call throws(APITransportError) in
+            if call.method == "DELETE" {
+                deletions.withLock { $0 += 1 }
+                return Canned.json("{}")
+            }
+            let name = String(call.url.suffix(2))
+            let version = deletions.withLock { $0 + 1 }
+            let owner = isEdited && name == "c1" && version > 1 ? "ann" : "li"
+            let spec = #"{"owner":"\#(owner)","after":\#(afters[name] ?? "[]")}"#
+            return Canned.json(#"{"uid":"u1","version":\#(version),"spec":\#(spec)}"#)
+        })
+        await fake.rota(line: "job rm c1 c2 c3 c4 --yes")
+        #expect(changed(fake) == ["c4", "c3", "c2", "c1"])
+        #expect(fake.transcript.contains(#"DELETE http://m1/v1/jobs/c2  If-Match: "3""#))
+        let last = isEdited ? 1 : 4
+        #expect(fake.transcript.contains(#"DELETE http://m1/v1/jobs/c1  If-Match: "\#(last)""#))
     }
 
     @Test func `a pattern that fits nothing, and no name at all, are faults`() async {
