@@ -12,12 +12,15 @@ package struct Settings: Sendable {
     package let cluster: ClusterContext
     /// A token that cannot be read stops only the commands that need one.
     package let token: Result<String?, Failure>
+    /// Whether the tenant comes from `--tenant`, and not from the environment or a context.
+    package let isTenantNamed: Bool
     package let format: OutputFormat
     package let verbosity: Verbosity
     package let paint: Paint
     package let errorPaint: Paint
 
     package init(_ invocation: Invocation, world: World) throws(Failure) {
+        isTenantNamed = invocation.text("tenant") != nil
         format = OutputFormat(invocation)
         if let word = invocation.text("output"), ["dot", "svg"].contains(word),
             !["graph", "tree"].contains(invocation.path.last)

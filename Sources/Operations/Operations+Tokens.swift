@@ -32,8 +32,11 @@ extension Operations {
         return (token, try await editor.change(scope.edit(for: token.digest), as: caller, .once))
     }
 
-    /// The tokens that the caller may manage, oldest first.
-    package func tokens(as caller: Caller) async throws(Problem) -> [ObjectRecord] {
+    /// The tokens that the caller may manage, oldest first; with `tenant`, only its own.
+    package func tokens(
+        of tenant: String? = nil,
+        as caller: Caller
+    ) async throws(Problem) -> [ObjectRecord] {
         try caller.demand(.manageTokens)
         try await editor.catchUp()
         var found: [ObjectRecord] = []
@@ -42,10 +45,11 @@ extension Operations {
                 found.append(record)
             }
         }
+        if let tenant { found.removeAll { TokenScope($0)?.tenant != tenant } }
         return found.sorted { ($0.createdAt, $0.key) < ($1.createdAt, $1.key) }
     }
 
-    /// Those of ``tokens(as:)`` that the user `name` has made, and that still work.
+    /// Those of ``tokens(of:as:)`` that the user `name` has made, and that still work.
     func tokens(madeBy name: String, as caller: Caller) async throws(Problem) -> [ObjectRecord] {
         try await tokens(as: caller).filter { record in
             guard let scope = TokenScope(record) else { return false }
@@ -65,13 +69,15 @@ extension Operations {
     }
 
     /// Takes a token back, with its sessions; members refuse it once gossip has reached them.
-    package func removeToken(_ id: String, as caller: Caller) async throws(Problem) -> ObjectRecord
-    {
-        guard
-            let record = try await tokens(as: caller).first(where: {
-                TokenScope.id(of: $0.key.name) == id
-            })
-        else {
+    ///
+    /// - Throws: That `id` is of none of ``tokens(of:as:)``.
+    package func removeToken(
+        _ id: String,
+        of tenant: String? = nil,
+        as caller: Caller
+    ) async throws(Problem) -> ObjectRecord {
+        let known = try await tokens(of: tenant, as: caller)
+        guard let record = known.first(where: { TokenScope.id(of: $0.key.name) == id }) else {
             throw Problem(.notFound, "There is no token \(id.plain).", hint: "rota token list")
         }
         return try await editor.change(

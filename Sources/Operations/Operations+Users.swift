@@ -19,13 +19,16 @@ package enum UserTokens: Sendable { case kept, revoked }
 /// A tenant's admin sees its users and sets their role in it. All else he may do only to users who
 /// have no right beyond that tenant: whoever can make a link can become the user.
 extension Operations {
-    /// The users that the caller may see, by name.
-    package func users(as caller: Caller) async throws(Problem) -> [User] {
+    /// The users that the caller may see, by name; with `tenant`, those who have a role in it.
+    package func users(of tenant: String? = nil, as caller: Caller) async throws(Problem) -> [User]
+    {
         try caller.demand(.manageUsers)
-        return try await accounts.users().filter(caller.sees).map(caller.view)
+        let users = try await accounts.users().filter(caller.sees).map(caller.view)
+        guard let tenant else { return users }
+        return users.filter { $0.roles[tenant] != nil }
     }
 
-    /// One of ``users(as:)``, with his sessions if the caller may end them.
+    /// One of ``users(of:as:)``, with his sessions if the caller may end them.
     package func user(
         _ name: String,
         as caller: Caller

@@ -16,6 +16,25 @@ struct `Rights at a master` {
         try await yard.ask("POST", "/v1/tokens", wish, token: maker).document
     }
 
+    @Test func `are listed and taken back within a tenant that is named`() async throws {
+        let yard = try await ClusterYard()
+        _ = try await token(yard, ["name": "of-bank", "tenant": "bank"])
+        let id = try await token(yard, ["name": "of-shop", "tenant": "shop"]).text("id")
+        for tenant in ["bank", "shop"] {
+            let user: Value = ["name": .string("of-\(tenant)")]
+            _ = try await yard.ask("POST", "/v1/users?tenant=\(tenant)", user)
+        }
+        for path in ["/v1/tokens?tenant=bank", "/v1/users?tenant=bank"] {
+            let named = try await yard.ask("GET", path).document
+            #expect(named.items("items").map { $0.text("name") } == ["of-bank"])
+            let implied = try await yard.ask("GET", path, headers: ["Rota-Tenant-Implied": "1"])
+            #expect(implied.document.items("items").contains { $0.text("name") == "of-shop" })
+        }
+        #expect(try await yard.ask("DELETE", "/v1/tokens/\(id)?tenant=bank").status == 404)
+        #expect(try await yard.ask("DELETE", "/v1/tokens/\(id)?tenant=shop").status == 200)
+        try await yard.end()
+    }
+
     @Test func `do not grow for a tenant's admin who has kept a link`() async throws {
         let yard = try await ClusterYard()
         let admin = try await yard.token(tenant: "shop", role: .admin)

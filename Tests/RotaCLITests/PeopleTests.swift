@@ -56,6 +56,17 @@ import Testing
         #expect(fake.calls.map { $0.url.contains("revoke_tokens=1") } == [!option.isEmpty])
     }
 
+    @Test func `names the rights that she loses beyond the tenant`() async {
+        let fake = FakeWorld(
+            terminals: [.input, .errors],
+            input: "y\n",
+            answer: { _ in Canned.json(#"{"roles": {"bank": "reader", "shop": "editor"}}"#) }
+        )
+        #expect(await fake.rota(line: "user rm cy --tenant bank") == .done)
+        #expect(fake.errors.contains("Delete user/cy with the rights as editor in shop?"))
+        #expect(fake.errors.contains("cy is no longer editor in shop either."))
+    }
+
     @Test func `says what wider rights have ended, and prints the new link`() async {
         let fake = FakeWorld(answer: { _ in
             Canned.json(#"{"ended": ["password", "sessions"], "link": "http://m1/welcome"}"#)

@@ -41,7 +41,7 @@ struct TokenRoutes: Sendable {
     }
 
     private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let all = try await master.operations.tokens(as: master.caller(call))
+        let all = try await master.operations.tokens(of: call.namedTenant, as: master.caller(call))
         let tokens = try call.slice(of: all) {
             $0.createdAt.unixMilliseconds.ledgerKey + TokenScope.id(of: $0.key.name)
         }
@@ -70,6 +70,7 @@ struct TokenRoutes: Sendable {
     private func remove(_ call: Call) async throws(Problem) -> HTTPResponse {
         let record = try await master.operations.removeToken(
             call.capture("id"),
+            of: call.namedTenant,
             as: master.caller(call)
         )
         return .json(["name": .string(call.capture("id")), "deleted": true], headers: record.tags)

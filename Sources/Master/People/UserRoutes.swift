@@ -79,7 +79,7 @@ struct UserRoutes: Sendable {
 
     private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
         let users = try call.slice(
-            of: try await master.operations.users(as: master.caller(call)),
+            of: try await master.operations.users(of: call.namedTenant, as: master.caller(call)),
             by: \.name
         )
         return users.answer(users.items.map(\.value))

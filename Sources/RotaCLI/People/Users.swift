@@ -117,12 +117,20 @@ enum Users {
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
         let isRevoking = session.invocation.flag("revoke-tokens")
+        let elsewhere = try await rightsElsewhere(session)
+        let belongings: [String] = [
+            elsewhere.map { "the rights as \($0)" },
+            isRevoking ? "the tokens that this user has made" : nil,
+        ].compactMap { $0 }
         let tokens = try await session.deletion(
             "user",
             name(session),
             isRevoking ? [("revoke_tokens", "1")] : [],
-            with: isRevoking ? "the tokens that this user has made" : nil
+            with: belongings.isEmpty ? nil : belongings.joined(separator: " and ")
         ).items("tokens")
+        if let elsewhere {
+            session.note("\(name(session).plain) is no longer \(elsewhere) either.")
+        }
         guard !tokens.isEmpty else { return .done }
         let fate = isRevoking ? "are taken back" : "still work; rota token rm ID takes one back"
         session.note("These tokens that \(name(session).plain) has made \(fate):")
@@ -132,6 +140,15 @@ enum Users {
             session.note("  \(token.text("id"))  \(token.text("name")), \(role)".plain)
         }
         return .done
+    }
+
+    /// The user's roles beyond the tenant of `--tenant`, in words; `nil` without either.
+    private static func rightsElsewhere(_ session: Session) async throws(Failure) -> String? {
+        guard let tenant = session.invocation.text("tenant") else { return nil }
+        let user = try await session.api.get(path(session))
+        let others = (user["roles"]?.object ?? [:]).filter { $0.key != tenant }
+        guard !others.isEmpty || user["cluster_role"]?.string != nil else { return nil }
+        return roles(of: user.with(["roles": .object(others)])).plain
     }
 
     private static let linkWords = "Send this link; it works once, within three days:"
