@@ -35,6 +35,15 @@ struct `Rights at a master` {
         try await yard.end()
     }
 
+    @Test func `silence and drain nothing in a tenant that is not there`() async throws {
+        let yard = try await ClusterYard()
+        let silence = try await yard.ask("POST", "/v1/silences?tenant=bnk", ["subject": "*"])
+        let drain = try await yard.ask("POST", "/v1/workers/web1:drain?tenant=bnk")
+        #expect([silence.status, drain.status] == [404, 404])
+        #expect(silence.document.text("detail") == "There is no tenant bnk here.")
+        try await yard.end()
+    }
+
     @Test func `do not grow for a tenant's admin who has kept a link`() async throws {
         let yard = try await ClusterYard()
         let admin = try await yard.token(tenant: "shop", role: .admin)

@@ -133,6 +133,7 @@ extension Workshop {
 
     @Test(arguments: TenantLimit.allCases)
     func `have fixed limits beside them`(limit: TenantLimit) async throws {
+        try await operations.setTenant(["quotas": ["jobs": 9]], as: admin)
         let now = workshop.clock.now
         let value = #"{"tenant":"acme","seen":"\#(now)","until":"2030-01-01T00:00:00Z"}"#
         let prefix =

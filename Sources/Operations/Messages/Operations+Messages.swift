@@ -83,6 +83,7 @@ extension Operations {
         as caller: Caller
     ) async throws(Problem) -> Value {
         try caller.demand(.silenceIncidents)
+        try await tenancy.demandTenant(of: caller)
         guard try await messages.incidents(in: caller.tenant).contains(where: { $0.id == id })
         else {
             throw Problem(
@@ -108,6 +109,7 @@ extension Operations {
         as caller: Caller
     ) async throws(Problem) -> Value {
         try caller.demand(.silenceIncidents)
+        try await tenancy.demandTenant(of: caller)
         guard (1...200).contains(subject.utf8.count), !subject.dropLast().contains("*") else {
             throw .field("subject", "write a job or node, or how their names begin and then *")
         }

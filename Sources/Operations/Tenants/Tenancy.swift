@@ -61,6 +61,13 @@ package struct Tenancy: Sendable {
         return try await hasUsers(name)
     }
 
+    /// Refuses a caller who acts in a tenant that is not there.
+    func demandTenant(of caller: Caller) async throws(Problem) {
+        // Anybody else has a token or a role in the tenant, which makes it exist.
+        guard caller.clusterRole != nil else { return }
+        guard try await exists(caller.tenant) else { throw Problem.noTenant(caller.tenant) }
+    }
+
     /// Whether the list remembers something that a tenant `name` has deleted, and was not removed.
     func hasTombstones(_ name: String) async throws(Problem) -> Bool {
         let line = try await removal(of: name)?.revision ?? .zero
