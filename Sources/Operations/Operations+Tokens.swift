@@ -78,6 +78,13 @@ extension Operations {
     ) async throws(Problem) -> ObjectRecord {
         let known = try await tokens(of: tenant, as: caller)
         guard let record = known.first(where: { TokenScope.id(of: $0.key.name) == id }) else {
+            if let named = known.first(where: { TokenScope($0)?.name == id }) {
+                throw Problem(
+                    .notFound,
+                    "\(id.plain) is a token's name; use its id, since names may repeat.",
+                    hint: "rota token list, then rota token rm \(TokenScope.id(of: named.key.name))"
+                )
+            }
             throw Problem(.notFound, "There is no token \(id.plain).", hint: "rota token list")
         }
         return try await editor.change(

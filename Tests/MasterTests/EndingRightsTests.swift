@@ -44,6 +44,15 @@ struct `Rights at a master` {
         try await yard.end()
     }
 
+    @Test func `are not taken back by a token's name, which is told its id`() async throws {
+        let yard = try await ClusterYard()
+        let id = try await token(yard, ["name": "tmp"]).text("id")
+        let answer = try await yard.ask("DELETE", "/v1/tokens/tmp")
+        #expect(answer.status == 404)
+        #expect(answer.document.text("hint").hasSuffix("rota token rm \(id)"))
+        try await yard.end()
+    }
+
     @Test func `do not grow for a tenant's admin who has kept a link`() async throws {
         let yard = try await ClusterYard()
         let admin = try await yard.token(tenant: "shop", role: .admin)

@@ -76,3 +76,11 @@ import Testing
         #expect(fake.output.hasSuffix("\nhttp://m1/welcome\n"))
     }
 }
+
+@Suite struct `A command about a token` {
+    @Test func `takes the name that a list prints`() async {
+        let fake = FakeWorld(answer: { _ in Canned.json("{}") })
+        #expect(await fake.rota(line: "token rm token/5f0c --yes") == .done)
+        #expect(fake.calls.map { $0.url.contains("/v1/tokens/5f0c") } == [true])
+    }
+}

@@ -50,6 +50,9 @@ enum Tokens {
     }
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        try await session.delete("token", session.invocation.argument("ID") ?? "")
+        let given = session.invocation.argument("ID") ?? ""
+        let lead = "token/"
+        let id = given.hasPrefix(lead) ? String(given.dropFirst(lead.count)) : given
+        return try await session.delete("token", id)
     }
 }
