@@ -240,9 +240,7 @@ package final class APIClient: Sendable {
             headers.append(("Accept", "application/json, application/problem+json, */*;q=0.5"))
         }
         headers.append(("User-Agent", "rota/\(rotaVersion)"))
-        if settings.cluster.tenant != nil, !settings.isTenantNamed {
-            headers.append(("Rota-Tenant-Implied", "1"))
-        }
+        if settings.isTenantNamed { headers.append(("Rota-Only-Tenant", "1")) }
         if let token = try settings.token.get() {
             headers.append(("Authorization", "Bearer \(token)"))
         }

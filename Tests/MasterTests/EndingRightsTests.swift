@@ -24,14 +24,17 @@ struct `Rights at a master` {
             let user: Value = ["name": .string("of-\(tenant)")]
             _ = try await yard.ask("POST", "/v1/users?tenant=\(tenant)", user)
         }
+        let only = ["Rota-Only-Tenant": "1"]
         for path in ["/v1/tokens?tenant=bank", "/v1/users?tenant=bank"] {
-            let named = try await yard.ask("GET", path).document
+            let named = try await yard.ask("GET", path, headers: only).document
             #expect(named.items("items").map { $0.text("name") } == ["of-bank"])
-            let implied = try await yard.ask("GET", path, headers: ["Rota-Tenant-Implied": "1"])
+            let implied = try await yard.ask("GET", path)
             #expect(implied.document.items("items").contains { $0.text("name") == "of-shop" })
         }
-        #expect(try await yard.ask("DELETE", "/v1/tokens/\(id)?tenant=bank").status == 404)
-        #expect(try await yard.ask("DELETE", "/v1/tokens/\(id)?tenant=shop").status == 200)
+        for (tenant, status) in [("bank", 404), ("shop", 200)] {
+            let path = "/v1/tokens/\(id)?tenant=\(tenant)"
+            #expect(try await yard.ask("DELETE", path, headers: only).status == status)
+        }
         try await yard.end()
     }
 

@@ -56,7 +56,6 @@ export async function send(method, route, body, { query, version, accept } = {})
   const headers = new Headers({
     Accept: accept ?? 'application/json',
     'Content-Type': isText ? 'application/yaml' : 'application/json',
-    'Rota-Tenant-Implied': '1',
   });
   if (version) headers.set('If-Match', `"${version}"`);
   if (version === 0) headers.set('If-None-Match', '*');

@@ -6,6 +6,6 @@ internal import MemberAPI
 extension Call {
     /// The tenant that the caller has asked for; `nil` if it is only where his client stands.
     var namedTenant: String? {
-        request.header("Rota-Tenant-Implied") == nil ? request.parameter("tenant") : nil
+        request.header("Rota-Only-Tenant") == nil ? nil : request.parameter("tenant")
     }
 }
