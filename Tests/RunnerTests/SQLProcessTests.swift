@@ -67,14 +67,14 @@ import Vocabulary
         #expect(reason.contains("does not allow tasks as the user \(HostUser.own.name)"))
     }
 
-    @Test func `gets only those of the runner's variables that drivers need`() async throws {
-        let world = try RunFixture()
-        let process = try await spare(in: world)
-        // The kernel shows them a moment after it has let the parent go on.
-        try await requireEventually { ProcessTable.variable("PATH", of: process) != nil }
-        try #require(ProcessVariables.value(of: "PWD") != nil)
-        #expect(ProcessTable.variable("PWD", of: process) == nil)
-        await world.keeper.dismissSpares()
+    @Test func `gets, as another user, only the runner's variables that drivers need`() throws {
+        try #require(ProcessVariables.value(of: "PWD") != nil && HostUser.own.name != "nobody")
+        var host = TaskHost()
+        let own = try SQLChildren.command(running: "/p", at: host.serving("shop")).environment
+        #expect(own["PATH"] != nil && own["PWD"] != nil)
+        host.taskUser = "nobody"
+        let others = try SQLChildren.command(running: "/p", at: host.serving("shop")).environment
+        #expect(others["PATH"] != nil && others["PWD"] == nil && others["USER"] == "nobody")
     }
 
     @Test func `is started ahead for the same tenant, and serves no other`() async throws {

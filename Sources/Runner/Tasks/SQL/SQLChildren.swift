@@ -112,14 +112,7 @@ final class SQLChildren: Sendable {
     ///
     /// - Throws: ``SpawnError`` if none can be started, also because the host does not allow it.
     func take(at host: TenantHost) throws(SpawnError) -> SQLChild {
-        var environment = Terminal.environment.filter { Self.variables.contains($0.key) }
-        environment["LIBDISPATCH_LOG"] = "NO"
-        environment["SWIFT_BACKTRACE"] = "enable=no"
-        let command = try host.command(
-            running: program,
-            [SQLProcess.word],
-            environment: environment
-        )
+        let command = try Self.command(running: program, at: host)
         let spare = state.withLock { state in
             state.spares.firstIndex { $0.tenant == host.tenant }.map { state.spares.remove(at: $0) }
         }
@@ -136,6 +129,21 @@ final class SQLChildren: Sendable {
             self?.addSpare(command, at: host)
         }
         return child
+    }
+
+    /// What is started for the tenant of `host`.
+    static func command(
+        running program: String,
+        at host: TenantHost
+    ) throws(SpawnError) -> ChildCommand {
+        let quiet = ["LIBDISPATCH_LOG": "NO", "SWIFT_BACKTRACE": "enable=no"]
+        var command = try host.command(running: program, [SQLProcess.word], environment: quiet)
+        // The runner's own user can read all of them in /proc anyway.
+        let inherited = Terminal.environment.filter {
+            command.identity == nil || variables.contains($0.key)
+        }
+        command.environment.merge(inherited) { own, _ in own }
+        return command
     }
 
     /// Ends all spares and starts no more; returns when they have exited, or after a second.
