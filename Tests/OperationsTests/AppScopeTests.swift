@@ -163,6 +163,24 @@ import Vocabulary
         #expect(await declaring([name: granted]) == "")
     }
 
+    @Test func `still changes its own jobs in an after that has a granted one`() async throws {
+        let name = "billing/pay"
+        func declare(after own: String) async throws -> Set<String> {
+            #expect(
+                await declaring([
+                    "load": [:], "fetch": [:], name: ["after": .string(own), "schedule": "@daily"],
+                ]) == ""
+            )
+            return Set(
+                try await shop.operations.editor.job(name, tenant: "acme").job.spec.flow.after.keys
+            )
+        }
+        #expect(try await declare(after: "load") == ["load"])
+        #expect(await patching(name, ["after": ["load", "payroll"]], as: .editor) == "")
+        #expect(try await declare(after: "load") == ["load", "payroll"])
+        #expect(try await declare(after: "fetch") == ["fetch", "payroll"])
+    }
+
     @Test func `does not go on following a name that another takes over`() async throws {
         #expect(await declaring(["wages": [:], "listen": ["after": "wages"]]) == "")
         let theirs: [Value] = [["name": "wages", "spec": ["shell": "true"]]]

@@ -209,24 +209,24 @@ private struct CodePlan {
         }
         var changed = job
         if let spec {
+            let flow = job.spec.flow
+            var others: [String: JobSpec] = [:]
+            for other in flow.after.keys {
+                others[other] = try await editor.current(caller.job(other))?.jobSpec
+            }
+            let scope = AppScope(caller)
+            let foreign = Set(scope?.foreignJobs(before: job.spec, among: others) ?? [])
             var merge = SpecMerge(
                 former: said[name]?["spec"] ?? [:],
                 next: spec,
-                present: JobDocument.encodeSpec(job.spec)
+                present: JobDocument.encodeSpec(job.spec),
+                granted: foreign
             )
-            if let scope = AppScope(caller) {
-                let flow = job.spec.flow
-                var others: [String: JobSpec] = [:]
-                for other in flow.after.keys {
-                    others[other] = try await editor.current(caller.job(other))?.jobSpec
-                }
-                let foreign = scope.foreignJobs(before: job.spec, among: others)
-                merge.keepGranted(
-                    after: flow.after.filter { foreign.contains($0.key) },
-                    pool: scope.foreignPool(of: job.spec),
-                    priority: flow.priority
-                )
-            }
+            merge.keepGranted(
+                after: flow.after.filter { foreign.contains($0.key) },
+                pool: scope?.foreignPool(of: job.spec),
+                priority: flow.priority
+            )
             let merged = try await editor.spec(merge.spec, tenant: record.key.tenant)
             if merged != job.spec { changed = job.edited(with: merged, at: moment) }
             changed = changed.with(pause: false, reason, at: moment)

@@ -9,7 +9,16 @@ struct SpecMerge: Equatable {
     private(set) var kept: [String] = []
 
     /// `former` is what code said last; all three are specs as the list writes them.
-    init(former: Value, next: Value, present: Value) {
+    ///
+    /// A difference in the `granted` jobs of `after` alone is nobody's change of that field.
+    init(former: Value, next: Value, present: Value, granted: Set<String> = []) {
+        func own(_ spec: Value) -> [String: Value] {
+            Self.ends(in: spec["after"]).filter { !granted.contains($0.key) }
+        }
+        var former = former
+        if let after = present["after"], !granted.isEmpty, own(former) == own(present) {
+            former = former.with(["after": after])
+        }
         spec = merge(former, next, present, prefix: "")
     }
 
