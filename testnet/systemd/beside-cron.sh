@@ -7,6 +7,11 @@ compared() {
         -e 'max locked memory' -e 'real-time non-blocking time' | sort
 }
 
+has_run_all() {
+    local job
+    for job in $(rota job list -o name | grep cron/); do rota run logs "$job" | grep '^job ' || return; done
+}
+
 # Cron mails what a job prints; here the mail goes into a file.
 beside_cron() {
     install report /usr/local/bin
@@ -18,6 +23,8 @@ beside_cron() {
     rota -q job import crontab crontab --user worker --prefix cron/ --yes >/dev/null
     within 150 eval "[ \$(grep -ls '^job ' /var/tmp/cron/* | wc -l) -ge 4 ]"
     runuser -u worker -- crontab -r
+    # A minute may have begun between the two, so that only cron has run.
+    check "Rota has run each line" within 150 has_run_all
     local name job
     for name in plain moved input behind; do
         sed '1,/^$/d' "$(grep -ls "^job $name" /var/tmp/cron/* | head -n 1)" | compared >"cron.$name"
