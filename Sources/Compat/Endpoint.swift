@@ -69,6 +69,7 @@ struct CompatMember: Sendable {
         call.open.tie(to: principal, credential: header) { [authorizer] () async throws(Problem) in
             try await authorizer.principal(of: proof)
         }
+        try call.open.place.take(for: .caller(principal, tenant: principal.home))
         try admit(
             Call(request: call.request, principal: principal, tenant: principal.home, captures: [:])
         )

@@ -55,9 +55,12 @@ struct PingEndpoint: Endpoint {
         uuid: String,
         _ call: ForeignCall
     ) async throws(Problem) -> (ObjectRecord, Caller, Bool) {
+        // Whose job it is, only the store can tell.
+        try call.open.place.take(for: .anonymous(address: call.request.peer))
         guard let digits = PingTask.digits(of: uuid),
             let job = try await member.operations.pingedJob(digits)
         else { throw Self.notFound }
+        try call.open.place.take(for: .pings(tenant: job.key.tenant))
         return (job, Caller(name: "ping", tenant: job.key.tenant, role: .operator), false)
     }
 

@@ -9,6 +9,18 @@ internal import Vocabulary
 package struct Route: Sendable {
     package typealias Answer = @Sendable (Call) async throws(Problem) -> HTTPResponse
 
+    /// How its requests count among the ``ConnectionShares``.
+    package enum Share: Sendable {
+        /// As requests under way; an answer that turns out to stay open counts as that.
+        case request
+        /// As open answers before it does anything, since it has effects once it is made.
+        case stream
+        /// Apart from all other callers without a token.
+        case probe
+        /// Not at all: it answers from memory, and never waits.
+        case none
+    }
+
     package let method: String
     /// `/v1/jobs/{name}:pause`: `{…}` captures one segment, a verb may follow behind a colon.
     package let pattern: String
@@ -19,8 +31,7 @@ package struct Route: Sendable {
     /// What the API's description says of it; `nil` for what is no part of the API.
     package let about: RouteDescription?
     package var answer: Answer
-    /// Whether it takes its place among the open answers before it does anything.
-    private(set) var staysOpen = false
+    private(set) var share = Share.request
 
     package init(
         _ method: String,
@@ -40,10 +51,10 @@ package struct Route: Sendable {
         self.answer = answer
     }
 
-    /// The same for an answer that always stays open, and that has effects once it is made.
-    package var stayingOpen: Self {
+    /// The same route, counted as `share` says.
+    package func counted(as share: Share) -> Self {
         var route = self
-        route.staysOpen = true
+        route.share = share
         return route
     }
 

@@ -20,6 +20,7 @@ package struct Router: Sendable {
     /// Tells which tenants were removed and made anew.
     package var tenancy: Tenancy?
     private let watch = AccessWatch()
+    private let shares: ConnectionShares
     private let patterns: [PathPattern]
     private let identify: Identify
     private let hasTenant: @Sendable (String) async -> Bool
@@ -29,7 +30,7 @@ package struct Router: Sendable {
     ///   - routes: Tried in order; the first that fits answers.
     ///   - identify: Tells who asks.
     ///   - hasTenant: Whether there is anything of a tenant whose name cannot be one any more.
-    ///   - shares: Of the connections, for those who have signed in.
+    ///   - shares: Of the connections.
     ///   - finish: Adds what every answer carries, and counts.
     package init(
         routes: [Route],
@@ -40,6 +41,7 @@ package struct Router: Sendable {
     ) {
         self.routes = routes.map(shares.guarding)
         patterns = routes.map { PathPattern($0.pattern) }
+        self.shares = shares
         self.identify = identify
         self.hasTenant = hasTenant
         self.finish = finish
@@ -54,9 +56,11 @@ package struct Router: Sendable {
         while trustedProxies.contains(request.peer), let hop = hops.popLast() {
             request.peer = String(hop.prefix(64))
         }
-        let open = OpenAnswer(watchedBy: watch)
+        let open = OpenAnswer(watchedBy: watch, place: RequestPlace(among: shares))
         let response = await open.response { [request] in
-            if let response = await foreign(request, open) { return response }
+            let translated = await foreign(request, open)
+            open.place.release()
+            if let translated { return translated }
             do throws(Problem) { return try await dispatch(request, open) } catch {
                 return error.response
             }

@@ -21,12 +21,13 @@ extension Call {
 extension Route {
     /// The same with refusals that name numbers as the request has them.
     package var namingNumbersAsWritten: Self {
-        Self(method, pattern, access, about, takes: parameters, body: body) {
-            call async throws(Problem) in
+        var route = self
+        route.answer = { call async throws(Problem) in
             do throws(Problem) { return try await answer(call) } catch {
                 throw WrittenNumbers.named(in: error, as: call.request.body)
             }
         }
+        return route
     }
 }
 

@@ -1,4 +1,5 @@
 import HTTPService
+import LockLease
 import Manifests
 import Synchronization
 import Testing
@@ -27,6 +28,7 @@ private final class ShortStream: HTTPBodyStream {
 /// A member of 64 connections: 32 for open answers, 16 for a tenant and 8 for a caller.
 private final class Site: Sendable {
     let polls = Atomic(0)
+    let waits = Mutex<[HTTPRequest]>([])
     /// What was answered stays open for as long as it is here.
     let answers = Mutex<[HTTPResponse]>([])
     private let shares = ConnectionShares(connections: 64)
@@ -43,13 +45,13 @@ private final class Site: Sendable {
             Route("GET", "/poll", .worker) { _ in
                 self.polls.add(1, ordering: .relaxed)
                 return Self.stream()
-            }.stayingOpen,
+            }.counted(as: .stream),
             Route("GET", "/plain", .role(.reader), takes: ["wait"]) { _ in .text("") },
             Route("GET", "/wrong", .role(.reader)) { _ async throws(Problem) in
                 throw Problem(.notFound, "No.")
             },
             Route("GET", "/log/{id}", .cluster) { _ in Self.stream() },
-            Route("GET", "/healthz", .open) { _ in .text("ok") },
+            Route("GET", "/healthz", .open) { _ in .text("ok") }.counted(as: .none),
         ]
     }
 
@@ -135,6 +137,40 @@ private func reader(_ name: String, of tenant: String = "shop") -> Principal {
         #expect(await site.ask("/log/A", [("wait", "1")], as: member, times: 9) == 2)
         #expect(await site.ask("/log/B", [("wait", "1")], as: member) == 1)
         #expect(await site.ask("/log/A", as: member, times: 9) == 9)
+    }
+
+    @Test func `leave other tenants places for relayed logs`() async {
+        func follow(_ run: String, of tenant: String?) async -> Int {
+            let named = tenant.map { [(ConnectionShares.relayedTenant, $0)] } ?? []
+            return await site.ask("/log/\(run)", [("wait", "1")] + named, as: member, times: 9)
+        }
+        var granted = 0
+        for run in 0..<12 { granted += await follow("S\(run)", of: "shop") }
+        #expect(granted == 4)
+        // Members of release 0.2.0 name no tenant.
+        for run in 0..<12 { granted += await follow("O\(run)", of: nil) }
+        #expect(granted == 6)
+        #expect(await follow("B", of: "bank") == 1)
+    }
+
+    @Test func `are told for which tenant a member waits`() async throws {
+        let server = try HTTPServer(settings: HTTPServerSettings()) { [site] request in
+            if request.parameter("wait") != nil { site.waits.withLock { $0.append(request) } }
+            return .text("")
+        }
+        defer { server.stop() }
+        let origin = LogOrigin(
+            store: InMemoryLeaseStore { .epoch },
+            members: { [] },
+            client: MemberClient { "token" }
+        )
+        let address = "127.0.0.1:\(server.port)"
+        let log = RemoteLog(node: NodeName("n1"), at: address, .own, origin, tenant: "shop/eu")
+        await log.wait(for: RunID("A"), beyond: 0, timeout: .seconds(1))
+        let request = try #require(site.waits.withLock { $0.first })
+        let call = Call(request: request, principal: member, tenant: "", captures: ["id": "A"])
+        let route = Route("GET", "/log/{id}", .cluster) { _ in .text("") }
+        #expect(ShareParty(of: call, by: route).holder == .init(tenant: "shop/eu", caller: "A"))
     }
 
     @Test func `never add up to more than there is`() {

@@ -23,16 +23,16 @@ struct ClusterRoutes: Sendable {
                 "/healthz",
                 .open,
                 .does("Says that the process lives", media: ["text/plain"])
-            ) { _ in .text("ok\n") },
+            ) { _ in .text("ok\n") }.counted(as: .none),
             Route(
                 "GET",
                 "/readyz",
                 .open,
                 .does("Says that the store answers", media: ["text/plain"])
-            ) { _ async throws(Problem) in try await ready() },
+            ) { _ async throws(Problem) in try await ready() }.counted(as: .probe),
             Route("GET", "/version", .open, .does("Tells the release", ["version": .text])) { _ in
                 .json(["version": .string(rotaVersion)])
-            },
+            }.counted(as: .none),
             Route(
                 "GET",
                 "/metrics",

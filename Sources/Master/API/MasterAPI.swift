@@ -48,7 +48,10 @@ enum MasterAPI {
         return tables.flatMap(\.self)
     }
 
-    static func router(_ master: MasterParts) -> Router {
+    static func router(
+        _ master: MasterParts,
+        shares: ConnectionShares = ConnectionShares()
+    ) -> Router {
         let guarded = routes(master).map(\.namingNumbersAsWritten).map { route in
             guard route.access != .open else { return route }
             var guarded = route
@@ -61,7 +64,8 @@ enum MasterAPI {
         var router = Router(
             routes: guarded,
             identify: master.sessions.principal,
-            hasTenant: { await master.replica.hasTenant($0) }
+            hasTenant: { await master.replica.hasTenant($0) },
+            shares: shares
         ) { request, response in
             master.requests.count(request.method, response.status)
             var response = response

@@ -22,7 +22,7 @@ struct ConsoleRoutes: Sendable {
     var routes: [Route] {
         [
             Route("GET", "/", .open, nil, page),
-            Route("GET", "/console/{version}/{folder}/{file}", .open, nil, file),
+            Route("GET", "/console/{version}/{folder}/{file}", .open, nil, file).counted(as: .none),
         ]
     }
 

@@ -64,7 +64,7 @@ struct LogFinding {
 
     private func remoteLog(of run: RunRecord, at address: String) -> RemoteLog {
         let (store, id) = (origin.store, run.id)
-        return RemoteLog(node: run.node, at: address, .own, origin) {
+        return RemoteLog(node: run.node, at: address, .own, origin, tenant: run.name.tenant) {
             guard let run = try? await store.run(id) else { return false }
             // A run is reported before its log is closed.
             guard let end = run.finishedAt else { return true }
@@ -79,7 +79,13 @@ struct LogFinding {
             guard let address = nodes.first(where: { $0.name == name })?.httpAddress else {
                 continue
             }
-            let log = RemoteLog(node: name, at: address, .copy(of: run.node), origin)
+            let log = RemoteLog(
+                node: name,
+                at: address,
+                .copy(of: run.node),
+                origin,
+                tenant: run.name.tenant
+            )
             let page = try? await log.stored(
                 run.id,
                 from: 0,

@@ -23,6 +23,8 @@ struct RemoteLog: LogReader {
     /// Who is asked.
     let node: NodeName
     let place: Place
+    /// In whose share the node counts a wait.
+    private let tenant: String?
     private let address: String
     private let client: MemberClient
     /// Whether the log may still come, if it is not there: a run has none before it has printed
@@ -34,11 +36,13 @@ struct RemoteLog: LogReader {
         at address: String,
         _ place: Place,
         _ origin: LogOrigin,
+        tenant: String? = nil,
         isAwaited: @escaping @Sendable () async -> Bool = { false }
     ) {
         self.isAwaited = isAwaited
         self.node = node
         self.place = place
+        self.tenant = tenant
         self.address = address
         client = origin.client
     }
@@ -131,7 +135,10 @@ struct RemoteLog: LogReader {
 
     func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
         let wait = min(timeout, .seconds(25))
-        let query = "log?offset=\(offset)&limit=0&wait=\(wait.milliseconds)"
+        var query = "log?offset=\(offset)&limit=0&wait=\(wait.milliseconds)"
+        if let tenant {
+            query += "&\(ConnectionShares.relayedTenant)=\(PercentCoding.encode(tenant))"
+        }
         let status = try? await ask(run, query, .seconds(30)).status
         // Nobody is to ask in a tight loop: the node is away, or the run has printed nothing yet.
         if status != 200 {

@@ -39,11 +39,16 @@ package final class OpenAnswer: Sendable {
             + "A change that it asked for may have been made."
     )
 
+    /// Where an endpoint that is no route has the request counted.
+    package let place: RequestPlace
     private let watch: AccessWatch
     private let opened = SystemClock.monotonic
     private let state = Mutex(State())
 
-    init(watchedBy watch: AccessWatch) { self.watch = watch }
+    init(watchedBy watch: AccessWatch, place: RequestPlace) {
+        self.watch = watch
+        self.place = place
+    }
 
     /// Ties the answer to the rights of `principal`; only the first call counts.
     ///

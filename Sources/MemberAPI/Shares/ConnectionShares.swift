@@ -4,7 +4,7 @@ internal import HTTPService
 internal import Synchronization
 internal import Vocabulary
 
-/// Counts every connection on which a caller who has signed in waits for this member.
+/// Counts every connection on which a caller waits for this member.
 ///
 /// What no use gets, an eighth, is left to members and to `/healthz`.
 package final class ConnectionShares: Sendable {
@@ -48,8 +48,8 @@ package final class ConnectionShares: Sendable {
         func release() { giveBack.withLock { $0.take() }?() }
     }
 
-    /// Those with a role for the cluster count as one tenant, so that no real one shuts them out.
-    private static let cluster = "*"
+    /// The parameter by which a member says for which tenant it waits.
+    static let relayedTenant = "for_tenant"
 
     private let tables: Mutex<[Use: ShareTable]>
 
@@ -64,7 +64,7 @@ package final class ConnectionShares: Sendable {
 
     /// The same route, which refuses a caller beyond his share.
     func guarding(_ route: Route) -> Route {
-        guard route.access != .open else { return route }
+        guard route.share != .none else { return route }
         var guarded = route
         guarded.answer = { call async throws(Problem) in try await self.answer(call, by: route) }
         return guarded
@@ -72,7 +72,8 @@ package final class ConnectionShares: Sendable {
 
     private func answer(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {
         guard let use = Self.use(of: call, by: route) else { return try await route.answer(call) }
-        var place = try take(use, for: call)
+        let party = ShareParty(of: call, by: route)
+        var place = try take(use, for: party)
         var response: HTTPResponse
         do throws(Problem) { response = try await route.answer(call) } catch {
             place.release()
@@ -84,7 +85,7 @@ package final class ConnectionShares: Sendable {
         }
         if use == .request {
             place.release()
-            do throws(Problem) { place = try take(.stream, for: call) } catch {
+            do throws(Problem) { place = try take(.stream, for: party) } catch {
                 stream.cancel()
                 throw error
             }
@@ -95,37 +96,27 @@ package final class ConnectionShares: Sendable {
 
     /// `nil`: members ask as much as they need.
     private static func use(of call: Call, by route: Route) -> Use? {
-        let staysOpen = route.staysOpen || call.request.parameter("wait") != nil
+        guard route.access != .open else { return .request }
+        let staysOpen = route.share == .stream || call.request.parameter("wait") != nil
         if call.principal.isMember { return staysOpen && route.access == .cluster ? .relay : nil }
         return staysOpen ? .stream : .request
     }
 
-    private func take(_ use: Use, for call: Call) throws(Problem) -> Place {
-        let holder = Self.holder(of: call)
+    /// One more place for `party`; throws if its share is used up.
+    func take(_ use: Use, for party: ShareParty) throws(Problem) -> Place {
+        let holder = party.holder
         guard let refusal = tables.withLock({ $0[use]?.take(for: holder) }) else {
             return Place { self.tables.withLock { $0[use]?.giveBack(for: holder) } }
         }
         let who =
             switch refusal {
-            case .tenant(let count): "Tenant \(holder.tenant) has \(count)"
-            case .caller(let count): "\(call.principal.name) has \(count)"
+            case .tenant(let count): "\(party.groupName) has \(count)"
+            case .caller(let count): "\(party.name) has \(count)"
             }
         throw Problem(
             .rateLimited,
             "\(who) \(use.words) at this member, which is its share.",
             hint: "Close some, or ask another member"
-        )
-    }
-
-    private static func holder(of call: Call) -> ShareTable.Holder {
-        let principal = call.principal
-        // Members do not say whom they wait for, and a run is one tenant's.
-        if principal.isMember { return .init(tenant: call.capture("id"), caller: "") }
-        // Not every route has checked that the tenant which a request names is the caller's.
-        let own = principal.roles[call.tenant] == nil ? principal.home : call.tenant
-        return .init(
-            tenant: principal.clusterRole == nil ? own : cluster,
-            caller: principal.token ?? "user \(principal.name)"
         )
     }
 }

@@ -29,10 +29,10 @@ struct NodeAPI: Sendable {
 
     private var routes: [Route] {
         [
-            Route("GET", "/healthz", .open) { _ in HTTPResponse.text("ok\n") },
+            Route("GET", "/healthz", .open) { _ in HTTPResponse.text("ok\n") }.counted(as: .none),
             Route("GET", "/readyz", .open) { call async throws(Problem) in
                 try await ready(call)
-            },
+            }.counted(as: .probe),
             Route("GET", "/metrics", .role(.reader)) { _ in
                 HTTPResponse.text(await NodeMetrics.text(of: node))
             },

@@ -23,7 +23,7 @@ final class WorkRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route("POST", "/v1/work:poll", .worker, body: .bytes, poll).stayingOpen,
+            Route("POST", "/v1/work:poll", .worker, body: .bytes, poll).counted(as: .stream),
             Route("POST", "/v1/work:report", .worker, body: .bytes, report),
             Route(
                 "POST",

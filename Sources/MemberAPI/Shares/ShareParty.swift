@@ -1,0 +1,68 @@
+// In whose share a connection counts.
+
+internal import HTTPService
+internal import Vocabulary
+
+/// Somebody who holds connections, and the group whose share he has a part of.
+package enum ShareParty: Sendable {
+    /// A token or user, at work in a tenant.
+    case caller(Principal, tenant: String)
+    /// All who ping a tenant's jobs by their UUIDs; they are one caller of that tenant.
+    case pings(tenant: String)
+    /// Somebody without a token; all of these together count as one tenant.
+    case anonymous(address: String)
+    /// Somebody who asks whether the member is ready; no flood of sign-ins is to fail that.
+    case probe(address: String)
+    /// Members who wait for a run's log; those of release 0.2.0 name no tenant, and count as one.
+    case relay(run: String, tenant: String?)
+
+    init(of call: Call, by route: Route) {
+        let address = call.request.peer
+        if route.share == .probe {
+            self = .probe(address: address)
+        } else if route.access == .open {
+            self = .anonymous(address: address)
+        } else if call.principal.isMember {
+            let tenant = call.request.parameter(ConnectionShares.relayedTenant)
+            self = .relay(run: call.capture("id"), tenant: tenant)
+        } else {
+            self = .caller(call.principal, tenant: call.tenant)
+        }
+    }
+
+    /// Groups that are no tenant have a `*`, which no tenant's name has.
+    var holder: ShareTable.Holder {
+        switch self {
+        case .caller(let principal, let tenant):
+            // Not every route has checked that the tenant which a request names is the caller's.
+            let own = principal.roles[tenant] == nil ? principal.home : tenant
+            // Those with a role for the cluster are a group, so that no tenant shuts them out.
+            return .init(
+                tenant: principal.clusterRole == nil ? own : "*",
+                caller: principal.token ?? "user \(principal.name)"
+            )
+        case .pings(let tenant): return .init(tenant: tenant, caller: "pings")
+        case .anonymous(let address): return .init(tenant: "* anonymous", caller: address)
+        case .probe(let address): return .init(tenant: "* probes", caller: address)
+        case .relay(let run, let tenant): return .init(tenant: tenant ?? "*", caller: run)
+        }
+    }
+
+    /// How a refusal begins that is about this party alone.
+    var name: String {
+        switch self {
+        case .caller(let principal, _): principal.name
+        case .pings(let tenant): "The ping endpoint of tenant \(tenant)"
+        case .anonymous(let address), .probe(let address): "The address \(address.plain)"
+        case .relay(let run, _): "Run \(run.plain)"
+        }
+    }
+
+    /// How a refusal begins that is about its group.
+    var groupName: String {
+        switch self {
+        case .caller, .pings, .relay: "Tenant \(holder.tenant)"
+        case .anonymous, .probe: "The group of callers without a token"
+        }
+    }
+}

@@ -1,0 +1,92 @@
+import HTTPService
+import Manifests
+import Membership
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Master
+@testable import MemberAPI
+
+/// A master's router with 16 places for requests: 8 for a tenant and 4 for a caller.
+private struct SmallMaster {
+    let yard: ClusterYard
+    private let shares = ConnectionShares(connections: 64)
+    private let router: Router
+    /// They stand for requests that are under way.
+    var held: [ConnectionShares.Place] = []
+
+    init() async throws {
+        yard = try await ClusterYard(compat: [.dkron, .ping])
+        router = MasterAPI.router(yard.master.parts, shares: shares)
+    }
+
+    mutating func useUpShare(of party: ShareParty) {
+        while let place = try? shares.take(.request, for: party) { held.append(place) }
+    }
+
+    func status(_ path: String, _ method: String = "GET", from address: String = "a") async -> Int {
+        await router.answer(HTTPRequest(method: method, path: path, peer: address)).status
+    }
+}
+
+@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+struct `The shares of a master` {
+    private static let uuids = [
+        "shop": "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278",
+        "bank": "0c1d2e3f-1111-4222-8333-444455556666",
+    ]
+
+    @Test func `count calls of compatible endpoints and pings for their tenant`() async throws {
+        var master = try await SmallMaster()
+        var paths: [String: [String]] = [:]
+        for (tenant, uuid) in Self.uuids {
+            try await master.yard.make("beat", ["ping": ["uuid": .string(uuid)]], tenant: tenant)
+            let key = try await master.yard.token(tenant: tenant, role: .operator)
+            paths[tenant] = ["/compat/dkron/\(key)/v1/jobs", "/ping/\(key)/beat", "/ping/\(uuid)"]
+        }
+        for name in ["a", "b", "c", "d"] {
+            let caller = Principal(name: name, tenant: "shop", role: .reader)
+            master.useUpShare(of: .caller(caller, tenant: "shop"))
+        }
+        for path in try #require(paths["shop"]) { #expect(await master.status(path) == 429) }
+        // More often than there are places, so each has given its place back.
+        for path in try #require(paths["bank"]) {
+            for _ in 0..<3 { #expect(await master.status(path) == 200) }
+        }
+        master.held = []
+        for path in try #require(paths["shop"]) { #expect(await master.status(path) == 200) }
+        try await master.yard.end()
+    }
+
+    @Test func `count callers without a token by their address`() async throws {
+        var master = try await SmallMaster()
+        master.useUpShare(of: .anonymous(address: "a"))
+        let ping = "/ping/00000000-0000-4000-8000-000000000000"
+        for (path, status) in [("/sign-in", 200), ("/", 303), (ping, 404)] {
+            #expect(await master.status(path) == 429, "\(path)")
+            #expect(await master.status(path, from: "b") == status, "\(path)")
+        }
+        for path in ["/v1/sessions", "/v1/messages/1/receipts/2", "/v1/cluster/members:join"] {
+            #expect(await master.status(path, "POST") == 429, "\(path)")
+        }
+        try await master.yard.end()
+    }
+
+    @Test func `leave health, the console's files and tokens to a crowd's neighbours`() async throws
+    {
+        var master = try await SmallMaster()
+        let key = try await master.yard.token(tenant: "bank", role: .reader)
+        for address in 0..<20 { master.useUpShare(of: .anonymous(address: "\(address)")) }
+        #expect(master.held.count == 8)
+        #expect(await master.status("/sign-in") == 429)
+        let paths = [
+            "/healthz", "/readyz", "/version", "/console/0/views/main.js",
+            "/compat/dkron/\(key)/v1/jobs",
+        ]
+        for path in paths { #expect(await master.status(path) == 200, "\(path)") }
+        master.useUpShare(of: .probe(address: "a"))
+        #expect(await master.status("/readyz") == 429)
+        try await master.yard.end()
+    }
+}
