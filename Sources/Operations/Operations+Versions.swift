@@ -1,6 +1,5 @@
 // What a job has been, and going back to it.
 
-internal import Documents
 internal import LockLease
 internal import Manifests
 package import Vocabulary
@@ -19,7 +18,10 @@ extension Operations {
         let found = try await tenancy.objectOrTombstone(caller.job(name))
         let record = if let found { found } else { try await editor.record(caller.job(name)) }
         let present = record.version.rawValue
-        let former = try await newestVersions(of: record.uid, before: min(cursor, present))
+        let former = try await formerVersions(of: record.uid).newest(
+            before: min(cursor, present),
+            limit: limit
+        )
         let all = former.documents + (present < cursor ? [ObjectDocument.value(of: record)] : [])
         var page = ListPage<Value>(limit: limit)
         // The oldest of a part is shown by the next page, which has the one before it.
@@ -48,38 +50,22 @@ extension Operations {
         }
         let isClaimed = { (version: Value) in version.text("rev") == run.revision.description }
         if !known.contains(where: isClaimed) {
-            let former = try await newestVersions(of: run.key.job, before: .max)
-            known = former.documents + known
+            var former: Value?
+            try await formerVersions(of: run.key.job).forEach { version in
+                if version["spec"] != nil, former.map(isClaimed) != true { former = version }
+            }
+            if let former { known.insert(former, at: 0) }
         }
         let version = known.first(where: isClaimed) ?? known.last { $0["spec"] != nil }
         try caller.demandWork(of: version?["spec"]?["executor"]?["app"]?.string ?? "")
     }
 
-    /// The last former versions before `end`, oldest first: what a page holds, and one more.
-    ///
-    /// The ledger is read upwards only, so the older ones are read and dropped.
-    private func newestVersions(
-        of job: UID,
-        before end: Int64
-    ) async throws(Problem) -> (documents: [Value], isAll: Bool) {
-        let prefix = EditTrail.versions(of: job)
-        var range = LedgerRange(under: prefix)
-        range.before = prefix + end.ledgerKey
-        var kept: [[UInt8]] = []
-        var isAll = true
-        while true {
-            let entries = try await ask { [range] store async throws(StoreError) in
-                try await store.ledger(in: range, limit: EditTrail.versionsAtOnce)
+    private func formerVersions(of job: UID) -> FormerVersions {
+        FormerVersions(of: job) { range, limit async throws(Problem) in
+            try await ask { store async throws(StoreError) in
+                try await store.ledger(in: range, limit: limit)
             }
-            kept += entries.map(\.value)
-            while kept.count > 2, kept.dropFirst().reduce(0, { $0 + $1.count }) > PageLimits.bytes {
-                kept.removeFirst()
-                isAll = false
-            }
-            guard entries.count == EditTrail.versionsAtOnce, let last = entries.last else { break }
-            range.after = last.key
         }
-        return (kept.compactMap { try? JSON.parse($0, limit: Limits.storedBodyBytes) }, isAll)
     }
 
     /// One of ``versions(of:before:limit:as:)`` that has a spec.

@@ -1,0 +1,90 @@
+// The versions of one job that the ledger keeps.
+
+internal import Documents
+internal import LockLease
+internal import Manifests
+internal import Vocabulary
+
+/// Reads former versions in small parts, since each may have megabytes.
+struct FormerVersions {
+    /// The first so many entries of a range of the ledger.
+    typealias Read = @Sendable (LedgerRange, Int) async throws(Problem) -> [LedgerEntry]
+
+    private let prefix: String
+    private let read: Read
+
+    init(of job: UID, read: @escaping Read) {
+        prefix = EditTrail.versions(of: job)
+        self.read = read
+    }
+
+    /// The last versions before `end`, oldest first: what a page of `limit` holds, and one more.
+    ///
+    /// The ledger is read upwards only, so this steps down through the versions' numbers.
+    ///
+    /// - Complexity: O(what it answers), unless numbers are missing.
+    func newest(
+        before end: Int64,
+        limit: Int
+    ) async throws(Problem) -> (documents: [Value], isAll: Bool) {
+        guard let oldest = try await read(range(from: 0, before: end), 1).first.map(number) else {
+            return ([], true)
+        }
+        var kept: [LedgerEntry] = []
+        var bytes = 0
+        var upper = end
+        var step = 2
+        var isFull: Bool { kept.count > limit || kept.count >= 2 && bytes > PageLimits.bytes }
+        while upper > oldest, !isFull {
+            let lower = max(oldest, upper - Int64(step))
+            let entries = try await read(range(from: lower, before: upper), step)
+            for entry in entries.reversed() where !isFull {
+                kept.append(entry)
+                bytes += entry.value.count
+            }
+            upper = lower
+            step = min(2 * step, EditTrail.versionsAtOnce)
+            guard entries.isEmpty else { continue }
+            // Masters of release 0.1.0 kept no versions, so a gap may be of any length.
+            upper = oldest
+            try await forEachEntry(before: lower) { upper = number(of: $0) + 1 }
+        }
+        let isAll = kept.last.map { number(of: $0) == oldest } ?? true
+        return (kept.reversed().compactMap(Self.document), isAll)
+    }
+
+    /// Shows `visit` every version, oldest first.
+    func forEach(_ visit: (Value) -> Void) async throws(Problem) {
+        try await forEachEntry(before: .max) { entry in
+            if let document = Self.document(entry) { visit(document) }
+        }
+    }
+
+    private func forEachEntry(
+        before end: Int64,
+        _ visit: (LedgerEntry) -> Void
+    ) async throws(Problem) {
+        var range = range(from: 0, before: end)
+        while true {
+            let entries = try await read(range, EditTrail.versionsAtOnce)
+            for entry in entries { visit(entry) }
+            guard entries.count == EditTrail.versionsAtOnce, let last = entries.last else { return }
+            range.after = last.key
+        }
+    }
+
+    private func range(from first: Int64, before end: Int64) -> LedgerRange {
+        var range = LedgerRange(under: prefix)
+        if first > 0 { range.after = prefix + (first - 1).ledgerKey }
+        range.before = prefix + end.ledgerKey
+        return range
+    }
+
+    private func number(of entry: LedgerEntry) -> Int64 {
+        Int64(entry.key.dropFirst(prefix.count)) ?? 0
+    }
+
+    private static func document(_ entry: LedgerEntry) -> Value? {
+        try? JSON.parse(entry.value, limit: Limits.storedBodyBytes)
+    }
+}
