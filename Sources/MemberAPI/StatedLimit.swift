@@ -108,6 +108,7 @@ package struct StatedLimit: Equatable, Sendable {
         Self("result_bytes", ProgressLine.textLimit),
         Self("passed_results_bytes", InputName.travellingBytes),
         Self("backfill_instants", BackfillWish.most),
+        Self("waiting_starts", WaitingStarts.limit),
     ]
 
     private static let ofMessages = [
@@ -134,6 +135,7 @@ package struct StatedLimit: Equatable, Sendable {
         Self("report_bytes", WorkReport.byteLimit),
         Self("declared_jobs", Limits.declaredJobs),
         Self("declared_bytes", Limits.declaredBytes),
+        Self("apps", TenantLimit.apps.count),
         Self("app_workers", WorkerPlaces.appLimit),
         Self("tenant_workers", WorkerPlaces.tenantLimit),
         Self("drains", TenantLimit.drains.count),

@@ -37,7 +37,7 @@ extension Operations {
     /// - Returns: What became of each instant, or would.
     /// - Throws: What is wrong with the wish, that there are too many instants, that there is no
     ///   such job, or that it has never had a schedule.
-    /// - Complexity: One read of the store, and one write for each 500 instants.
+    /// - Complexity: Two reads of the store, and one write for each 500 instants.
     package func backfill(
         _ name: String,
         _ wish: BackfillWish,
@@ -51,6 +51,7 @@ extension Operations {
         try expectation.check(record)
         try await demandApprover(before: [record], caller)
         let (instants, next) = try await instants(of: record, job, wish)
+        try await demandRoomToWait(for: instants, of: record)
         let verdicts = try await write(instants, of: record.key, wish, caller, intent)
         if intent != .trial, verdicts.contains(where: \.isStart) { await fleet.tellOfStarts() }
         return Backfill(

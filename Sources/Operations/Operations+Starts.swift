@@ -17,8 +17,9 @@ extension Operations {
     ///   - id: Under the same one again nothing new starts, and the first answer comes again.
     /// - Returns: What waits for a node now.
     /// - Throws: That there is no such job, that it cannot be read or is not as expected, that it
-    ///   is running and forbids overlap, or that it comes after an approval that is others'.
-    /// - Complexity: One read of the store for the job and for each before it, and one write.
+    ///   is running and forbids overlap, or that it comes after an approval that is others';
+    ///   that too many of its starts wait.
+    /// - Complexity: Two reads of the store for the job, one for each before it, and one write.
     package func start(
         _ name: String,
         parameters: Value? = nil,
@@ -45,7 +46,7 @@ extension Operations {
     /// - Returns: What waits for a node now.
     /// - Throws: That there is no such run, that it is still under way, or that its job is deleted,
     ///   even if another has the name now.
-    /// - Complexity: Two reads of the store and one write.
+    /// - Complexity: Three reads of the store and one write.
     package func retry(
         _ run: RunID,
         as caller: Caller,
@@ -124,6 +125,7 @@ extension Operations {
         _ id: RequestID
     ) async throws(Problem) -> Trigger {
         try await demandApprover(before: [record], caller)
+        try await demandRoomToWait(of: record)
         let job = record.key
         let trigger = try await ask { store async throws(StoreError) in
             try await store.trigger(

@@ -52,7 +52,6 @@ extension Operations {
         )
         if user.roles.isEmpty, user.clusterRole == nil { user.roles[caller.tenant] = .reader }
         if !caller.governs(user) { try caller.demand(.governAccess) }
-        try await editor.admitUser(to: user.roles.keys.sorted())
         return try await accounts.change(.user(user.name), "user.create", by: caller.source) {
             state throws(Problem) in
             guard state.user == nil else {

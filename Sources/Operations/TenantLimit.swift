@@ -8,10 +8,11 @@ package enum TenantLimit: String, CaseIterable, Sendable {
     case silences
     case drains = "drained hosts and workers"
     case executors
+    case apps = "apps that have declared jobs"
 
     package var count: Int {
         switch self {
-        case .silences, .drains: 1_000
+        case .silences, .drains, .apps: 1_000
         case .executors: 2_000
         }
     }
@@ -20,6 +21,7 @@ package enum TenantLimit: String, CaseIterable, Sendable {
         switch self {
         case .silences: "rota silence list"
         case .drains, .executors: "rota worker list"
+        case .apps: "Declare under the name of one of them, or delete the jobs of one that is gone"
         }
     }
 

@@ -135,12 +135,14 @@ extension Workshop {
     func `have fixed limits beside them`(limit: TenantLimit) async throws {
         try await operations.setTenant(["quotas": ["jobs": 9]], as: admin)
         let now = workshop.clock.now
-        let value = #"{"tenant":"acme","seen":"\#(now)","until":"2030-01-01T00:00:00Z"}"#
+        let times = #""seen":"\#(now)","heard":"\#(now)""#
+        let value = #"{"tenant":"acme",\#(times),"until":"2030-01-01T00:00:00Z"}"#
         let prefix =
             switch limit {
             case .silences: MessageKeys.silences
             case .drains: AppRegistry.drainKey("acme")
             case .executors: "local/executor/acme other "
+            case .apps: LedgerKind.workerSets.key("acme ")
             }
         try await workshop.store.post(
             (1..<limit.count).map { .put(prefix + "\($0)", Array(value.utf8)) }
@@ -150,6 +152,14 @@ extension Workshop {
             case .silences:
                 _ = try await operations.silence(name, for: .seconds(60), reason: "", as: caller)
             case .drains: try await operations.setDrained(true, host: name, as: caller)
+            case .apps:
+                _ = try await operations.declare(
+                    [],
+                    of: name,
+                    build: 0,
+                    greatestLiving: 0,
+                    as: caller
+                )
             case .executors:
                 try await operations.apps.register(
                     "http://\(name)/",
@@ -163,6 +173,75 @@ extension Workshop {
         let problem = await #expect(throws: Problem.self) { try await add("more", as: admin) }
         #expect(problem?.kind == .quota)
         try await add("more", as: .stranger)
+    }
+
+    @Test func `give a new app the place of one that is silent and has no jobs`() async throws {
+        func declare(_ app: String, _ jobs: [Value] = []) async throws {
+            _ = try await operations.declare(jobs, of: app, build: 0, greatestLiving: 0, as: admin)
+        }
+        try await declare("busy", [["name": "report", "spec": ["schedule": "@daily"]]])
+        try await declare("gone")
+        workshop.clock.advance(by: .seconds(86_400))
+        let heard = Array(#"{"heard":"\#(workshop.clock.now)"}"#.utf8)
+        try await workshop.store.post(
+            (2..<TenantLimit.apps.count).map {
+                .put(LedgerKind.workerSets.key("acme \($0)"), heard)
+            }
+        )
+        try await declare("new")
+        await #expect(throws: Problem.self) { try await declare("newer") }
+        let kept = try await Ledger(workshop.store).values(
+            under: Operations.codeKey(of: "", in: "acme")
+        )
+        #expect(kept.map(\.name) == ["busy", "new"])
+        try await declare("busy")
+    }
+
+    @Test func `forget the numbers of XXL-JOB's apps that are gone, at the limit`() async throws {
+        let names = (0..<TenantLimit.apps.count).map { ("app\($0)", Int?.some($0 + 1)) }
+        _ = try await operations.apps.numbers(
+            of: Dictionary(uniqueKeysWithValues: names),
+            in: "acme"
+        )
+        let numbers = try await operations.apps.numbers(of: ["app7": nil, "new": nil], in: "acme")
+        #expect(numbers == ["app7": 8, "new": 1_001])
+    }
+
+    @Test func `bound the starts that wait for one job`() async throws {
+        let job = try await workshop.make("tick", ["shell": "true", "schedule": "* * * * *"])
+        try await workshop.make("other")
+        func minute(_ number: Int) -> Instant {
+            Workshop.start.advanced(by: .seconds(-60 * number))
+        }
+        let waiting = (2...WaitingStarts.limit).reversed().map(minute)
+        for start in stride(from: 0, to: waiting.count, by: BackfillOrder.limit) {
+            let part = Array(waiting.dropFirst(start).prefix(BackfillOrder.limit))
+            let order = BackfillOrder(job: job.key, instants: part, isAgain: false, isPlan: false)
+            _ = try await workshop.store.backfill(order, id: .random, author: "li")
+        }
+        _ = try await operations.start("tick", as: admin)
+        let byHand = await #expect(throws: Problem.self) {
+            try await operations.start("tick", as: admin)
+        }
+        #expect(byHand?.kind == .quota)
+        let backfill = await #expect(throws: Problem.self) {
+            try await operations.backfill(
+                "tick",
+                BackfillWish(from: minute(2), to: minute(1)),
+                as: admin
+            )
+        }
+        #expect(
+            backfill?.detail.hasPrefix("10000 starts of tick wait already, and this would add 1;")
+                == true
+        )
+        // A repetition adds nothing, and other jobs have their own room.
+        _ = try await operations.backfill(
+            "tick",
+            BackfillWish(from: minute(3), to: minute(2)),
+            as: admin
+        )
+        _ = try await operations.start("other", as: admin)
     }
 
     @Test func `bound what is kept of another scheduler's document`() async throws {

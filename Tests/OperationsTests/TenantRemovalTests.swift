@@ -79,7 +79,7 @@ private struct Furnisher {
             .settings, .addition, .runQuota, .starts, .editTurn, .graphTurn:
             break
         case .removal, .removalTurn, .user, .login, .tokenUse, .welcome, .audit, .auditCounter,
-            .totalsMark, .courier, .request, .expiry:
+            .totalsMark, .courier, .request, .expiry, .userTurn:
             #expect(kind.owner == .cluster)
         }
     }

@@ -106,6 +106,7 @@ package struct AppRegistry: Sendable {
     /// The numbers by which XXL-JOB's scripts name the apps of `tenant`; a number never changes.
     ///
     /// An app of `wanted` that has none yet gets the one that it names, or else the least free one.
+    /// `wanted` has all apps that are in use: the others are forgotten when there are too many.
     package func numbers(
         of wanted: [String: Int?],
         in tenant: String
@@ -123,6 +124,9 @@ package struct AppRegistry: Sendable {
                 numbers[app] = ([number ?? 1] + (1...taken.count + 1)).first {
                     taken.insert($0).inserted
                 }
+            }
+            if numbers.count > TenantLimit.apps.count {
+                numbers = numbers.filter { wanted.keys.contains($0.key) }
             }
             try await ledger.post(
                 LedgerWrite.replace(key, former, by: .object(numbers.mapValues { .of($0) }))

@@ -25,7 +25,7 @@ struct DeclaredSets: Equatable {
     private var build: Int
     /// Since when that build has declared without a break, and when it last did.
     private var since: Instant
-    private var heard: Instant
+    private(set) var heard: Instant
 
     /// Reads what ``value`` wrote; `nil`: nothing was declared yet.
     init(_ value: Value?) {

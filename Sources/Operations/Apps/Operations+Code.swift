@@ -31,6 +31,7 @@ extension Operations {
         let setsKey = LedgerKind.workerSets.key("\(caller.tenant) \(app)")
         return try await Ledger.retrying { () async throws(Problem) in
             let found = try await Ledger(store).values([key, setsKey])
+            if found.isEmpty { try await makeRoomForApp(in: caller.tenant) }
             let former = found[key]
             let formerBuild = former?.count("build") ?? 0
             let said = former?["jobs"]?.object ?? [:]

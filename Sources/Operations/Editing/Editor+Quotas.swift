@@ -1,4 +1,4 @@
-// The quotas that edits are held to: objects of every kind, room for logs, and users.
+// The quotas that edits are held to: objects of every kind, and room for logs.
 
 internal import Documents
 internal import JobList
@@ -46,17 +46,6 @@ extension Editor {
             try quota.demandRoom(for: more, used: used, limit: limit, in: name)
         }
         return LedgerWrite.replace(turn, found[turn], by: .string(RequestID.random.text))
-    }
-
-    /// Refuses one more user in each of `tenants` that has all that it may have.
-    ///
-    /// Users who are added at the same moment do not see one another.
-    func admitUser(to tenants: some Sequence<String>) async throws(Problem) {
-        for name in tenants {
-            guard let limit = try await tenant(name).quotas[.users] else { continue }
-            let used = try await use(of: .users, in: name)
-            try Quota.users.demandRoom(for: 1, used: used, limit: limit, in: name)
-        }
     }
 
     /// Returns once this member's copy has all that the store had at the call.
@@ -126,7 +115,10 @@ extension Quota {
             "Tenant \(tenant) has the quota \(rawValue)=\(words(limit)) and uses "
                 + "\(words(used)); this would add \(words(more)).",
             hint: "rota tenant set \(tenant) \(rawValue)=\(words(used + more))",
-            extra: ["quota": .string(rawValue), "limit": .of(limit), "used": .of(used)]
+            extra: [
+                "quota": .string(rawValue), "limit": .of(limit), "used": .of(used),
+                "tenant": .string(tenant),
+            ]
         )
     }
 

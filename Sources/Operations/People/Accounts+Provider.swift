@@ -42,11 +42,51 @@ extension Accounts {
     /// The account is found by its subject and keeps its name. A new one whose name somebody else
     /// has gets a number behind it. `source` is recorded under the account's name.
     ///
+    /// A new role in a tenant that has all its users is left out, with an entry in that tenant's
+    /// audit log: one tenant's quota keeps nobody from another.
+    ///
     /// - Returns: `nil` if he has no role. Then no account is made.
+    /// - Throws: The quota, if it has left him without a role.
     /// - Complexity: O(users), since masters of older releases would keep no index up to date.
     package func signIn(
         _ source: AuditSource,
         provided: ProvidedUser,
+        browser: String
+    ) async throws(Problem) -> LoginSecret? {
+        var provided = provided
+        var refusals: [(tenant: String, problem: Problem)] = []
+        var secret: LoginSecret?
+        while true {
+            do throws(Problem) {
+                secret = try await signIn(source, withAllRolesOf: provided, browser: browser)
+                break
+            } catch {
+                guard error.kind == .quota, let tenant = error.extra["tenant"]?.string,
+                    provided.roles.removeValue(forKey: tenant) != nil
+                else { throw error }
+                refusals.append((tenant, error))
+            }
+        }
+        guard let first = refusals.first else { return secret }
+        guard let secret else { throw first.problem }
+        let entries = refusals.map { tenant, problem in
+            let diff = ["reason: \(problem.detail)"]
+            return AuditEntry(
+                "user.refuse",
+                source.name,
+                in: tenant,
+                by: source,
+                at: now(),
+                diff: diff
+            )
+        }
+        try await ledger.post(entries.map { .audit($0) })
+        return secret
+    }
+
+    private func signIn(
+        _ source: AuditSource,
+        withAllRolesOf provided: ProvidedUser,
         browser: String
     ) async throws(Problem) -> LoginSecret? {
         // Release 0.2.0 made an account for each name that a subject came with.

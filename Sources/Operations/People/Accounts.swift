@@ -86,7 +86,8 @@ package struct Accounts: Sendable {
                     + state.ended.map { "\($0): ended" }
             )
             let joined = Set((state.user?.roles ?? [:]).keys.filter { old?.roles[$0] == nil })
-            let more = more + (try await tenancy.admit(to: joined))
+            let places = try await admitUser(to: joined)
+            let more = more + places + (try await tenancy.admit(to: joined))
             let isRemoved = old != nil && state.user == nil
             try await ledger.post(
                 LedgerWrite.replace(account.userKey, stored[account.userKey], by: state.user?.value)

@@ -43,6 +43,8 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case removal = "tenant-removed/"
     /// Changes whenever any tenant is removed.
     case removalTurn = "local/removals"
+    /// Changes whenever a tenant with a quota of users gets one.
+    case userTurn = "local/users"
     case user = "user/"
     case login = "login/"
     case tokenUse = "token-use/"
@@ -96,7 +98,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         // A tenant that has users or tokens is not removed.
         case .user, .login, .tokenUse: .cluster
         case .removal, .removalTurn, .welcome, .audit, .auditCounter, .totalsMark, .courier,
-            .request, .expiry:
+            .request, .expiry, .userTurn:
             .cluster
         }
     }

@@ -1,0 +1,32 @@
+// The quota of users, however a user comes by his role.
+
+internal import LockLease
+internal import Manifests
+internal import Vocabulary
+
+extension Accounts {
+    /// Refuses one more user in each of `tenants` that has all that it may have.
+    ///
+    /// - Returns: Writes by which the commit fails if a tenant with this quota has got a user
+    ///   meanwhile. They are of one key for all tenants, since a commit has at most ten conditions.
+    /// - Complexity: O(users) if one of them has the quota, else one read of the store.
+    func admitUser(to tenants: Set<String>) async throws(Problem) -> [LedgerWrite] {
+        guard !tenants.isEmpty else { return [] }
+        let turn = LedgerKind.userTurn.prefix
+        let found = try await ledger.values([turn] + tenants.flatMap(StoredTenant.keys))
+        var limits: [(tenant: String, users: Int)] = []
+        for name in tenants.sorted() {
+            guard let limit = try StoredTenant(name, among: found).spec.quotas[.users] else {
+                continue
+            }
+            limits.append((name, limit))
+        }
+        guard !limits.isEmpty else { return [] }
+        let all = try await users()
+        for (tenant, limit) in limits {
+            let used = all.count { $0.roles[tenant] != nil }
+            try Quota.users.demandRoom(for: 1, used: used, limit: limit, in: tenant)
+        }
+        return LedgerWrite.replace(turn, found[turn], by: .string(RequestID.random.text))
+    }
+}

@@ -1,0 +1,38 @@
+// How many starts people may leave waiting.
+
+internal import LockLease
+internal import Vocabulary
+
+/// The limit of the starts that wait for one job.
+package enum WaitingStarts {
+    /// The largest backfill fits.
+    package static let limit = BackfillWish.most
+}
+
+extension Operations {
+    /// Refuses starts by hand or of a backfill that would take `job` over ``WaitingStarts/limit``.
+    ///
+    /// Requests at the same moment do not see one another.
+    ///
+    /// - Parameters:
+    ///   - instants: Those of a backfill; `nil` for one start by hand.
+    ///   - job: Whose starts they are.
+    /// - Throws: That there is no room.
+    /// - Complexity: One read of the store, O(starts that wait for the job).
+    func demandRoomToWait(
+        for instants: [Instant]? = nil,
+        of job: ObjectRecord
+    ) async throws(Problem) {
+        let waiting = try await ask { store async throws(StoreError) in
+            try await store.waitingTriggers(of: job.uid)
+        }
+        let more = instants.map { Set($0).subtracting(waiting.map(\.key.instant)).count } ?? 1
+        guard more > 0, waiting.count + more > WaitingStarts.limit else { return }
+        throw Problem(
+            .quota,
+            "\(waiting.count) starts of \(job.key.name) wait already, and this would add \(more); "
+                + "at most \(WaitingStarts.limit) may wait.",
+            hint: "Let them run, or take them back: rota job cancel \(job.key.name)"
+        )
+    }
+}

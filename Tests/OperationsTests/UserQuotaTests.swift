@@ -1,0 +1,78 @@
+import LockLease
+import Manifests
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+private func admin(of tenant: String) -> Caller {
+    Caller(name: "root", tenant: tenant, role: .admin, clusterRole: .admin)
+}
+
+@Suite struct `The quota of users` {
+    private let workshop: Workshop
+    private var operations: Operations { workshop.operations }
+
+    init() async throws {
+        workshop = try Workshop()
+        try await operations.setTenant(["quotas": ["users": 1]], as: admin(of: "shop"))
+    }
+
+    private func signIn(_ name: String, to tenants: String...) async throws -> LoginSecret? {
+        var provided = ProvidedUser(subject: "subject of \(name)", name: name)
+        for tenant in tenants { provided.roles[tenant] = .reader }
+        return try await operations.accounts.signIn(
+            AuditSource(name: name),
+            provided: provided,
+            browser: ""
+        )
+    }
+
+    private func users(of tenant: String) async throws -> [String] {
+        try await operations.users(of: tenant, as: admin(of: tenant)).map(\.name)
+    }
+
+    @Test func `holds for a new role, and lets a role change`() async throws {
+        _ = try await operations.addUser(["name": "ada"], as: admin(of: "shop"))
+        _ = try await operations.addUser(["name": "bob"], as: admin(of: "bank"))
+        let problem = await #expect(throws: Problem.self) {
+            try await operations.setUser("bob", ["role": "reader"], as: admin(of: "shop"))
+        }
+        #expect(problem?.extra["quota"] == "users")
+        _ = try await operations.setUser("ada", ["role": "editor"], as: admin(of: "shop"))
+        #expect(try await users(of: "shop") == ["ada"])
+    }
+
+    @Test func `holds for single sign-on, and keeps nobody from another tenant`() async throws {
+        for _ in 1...2 { #expect(try await signIn("ada", to: "shop") != nil) }
+        let problem = await #expect(throws: Problem.self) { try await signIn("bob", to: "shop") }
+        #expect(problem?.extra["quota"] == "users")
+        #expect(try await signIn("cy", to: "shop", "bank") != nil)
+        #expect(try await users(of: "shop") == ["ada"])
+        #expect(try await users(of: "bank") == ["cy"])
+        let audit = try await workshop.store.ledger(under: LedgerKind.audit.prefix)
+        #expect(
+            audit.contains { String(decoding: $0.value, as: UTF8.self).contains("user.refuse") }
+        )
+    }
+
+    @Test func `fails the commit of a user whom another has overtaken`() async throws {
+        let late = try await operations.accounts.admitUser(to: ["shop"])
+        _ = try await operations.addUser(["name": "ada"], as: admin(of: "shop"))
+        await #expect(throws: Problem.overtaken) { try await Ledger(workshop.store).post(late) }
+    }
+
+    @Test func `holds for users who are added at the same moment`() async throws {
+        await withTaskGroup { group in
+            for number in 0..<8 {
+                group.addTask { [operations] in
+                    _ = try? await operations.addUser(
+                        ["name": .string("u\(number)")],
+                        as: admin(of: "shop")
+                    )
+                }
+            }
+        }
+        #expect(try await users(of: "shop").count == 1)
+    }
+}
