@@ -6,7 +6,7 @@ internal import Vocabulary
 /// The command `cluster status`.
 enum ClusterStatus {
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let cluster = try await session.api.get("/v1/cluster/members")
+        let cluster = try await allMembers(session)
         let members = cluster["items"]?.array ?? []
         let troubles = members.flatMap { member in
             (member["troubles"]?.array ?? []).compactMap(\.string).map { (member, $0) }
@@ -35,6 +35,22 @@ enum ClusterStatus {
             session.print(lines.joined())
         }
         return code
+    }
+
+    /// The list of members with the items of all its pages.
+    ///
+    /// Masters of release 0.2.0 have one page, and refuse `limit`.
+    private static func allMembers(_ session: Session) async throws(Failure) -> Value {
+        let path = "/v1/cluster/members"
+        var page = try await session.api.get(path)
+        var items = page.items("items")
+        var cursor = ""
+        while let next = page["next"]?.string, next > cursor {
+            cursor = next
+            page = try await session.api.get(path, [("cursor", next)])
+            items += page.items("items")
+        }
+        return page.with(["items": .array(items)])
     }
 
     private static func headline(

@@ -119,6 +119,26 @@ struct `Every route` {
         try await yard.end()
     }
 
+    @Test func `is described with the headers about tenants that it reads`() async throws {
+        let yard = try await ClusterYard()
+        let paths = try await yard.ask("GET", "/v1/openapi.json").document["paths"]?.object ?? [:]
+        func readers(of header: Value) -> Set<String> {
+            var found: Set<String> = []
+            for (path, operations) in paths {
+                for (method, operation) in operations.object ?? [:] {
+                    let headers = operation.items("parameters").filter { $0["in"] == "header" }
+                    guard headers.contains(where: { $0["name"] == header }) else { continue }
+                    found.insert("\(method) \(path)")
+                }
+            }
+            return found
+        }
+        let only = readers(of: "Rota-Only-Tenant")
+        #expect(only == ["get /v1/tokens", "get /v1/users", "delete /v1/tokens/{id}"])
+        #expect(readers(of: "Rota-New-Tenant").isSuperset(of: ["post /v1/jobs", "post /v1/apply"]))
+        try await yard.end()
+    }
+
     @Test func `is described, with all that it takes`() async throws {
         let yard = try await ClusterYard()
         let paths = try await yard.ask("GET", "/v1/openapi.json").document["paths"]

@@ -1,6 +1,6 @@
 // The members: how they stand, who sees whom, and draining.
 
-import { get, path, send } from '../core/api.js';
+import { getAll, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { refresh } from '../core/feed.js';
 import { Live } from '../core/live.js';
@@ -129,17 +129,17 @@ function matrix(views) {
 
 /** @type {View} */
 export function nodes() {
-  const members = new Live(() => get('cluster/members'), ['node', 'run'], 5000);
-  const views = new Live(() => get('cluster/views'), [], 5000);
+  const members = new Live(() => getAll('nodes'), ['node', 'run'], 5000);
+  const views = new Live(() => getAll('cluster/views'), [], 5000);
   return () => [
     heading(t`Nodes`),
     h(
       '.card',
-      loaded(members, ({ items }) => memberTable(items)),
+      loaded(members, memberTable),
     ),
     card(
       t`Who sees whom`,
-      loaded(views, ({ items }) => matrix(items)),
+      loaded(views, matrix),
     ),
   ];
 }

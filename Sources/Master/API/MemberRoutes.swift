@@ -9,11 +9,15 @@ internal import LockLease
 internal import Manifests
 internal import MemberAPI
 internal import Membership
+internal import Operations
 internal import Platform
 internal import Vocabulary
 
 /// `GET /v1/cluster/members`, and what `/v1/nodes` tells beyond it.
 struct MemberRoutes: Sendable {
+    /// What a member's state adds to its name under `sees`.
+    private static let stateBytes = "\"\":\"suspect\",".utf8.count
+
     let master: MasterParts
 
     var routes: [Route] {
@@ -22,10 +26,10 @@ struct MemberRoutes: Sendable {
                 "GET",
                 "/v1/cluster/members",
                 .role(.reader),
-                .does("Lists members with their troubles", .page(.member, ["troubles": .integer]))
-            ) { call async throws(Problem) in
-                .json(await all(showing: TagFilter(for: call.principal)))
-            },
+                .does("Lists members with their troubles", .page(.member, ["troubles": .integer])),
+                takes: ["limit", "cursor"],
+                all
+            ),
             Route(
                 "GET",
                 "/v1/cluster/views",
@@ -33,31 +37,40 @@ struct MemberRoutes: Sendable {
                 .does(
                     "Asks each member whom it sees",
                     .page(["name": .text, "sees": .map(.text).orNull])
-                )
-            ) { _ in .page(await views()) },
+                ),
+                takes: ["limit", "cursor"],
+                views
+            ),
         ]
     }
 
     /// `sees` is null for a member that does not answer, or whose release does not tell.
-    private func views() async -> [Value] {
+    private func views(_ call: Call) async throws(Problem) -> HTTPResponse {
         let members = await master.listedMembers().filter(\.isPresent)
-        let replies = await master.client.ask(members, MemberRoute.path, within: .seconds(2))
-        return members.map { member in
+        let rest = members.filter { $0.name.text > call.cursor ?? "" }
+        // Each answer names every member, so no more are asked than a page can show.
+        let bytesOfEach = members.reduce(1) { $0 + $1.name.text.utf8.count + Self.stateBytes }
+        let count = min(try call.pageLimit(), max(1, PageLimits.bytes / bytesOfEach))
+        let asked = Array(rest.prefix(count))
+        let replies = await master.client.ask(asked, MemberRoute.path, within: .seconds(2))
+        let items = asked.map { member -> Value in
             let answer = try? JSON.parse(replies[member.name]?.get().body ?? [])
             return ["name": .string(member.name.text), "sees": answer?["sees"] ?? .null]
         }
+        let next = rest.count > count ? asked.last?.name.text : nil
+        return ListSlice(asked, next: next, cursor: \.name.text).answer(items)
     }
 
-    private func all(showing filter: TagFilter) async -> Value {
-        let views = (try? await master.store.sessions()) ?? []
+    /// `troubles` counts those of all members, on every page.
+    private func all(_ call: Call) async throws(Problem) -> HTTPResponse {
         let sight = await MemberSight(master)
-        let members = await master.listedMembers()
-        let items = members.map { member in
-            let session = views.last { $0.node.name == member.name && $0.isLive }
-            return sight.view(of: member, session: session, showing: filter)
-        }
+        let items = sight.views(
+            of: await master.listedMembers(),
+            sessions: (try? await master.store.sessions()) ?? [],
+            showing: TagFilter(for: call.principal)
+        )
         let troubles = items.reduce(0) { $0 + ($1["troubles"]?.array?.count ?? 0) }
-        return [
+        let cluster: [String: Value] = [
             "seen_by": .string(master.settings.name.text),
             "cluster": .string(sight.ring.clusterFingerprint),
             "revision": .string(sight.head.revision.description),
@@ -68,8 +81,23 @@ struct MemberRoutes: Sendable {
                 "clock_warn_ms": .integer(MemberSight.clockWarning.milliseconds),
                 "clock_out_ms": .integer(MemberSight.clockLimit.milliseconds),
             ],
-            "troubles": .integer(Int64(troubles)), "items": .array(items), "next": .null,
+            "troubles": .integer(Int64(troubles)),
         ]
+        return .page(try call.page(ofMembers: items), cluster)
+    }
+}
+
+extension Call {
+    /// The page that is asked for of `members`, which are in the order of their names.
+    ///
+    /// Without `limit` only its bytes end it: programs of earlier releases expect one page.
+    func page(ofMembers members: [Value]) throws(Problem) -> ListPage<Value> {
+        var page = ListPage<Value>(limit: try pageLimit(default: .max))
+        let start = cursor ?? ""
+        for member in members where member.text("name") > start {
+            guard page.add(member, cursor: member.text("name")) else { break }
+        }
+        return page
     }
 }
 
@@ -104,6 +132,13 @@ struct MemberSight: Sendable {
             }
         }
         self.draining = draining
+    }
+
+    /// `members` as documents, each with the newest of its live `sessions`.
+    func views(of members: [Member], sessions: [SessionView], showing filter: TagFilter) -> [Value]
+    {
+        let live = Dictionary(sessions.filter(\.isLive).map { ($0.node.name, $0) }) { $1 }
+        return members.map { view(of: $0, session: live[$0.name], showing: filter) }
     }
 
     /// One member as a document; `troubles` are sentences.

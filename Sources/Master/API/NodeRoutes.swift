@@ -15,7 +15,6 @@ struct NodeRoutes: Sendable {
 
     var routes: [Route] {
         [
-            // It is one page; clients that ask every list alike say how they want theirs.
             Route(
                 "GET",
                 "/v1/nodes",
@@ -24,7 +23,7 @@ struct NodeRoutes: Sendable {
                 takes: ["limit", "cursor"]
             ) {
                 call async throws(Problem) in
-                try await list(showing: TagFilter(for: call.principal))
+                try await list(call)
             },
             Route(
                 "POST",
@@ -63,17 +62,17 @@ struct NodeRoutes: Sendable {
         ]
     }
 
-    private func list(showing filter: TagFilter) async throws(Problem) -> HTTPResponse {
+    private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
         let views = try await master.ask { store async throws(StoreError) in
             try await store.sessions()
         }
         let sight = await MemberSight(master)
-        let members = await master.listedMembers()
-        let items = members.map { member in
-            let session = views.last { $0.node.name == member.name && $0.isLive }
-            return sight.view(of: member, session: session, showing: filter)
-        }
-        return .json(["items": .array(items), "next": .null])
+        let items = sight.views(
+            of: await master.listedMembers(),
+            sessions: views,
+            showing: TagFilter(for: call.principal)
+        )
+        return .page(try call.page(ofMembers: items))
     }
 
     private func setDrain(_ call: Call, _ isDraining: Bool) async throws(Problem) -> HTTPResponse {

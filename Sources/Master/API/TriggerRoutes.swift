@@ -55,7 +55,7 @@ struct TriggerRoutes: Sendable {
     /// Those of a job by their instants, those of a tenant by when they may start.
     private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
         let limit = try call.number("limit", default: 100, in: 1...1_000)
-        var found: [Trigger]
+        let found: [Trigger]
         if let name = call.request.parameter("job") {
             let key = ObjectKey(tenant: call.tenant, kind: .job, name: name)
             found = try await waiting(of: try await master.editor.record(key).uid)
@@ -65,14 +65,18 @@ struct TriggerRoutes: Sendable {
                 try await store.waitingTriggers(in: tenant, limit: limit + 1)
             }
         }
-        let hasMore = found.count > limit
-        found.removeLast(max(0, found.count - limit))
         let due = try await master.ask { store async throws(StoreError) in
             Set(try await store.dueTriggers(limit: .max).map(\.id))
         }
         let now = master.clock.now
-        let items = found.map { Views.trigger($0, isDue: due.contains($0.id), at: now) }
-        return .json(["items": .array(items), "next": .null, "more": .bool(hasMore)])
+        var page = ListPage<Value>(limit: limit)
+        for trigger in found {
+            let view = Views.trigger(trigger, isDue: due.contains(trigger.id), at: now)
+            guard page.add(view, cursor: "") else { break }
+        }
+        // The stores read starts from the first on only, so there is no cursor.
+        page.next = nil
+        return .page(page, ["more": .bool(page.items.count < found.count)])
     }
 
     private func answer(_ triggers: [Trigger]) -> HTTPResponse {

@@ -4,8 +4,11 @@ internal import HTTPService
 internal import MemberAPI
 
 extension Call {
+    /// Every route that asks for ``namedTenant`` has this among the headers of its description.
+    static let onlyTenantHeader = "Rota-Only-Tenant"
+
     /// The tenant that the caller has asked for; `nil` if it is only where his client stands.
     var namedTenant: String? {
-        request.header("Rota-Only-Tenant") == nil ? nil : request.parameter("tenant")
+        request.header(Self.onlyTenantHeader) == nil ? nil : request.parameter("tenant")
     }
 }

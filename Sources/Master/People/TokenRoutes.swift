@@ -18,7 +18,11 @@ struct TokenRoutes: Sendable {
                 "GET",
                 "/v1/tokens",
                 .to(.manageTokens),
-                .does("Lists tokens, without their texts", .page(.token)),
+                .does(
+                    "Lists tokens, without their texts",
+                    .page(.token),
+                    headers: [Call.onlyTenantHeader]
+                ),
                 takes: ["limit", "cursor"],
                 list
             ),
@@ -34,7 +38,7 @@ struct TokenRoutes: Sendable {
                 "DELETE",
                 "/v1/tokens/{id}",
                 .to(.manageTokens),
-                .does("Takes a token back", .deleted),
+                .does("Takes a token back", .deleted, headers: [Call.onlyTenantHeader]),
                 remove
             ),
         ]

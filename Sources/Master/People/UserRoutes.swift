@@ -21,7 +21,7 @@ struct UserRoutes: Sendable {
                 "GET",
                 "/v1/users",
                 access,
-                .does("Lists users", .page(.user)),
+                .does("Lists users", .page(.user), headers: [Call.onlyTenantHeader]),
                 takes: ["limit", "cursor"],
                 list
             ),

@@ -12,6 +12,8 @@ package struct RouteDescription: Sendable {
     let media: [String]
     /// Parameters and fields that mean something else here than on other routes.
     let terms: [String: Schema]
+    /// The headers that it reads, beyond those of every route of its method.
+    let headers: [String]
 
     /// The media types of a feed.
     package static let feed = ["application/x-ndjson", "text/event-stream"]
@@ -21,9 +23,17 @@ package struct RouteDescription: Sendable {
         _ answer: Schema? = nil,
         statuses: [Int] = [200],
         media: [String] = [],
-        terms: [String: Schema] = [:]
+        terms: [String: Schema] = [:],
+        headers: [String] = []
     ) -> Self {
-        Self(summary: summary, answer: answer, statuses: statuses, media: media, terms: terms)
+        Self(
+            summary: summary,
+            answer: answer,
+            statuses: statuses,
+            media: media,
+            terms: terms,
+            headers: headers
+        )
     }
 }
 
@@ -130,10 +140,11 @@ package struct OpenAPI {
         if case .role = route.access, !(query + captures).contains("tenant") {
             query.append("tenant")
         }
-        var headers: [String] = []
+        var headers = about.headers
         if route.method != "GET", captures.contains("name") { headers.append("If-Match") }
         if route.method == "PUT", captures.contains("name") { headers.append("If-None-Match") }
         if route.method == "POST", route.access != .open { headers.append("Idempotency-Key") }
+        if route.method != "GET", case .role = route.access { headers.append("Rota-New-Tenant") }
         var parameters: [Value] = []
         for (place, names) in [("path", captures), ("query", query), ("header", headers)] {
             for name in names {

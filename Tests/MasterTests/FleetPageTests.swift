@@ -1,0 +1,57 @@
+import HTTPService
+import LockLease
+import MemberAPI
+import Membership
+import Operations
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Master
+
+private let third = String(repeating: "x", count: PageLimits.bytes / 3)
+
+@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+struct `Pages of members and starts` {
+    @Test func `of starts end at their bytes, and say that there are more`() async throws {
+        let yard = try await ClusterYard()
+        try await yard.make("a")
+        let job = ObjectKey(tenant: "default", kind: .job, name: "a")
+        for _ in 0..<3 { _ = try await yard.store.trigger(job, id: .random, author: third) }
+        for path in ["/v1/triggers", "/v1/triggers?job=a"] {
+            let page = try await yard.ask("GET", path).document
+            #expect(page.items("items").count == 2)
+            #expect(page["more"] == true && page["next"] == .null)
+        }
+        try await yard.end()
+    }
+
+    @Test func `of members end at their bytes, and without a limit at nothing else`() throws {
+        func page(of members: [Value]) throws -> ListPage<Value> {
+            let request = HTTPRequest(method: "GET", path: "/")
+            return try Call(request: request, principal: .anonymous, tenant: "", captures: [:])
+                .page(ofMembers: members)
+        }
+        let large = try page(
+            of: ["a", "b", "c"].map { ["name": $0, "troubles": [.string(third)]] }
+        )
+        #expect(large.items.count == 2 && large.next == "b")
+        let many = try page(of: (1_000..<2_500).map { ["name": .string("n\($0)")] })
+        #expect(many.items.count == 1_500 && many.next == nil)
+    }
+
+    @Test func `of members go on behind their cursor`() async throws {
+        let yard = try await ClusterYard()
+        let node = try await yard.open("n1")
+        await node.gossip.start()
+        try await requireEventually { try await yard.sight(of: "n1") != nil }
+        for path in ["/v1/nodes", "/v1/cluster/members", "/v1/cluster/views"] {
+            let first = try await yard.ask("GET", path + "?limit=1").document
+            #expect(first.each("name") == ["m1"] && first["next"] == "m1", "\(path)")
+            let second = try await yard.ask("GET", path + "?limit=1&cursor=m1").document
+            #expect(second.each("name") == ["n1"] && second["next"] == .null, "\(path)")
+        }
+        await node.gossip.leave()
+        try await yard.end()
+    }
+}
