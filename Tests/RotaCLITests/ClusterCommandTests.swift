@@ -76,6 +76,17 @@ import Vocabulary
         try expectGolden(well.transcript + ill.transcript, named: "cluster-status.txt")
     }
 
+    @Test func `cluster status finds a trouble on a later page`() async {
+        let fake = FakeWorld(
+            answer: Canned.routes([
+                "GET /v1/cluster/members": Canned.json(#"{"items":[{"name":"a1"}],"next":"a1"}"#),
+                "GET /v1/cluster/members?cursor=a1": Self.ill,
+            ])
+        )
+        #expect(await fake.rota("cluster", "status", "-o", "name") == .failed)
+        #expect(fake.output.contains("a1") && fake.output.contains("n1"))
+    }
+
     @Test func `a narrow terminal loses columns, not names or troubles`() async throws {
         let fake = FakeWorld(
             environment: ["TERM": "xterm"],
