@@ -44,6 +44,7 @@ extension NodeParts {
             ]
             log.warning("tenants.untold", fields)
         }
+        await broker.serve(tenants.served, as: name)
         await tellTags()
     }
 

@@ -59,6 +59,7 @@ extension NodeParts {
             copier?.track(order)
         }
         await broker.tellSlots(to: dispatcher)
+        await broker.serve(tenants.served, as: settings.member.name)
         return NodeParts(
             settings: settings,
             log: log,

@@ -47,12 +47,20 @@ package struct OfferMachine: Sendable {
     /// Runs without a holder, oldest first.
     private var waiting: [RunID] = []
     private var actions: [Action] = []
+    /// `nil`: it serves all tenants.
+    private var host: (node: NodeName, served: ServedTenants)?
     /// Hosts and processes that get no offers, by tenant.
     package var drained: [String: Set<String>] = [:]
 
     package init() {}
 
     // MARK: What happens
+
+    /// From now on `node` takes the runs of `tenants` only; the open polls of others end.
+    package mutating func serve(_ tenants: ServedTenants, as node: NodeName) {
+        host = (node, tenants)
+        for id in workers.keys where !isServed(id) { answer(id, with: []) }
+    }
 
     /// Poll `number` has come; it takes the place of the worker's former one.
     package mutating func open(_ poll: WorkPoll, as number: Int, at now: MonotonicInstant) {
@@ -176,8 +184,9 @@ package struct OfferMachine: Sendable {
 
     package var isIdle: Bool { workers.isEmpty && offers.isEmpty }
 
-    /// Why there is no room for the worker of `poll`.
+    /// Why the worker of `poll` is to go to another node: its tenant is not served, or has no room.
     package func refusal(of poll: WorkPoll) -> Problem? {
+        if let refusal = refusal(ofTenant: poll.worker.app.tenant) { return refusal }
         let needed = WorkerPlaces.needed(for: poll.slots.handlers)
         return places.refusal(
             of: needed - (workers[poll.worker]?.places ?? 0),
@@ -185,13 +194,25 @@ package struct OfferMachine: Sendable {
         )
     }
 
-    /// Why there is no room for the worker of `report`; one that has runs or leaves is heard
-    /// anyway.
+    /// The same for the worker of `report`; one that has runs or leaves is heard anyway.
     package func refusal(of report: WorkReport) -> Problem? {
-        guard workers[report.worker] == nil, report.items.isEmpty, !report.isLeaving else {
-            return nil
-        }
-        return places.refusal(of: 1, for: report.worker.app)
+        guard report.items.isEmpty, !report.isLeaving else { return nil }
+        if let refusal = refusal(ofTenant: report.worker.app.tenant) { return refusal }
+        return workers[report.worker] == nil ? places.refusal(of: 1, for: report.worker.app) : nil
+    }
+
+    /// Not 403 or 404: on those a worker ends, and on this one it tries the next node.
+    private func refusal(ofTenant tenant: String) -> Problem? {
+        guard let host, !host.served.contains(tenant) else { return nil }
+        return Problem(
+            .unavailable,
+            "Node \(host.node) does not serve tenant \(tenant): its host rule names others.",
+            hint: "Set ROTA_URL to a node that serves \(tenant)"
+        )
+    }
+
+    private func isServed(_ worker: WorkerID) -> Bool {
+        host?.served.contains(worker.app.tenant) ?? true
     }
 
     /// The longest waiting first.
@@ -216,15 +237,17 @@ package struct OfferMachine: Sendable {
         offers[run]?.passed.contains(worker) == true
     }
 
+    /// Whether `worker` may end the runs that it has, and gets no more.
     private func isDrained(_ worker: WorkerID) -> Bool {
-        worker.isAmong(drained[worker.app.tenant] ?? [])
+        !isServed(worker) || worker.isAmong(drained[worker.app.tenant] ?? [])
     }
 
     /// The workers of `tenant`, as the API lists them.
     package func view(of tenant: String, at now: MonotonicInstant, _ wall: Instant) -> [Value] {
-        workers.filter { $0.app.tenant == tenant && !($1.isLeaving && $1.runs.isEmpty) }.map {
-            id,
-            worker in
+        let listed = workers.filter { id, worker in
+            id.app.tenant == tenant && (!worker.runs.isEmpty || !worker.isLeaving && isServed(id))
+        }
+        return listed.map { id, worker in
             let silence = worker.seen.duration(to: now)
             let state =
                 worker.isLeaving

@@ -71,6 +71,24 @@ import Testing
         }
     }
 
+    @Test func `have their workers sent on by a node that does not serve them`() async throws {
+        let cluster = try await cluster(rules: ["serve bank"])
+        let made = try await cluster.output(of: "token create --role worker --app billing")
+        let token = made.trimmingCharacters(in: .newlines)
+        func poll() async throws -> (status: Int, text: String) {
+            let body = #"{"app": "billing", "worker": "w", "handlers": [], "wait_ms": 0}"#
+            let answer = try await cluster.ask("POST /v1/work:poll", at: "n1", body, token: token)
+            return (answer.status, answer.text)
+        }
+        try await requireEventually { try await poll().status != 401 }
+        let refused = try await poll()
+        #expect(refused.status == 503 && refused.text.contains("n1 does not serve tenant default"))
+        #expect(try await cluster.items(of: "worker list").isEmpty)
+
+        try write("serve bank default", for: "n1")
+        try await eventually("the edited rule counts") { try await poll().status == 200 }
+    }
+
     @Test func `are kept off a node that has too many tags to name those it serves`() async throws {
         let others = (0..<50).map { "team\($0)" }.joined(separator: " ")
         try write("serve shop \(others)", for: "n1")

@@ -37,6 +37,12 @@ actor WorkerBroker {
 
     func tellSlots(to dispatcher: Dispatcher) { self.dispatcher = dispatcher }
 
+    /// From now on the workers of other tenants are sent to other nodes.
+    func serve(_ tenants: ServedTenants, as node: NodeName) {
+        machine.serve(tenants, as: node)
+        if !machine.isIdle { stepSoon() }
+    }
+
     /// Opens a poll; nothing is offered in a tenant before its drains are known.
     func open(_ poll: WorkPoll) async throws(Problem) -> PollBody {
         if machine.drained[poll.worker.app.tenant] == nil {
@@ -70,7 +76,7 @@ actor WorkerBroker {
 
     func ended(_ run: RunID) { machine.remove(run) }
 
-    /// Refuses the report of a worker for whom there is no room.
+    /// Refuses the report of a worker who is to go to another node.
     func admit(_ report: WorkReport) throws(Problem) {
         if let refusal = machine.refusal(of: report) { throw refusal }
     }

@@ -1,0 +1,43 @@
+import Testing
+import Vocabulary
+import Workers
+
+@Suite struct `A worker of a tenant that the node does not serve` {
+    private var machine = OfferMachine()
+
+    private mutating func serve(_ tenant: String) throws {
+        machine.serve(try #require(ServedTenants(only: [tenant])), as: NodeName("n1"))
+    }
+
+    private var states: [String] {
+        machine.view(of: "acme", at: at(0), .epoch).map { $0.text("state") }
+    }
+
+    @Test mutating func `is sent to another node, whether it polls or reports`() throws {
+        var idle = try report("a", "running")
+        idle.items = []
+        try serve("bank")
+        for refusal in [machine.refusal(of: try poll("a")), machine.refusal(of: idle)] {
+            #expect(refusal?.kind == .unavailable)
+            #expect(refusal?.detail.hasPrefix("Node n1 does not serve tenant acme") == true)
+        }
+        try serve("acme")
+        #expect(machine.refusal(of: try poll("a")) == nil && machine.refusal(of: idle) == nil)
+    }
+
+    @Test mutating func `loses its open poll when the rule changes, and counts no more`() throws {
+        machine.open(try poll("a"), as: 1, at: at(0))
+        #expect(states == ["idle"] && machine.builds.count == 1)
+        try serve("bank")
+        #expect(machine.step(at: at(0)) == [.answer(poll: 1, offers: [])])
+        #expect(states.isEmpty && machine.builds.isEmpty && machine.slots.isEmpty)
+    }
+
+    @Test mutating func `may end the runs that it has`() throws {
+        try serve("bank")
+        let busy = try report("a", "running")
+        #expect(machine.refusal(of: busy) == nil)
+        machine.hear(busy, at: at(0))
+        #expect(states == ["draining"] && machine.builds.isEmpty)
+    }
+}
