@@ -67,7 +67,7 @@ extension Operations {
                     ],
                     as: caller,
                     .once,
-                    posting: origin.map { [.put(Self.originKey(key), $0)] } ?? []
+                    posting: origin.map { [.put(Editor.originKey(key), $0)] } ?? []
                 )
                 return (try await editor.record(key), job)
             }
@@ -78,14 +78,9 @@ extension Operations {
     package func originals(
         of jobs: [ObjectKey]
     ) async throws(Problem) -> [(document: Value, spec: Value)?] {
-        var found: [String: Value] = [:]
-        for start in stride(from: 0, to: jobs.count, by: 100) {
-            found.merge(
-                try await Ledger(store).values(jobs[start...].prefix(100).map(Self.originKey))
-            ) { $1 }
-        }
+        let found = try await editor.originals(of: jobs)
         return jobs.map {
-            found[Self.originKey($0)].map { ($0["document"] ?? [:], $0["spec"] ?? [:]) }
+            found[Editor.originKey($0)].map { ($0["document"] ?? [:], $0["spec"] ?? [:]) }
         }
     }
 
@@ -93,12 +88,7 @@ extension Operations {
     package func removeAdopted(_ job: ObjectRecord, as caller: Caller) async throws(Problem) {
         try caller.demand(.editJob)
         _ = try await Ledger.retrying { () async throws(Problem) in
-            try await editor.change(
-                [Editor.delete(job, expecting: .any)],
-                as: caller,
-                .once,
-                posting: [.remove(Self.originKey(job.key))]
-            )
+            try await editor.change([Editor.delete(job, expecting: .any)], as: caller, .once)
         }
     }
 
@@ -112,9 +102,5 @@ extension Operations {
                 + "the largest here is \(String(largest.prefix(60)).quoted).",
             hint: "Leave it out"
         )
-    }
-
-    private static func originKey(_ job: ObjectKey) -> String {
-        LedgerKind.origin.key("\(job.tenant) \(job.name)")
     }
 }

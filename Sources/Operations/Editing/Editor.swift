@@ -73,7 +73,8 @@ package struct Editor: Sendable {
         let writes = steps.flatMap(trail.writes)
         func attempt() async throws(Problem) -> ChangeBatch {
             let tenancy = try await Tenancy(store).admit(to: edits.growingTenants)
-            let guards = try await admit(edits) + ownGuards + tenancy
+            let removals = try await originalRemovals(for: steps, besides: ownGuards)
+            let guards = try await admit(edits) + ownGuards + tenancy + removals
             do throws(Problem) {
                 return try await commit(
                     edits,

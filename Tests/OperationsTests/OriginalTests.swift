@@ -1,0 +1,46 @@
+import LockLease
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+@Suite struct `The document that a job came as` {
+    private let shop: Workshop
+    private let key = Caller.editor.job("pay")
+    private var operations: Operations { shop.operations }
+
+    init() throws { shop = try Workshop() }
+
+    private func adopt(_ document: Value) async throws {
+        _ = try await operations.adopt("pay", ["shell": "true"], original: document, as: .editor)
+    }
+
+    private func document() async throws -> Value? {
+        try await operations.originals(of: [key])[0]?.document
+    }
+
+    @Test(arguments: ["its own endpoint", "Rota's API", "pruning"])
+    func `outlasts an edit, and goes when the job is deleted through`(way: String) async throws {
+        try await adopt(["owner": "li"])
+        let edit: Value = ["kind": "job", "name": "pay", "spec": ["shell": "date"]]
+        _ = try await operations.apply([edit], as: .editor)
+        #expect(try await document() == ["owner": "li"])
+        if way == "Rota's API" {
+            _ = try await operations.removeJob("pay", expecting: .anything, as: .editor)
+        } else if way == "pruning" {
+            let other = edit.with(["name": "other"])
+            _ = try await operations.apply([other], pruning: true, as: .editor)
+        } else {
+            try await operations.removeAdopted(try await operations.editor.record(key), as: .editor)
+        }
+        #expect(try await document() == Value?.none)
+    }
+
+    @Test(arguments: [Value?.none, .some(["owner": "ada"])])
+    func `is not inherited from a job that an older release has deleted`(own: Value?) async throws {
+        let left = #"{"document":{"owner":"li"},"spec":{}}"#
+        try await shop.store.post([.put(Editor.originKey(key), Array(left.utf8))])
+        if let own { try await adopt(own) } else { try await shop.make("pay") }
+        #expect(try await document() == own)
+    }
+}
