@@ -94,6 +94,25 @@ import Vocabulary
         #expect(await new.store.object(objects[2].record.key)?.uid == objects[2].record.uid)
     }
 
+    @Test func `bring back a tenant's deleted jobs, but not its removed namesake's`() async throws {
+        let root = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
+        for name in ["former", "own"] {
+            try await old.make(name)
+            _ = try await old.operations.removeJob(name, expecting: .anything, as: .editor)
+            if name == "former" { try await old.operations.removeTenant(as: root) }
+        }
+        let mark = try await backup.begin()
+        let objects = try await backup.objects(after: nil, since: mark.revision).objects
+        try await restore.begin(mark)
+        try await restore.add(try await backup.ledger(after: ""))
+        #expect(try await restore.add(objects, from: mark) == [])
+        _ = try await restore.finish(mark.id)
+        #expect(try await new.operations.versions(of: "own", as: .editor).items.count == 2)
+        await #expect(throws: Problem.self) {
+            try await new.operations.versions(of: "former", as: .editor)
+        }
+    }
+
     @Test func `are not mixed with another backup, or saved again before the end`() async throws {
         let (mark, other) = (try await backup.begin(), try await backup.begin())
         try await restore.begin(mark)

@@ -26,8 +26,8 @@ extension Operations {
 
 /// The store's part of a restore; every step may be made again, through any master.
 ///
-/// Add the runs and skips first, and then the objects in the order of the backup: a job starts as
-/// soon as it is there.
+/// Add the ledger, runs and skips first, and then the objects in the order of the backup: a job
+/// starts as soon as it is there.
 package struct Restore: Sendable {
     /// Is there while a restore lasts; every release reads its kind, and no backup holds it.
     static let key = ObjectKey(tenant: "system", kind: .keyring, name: "restore")
@@ -128,7 +128,7 @@ package struct Restore: Sendable {
         var edits: [ObjectEdit] = []
         var taken: [ObjectKey] = []
         let present = try await uids(of: objects.map(\.record.key))
-        for object in objects {
+        for object in try await withoutRemovedTenants(objects) {
             let record = object.record
             if let uid = present[record.key] {
                 if uid != record.uid, !record.isDeleted { taken.append(record.key) }
@@ -141,6 +141,19 @@ package struct Restore: Sendable {
         // Unchecked: a job that nobody could read in the old cluster must not keep the others out.
         _ = try await operations.editor.commit(edits, id: .random, author: caller.name)
         return taken
+    }
+
+    /// `objects` without the tombstones that removed tenants have left.
+    ///
+    /// Restored, those would get a revision beyond the removal, and pass for the next tenant's.
+    private func withoutRemovedTenants(
+        _ objects: [SavedObject]
+    ) async throws(Problem) -> [SavedObject] {
+        var removals: [String: TenantRemoval] = [:]
+        for tenant in Set(objects.map(\.record).filter(\.isDeleted).map(\.key.tenant)) {
+            removals[tenant] = try await operations.tenancy.removal(of: tenant)
+        }
+        return objects.filter { removals[$0.record.key.tenant]?.hides($0.record) != true }
     }
 
     /// What the store has under `keys`; those of a page lie together, so a few reads find all.

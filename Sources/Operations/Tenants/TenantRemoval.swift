@@ -39,6 +39,9 @@ package struct TenantRemoval: Equatable, Sendable {
     /// What is stored of a removal that has just begun; no two are alike.
     static func begun() -> Value { ["turn": .string(RequestID.random.text)] }
 
+    /// Whether `record` is a tombstone that the removed tenant has left.
+    func hides(_ record: ObjectRecord) -> Bool { record.isDeleted && record.revision <= revision }
+
     var value: Value {
         [
             "revision": .string(revision.description), "epoch": .integer(Int64(events.epoch)),
@@ -73,7 +76,7 @@ extension Tenancy {
         guard let record, record.isDeleted, let removal = try await removal(of: key.tenant) else {
             return record
         }
-        return record.revision > removal.revision ? record : nil
+        return removal.hides(record) ? nil : record
     }
 
     private func own(_ runs: [RunRecord], of tenant: String) async throws(Problem) -> [RunRecord] {
