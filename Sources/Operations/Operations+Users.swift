@@ -115,7 +115,7 @@ extension Operations {
             // First, so that the same request can be sent again if this master dies in between.
             try caller.demand(.manageUsers)
             let user = try caller.visible(try await accounts.state(of: .user(name)).user, name)
-            if !caller.governs(user) { try caller.demand(.governAccess) }
+            try caller.demandGoverning(user)
             revoked = try await removeTokens(madeBy: name, as: caller)
         }
         try await changeUser(name, "user.delete", caller) { _, state in state.user = nil }
@@ -155,7 +155,7 @@ extension Operations {
             in: isRoleAlone ? caller.tenant : nil
         ) { state throws(Problem) in
             let user = try caller.visible(state.user, name)
-            if !isRoleAlone, !caller.governs(user) { try caller.demand(.governAccess) }
+            if !isRoleAlone { try caller.demandGoverning(user) }
             return try change(user, &state)
         }
     }
@@ -174,6 +174,17 @@ extension Caller {
 
     fileprivate func governs(_ user: User) -> Bool {
         may(.governAccess) || user.onlyTenant == tenant
+    }
+
+    /// Refuses a tenant's admin a user who has rights elsewhere too.
+    fileprivate func demandGoverning(_ user: User) throws(Problem) {
+        guard !governs(user) else { return }
+        throw Problem(
+            .notAllowed,
+            "\(user.name) has rights beyond tenant \(tenant), so this needs admin of the whole "
+                + "cluster.",
+            hint: "Ask an admin of the cluster to do it"
+        )
     }
 
     /// The user without his roles in tenants that are not the caller's business.

@@ -46,7 +46,7 @@ extension Problem {
             .notAllowed,
             "\(name) is \(role.word) in tenant \(tenant); this is everybody's, "
                 + "and needs \(needed.word) of the whole cluster.",
-            hint: "rota-master token create --tenant '*' --role \(needed.word)"
+            hint: "Ask an admin of the cluster to do it, or to give you that role"
         )
     }
 }

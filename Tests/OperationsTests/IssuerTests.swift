@@ -37,6 +37,23 @@ import Vocabulary
         return try await operations.setUser("ada", patch, as: caller)
     }
 
+    @Test func `that is beyond a tenant's admin sends him to an admin of the cluster`() async throws
+    {
+        _ = try await operations.addUser(["name": "ada"], as: local)
+        let wider = await #expect(throws: Problem.self) {
+            try await operations.setUser("ada", ["cluster_role": "admin"], as: local)
+        }
+        _ = try await setRole("reader", in: "bank")
+        let link = await #expect(throws: Problem.self) {
+            try await operations.link(forUser: "ada", as: local)
+        }
+        #expect(link?.detail.hasPrefix("ada has rights beyond tenant acme") == true)
+        for problem in [wider, link] {
+            #expect(problem?.kind == .notAllowed)
+            #expect(problem?.hint.hasPrefix("Ask an admin of the cluster") == true)
+        }
+    }
+
     @Test(arguments: ["*", "bank"])
     func `loses all that came from a tenant's admin when it gets a role in`(
         tenant: String

@@ -194,6 +194,18 @@ extension Workshop {
         #expect(try await shop.objects() == objects)
     }
 
+    @Test func `names all that is in its way at once`() async throws {
+        for kind in [ObjectKind.job, .calendar, .token] { try await acme.add(kind) }
+        _ = try await operations.addUser(["name": "ada"], as: acme.admin)
+        _ = try await shop.claim(try await operations.start("plain", as: acme.admin))
+        let problem = try #require(await refusal())
+        #expect(
+            problem.detail
+                == "Tenant acme still has jobs, calendars, tokens, users and runs under way."
+        )
+        #expect(problem.hint.split(separator: "; ").count == 5)
+    }
+
     @Test func `leaves the standard tenant its channels, since that one stays`() async throws {
         let standard = Furnisher(shop: shop, tenant: "default")
         try await standard.add(ObjectKind.policy)

@@ -77,4 +77,11 @@ import Vocabulary
         let left = /400 got \/api\/v2\/alerts Basic \w{3,6}\*\*\*\w?=*/
         #expect(attempt.answer.wholeMatch(of: left) != nil, "\(attempt.answer)")
     }
+
+    @Test(arguments: ["url", "secret"])
+    func `a file that cannot be had is called by its field`(field: String) async throws {
+        let spec: Value = ["type": "webhook", "url": .string("http://127.0.0.1:\(server.port)")]
+        let attempt = try await test(spec.with([field: .string("file:\(folder)/missing")]))
+        #expect(attempt.answer.hasPrefix("the channel's \(field): "), "\(attempt.answer)")
+    }
 }

@@ -145,7 +145,7 @@ struct MessageRoutes: Sendable {
         ).key.name
         let request = try call.document().with([
             "channel": .string(name), "title": "A test from Rota",
-            "text": .string("The channel \(name) works."),
+            "text": .string("This is a test of the channel \(name)."),
         ])
         return try await answer(
             master.operations.send(

@@ -52,35 +52,31 @@ extension Operations {
 
     /// The objects that go with the tenant.
     ///
-    /// - Throws: That it still has something that somebody has to remove by name.
+    /// - Throws: All that it still has and somebody has to remove by name.
     private func setup(ofIdleTenant name: String) async throws(Problem) -> [ObjectRecord] {
-        func refusal(_ noun: String) -> Problem {
-            Problem(
-                .conflict,
-                "Tenant \(name) still has \(noun)s.",
-                hint: "rota \(noun) list --tenant \(name)"
-            )
-        }
         var setup: [ObjectRecord] = []
+        var obstacles: [(words: String, command: String)] = []
         for kind in ObjectKind.allCases {
             switch kind.owner {
             case .cluster: break
             case .tenantsSetup: setup += try await tenancy.objects(of: kind, ownedBy: name)
             case .tenantsWork, .namedInBody:
-                guard try await tenancy.objects(of: kind, ownedBy: name, limit: 1).isEmpty else {
-                    throw refusal(kind.rawValue)
+                if try await !tenancy.objects(of: kind, ownedBy: name, limit: 1).isEmpty {
+                    obstacles.append(("\(kind.rawValue)s", "\(kind.rawValue) list"))
                 }
             }
         }
-        guard try await !tenancy.hasUsers(name) else { throw refusal("user") }
-        guard try await editor.use(of: .running, in: name) == 0 else {
-            throw Problem(
-                .conflict,
-                "Tenant \(name) still has runs under way.",
-                hint: "rota run list --state running --tenant \(name)"
-            )
+        if try await tenancy.hasUsers(name) { obstacles.append(("users", "user list")) }
+        if try await editor.use(of: .running, in: name) > 0 {
+            obstacles.append(("runs under way", "run list --state running"))
         }
-        return setup
+        guard let last = obstacles.last else { return setup }
+        let others = obstacles.dropLast().map(\.words).joined(separator: ", ")
+        throw Problem(
+            .conflict,
+            "Tenant \(name) still has \(others.isEmpty ? "" : others + " and ")\(last.words).",
+            hint: obstacles.map { "rota \($0.command) --tenant \(name)" }.joined(separator: "; ")
+        )
     }
 
     private func delete(

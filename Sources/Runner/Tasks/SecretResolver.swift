@@ -37,12 +37,15 @@ package struct SecretResolver: Equatable, Sendable {
 
     /// The values by name; reads each file anew, so that a changed one counts from the next run on.
     ///
-    /// - Throws: The first secret, by name, that cannot be had.
-    package func values(of secrets: [String: SecretReference]) throws(Failure) -> [String: String] {
+    /// - Throws: The first secret, by name, that cannot be had; `title` says what to call it.
+    package func values(
+        of secrets: [String: SecretReference],
+        title: (String) -> String = { "secret \($0)" }
+    ) throws(Failure) -> [String: String] {
         var values: [String: String] = [:]
         for (name, reference) in secrets.sorted(by: { $0.key < $1.key }) {
             switch reference {
-            case .file(let path): values[name] = try value(of: path, called: "secret \(name)")
+            case .file(let path): values[name] = try value(of: path, called: title(name))
             }
         }
         return values

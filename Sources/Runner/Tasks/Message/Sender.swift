@@ -31,7 +31,7 @@ struct Sender: Sendable {
             // What needs nothing of this host is sent whatever its rule is: it may tell of that.
             if !files.isEmpty {
                 let values = try host.serving(message.tenant).secrets
-                    .values(of: Dictionary(uniqueKeysWithValues: files))
+                    .values(of: Dictionary(uniqueKeysWithValues: files)) { "the channel's \($0)" }
                 channel.spec = channel.spec.with(values.mapValues(Value.string))
             }
             if message.document.attachment.hasSuffix(".xlsx") {
