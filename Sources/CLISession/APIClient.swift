@@ -11,6 +11,7 @@ package final class APIClient: Sendable {
         /// The master that answered last, asked first from now on.
         var preferred = 0
         var minimumRevision: String?
+        var missingTenantNote: String?
     }
 
     /// Whether a change that would make a tenant is put to whoever sits at the terminal.
@@ -42,6 +43,9 @@ package final class APIClient: Sendable {
         memory = RevisionMemory(settings: settings, world: world)
         state = Mutex(State(minimumRevision: memory.recall()))
     }
+
+    /// What to tell people if a master has said that the tenant is not there, and nothing made it.
+    package var missingTenantNote: String? { state.withLock { $0.missingTenantNote } }
 
     /// One page or object; no master is waited for beyond `deadline`.
     package func get(
@@ -193,6 +197,7 @@ package final class APIClient: Sendable {
                 continue
             }
             state.withLock { $0.preferred = index }
+            hearOfTenant(in: answer)
             if (200..<300).contains(answer.status) { return answer }
             guard method == "GET", (502...504).contains(answer.status) else {
                 throw Failure(answer: answer)
@@ -207,6 +212,16 @@ package final class APIClient: Sendable {
             why: reasons.joined(separator: "; ").plain,
             next: "ask again"
         )
+    }
+
+    private func hearOfTenant(in answer: APIAnswer) {
+        if answer.header(Self.newTenantHeader) != nil {
+            state.withLock { $0.missingTenantNote = nil }
+        } else if let name = answer.header("Rota-No-Tenant") {
+            let next = answer.header("Rota-Near-Tenant").map { ": did you mean \($0)?" }
+            let note = "note: there is no tenant \(name)\(next ?? "; see rota tenant list")"
+            state.withLock { $0.missingTenantNote = note.plain }
+        }
     }
 
     /// Sends `call`, and up to five times more while the master says to wait a few seconds.

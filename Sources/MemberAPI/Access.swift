@@ -76,7 +76,9 @@ package struct Principal: Equatable, Sendable {
     /// Refuses a caller who may not do in `tenant` what `access` guards.
     func demand(_ access: Access, in tenant: String) throws(Problem) {
         if access == .open || access == .signedIn { return }
-        guard let role = role(in: tenant) else { throw .noTenant(tenant) }
+        guard let role = role(in: tenant) else {
+            throw .noTenant(tenant, among: roles.keys.sorted())
+        }
         switch access {
         case .role(let needed) where role < needed:
             throw .needs(needed, ofCluster: false, name, is: role, in: tenant)

@@ -1,4 +1,4 @@
-// What every route does about tenants that are new, or were made anew.
+// What every route does about tenants that are not there, are new, or were made anew.
 
 internal import HTTPService
 internal import LockLease
@@ -8,6 +8,37 @@ internal import Vocabulary
 extension Router {
     /// In an answer, the tenant that the request has made; in a request, `refuse` forbids that.
     private static let newTenantHeader = "Rota-New-Tenant"
+    /// In an answer, the tenant that the request names and that is not there; and one that is.
+    private static let noTenantHeader = "Rota-No-Tenant"
+    private static let nearTenantHeader = "Rota-Near-Tenant"
+
+    /// Adds to a read, or to a 404, that the tenant of `call` is not there.
+    ///
+    /// Status and body stay as they are: scripts read an empty list before they make a tenant.
+    func notingMissingTenant(
+        of call: Call,
+        _ route: Route,
+        _ answer: () async throws(Problem) -> HTTPResponse
+    ) async throws(Problem) -> HTTPResponse {
+        var response: HTTPResponse
+        do throws(Problem) {
+            response = try await answer()
+            guard route.method == "GET" else { return response }
+        } catch {
+            guard error.kind == .notFound else { throw error }
+            response = error.response
+        }
+        // A role in a tenant makes it exist, and only a role for the cluster may hear of others.
+        guard call.principal.clusterRole != nil, call.principal.roles[call.tenant] == nil,
+            route.access != .cluster, ObjectKey.isValid(name: call.tenant),
+            let missing = await missingTenant(call.tenant)
+        else { return response }
+        response.headers.append((name: Self.noTenantHeader, value: call.tenant))
+        if let nearest = missing.nearest {
+            response.headers.append((name: Self.nearTenantHeader, value: nearest))
+        }
+        return response
+    }
 
     /// What `route` answers to `call`, saying so if that has made a tenant, or would.
     func answer(_ call: Call, by route: Route) async throws(Problem) -> HTTPResponse {

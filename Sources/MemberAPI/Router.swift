@@ -19,6 +19,8 @@ package struct Router: Sendable {
     }
     /// Tells which tenants were removed and made anew.
     package var tenancy: Tenancy?
+    /// Tells that a tenant is not there, and which one may be meant.
+    package var missingTenant: @Sendable (String) async -> MissingTenant? = { _ in nil }
     private let watch = AccessWatch()
     private let shares: ConnectionShares
     private let patterns: [PathPattern]
@@ -119,18 +121,17 @@ package struct Router: Sendable {
         try principal.demand(route.access, in: tenant)
         try Self.demandApp(of: principal, route, captures)
         try await checkName(of: wanted, principal, route)
-        let response = try await answer(
-            Call(
-                request: request,
-                principal: principal,
-                tenant: tenant,
-                isForAllTenants: wanted == "*" && principal.clusterRole != nil,
-                captures: captures,
-                body: try route.document(of: request)
-            ),
-            by: route
+        let call = Call(
+            request: request,
+            principal: principal,
+            tenant: tenant,
+            isForAllTenants: wanted == "*" && principal.clusterRole != nil,
+            captures: captures,
+            body: try route.document(of: request)
         )
-        return response.asYAML(ifWantedBy: request)
+        return try await notingMissingTenant(of: call, route) { () async throws(Problem) in
+            try await answer(call, by: route).asYAML(ifWantedBy: request)
+        }
     }
 
     /// A token of an app reaches its jobs by their names; whoever finds a run looks at its job.

@@ -193,13 +193,15 @@ enum Overview {
         let attention = cluster["attention"]?.array?.count ?? 0
         let place = [settings.cluster.tenant, settings.cluster.shownURLs.first]
             .compactMap { $0 }
-        let needs =
+        let hasTenant = session.api.missingTenantNote == nil
+        var needs =
             attention == 0 ? "all is well" : "\(attention) need\(attention == 1 ? "s" : "") you"
+        if !hasTenant { needs = "no such tenant" }
         let facts = [
             "\(alive) of \(all) nodes alive", (cluster["jobs"]?.integer ?? 0).counted("job"),
             "revision \(cluster.text("revision"))", "\(cluster["running"]?.integer ?? 0) running",
         ]
-        let sound = alive == all && attention == 0
+        let sound = alive == all && attention == 0 && hasTenant
         return settings.paint.apply(.bold, place.joined(separator: " @ ").plain) + "    "
             + facts.joined(separator: " · ").plain + " · "
             + settings.paint.apply(sound ? .good : .warning, needs) + "\n"

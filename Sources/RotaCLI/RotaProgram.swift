@@ -68,6 +68,8 @@ package enum RotaProgram {
                 throw Failure(.failed, "rota \(path) does nothing")
             }
             let session = try Session(invocation, world: world)
+            // After an empty list as well as before a failure: it is the reason for both.
+            defer { session.api.missingTenantNote.map(session.note) }
             return try await action(PrintedNames.understood(session))
         } catch {
             let text =

@@ -79,6 +79,7 @@ enum MasterAPI {
         router.trustedProxies = master.api.trustedProxies
         router.foreign = master.compat.answer
         router.tenancy = master.operations.tenancy
+        router.missingTenant = { await master.operations.missingTenant($0) }
         return router
     }
 }

@@ -159,7 +159,13 @@ extension [ObjectEdit] {
 
 extension Problem {
     /// The refusal of a tenant that is not there, or is somebody else's.
-    package static func noTenant(_ name: String) -> Self {
-        Self(.notFound, "There is no tenant \(name.plain) here.", hint: "rota tenant list")
+    ///
+    /// `known`: Tenants that the caller may hear of; one with a like name is offered.
+    package static func noTenant(_ name: String, among known: [String] = []) -> Self {
+        Self(
+            .notFound,
+            "There is no tenant \(name.plain) here.",
+            hint: name.nearest(among: known).map { "Did you mean \($0)?" } ?? "rota tenant list"
+        )
     }
 }

@@ -1,0 +1,23 @@
+// A tenant that somebody names, and that is not there.
+
+internal import JobList
+internal import LockLease
+internal import Vocabulary
+
+/// What a caller with a role for the cluster is told of a tenant that is not there.
+package struct MissingTenant: Equatable, Sendable {
+    /// The tenant that he may have meant.
+    package let nearest: String?
+}
+
+extension Operations {
+    /// `nil` if there is a tenant `name`, or if the store cannot tell.
+    ///
+    /// - Complexity: No read of the store for a tenant that has a job.
+    package func missingTenant(_ name: String) async -> MissingTenant? {
+        let jobs = try? await editor.replica.page(of: .job, in: name, after: nil, limit: 1)
+        guard jobs?.isEmpty == true, (try? await tenancy.exists(name)) == false else { return nil }
+        let known = ((try? await tenants()) ?? []).filter { ObjectKey.isValid(name: $0) }
+        return MissingTenant(nearest: name.nearest(among: known))
+    }
+}

@@ -1,0 +1,49 @@
+import HTTPClient
+import TestSupport
+import Testing
+import Vocabulary
+
+@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+struct `A tenant that is not there` {
+    @Test func `is named beside the usual answer, with a near one`() async throws {
+        let yard = try await ClusterYard()
+        try await yard.make("pay", tenant: "shop")
+        _ = try await yard.ask("PATCH", "/v1/tenants/empty", ["spec": [:]])
+        let requests = [
+            ("GET", "cluster", 200), ("GET", "jobs", 200), ("GET", "runs", 200),
+            ("GET", "jobs/pay", 404), ("POST", "jobs/pay:pause", 404),
+        ]
+        for (method, path, status) in requests {
+            let body: Value? = method == "GET" ? nil : [:]
+            let answer = try await yard.send(method, "/v1/\(path)?tenant=shpo", body)
+            #expect(answer.status == status, "\(path)")
+            #expect(answer.header("Rota-No-Tenant") == "shpo", "\(path)")
+            #expect(answer.header("Rota-Near-Tenant") == "shop", "\(path)")
+        }
+        for tenant in ["shop", "empty", "default"] {
+            let answer = try await yard.send("GET", "/v1/jobs?tenant=\(tenant)")
+            #expect(answer.status == 200 && answer.header("Rota-No-Tenant") == nil, "\(tenant)")
+        }
+        _ = try await yard.ask("DELETE", "/v1/jobs/pay?tenant=shop", headers: ["If-Match": "*"])
+        _ = try await yard.ask("DELETE", "/v1/tenants/shop")
+        let removed = try await yard.send("GET", "/v1/jobs?tenant=shop")
+        #expect(removed.header("Rota-No-Tenant") == "shop")
+        try await yard.end()
+    }
+
+    @Test func `leads a tenant's people to their own only`() async throws {
+        let yard = try await ClusterYard()
+        try await yard.make("pay", tenant: "bank")
+        let token = try await yard.token(tenant: "shop", role: .admin)
+        let hints = [
+            "shpo": "Did you mean shop?", "bnak": "rota tenant list", "bank": "rota tenant list",
+        ]
+        for (tenant, hint) in hints {
+            let path = "/v1/jobs?tenant=\(tenant)"
+            let answer = try await yard.ask("GET", path, token: token)
+            #expect(answer.status == 404 && answer.document.text("hint") == hint)
+            #expect(try await yard.send("GET", path, token: token).header("Rota-No-Tenant") == nil)
+        }
+        try await yard.end()
+    }
+}
