@@ -18,6 +18,35 @@ import Vocabulary
         #expect(sound.refusal == nil)
     }
 
+    @Test(arguments: [
+        "https://{{to}}/say", "https://{{to}}.chat.example/", "https://chat.example{{field.k}}/",
+        "https://chat.example:{{to}}/", "https:///{{to}}/", "https://ada@{{ to }}/", "{{to}}/say",
+        "https://chat.example{{field.a/b}}/", "http{{to}}://chat.example/",
+    ])
+    func `do not choose the host that gets a secret`(url: String) {
+        let request = channel(.http, ["url": .string(url), "secret": "s"])
+            .request(message(to: "b"), at: start)
+        #expect(request.url.isEmpty && request.headers.isEmpty)
+        #expect(request.refusal?.hasPrefix("url: a message would choose the host") == true)
+    }
+
+    @Test func `do not choose it by a header, or for an address that is the secret`() {
+        let header: Value = [
+            "url": "https://a.example", "secret": "s", "headers": ["HOST": "{{to}}"],
+        ]
+        #expect(channel(.http, header).flawOfHost?.field == "headers")
+        #expect(channel(.http, ["url": "https://{{to}}/key"]).flawOfHost?.field == "url")
+    }
+
+    @Test(arguments: [
+        ("https://{{to}}:{{secret}}@chat.example/{{to}}", "s", "https://b:s@chat.example/b"),
+        ("https://{{secret}}.{{tenant}}.example?to={{to}}", "s", "https://s.acme.example?to=b"),
+    ])
+    func `are filled where no secret goes astray`(url: String, secret: String, filled: String) {
+        let way = channel(.http, ["url": .string(url), "secret": .string(secret)])
+        #expect(way.request(message(to: "b"), at: start).url == filled)
+    }
+
     @Test func `keep a value within its segment of a link`() throws {
         let template = MessageTemplate(
             ["links": ["Order": "https://shop.example/orders/{{parameters.id}}"]],

@@ -51,6 +51,9 @@ extension Channel {
     }
 
     func generic(_ message: Message) -> ChannelRequest {
+        if let flaw = flawOfHost {
+            return ChannelRequest(url: "", refusal: "\(flaw.field): \(flaw.detail)")
+        }
         let request = filledRequest(message)
         do throws(TaskTemplate.Flaw) {
             // A field that the message lacks is empty.

@@ -43,11 +43,7 @@ struct ChannelSecrets {
                         a sealed value stays only in its own cluster, with its own url, headers \
                         and body, and with no less TLS; write it again, or file:PATH
                         """
-                    throw Problem(
-                        .fieldInvalid,
-                        "\(name): \(detail).",
-                        faults: [.init(pointer: "\(pointer)/\(name)", detail: detail)]
-                    )
+                    throw Self.refusal(of: name, detail, at: pointer)
                 }
                 hidden[name] = kept
             } else if name == "secret" || Channel(written)?.hasSecretURL == true {
@@ -60,9 +56,20 @@ struct ChannelSecrets {
                 ])
             }
         }
+        if let flaw = Channel(written.with(hidden))?.flawOfHost {
+            throw Self.refusal(of: flaw.field, flaw.detail, at: pointer)
+        }
         if !hidden.isEmpty {
             sealed = vault.seal(JSON.bytes(.object(hidden)), for: key.description)
         }
+    }
+
+    private static func refusal(of field: String, _ detail: String, at pointer: String) -> Problem {
+        Problem(
+            .fieldInvalid,
+            "\(field): \(detail).",
+            faults: [.init(pointer: "\(pointer)/\(field)", detail: detail)]
+        )
     }
 
     /// Whether a secret would travel as it has so far, or better protected.

@@ -1,0 +1,41 @@
+// Who gets a channel's secret is for its editor to say, and not for a message.
+
+internal import Vocabulary
+
+extension Channel {
+    /// Why nothing is sent: a message could choose the host that gets the secret.
+    ///
+    /// That is so if a value of the message stands in the scheme, host or port of `url`, or in the
+    /// header `Host`. It holds without `secret` too: the rest of `url` is sealed as one.
+    package var flawOfHost: (field: String, detail: String)? {
+        guard type == .http else { return nil }
+        let detail =
+            "a message would choose the host that gets this channel's secret; "
+            + "write the host out, with a channel for each host"
+        if variesByMessage(url, in: Self.server) { return ("url", detail) }
+        let hosts = spec.pairs("headers").filter { $0.0.lowercased() == "host" }
+        return hosts.contains { variesByMessage($0.1) { $0 } } ? ("headers", detail) : nil
+    }
+
+    /// Whether two messages can differ in that `part` of the filled `form`.
+    private func variesByMessage(_ form: String, in part: (String) -> String) -> Bool {
+        guard let template = try? Self.parse(form) else { return false }
+        // Values are percent-encoded, so none moves a border between the parts of a URL.
+        let parts = ["a", "b"].map { sample in
+            var values = Dictionary(template.names.map { ($0, sample) }) { first, _ in first }
+            values["secret"] = secret.inURL
+            values["tenant"] = "tenant"
+            return (try? template.filled(with: values, limit: .max)).map(part)
+        }
+        return parts[0] != parts[1]
+    }
+
+    /// Scheme, host and port as libcurl finds them: it takes a third slash, and a missing scheme.
+    private static func server(of url: String) -> String {
+        let halves = url.split(separator: "://", maxSplits: 1, omittingEmptySubsequences: false)
+        let rest = (halves.last ?? "").utf8.drop { $0 == UInt8(ascii: "/") }
+        let authority = rest.prefix { !"/?#".utf8.contains($0) }
+        let host = authority.split(separator: UInt8(ascii: "@"), maxSplits: 1).last ?? authority
+        return halves.dropLast().joined() + " " + String(decoding: host, as: UTF8.self)
+    }
+}
