@@ -213,6 +213,24 @@ final class RunnerLinkTests: Sendable {
         await link.close()
     }
 
+    @Test func `a node goes on when its runner leaves right after the greeting`() async throws {
+        try FileStore.makeFolder(folder + "/runner")
+        let listener = try Socket.listener(in: folder + "/runner", called: "door")
+        let runner = MuteRunner(listener, on: loop, leavesAtOnce: true)
+        let link = RunnerLink(
+            loop: loop,
+            dataFolder: folder,
+            address: "127.0.0.1:9",
+            log: DaemonLog(name: "test", lowest: .error),
+            launch: { _ in nil },
+            tell: { _ in }
+        )
+        #expect(await link.open())
+        try await requireEventually { await !link.isReady }
+        await link.close()
+        runner.leave()
+    }
+
     @Test func `a stop whose runner dies waits for the leases of its workers`() async throws {
         let runner = try await RunnerFixture(folder: folder)
         let link = await link()
@@ -314,12 +332,15 @@ final class MuteRunner: Sendable {
     private let channel = Mutex<LineChannel?>(nil)
     private let heard = Mutex(false)
     private let loop: EventLoop
+    private let leavesAtOnce: Bool
 
     /// Whether the node waits for what came of a callback.
     var hasHeardCallback: Bool { heard.withLock(\.self) }
 
-    init(_ listener: Socket, on loop: EventLoop) {
+    /// `leavesAtOnce`: Hangs up together with its greeting, as an idle outdated runner does.
+    init(_ listener: Socket, on loop: EventLoop, leavesAtOnce: Bool = false) {
         self.loop = loop
+        self.leavesAtOnce = leavesAtOnce
         loop.watch(listener.descriptor) { [self] in
             guard let socket = listener.accept() else { return }
             let channel = LineChannel(socket, on: loop)
@@ -339,17 +360,20 @@ final class MuteRunner: Sendable {
             let channel = channel.withLock(\.self)
             channel?.send(RunnerNews.hello(runnerWords).line)
             channel?.send(RunnerNews.ready.line)
+            if leavesAtOnce { hangUp() }
         case .callback: heard.withLock { $0 = true }
         case _: break
         }
     }
 
     func leave() {
-        loop.call { [self] in
-            channel.withLock { channel in
-                channel?.close()
-                channel = nil
-            }
+        loop.call { [self] in hangUp() }
+    }
+
+    private func hangUp() {
+        channel.withLock { channel in
+            channel?.close()
+            channel = nil
         }
     }
 }

@@ -56,7 +56,7 @@ package actor RunnerLink {
     private var callbacks: [Int64: CheckedContinuation<Bool?, Never>] = [:]
     private var deliveries: [Int64: CheckedContinuation<Attempt, Never>] = [:]
     private var reports: [Int64: CheckedContinuation<Value?, Never>] = [:]
-    private var readyWaiters: [CheckedContinuation<Void, Never>] = []
+    private var readyWaiters: [CheckedContinuation<Bool, Never>] = []
     private var stopWaiter: CheckedContinuation<Void, Never>?
     private var stopGrace: Duration?
 
@@ -196,12 +196,13 @@ package actor RunnerLink {
 
     /// Connects, starting the runner if there is none, and returns once all that it knows is told.
     ///
-    /// - Returns: Whether it is there; it may not be once nobody waits for it.
+    /// - Returns: Whether a runner has told all; `false` only after ``stopWaiting()``. That runner
+    ///   may be gone again, as an outdated one is at once, and the next is then on its way.
     @discardableResult
     package func open() async -> Bool {
         connect()
-        if !isReady, isWaitedFor { await withCheckedContinuation { readyWaiters.append($0) } }
-        return isReady
+        guard !isReady, isWaitedFor else { return isReady }
+        return await withCheckedContinuation { readyWaiters.append($0) }
     }
 
     /// Lets ``open()`` return, now and from now on, although the runner is not there.
@@ -213,7 +214,7 @@ package actor RunnerLink {
     private func endWaiting() {
         let waiters = readyWaiters
         readyWaiters = []
-        for waiter in waiters { waiter.resume() }
+        for waiter in waiters { waiter.resume(returning: isReady) }
     }
 
     /// Ends every run, after `grace` at most, and the runner; returns when it has reported all.
