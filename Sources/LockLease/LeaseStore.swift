@@ -321,7 +321,7 @@ extension LeaseStore {
     }
 
     /// Asks again and again, the more often the shorter `limit` is.
-    func poll(
+    package func poll(
         after seen: StorePulse,
         within limit: Duration,
         sleep: (Duration) async -> Void

@@ -1,10 +1,12 @@
 // Numbers and texts as bytes without ambiguity, for digests and for what the store remembers.
 
-internal import Vocabulary
+package import Vocabulary
 
 /// Writes fixed-width big-endian numbers, and texts behind their length.
-struct PackedBytes {
-    private(set) var bytes: [UInt8] = []
+package struct PackedBytes {
+    package private(set) var bytes: [UInt8] = []
+
+    package init() {}
 
     mutating func put(_ number: Int64) {
         put(UInt64(bitPattern: number))
@@ -15,7 +17,7 @@ struct PackedBytes {
         bytes += text.utf8
     }
 
-    mutating func put(_ digest: Digest) {
+    package mutating func put(_ digest: Digest) {
         put(digest.high)
         put(digest.low)
     }
@@ -33,16 +35,16 @@ struct PackedBytes {
 }
 
 /// Reads what ``PackedBytes`` wrote; answers `nil` past the end.
-struct PackedReader {
+package struct PackedReader {
     private var rest: ArraySlice<UInt8>
 
-    init(_ bytes: [UInt8]) {
+    package init(_ bytes: [UInt8]) {
         rest = bytes[...]
     }
 
     var isAtEnd: Bool { rest.isEmpty }
 
-    mutating func number() -> Int64? {
+    package mutating func number() -> Int64? {
         word().map { Int64(bitPattern: $0) }
     }
 
@@ -52,7 +54,7 @@ struct PackedReader {
         return String(decoding: rest.prefix(Int(count)), as: UTF8.self)
     }
 
-    mutating func digest() -> Digest? {
+    package mutating func digest() -> Digest? {
         guard let high = word(), let low = word() else { return nil }
         return Digest(high: high, low: low)
     }

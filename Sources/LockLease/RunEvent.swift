@@ -51,7 +51,7 @@ package struct RunEventBatch: Equatable, Sendable {
     package let position: EventPosition
     /// When it was made, by the store's clock.
     package let at: Instant
-    package internal(set) var events: [RunEvent]
+    package var events: [RunEvent]
 
     package init(position: EventPosition, at: Instant, events: [RunEvent]) {
         self.position = position

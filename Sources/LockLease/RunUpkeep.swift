@@ -1,34 +1,36 @@
 // Whose old runs are looked for now: those of a few jobs at a time, however many runs are kept.
 
-internal import Vocabulary
+package import Vocabulary
 
 /// Chooses the jobs of each look at old runs; a value without clock.
 ///
 /// Only a job that has run since the last look can have too many runs, so these are looked at every
 /// time. Runs grow old, and jobs come to keep less, without any of that: for their sake a slice of
 /// all jobs is looked at as well, the next one each time.
-struct RunUpkeep {
+package struct RunUpkeep {
     /// How many jobs a slice has.
-    static let slice = 2_000
+    package static let slice = 2_000
     /// How many jobs are looked at in one go, between which others get on.
     static let step = 100
     /// How many runs of one job are read or removed in one go.
-    static let page = 500
+    package static let page = 500
     /// How far back the first look goes.
     private static let first = Duration.seconds(3_600)
 
     private var lookedAt: Instant?
     /// The last job of the last slice; empty: the next one begins with the first job.
-    private(set) var last = ""
+    package private(set) var last = ""
+
+    package init() {}
 
     /// Since when runs are new to a look at `now`.
-    mutating func begin(at now: Instant) -> Instant {
+    package mutating func begin(at now: Instant) -> Instant {
         defer { lookedAt = now }
         return lookedAt ?? now.advanced(by: .zero - Self.first)
     }
 
     /// Moves past the slice behind ``last``; answers it with the jobs that have run, each once.
-    mutating func advance(over slice: [String], active: [String]) -> [ArraySlice<String>] {
+    package mutating func advance(over slice: [String], active: [String]) -> [ArraySlice<String>] {
         last = slice.count < Self.slice ? "" : slice.last ?? ""
         let jobs = Set(active).union(slice).sorted()
         return stride(from: 0, to: jobs.count, by: Self.step).map { start in
@@ -39,7 +41,7 @@ struct RunUpkeep {
 
 extension RunID {
     /// What every id of this millisecond and later ones is not less than.
-    static func first(at instant: Instant) -> String {
+    package static func first(at instant: Instant) -> String {
         struct Zeros: RandomNumberGenerator {
             mutating func next() -> UInt64 { 0 }
         }

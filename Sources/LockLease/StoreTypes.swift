@@ -346,7 +346,7 @@ package struct RecentRuns: Equatable, Sendable {
     /// Those of them that are open, and whose session has ended.
     package let lost: Set<RunID>
 
-    init(_ found: [RunRecord], sessions: [SessionView]) {
+    package init(_ found: [RunRecord], sessions: [SessionView]) {
         let living = Set(sessions.filter { $0.isLive && !$0.isGone }.map(\.id))
         runs = Dictionary(grouping: found, by: \.key.job).mapValues {
             $0.count == 1 ? $0 : $0.sorted { $0.id > $1.id }

@@ -51,7 +51,7 @@ package struct JobFlow: Equatable, Sendable {
 }
 
 extension JobFlow {
-    var bytes: [UInt8] {
+    package var bytes: [UInt8] {
         var writer = CompactWriter()
         writer.put(each: needs) { writer, need in
             for text in [need.name, need.job.text, need.end.rawValue] { writer.put(text) }
@@ -68,7 +68,7 @@ extension JobFlow {
         return writer.bytes
     }
 
-    init(_ bytes: [UInt8]) throws(UnreadableValue) {
+    package init(_ bytes: [UInt8]) throws(UnreadableValue) {
         var reader = CompactReader(bytes)
         needs = try reader.list { reader throws(UnreadableValue) in
             Need(
@@ -105,7 +105,7 @@ package struct ClaimSight: Equatable, Sendable {
 
 extension JobGate {
     /// Takes the flow from a column, which is empty without one; answers whether it makes sense.
-    mutating func readFlow(_ bytes: [UInt8]) -> Bool {
+    package mutating func readFlow(_ bytes: [UInt8]) -> Bool {
         flow = bytes.isEmpty ? nil : try? JobFlow(bytes)
         return bytes.isEmpty || flow != nil
     }

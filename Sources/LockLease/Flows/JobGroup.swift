@@ -1,13 +1,18 @@
 // Which decisions of one call depend on each other.
 
-internal import Vocabulary
+package import Vocabulary
 
 /// Jobs and keys of the ledger that were decided about together.
 ///
 /// What a call has made of one group holds whatever has become of the others meanwhile.
-struct JobGroup: Equatable {
-    var jobs: Set<UID> = []
-    var ledgerKeys: Set<String> = []
+package struct JobGroup: Equatable {
+    package var jobs: Set<UID>
+    package var ledgerKeys: Set<String>
+
+    package init(jobs: Set<UID> = [], ledgerKeys: Set<String> = []) {
+        self.jobs = jobs
+        self.ledgerKeys = ledgerKeys
+    }
 
     mutating func add(_ fact: StoreFact) {
         switch fact {
@@ -16,12 +21,12 @@ struct JobGroup: Equatable {
         }
     }
 
-    mutating func add(_ other: Self) {
+    package mutating func add(_ other: Self) {
         jobs.formUnion(other.jobs)
         ledgerKeys.formUnion(other.ledgerKeys)
     }
 
-    func overlaps(_ other: Self) -> Bool {
+    package func overlaps(_ other: Self) -> Bool {
         !jobs.isDisjoint(with: other.jobs) || !ledgerKeys.isDisjoint(with: other.ledgerKeys)
     }
 }
@@ -31,7 +36,7 @@ extension SliceFacts {
     /// common.
     ///
     /// - Complexity: O(subjects²) comparisons of sets.
-    func groups(changing changed: [UID]) -> [JobGroup] {
+    package func groups(changing changed: [UID]) -> [JobGroup] {
         let subjects = Set(changed + consulted.keys.compactMap(\.self)).sorted()
         var groups: [JobGroup] = []
         for subject in subjects {
@@ -46,7 +51,7 @@ extension SliceFacts {
     }
 
     /// The same as one group.
-    func whole(changing changed: [UID]) -> JobGroup {
+    package func whole(changing changed: [UID]) -> JobGroup {
         var group = JobGroup(jobs: Set(changed + consulted.keys.compactMap(\.self)))
         for fact in consulted.values.joined() { group.add(fact) }
         return group

@@ -1,9 +1,9 @@
 // How the rules of flows ask for what a slice does not have yet.
 
-internal import Vocabulary
+package import Vocabulary
 
 /// Something that the rules look at, and that no back end could know to load before they ask.
-enum StoreFact: Hashable {
+package enum StoreFact: Hashable {
     case ledger(String)
     case job(UID)
     /// A job with its open runs and its triggers.
@@ -15,23 +15,27 @@ enum StoreFact: Hashable {
 /// What a back end has loaded on request, and what the rules still lack.
 ///
 /// A decision that lacked something counts for nothing: the back end loads that, and asks again.
-struct SliceFacts {
-    private(set) var loaded: Set<StoreFact> = []
-    fileprivate(set) var lacking: Set<StoreFact> = []
+package struct SliceFacts {
+    package private(set) var loaded: Set<StoreFact> = []
+    package fileprivate(set) var lacking: Set<StoreFact> = []
     /// The job whose claim or end is being decided.
     var subject: UID?
     /// What the rules have looked at for each subject, beside that job itself.
     private(set) var consulted: [UID?: Set<StoreFact>] = [:]
 
-    mutating func add(_ facts: Set<StoreFact>) { loaded.formUnion(facts) }
+    package init() {}
+
+    package mutating func add(_ facts: Set<StoreFact>) { loaded.formUnion(facts) }
 
     mutating func consult(_ fact: StoreFact) { consulted[subject, default: []].insert(fact) }
 }
 
 extension Set<StoreFact> {
-    var ledgerKeys: [String] { compactMap { if case .ledger(let key) = $0 { key } else { nil } } }
-    var works: [UID] { compactMap { if case .work(let job) = $0 { job } else { nil } } }
-    var pasts: [RunKey] {
+    package var ledgerKeys: [String] {
+        compactMap { if case .ledger(let key) = $0 { key } else { nil } }
+    }
+    package var works: [UID] { compactMap { if case .work(let job) = $0 { job } else { nil } } }
+    package var pasts: [RunKey] {
         compactMap {
             if case .past(let job, let instant) = $0 {
                 RunKey(job: job, instant: instant)
@@ -42,7 +46,7 @@ extension Set<StoreFact> {
     }
 
     /// The jobs that are asked for and not in `model`.
-    func jobs(besides model: StoreModel) -> [UID] {
+    package func jobs(besides model: StoreModel) -> [UID] {
         let all = works + compactMap { if case .job(let job) = $0 { job } else { nil } }
         return Set<UID>(all).filter { model.jobs[$0] == nil }.sorted()
     }

@@ -14,7 +14,7 @@ package enum FlowOrder: Equatable, Sendable {
 
 extension StoreModel {
     /// Answers the names of the jobs that the order has changed something of.
-    mutating func steer(_ order: FlowOrder, at now: Instant) -> [String] {
+    package mutating func steer(_ order: FlowOrder, at now: Instant) -> [String] {
         var changed: [JobCursor] = []
         switch order {
         case .retry(let job, let instant, let author):

@@ -28,6 +28,11 @@ package enum LedgerWrite: Equatable, Sendable {
 package struct LedgerEntry: Equatable, Sendable {
     package let key: String
     package let value: [UInt8]
+
+    package init(key: String, value: [UInt8]) {
+        self.key = key
+        self.value = value
+    }
 }
 
 /// The keys of the ledger between two texts, which are both left out.

@@ -4,7 +4,7 @@ package import Vocabulary
 
 /// How much a tenant may run on the whole fleet; `nil` is no limit.
 package struct RunQuota: Equatable, Sendable {
-    static let prefix = "quota/"
+    package static let prefix = "quota/"
 
     /// Open runs.
     let running: Int?
@@ -22,7 +22,7 @@ package struct RunQuota: Equatable, Sendable {
         starts = try reader.optional { reader throws(UnreadableValue) in Int(try reader.number()) }
     }
 
-    static func key(_ tenant: String) -> String { prefix + tenant }
+    package static func key(_ tenant: String) -> String { prefix + tenant }
 
     /// The write that makes this the quota of `tenant`; runs under way go on.
     package func write(for tenant: String) -> LedgerWrite {
@@ -34,11 +34,11 @@ package struct RunQuota: Equatable, Sendable {
 }
 
 /// A tenant's starts of the last hour, minute by minute.
-struct StartWindow {
+package struct StartWindow {
     private let minute: Int64
     private var counts: [(minute: Int64, starts: Int64)]
 
-    static func key(_ tenant: String) -> String { "local/starts/" + tenant }
+    package static func key(_ tenant: String) -> String { "local/starts/" + tenant }
 
     /// A minute counts until all of it is an hour old.
     init(_ bytes: [UInt8]?, at now: Instant) {

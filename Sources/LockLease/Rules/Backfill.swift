@@ -23,7 +23,7 @@ package struct BackfillOrder: Equatable, Sendable {
     }
 
     /// Traps on what no master may ask for.
-    func check() {
+    package func check() {
         precondition(
             instants.count <= Self.limit && zip(instants, instants.dropFirst()).allSatisfy(<),
             "a backfill of \(job) with \(instants.count) instants, or out of order"
@@ -118,7 +118,7 @@ extension PackedBytes {
 
 extension PackedReader {
     /// The verdicts of a backfill that is sent again; `nil`: that was something else.
-    mutating func backfill(of order: BackfillOrder) -> [BackfillVerdict]? {
+    package mutating func backfill(of order: BackfillOrder) -> [BackfillVerdict]? {
         var verdicts: [BackfillVerdict] = []
         while !isAtEnd {
             guard let verdict = number().flatMap(BackfillVerdict.init) else { return nil }

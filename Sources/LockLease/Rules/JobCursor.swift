@@ -1,25 +1,47 @@
 // What a store knows about one job besides its body: the hot row that claims read and write.
 
-internal import Vocabulary
+package import Vocabulary
 
 /// The cursor of one job with the gate its claims are decided by.
-struct JobCursor: Equatable {
-    var uid: UID
-    var name: ObjectKey
-    var revision: Revision
-    var gate: JobGate
+package struct JobCursor: Equatable {
+    package var uid: UID
+    package var name: ObjectKey
+    package var revision: Revision
+    package var gate: JobGate
     /// The digest of the body a grant may run.
-    var digest: Digest
+    package var digest: Digest
     /// Every instant up to here has its verdict.
-    var at: Instant
+    package var at: Instant
     /// The fence of the newest claim.
-    var fence: Fence
+    package var fence: Fence
     /// How many of its runs are open.
-    var open: Int
+    package var open: Int
     /// When the job was deleted; its fence is kept for whoever takes its name.
-    var deletedAt: Instant?
+    package var deletedAt: Instant?
 
-    var isDeleted: Bool { deletedAt != nil }
+    package init(
+        uid: UID,
+        name: ObjectKey,
+        revision: Revision,
+        gate: JobGate,
+        digest: Digest,
+        at: Instant,
+        fence: Fence,
+        open: Int,
+        deletedAt: Instant? = nil
+    ) {
+        self.uid = uid
+        self.name = name
+        self.revision = revision
+        self.gate = gate
+        self.digest = digest
+        self.at = at
+        self.fence = fence
+        self.open = open
+        self.deletedAt = deletedAt
+    }
+
+    package var isDeleted: Bool { deletedAt != nil }
 
     /// How many runs may be open at once.
     var capacity: Int {
@@ -52,13 +74,19 @@ struct JobCursor: Equatable {
 }
 
 /// Where a run comes from: carried from attempt to attempt, so that each policy counts its own.
-struct Lineage: Equatable {
+package struct Lineage: Equatable {
     /// Whether the first attempt was started by hand.
-    var isByHand = false
+    package var isByHand: Bool
     /// How many attempts followed a failure.
-    var retries = 0
+    package var retries: Int
     /// How many attempts followed the loss of a node.
-    var losses = 0
+    package var losses: Int
+
+    package init(isByHand: Bool = false, retries: Int = 0, losses: Int = 0) {
+        self.isByHand = isByHand
+        self.retries = retries
+        self.losses = losses
+    }
 
     /// The next attempt after a run of this lineage ended as `state`, or `nil` if it was the last.
     ///

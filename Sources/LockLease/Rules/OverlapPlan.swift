@@ -1,6 +1,6 @@
 // What a job's overlap policy makes of the runs one claim item plans.
 
-internal import Vocabulary
+package import Vocabulary
 
 /// One verdict per planned run, and what happens to the runs that are in the way.
 ///
@@ -70,7 +70,7 @@ extension KillOrder {
 
 extension SkipRange {
     /// One instant as a range of its own.
-    static func single(_ instant: Instant, because reason: SkipReason) -> Self {
+    package static func single(_ instant: Instant, because reason: SkipReason) -> Self {
         let before = Instant(unixMilliseconds: instant.unixMilliseconds - 1)
         return Self(from: before, through: instant, count: 1, reason: reason)
     }
@@ -78,7 +78,7 @@ extension SkipRange {
 
 extension ClaimItem {
     /// Traps on a plan that no scheduler may make: instants outside of what the cursor passes.
-    func checkPlan() {
+    package func checkPlan() {
         guard case .instants(let from, let to, let runs, let skips) = subject else { return }
         precondition(from < to, "claim of \(job) moves its cursor from \(from) to \(to)")
         precondition(

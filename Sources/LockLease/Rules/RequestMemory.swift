@@ -1,19 +1,24 @@
 // What is remembered of a request, in few bytes, for a repetition of it.
 
-internal import Vocabulary
+package import Vocabulary
 
 /// What is remembered of one claim item's outcome.
 ///
 /// The run ids and keys are not in it: whoever repeats a claim sends them again.
-enum RememberedOutcome: Equatable {
+package enum RememberedOutcome: Equatable {
     /// The digest of what may run, and which planned runs were granted under which fences.
     case won(Digest, [Granted])
     case other(ClaimOutcome)
 
-    struct Granted: Equatable {
+    package struct Granted: Equatable {
         /// Place among the item's planned runs; 0 for a trigger.
-        let place: Int
-        let fence: Fence
+        package let place: Int
+        package let fence: Fence
+
+        package init(place: Int, fence: Fence) {
+            self.place = place
+            self.fence = fence
+        }
     }
 }
 
@@ -77,7 +82,7 @@ extension ClaimItem {
     }
 
     /// The ids of the runs that the item asks for, by place.
-    var runIDs: [RunID] {
+    package var runIDs: [RunID] {
         switch subject {
         case .instants(from: _, to: _, let runs, skips: _): runs.map(\.run)
         case .trigger(_, let run): [run]
@@ -87,7 +92,7 @@ extension ClaimItem {
 
 extension PackedBytes {
     /// What is remembered of a request; `items` are those of a claim.
-    init(_ outcome: StoreModel.Remembered, of items: [ClaimItem]) {
+    package init(_ outcome: StoreModel.Remembered, of items: [ClaimItem]) {
         self.init()
         switch outcome {
         case .claim(let outcomes):
@@ -113,7 +118,7 @@ extension PackedBytes {
 }
 
 extension PackedReader {
-    mutating func trigger(author: String) -> Trigger? {
+    package mutating func trigger(author: String) -> Trigger? {
         guard let id = number(), let job = text(), let instant = number(), let tenant = text(),
             let name = text(), let notBefore = number()
         else { return nil }
@@ -131,7 +136,7 @@ extension PackedReader {
     /// The outcomes of a claim whose items are sent again; `nil` if there are fewer of them.
     ///
     /// A run that is closed and pruned needs no second start.
-    mutating func outcomes(
+    package mutating func outcomes(
         of items: [ClaimItem],
         runs: [RunID: RunRecord]
     ) -> [ClaimOutcome]? {
@@ -167,7 +172,7 @@ extension StoreModel {
     /// Whether the cursor stands, or the trigger waits, where `item` has seen it.
     ///
     /// Whatever won has left its place. So a claim whose items are all in theirs is no repetition.
-    func isInPlace(_ item: ClaimItem) -> Bool {
+    package func isInPlace(_ item: ClaimItem) -> Bool {
         switch item.subject {
         case .instants(let from, to: _, runs: _, skips: _): jobs[item.job]?.cursor.at == from
         case .trigger(let id, run: _): pending[id] != nil
@@ -175,7 +180,7 @@ extension StoreModel {
     }
 
     /// What `run` was to do, unless its job was edited since it was claimed.
-    func digest(of run: RunRecord) -> Digest? {
+    package func digest(of run: RunRecord) -> Digest? {
         guard let job = jobs[run.key.job]?.cursor, job.revision == run.revision else { return nil }
         return job.digest
     }
@@ -185,7 +190,7 @@ extension [ClaimItem] {
     /// The outcomes of a claim that is sent again, told by its runs; `nil`: it has none.
     ///
     /// `digests` say what each run was to do; one of which nobody can tell any longer is left out.
-    func outcomes(
+    package func outcomes(
         of runs: [RunID: RunRecord],
         by session: SessionID,
         _ digests: [RunID: Digest]

@@ -1,46 +1,46 @@
 // What one call has changed, for a back end to write down.
 
-internal import Vocabulary
+package import Vocabulary
 
 /// The difference between a slice of the store before a call and after it.
 ///
 /// Everything is in key order, so that two callers that write the same rows take their locks in the
 /// same order.
-struct StoreDelta: Equatable {
+package struct StoreDelta: Equatable {
     /// A job's skip.
-    struct Skip: Equatable {
-        let job: UID
-        let skip: StoredSkip
+    package struct Skip: Equatable {
+        package let job: UID
+        package let skip: StoredSkip
     }
 
     /// A request with its outcome.
-    struct Request: Equatable {
-        let id: RequestID
-        let outcome: StoreModel.Remembered
+    package struct Request: Equatable {
+        package let id: RequestID
+        package let outcome: StoreModel.Remembered
     }
 
-    let sessions: Changes<SessionID, StoreModel.Session>
-    let objects: Changes<ObjectKey, ObjectRecord>
+    package let sessions: Changes<SessionID, StoreModel.Session>
+    package let objects: Changes<ObjectKey, ObjectRecord>
     /// Commits that were added, oldest first.
-    let batches: [ChangeBatch]
-    let cursors: Changes<UID, JobCursor>
+    package let batches: [ChangeBatch]
+    package let cursors: Changes<UID, JobCursor>
     /// Skips that were added or written anew.
-    let skips: [Skip]
-    let runs: Changes<RunID, StoredRun>
-    let triggers: Changes<TriggerID, PendingTrigger>
+    package let skips: [Skip]
+    package let runs: Changes<RunID, StoredRun>
+    package let triggers: Changes<TriggerID, PendingTrigger>
     /// What was made of runs, in order.
-    let events: [RunEvent]
+    package let events: [RunEvent]
     /// Requests that are to be remembered.
-    let requests: [Request]
-    let ledger: Changes<String, [UInt8]>
-    let head: Change<Position>
+    package let requests: [Request]
+    package let ledger: Changes<String, [UInt8]>
+    package let head: Change<Position>
     let epoch: Change<UInt32>
-    let counters: Change<StoreCounters>
+    package let counters: Change<StoreCounters>
 
     /// Compares two states of the same slice, of which `after` came from `before` by calls.
     ///
     /// - Complexity: O(things in the slice).
-    init(from before: StoreModel, to after: StoreModel) {
+    package init(from before: StoreModel, to after: StoreModel) {
         sessions = Changes(from: before.sessions, to: after.sessions)
         objects = Changes(from: before.objects, to: after.objects)
         batches = Array(after.batches.dropFirst(before.batches.count))
@@ -58,7 +58,7 @@ struct StoreDelta: Equatable {
     }
 
     /// Whether the call changed nothing at all, so that nothing need be written.
-    var isEmpty: Bool { !counters.isChanged }
+    package var isEmpty: Bool { !counters.isChanged }
 
     private static func skips(
         from before: [UID: StoreModel.Job],
@@ -75,30 +75,30 @@ struct StoreDelta: Equatable {
 }
 
 /// One value before and after.
-struct Change<Value: Equatable>: Equatable {
-    let before: Value
-    let after: Value
+package struct Change<Value: Equatable>: Equatable {
+    package let before: Value
+    package let after: Value
 
     init(from before: Value, to after: Value) {
         self.before = before
         self.after = after
     }
 
-    var isChanged: Bool { before != after }
+    package var isChanged: Bool { before != after }
 }
 
 /// What was written to a table, and what was taken out, in key order.
-struct Changes<Key: Hashable & Comparable, Value: Equatable>: Equatable {
-    struct Entry: Equatable {
-        let key: Key
-        let value: Value
+package struct Changes<Key: Hashable & Comparable, Value: Equatable>: Equatable {
+    package struct Entry: Equatable {
+        package let key: Key
+        package let value: Value
         /// Whether the key was not there before.
-        let isNew: Bool
+        package let isNew: Bool
     }
 
     /// New or changed values.
-    let put: [Entry]
-    let removed: [Key]
+    package let put: [Entry]
+    package let removed: [Key]
 
     init(from before: [Key: Value], to after: [Key: Value]) {
         self.init(from: before, to: after) { $0 }

@@ -1,9 +1,9 @@
 // The model's backfill.
 
-internal import Vocabulary
+package import Vocabulary
 
 extension StoreModel {
-    mutating func backfill(
+    package mutating func backfill(
         _ order: BackfillOrder,
         id: RequestID,
         author: String,

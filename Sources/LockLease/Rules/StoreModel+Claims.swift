@@ -1,6 +1,6 @@
 // The model's claims, triggers and kills.
 
-internal import Vocabulary
+package import Vocabulary
 
 /// Who claims, and when by the store's clock.
 private struct Claim {
@@ -15,7 +15,7 @@ private struct Claim {
 }
 
 extension ClaimOutcome {
-    var isWon: Bool {
+    package var isWon: Bool {
         switch self {
         case .won: true
         case .taken, .stale, .disabled, .early, .gone, .overQuota: false
@@ -24,7 +24,7 @@ extension ClaimOutcome {
 }
 
 extension StoreModel {
-    mutating func claim(
+    package mutating func claim(
         _ session: SessionID,
         id: RequestID,
         items: [ClaimItem],
@@ -211,7 +211,7 @@ extension StoreModel {
 
     // MARK: Triggers and kills
 
-    mutating func trigger(
+    package mutating func trigger(
         _ name: ObjectKey,
         id: RequestID,
         author: String,
@@ -261,7 +261,7 @@ extension StoreModel {
         return instant
     }
 
-    func dueTriggers(limit: Int, at now: Instant) -> [Trigger] {
+    package func dueTriggers(limit: Int, at now: Instant) -> [Trigger] {
         guard !pending.isEmpty else { return [] }
         var places: [UID: Int] = [:]
         let due = pending.values.map(\.trigger).filter { $0.notBefore <= now }
@@ -277,14 +277,14 @@ extension StoreModel {
         return Array(due.prefix(max(0, limit)))
     }
 
-    func waitingTriggers(in tenant: String?, limit: Int) -> [Trigger] {
+    package func waitingTriggers(in tenant: String?, limit: Int) -> [Trigger] {
         let waiting = pending.values.map(\.trigger)
             .filter { tenant == nil || $0.name.tenant == tenant }
             .sorted { ($0.notBefore, $0.id) < ($1.notBefore, $1.id) }
         return Array(waiting.prefix(max(0, limit)))
     }
 
-    mutating func cancel(_ id: TriggerID, of job: UID, at now: Instant) -> Trigger? {
+    package mutating func cancel(_ id: TriggerID, of job: UID, at now: Instant) -> Trigger? {
         guard let trigger = pending[id]?.trigger, trigger.key.job == job else { return nil }
         if trigger.cause.isPart { haltParts(of: job, trigger.key.instant, at: now) }
         withdraw(trigger, at: now)
@@ -295,7 +295,7 @@ extension StoreModel {
         return trigger
     }
 
-    mutating func kill(_ order: KillOrder) -> RunRecord? {
+    package mutating func kill(_ order: KillOrder) -> RunRecord? {
         guard let run = runs[order.run] else { return nil }
         let key = run.record.key
         if jobs[key.job]?.cursor.gate.flow != nil { has(.work(key.job)) }

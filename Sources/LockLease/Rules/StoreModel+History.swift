@@ -1,13 +1,13 @@
 // The model's history: who the store is, and what accepting a restored one does.
 
-internal import Vocabulary
+package import Vocabulary
 
 extension StoreModel {
     func identity(at now: Instant) -> StoreIdentity {
         StoreIdentity(id: storeID, schema: 1, head: head, writes: counters.writes, clock: now)
     }
 
-    mutating func acceptHistory(beyond past: UInt32 = 0, at now: Instant) -> StoreIdentity {
+    package mutating func acceptHistory(beyond past: UInt32 = 0, at now: Instant) -> StoreIdentity {
         epoch = max(epoch, head.revision.epoch, past) + 1
         floor = head.revision.sequence
         head = Position(
@@ -41,27 +41,27 @@ extension StoreModel {
 }
 
 /// What accepting a restored store writes down.
-enum StoreHistory {
+package enum StoreHistory {
     /// Of every run that was open.
-    static let reason = "the store was restored and accepted"
+    package static let reason = "the store was restored and accepted"
 
     /// Where the numbers of a later epoch begin: fences, sessions, triggers.
     ///
     /// The lost part of the history had given out some; none of them may come a second time, or a
     /// stale holder would be taken for the new one.
-    static func firstNumber(ofEpoch epoch: UInt32) -> Int64 {
+    package static func firstNumber(ofEpoch epoch: UInt32) -> Int64 {
         Int64(epoch) * 1_000_000_000_000
     }
 
     /// The instants that nobody can tell of.
-    static func unknown(from cursor: Instant, through now: Instant) -> SkipRange {
+    package static func unknown(from cursor: Instant, through now: Instant) -> SkipRange {
         SkipRange(from: cursor, through: now, count: 0, reason: .history)
     }
 }
 
 extension Cause {
     /// Whether the instant of such a trigger has no verdict but the run that it waits for.
-    var isOfSchedule: Bool {
+    package var isOfSchedule: Bool {
         switch self {
         case .schedule, .catchUp, .queued, .replacement: true
         case .manual, .retry, .nodeLoss, .backfill, .after, .part: false

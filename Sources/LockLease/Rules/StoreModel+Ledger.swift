@@ -1,10 +1,10 @@
 // The model's ledger, and the quotas that stand in it.
 
-internal import Vocabulary
+package import Vocabulary
 
 extension StoreModel {
     /// Makes `call`, and `writes` with it if it changes anything.
-    mutating func posting<Answer>(
+    package mutating func posting<Answer>(
         _ writes: [LedgerWrite],
         at now: Instant,
         with call: (inout Self) throws(StoreError) -> Answer
@@ -17,7 +17,7 @@ extension StoreModel {
         return answer
     }
 
-    mutating func apply(_ writes: [LedgerWrite], at now: Instant) throws(StoreError) {
+    package mutating func apply(_ writes: [LedgerWrite], at now: Instant) throws(StoreError) {
         for case .expect(let key, let value) in writes where ledger[key] != value {
             throw .ledgerChanged(key)
         }
@@ -53,12 +53,12 @@ extension StoreModel {
     }
 
     /// The tenants of the jobs in this slice.
-    var tenants: Set<String> { Set(jobs.values.lazy.map(\.cursor.name.tenant)) }
+    package var tenants: Set<String> { Set(jobs.values.lazy.map(\.cursor.name.tenant)) }
 }
 
 extension [LedgerWrite] {
     /// The keys whose values decide: a back end holds them still.
-    var decidingKeys: Set<String> {
+    package var decidingKeys: Set<String> {
         Set(
             compactMap { write in
                 switch write {
@@ -71,7 +71,7 @@ extension [LedgerWrite] {
     }
 
     /// The keys that a back end has to load.
-    var loadedKeys: [String] {
+    package var loadedKeys: [String] {
         var keys = decidingKeys
         for case .remove(let key) in self { keys.insert(key) }
         return keys.sorted()

@@ -1,12 +1,12 @@
 // The model's list and its history.
 
-internal import Vocabulary
+package import Vocabulary
 
 /// How long a dead session without open runs stays to be looked at.
-let deadSessionMemory = Duration.seconds(3_600)
+package let deadSessionMemory = Duration.seconds(3_600)
 
 extension StoreModel {
-    mutating func commit(
+    package mutating func commit(
         _ edits: [ObjectEdit],
         id: RequestID,
         author: String,
@@ -71,7 +71,7 @@ extension StoreModel {
 
     private var floorRevision: Revision { Revision(epoch: epoch, sequence: floor) }
 
-    func changes(after revision: Revision, limit: Int) throws(StoreError) -> [ChangeBatch] {
+    package func changes(after revision: Revision, limit: Int) throws(StoreError) -> [ChangeBatch] {
         guard revision == .zero || revision.epoch == epoch, revision.sequence >= floor else {
             throw .compacted(floor: floorRevision)
         }

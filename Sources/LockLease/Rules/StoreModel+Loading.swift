@@ -1,31 +1,31 @@
 // How a back end fills a slice of the store: with what it has read, one thing at a time.
 
-internal import Vocabulary
+package import Vocabulary
 
 extension StoreModel {
-    mutating func add(_ object: ObjectRecord) {
+    package mutating func add(_ object: ObjectRecord) {
         objects[object.key] = object
     }
 
-    mutating func add(_ cursor: JobCursor) {
+    package mutating func add(_ cursor: JobCursor) {
         jobs[cursor.uid] = Job(cursor: cursor)
     }
 
-    mutating func add(_ session: SessionView) {
+    package mutating func add(_ session: SessionView) {
         sessions[session.id] = Session(view: session)
     }
 
-    mutating func add(_ run: StoredRun) {
+    package mutating func add(_ run: StoredRun) {
         runs[run.record.id] = run
         if run.record.state.isOpen { openRuns.insert(run.record.id) }
     }
 
-    mutating func add(_ waiting: PendingTrigger) {
+    package mutating func add(_ waiting: PendingTrigger) {
         pending[waiting.trigger.id] = waiting
     }
 
     /// Adds a skip that a call looks at and leaves as it is, so that its age does not matter.
-    mutating func add(_ skip: SkipRange, of job: UID) {
+    package mutating func add(_ skip: SkipRange, of job: UID) {
         jobs[job]?.skips[skip.through] = StoredSkip(range: skip, at: .epoch)
     }
 }

@@ -1,6 +1,6 @@
 // What the objects, runs and skips of a backup become in another store.
 
-internal import Vocabulary
+package import Vocabulary
 
 /// Where a restored object comes from.
 struct ObjectOrigin: Equatable, Sendable {
@@ -43,7 +43,7 @@ extension StoreModel {
     }
 
     /// See ``LeaseStore/restore(past:)``.
-    mutating func restore(past: [RunEvent], at now: Instant) {
+    package mutating func restore(past: [RunEvent], at now: Instant) {
         for event in past {
             if jobs[event.job] == nil { add(JobCursor(absent: event.job, event.name, since: now)) }
             switch event {
@@ -104,9 +104,9 @@ extension JobGate {
 
 extension [RunEvent] {
     /// The jobs that the events are about, each once and in order.
-    var jobs: [UID] { Set(map(\.job)).sorted() }
+    package var jobs: [UID] { Set(map(\.job)).sorted() }
 
-    var runIDs: [RunID] {
+    package var runIDs: [RunID] {
         compactMap { event in
             switch event {
             case .claimed(let run), .ended(let run): run.id

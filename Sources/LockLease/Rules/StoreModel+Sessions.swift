@@ -1,6 +1,6 @@
 // The model's sessions and how runs end.
 
-internal import Vocabulary
+package import Vocabulary
 
 /// How a run ends.
 struct RunEnding {
@@ -28,7 +28,7 @@ extension Completion {
 }
 
 extension StoreModel {
-    mutating func openSession(
+    package mutating func openSession(
         _ node: NodeIdentity,
         term: Duration,
         at now: Instant
@@ -74,7 +74,7 @@ extension StoreModel {
         }
     }
 
-    mutating func renew(_ session: SessionID) throws(StoreError) -> Renewal {
+    package mutating func renew(_ session: SessionID) throws(StoreError) -> Renewal {
         guard isLive(session) == true else { throw .sessionLost }
         let beat = raiseBeat(of: session)
         count()
@@ -82,7 +82,7 @@ extension StoreModel {
         return Renewal(beat: beat, head: head, writes: counters.writes, kills: orders)
     }
 
-    mutating func expire(_ session: SessionID, observed: Beat, at now: Instant) -> Bool {
+    package mutating func expire(_ session: SessionID, observed: Beat, at now: Instant) -> Bool {
         guard isLive(session) == true, sessions[session]?.view.beat == observed else {
             return false
         }
@@ -91,7 +91,7 @@ extension StoreModel {
         return true
     }
 
-    mutating func closeSession(_ session: SessionID, at now: Instant) throws(StoreError) {
+    package mutating func closeSession(_ session: SessionID, at now: Instant) throws(StoreError) {
         guard let isLive = isLive(session) else { throw .sessionLost }
         guard isLive else { return }
         end(session, at: now)
@@ -103,7 +103,7 @@ extension StoreModel {
         count(triggers: moved)
     }
 
-    mutating func takeOver(
+    package mutating func takeOver(
         _ dead: SessionID,
         by session: SessionID,
         limit: Int,
@@ -121,7 +121,7 @@ extension StoreModel {
         return lost.compactMap { runs[$0.record.id]?.record }
     }
 
-    mutating func finish(
+    package mutating func finish(
         _ session: SessionID,
         completions: [Completion],
         at now: Instant
@@ -147,7 +147,7 @@ extension StoreModel {
         return outcomes
     }
 
-    func isLive(_ session: SessionID) -> Bool? {
+    package func isLive(_ session: SessionID) -> Bool? {
         sessions[session]?.view.isLive
     }
 

@@ -1,26 +1,36 @@
 // The store's rules on plain values: the oracle for every back end, and a fast fake.
 
 internal import Sealing
-internal import Vocabulary
+package import Vocabulary
 
 /// A store without disk, threads or clocks of its own: all of it, or the slice that a call needs.
 ///
 /// Calls are whole: each either throws before it has changed anything or does everything. The
 /// clock's reading comes with each call. A back end that decides by this loads into it what the
 /// call reads, holds that still, makes the call, and writes down the ``StoreDelta``.
-struct StoreModel {
-    struct Session: Equatable {
-        var view: SessionView
-        var endedAt: Instant?
+package struct StoreModel {
+    package struct Session: Equatable {
+        package var view: SessionView
+        package var endedAt: Instant?
+
+        package init(view: SessionView, endedAt: Instant? = nil) {
+            self.view = view
+            self.endedAt = endedAt
+        }
     }
 
-    struct Job {
-        var cursor: JobCursor
+    package struct Job {
+        package var cursor: JobCursor
         /// By the last instant they cover.
-        var skips: [Instant: StoredSkip] = [:]
+        package var skips: [Instant: StoredSkip]
+
+        package init(cursor: JobCursor, skips: [Instant: StoredSkip] = [:]) {
+            self.cursor = cursor
+            self.skips = skips
+        }
     }
 
-    enum Remembered: Equatable {
+    package enum Remembered: Equatable {
         case claim([ClaimOutcome])
         case commit(UInt64)
         case trigger(Trigger)
@@ -29,7 +39,7 @@ struct StoreModel {
         /// Whether this is a claim of which every item won runs.
         ///
         /// Then these runs are all that a store need remember: the caller has chosen their ids.
-        var isToldByRuns: Bool {
+        package var isToldByRuns: Bool {
             guard case .claim(let outcomes) = self else { return false }
             return outcomes.allSatisfy { outcome in
                 if case .won(let grants) = outcome { !grants.isEmpty } else { false }
@@ -41,46 +51,46 @@ struct StoreModel {
     let tolerance: Duration
     let requestMemory: Duration
 
-    var epoch: UInt32 = 1
-    var head = Position.start
-    var counters = StoreCounters()
-    var floor: UInt64 = 0
+    package var epoch: UInt32 = 1
+    package var head = Position.start
+    package var counters = StoreCounters()
+    package var floor: UInt64 = 0
 
-    var objects: [ObjectKey: ObjectRecord] = [:]
-    var batches: [ChangeBatch] = []
-    var jobs: [UID: Job] = [:]
+    package var objects: [ObjectKey: ObjectRecord] = [:]
+    package var batches: [ChangeBatch] = []
+    package var jobs: [UID: Job] = [:]
 
-    var sessions: [SessionID: Session] = [:]
+    package var sessions: [SessionID: Session] = [:]
     /// Sessions whose process is known to be gone.
-    var gone: Set<SessionID> = []
+    package var gone: Set<SessionID> = []
 
-    var runs: [RunID: StoredRun] = [:]
-    var openRuns: Set<RunID> = []
-    var pending: [TriggerID: PendingTrigger] = [:]
+    package var runs: [RunID: StoredRun] = [:]
+    package var openRuns: Set<RunID> = []
+    package var pending: [TriggerID: PendingTrigger] = [:]
 
     /// What calls have made of runs, oldest first.
-    var events: [RunEventBatch] = []
+    package var events: [RunEventBatch] = []
     /// What came up to here is no longer known.
     var eventFloor = EventPosition(epoch: 1, commit: 0)
 
-    var ledger: [String: [UInt8]] = [:]
+    package var ledger: [String: [UInt8]] = [:]
     /// In a slice, which has not all runs: how many are open, of each tenant with a quota.
-    var runningByTenant: [String: Int] = [:]
+    package var runningByTenant: [String: Int] = [:]
     /// `nil`: this is the whole store.
-    var facts: SliceFacts?
+    package var facts: SliceFacts?
     /// Whether the running call has to do with a ``JobFlow``; then it moves the triggers' pulse.
     var isInFlow = false
-    var requests: [RequestID: Remembered] = [:]
+    package var requests: [RequestID: Remembered] = [:]
     var requestAges: [(id: RequestID, at: Instant)] = []
 
-    init(storeID: String, tolerance: Duration, requestMemory: Duration) {
+    package init(storeID: String, tolerance: Duration, requestMemory: Duration) {
         self.storeID = storeID
         self.tolerance = tolerance
         self.requestMemory = requestMemory
     }
 
     /// Counts one write; the pulses move by at most one per call.
-    mutating func count(triggers: Bool = false, kills: Bool = false) {
+    package mutating func count(triggers: Bool = false, kills: Bool = false) {
         counters.writes += 1
         if triggers || isInFlow { counters.triggerPulse += 1 }
         isInFlow = false
@@ -129,17 +139,17 @@ struct StoreModel {
 }
 
 /// What a store counts over all of its life; nothing here ever goes back.
-struct StoreCounters: Equatable {
+package struct StoreCounters: Equatable {
     /// Calls that changed anything.
-    var writes: Int64 = 0
+    package var writes: Int64 = 0
     /// See ``StorePulse/triggers``.
-    var triggerPulse: Int64 = 0
+    package var triggerPulse: Int64 = 0
     /// See ``StorePulse/kills``.
-    var killPulse: Int64 = 0
+    package var killPulse: Int64 = 0
     /// The id of the newest trigger.
-    var triggers: Int64 = 0
+    package var triggers: Int64 = 0
     /// The id of the newest session.
-    var sessions: Int64 = 0
+    package var sessions: Int64 = 0
     /// The highest fence of any job that pruning removed.
-    var fenceFloor = Fence(0)
+    package var fenceFloor = Fence(0)
 }

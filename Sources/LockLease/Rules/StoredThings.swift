@@ -1,23 +1,39 @@
 // Runs, triggers and skips with what only the store needs to know of them.
 
-internal import Vocabulary
+package import Vocabulary
 
 /// A run record with what only the store needs of it.
-struct StoredRun: Equatable {
-    var record: RunRecord
-    var lineage: Lineage
+package struct StoredRun: Equatable {
+    package var record: RunRecord
+    package var lineage: Lineage
     /// The trigger its end caused.
-    var retry: TriggerID?
+    package var retry: TriggerID?
+
+    package init(record: RunRecord, lineage: Lineage, retry: TriggerID? = nil) {
+        self.record = record
+        self.lineage = lineage
+        self.retry = retry
+    }
 }
 
 /// A trigger with what its run will need.
-struct PendingTrigger: Equatable {
-    var trigger: Trigger
-    var lineage: Lineage
+package struct PendingTrigger: Equatable {
+    package var trigger: Trigger
+    package var lineage: Lineage
+
+    package init(trigger: Trigger, lineage: Lineage) {
+        self.trigger = trigger
+        self.lineage = lineage
+    }
 }
 
 /// A skip with when it was written, for its retention.
-struct StoredSkip: Equatable {
-    var range: SkipRange
-    var at: Instant
+package struct StoredSkip: Equatable {
+    package var range: SkipRange
+    package var at: Instant
+
+    package init(range: SkipRange, at: Instant) {
+        self.range = range
+        self.at = at
+    }
 }

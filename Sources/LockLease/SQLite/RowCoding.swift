@@ -155,34 +155,6 @@ extension JobCursor {
     }
 }
 
-extension OverlapPolicy {
-    var word: String {
-        switch self {
-        case .forbid: "forbid"
-        case .queue: "queue"
-        case .allow: "allow"
-        case .replace: "replace"
-        }
-    }
-
-    var limit: Int? {
-        switch self {
-        case .forbid, .queue, .replace: nil
-        case .allow(let limit): limit
-        }
-    }
-
-    init?(word: String, limit: Int?) {
-        switch word {
-        case "forbid": self = .forbid
-        case "queue": self = .queue
-        case "allow": self = .allow(limit: limit)
-        case "replace": self = .replace
-        case _: return nil
-        }
-    }
-}
-
 extension SessionView {
     static let columns = "id, node, boot_id, pid, address, beat, term_ms, live"
 
@@ -322,15 +294,6 @@ extension KillOrder {
 }
 
 extension ExitStatus {
-    init?(kind: String?, number: Int64) {
-        switch kind {
-        case "code": self = .code(Int32(clamping: number))
-        case "signal": self = .signal(Int32(clamping: number))
-        case "http": self = .httpStatus(Int(number))
-        case _: return nil
-        }
-    }
-
     /// The values of `exit_kind` and `exit`.
     static func values(_ exit: Self?) -> [SQLValue] {
         switch exit {

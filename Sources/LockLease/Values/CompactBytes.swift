@@ -1,22 +1,22 @@
 // Numbers and texts in few bytes: what stored values are made of.
 
-internal import Vocabulary
+package import Vocabulary
 
 /// Writes numbers in as few bytes as they need, and texts behind their length.
 ///
 /// etcd keeps every state of every key until it is compacted, so bytes count.
-struct CompactWriter {
-    private(set) var bytes: [UInt8] = []
+package struct CompactWriter {
+    package private(set) var bytes: [UInt8] = []
 
     /// With room for a run, which is what most of them write.
-    init() { bytes.reserveCapacity(224) }
+    package init() { bytes.reserveCapacity(224) }
 
     /// Small numbers of either sign take one byte (zigzag, then LEB128 as in protobuf).
-    mutating func put(_ number: Int64) {
+    package mutating func put(_ number: Int64) {
         put(UInt64(bitPattern: (number << 1) ^ (number >> 63)))
     }
 
-    mutating func put(_ number: UInt64) {
+    package mutating func put(_ number: UInt64) {
         var rest = number
         while rest >= 0x80 {
             bytes.append(UInt8(truncatingIfNeeded: rest) | 0x80)
@@ -25,24 +25,24 @@ struct CompactWriter {
         bytes.append(UInt8(rest))
     }
 
-    mutating func put(_ flag: Bool) {
+    package mutating func put(_ flag: Bool) {
         bytes.append(flag ? 1 : 0)
     }
 
-    mutating func put(_ data: [UInt8]) {
+    package mutating func put(_ data: [UInt8]) {
         put(UInt64(data.count))
         bytes += data
     }
 
-    mutating func put(_ text: String) {
+    package mutating func put(_ text: String) {
         put(UInt64(text.utf8.count))
         bytes += text.utf8
     }
 
-    mutating func put(_ instant: Instant) { put(instant.unixMilliseconds) }
-    mutating func put(_ duration: Duration) { put(duration.milliseconds) }
+    package mutating func put(_ instant: Instant) { put(instant.unixMilliseconds) }
+    package mutating func put(_ duration: Duration) { put(duration.milliseconds) }
 
-    mutating func put(_ digest: Digest) {
+    package mutating func put(_ digest: Digest) {
         for half in [digest.high, digest.low] {
             for shift in stride(from: UInt64(56), through: 0, by: -8) {
                 bytes.append(UInt8(truncatingIfNeeded: half >> shift))
@@ -50,43 +50,45 @@ struct CompactWriter {
         }
     }
 
-    mutating func put(_ revision: Revision) {
+    package mutating func put(_ revision: Revision) {
         put(UInt64(revision.epoch))
         put(revision.sequence)
     }
 
     /// A flag for presence, and then the value if there is one.
-    mutating func put<Value>(_ value: Value?, _ put: (inout Self, Value) -> Void) {
+    package mutating func put<Value>(_ value: Value?, _ put: (inout Self, Value) -> Void) {
         self.put(value != nil)
         if let value { put(&self, value) }
     }
 
-    mutating func put<Value>(each values: [Value], _ put: (inout Self, Value) -> Void) {
+    package mutating func put<Value>(each values: [Value], _ put: (inout Self, Value) -> Void) {
         self.put(UInt64(values.count))
         for value in values { put(&self, value) }
     }
 }
 
 /// What was read is not what was written: too short, too long, or none of ours.
-struct UnreadableValue: Error, Equatable {}
+package struct UnreadableValue: Error, Equatable {
+    package init() {}
+}
 
 /// Reads what ``CompactWriter`` wrote; never past the end, whatever the bytes are.
-struct CompactReader {
+package struct CompactReader {
     private let bytes: [UInt8]
     private var offset = 0
 
-    init(_ bytes: [UInt8]) {
+    package init(_ bytes: [UInt8]) {
         self.bytes = bytes
     }
 
-    var isAtEnd: Bool { offset == bytes.count }
+    package var isAtEnd: Bool { offset == bytes.count }
 
-    mutating func number() throws(UnreadableValue) -> Int64 {
+    package mutating func number() throws(UnreadableValue) -> Int64 {
         let raw = try unsigned()
         return Int64(bitPattern: raw >> 1) ^ -Int64(bitPattern: raw & 1)
     }
 
-    mutating func unsigned() throws(UnreadableValue) -> UInt64 {
+    package mutating func unsigned() throws(UnreadableValue) -> UInt64 {
         var value: UInt64 = 0
         var shift: UInt64 = 0
         while shift < 64 {
@@ -106,7 +108,7 @@ struct CompactReader {
         return count
     }
 
-    mutating func flag() throws(UnreadableValue) -> Bool {
+    package mutating func flag() throws(UnreadableValue) -> Bool {
         switch try next() {
         case 0: false
         case 1: true
@@ -114,42 +116,42 @@ struct CompactReader {
         }
     }
 
-    mutating func data() throws(UnreadableValue) -> [UInt8] {
+    package mutating func data() throws(UnreadableValue) -> [UInt8] {
         let count = try count()
         defer { offset += count }
         return Array(bytes[offset..<offset + count])
     }
 
-    mutating func text() throws(UnreadableValue) -> String {
+    package mutating func text() throws(UnreadableValue) -> String {
         let count = try count()
         defer { offset += count }
         return String(decoding: bytes[offset..<offset + count], as: UTF8.self)
     }
 
-    mutating func instant() throws(UnreadableValue) -> Instant {
+    package mutating func instant() throws(UnreadableValue) -> Instant {
         Instant(unixMilliseconds: try number())
     }
 
-    mutating func duration() throws(UnreadableValue) -> Duration {
+    package mutating func duration() throws(UnreadableValue) -> Duration {
         .milliseconds(try number())
     }
 
-    mutating func digest() throws(UnreadableValue) -> Digest {
+    package mutating func digest() throws(UnreadableValue) -> Digest {
         Digest(high: try word(), low: try word())
     }
 
-    mutating func revision() throws(UnreadableValue) -> Revision {
+    package mutating func revision() throws(UnreadableValue) -> Revision {
         guard let epoch = UInt32(exactly: try unsigned()) else { throw UnreadableValue() }
         return Revision(epoch: epoch, sequence: try unsigned())
     }
 
-    mutating func optional<Value>(
+    package mutating func optional<Value>(
         _ read: (inout Self) throws(UnreadableValue) -> Value
     ) throws(UnreadableValue) -> Value? {
         try flag() ? try read(&self) : nil
     }
 
-    mutating func list<Value>(
+    package mutating func list<Value>(
         _ read: (inout Self) throws(UnreadableValue) -> Value
     ) throws(UnreadableValue) -> [Value] {
         let count = try count()
@@ -190,7 +192,7 @@ extension CompactReader {
         ) { $1 }
     }
 
-    mutating func texts() throws(UnreadableValue) -> [String] {
+    package mutating func texts() throws(UnreadableValue) -> [String] {
         try list { reader throws(UnreadableValue) in try reader.text() }
     }
 

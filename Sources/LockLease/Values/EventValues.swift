@@ -5,7 +5,7 @@ internal import Vocabulary
 extension [RunEvent] {
     /// Each event behind its kind and length, so that a reader can pass over kinds that it does not
     /// know.
-    var bytes: [UInt8] {
+    package var bytes: [UInt8] {
         var writer = CompactWriter()
         for event in self {
             var body = CompactWriter()
@@ -25,7 +25,7 @@ extension [RunEvent] {
         return writer.bytes
     }
 
-    init(_ bytes: [UInt8]) throws(UnreadableValue) {
+    package init(_ bytes: [UInt8]) throws(UnreadableValue) {
         self = []
         var reader = CompactReader(bytes)
         while !reader.isAtEnd {

@@ -1,9 +1,9 @@
 // Runs, triggers, skips and orders as bytes.
 
-internal import Vocabulary
+package import Vocabulary
 
 extension CompactWriter {
-    mutating func put(_ key: RunKey) {
+    package mutating func put(_ key: RunKey) {
         put(key.job.text)
         put(key.instant)
         put(Int64(key.shard.index))
@@ -11,7 +11,7 @@ extension CompactWriter {
         put(Int64(key.attempt))
     }
 
-    mutating func put(_ cause: Cause) {
+    package mutating func put(_ cause: Cause) {
         put(cause.word)
         put(cause.detail)
     }
@@ -29,14 +29,14 @@ extension CompactWriter {
     }
 
     /// Of a job: the kind is known.
-    mutating func put(job name: ObjectKey) {
+    package mutating func put(job name: ObjectKey) {
         put(name.tenant)
         put(name.name)
     }
 }
 
 extension CompactReader {
-    mutating func runKey() throws(UnreadableValue) -> RunKey {
+    package mutating func runKey() throws(UnreadableValue) -> RunKey {
         let job = UID(try text())
         let instant = try instant()
         let (index, count) = (Int(try number()), Int(try number()))
@@ -49,7 +49,7 @@ extension CompactReader {
         )
     }
 
-    mutating func cause() throws(UnreadableValue) -> Cause {
+    package mutating func cause() throws(UnreadableValue) -> Cause {
         guard let cause = Cause(word: try text(), detail: try text()) else {
             throw UnreadableValue()
         }
@@ -69,13 +69,13 @@ extension CompactReader {
         )
     }
 
-    mutating func jobName() throws(UnreadableValue) -> ObjectKey {
+    package mutating func jobName() throws(UnreadableValue) -> ObjectKey {
         ObjectKey(tenant: try text(), kind: .job, name: try text())
     }
 }
 
 extension StoredRun {
-    var bytes: [UInt8] {
+    package var bytes: [UInt8] {
         var writer = CompactWriter()
         writer.put(record.key)
         writer.put(job: record.name)
@@ -107,7 +107,7 @@ extension StoredRun {
         return writer.bytes
     }
 
-    init(_ id: RunID, _ bytes: [UInt8]) throws(UnreadableValue) {
+    package init(_ id: RunID, _ bytes: [UInt8]) throws(UnreadableValue) {
         var reader = CompactReader(bytes)
         let key = try reader.runKey()
         let name = try reader.jobName()
@@ -158,7 +158,7 @@ extension CompactReader {
 }
 
 extension PendingTrigger {
-    var bytes: [UInt8] {
+    package var bytes: [UInt8] {
         var writer = CompactWriter()
         writer.put(trigger.key)
         writer.put(job: trigger.name)
@@ -168,7 +168,7 @@ extension PendingTrigger {
         return writer.bytes
     }
 
-    init(_ id: TriggerID, _ bytes: [UInt8]) throws(UnreadableValue) {
+    package init(_ id: TriggerID, _ bytes: [UInt8]) throws(UnreadableValue) {
         var reader = CompactReader(bytes)
         trigger = Trigger(
             id: id,
@@ -183,7 +183,7 @@ extension PendingTrigger {
 
 extension StoredSkip {
     /// The last instant is in the key.
-    var bytes: [UInt8] {
+    package var bytes: [UInt8] {
         var writer = CompactWriter()
         writer.put(range.from)
         writer.put(Int64(range.count))
@@ -192,7 +192,7 @@ extension StoredSkip {
         return writer.bytes
     }
 
-    init(through: Instant, _ bytes: [UInt8]) throws(UnreadableValue) {
+    package init(through: Instant, _ bytes: [UInt8]) throws(UnreadableValue) {
         var reader = CompactReader(bytes)
         let from = try reader.instant()
         let count = Int(try reader.number())
@@ -203,45 +203,14 @@ extension StoredSkip {
 }
 
 extension KillOrder {
-    var bytes: [UInt8] {
+    package var bytes: [UInt8] {
         var writer = CompactWriter()
         writer.put(self)
         return writer.bytes
     }
 
-    init(_ run: RunID, _ bytes: [UInt8]) throws(UnreadableValue) {
+    package init(_ run: RunID, _ bytes: [UInt8]) throws(UnreadableValue) {
         var reader = CompactReader(bytes)
         self = try reader.killOrder(of: run)
-    }
-}
-
-/// What the index of a job's closed runs tells without the record.
-struct ClosedMark: Equatable {
-    var instant: Instant
-    var finishedAt: Instant
-    /// Unknown of what release 0.1.0 has written, and taken for a success.
-    var isFailure = false
-}
-
-extension ClosedMark {
-    init(_ run: RunRecord) {
-        instant = run.key.instant
-        finishedAt = run.finishedAt ?? run.claimedAt
-        isFailure = !run.state.wentWell
-    }
-
-    var bytes: [UInt8] {
-        var writer = CompactWriter()
-        writer.put(instant)
-        writer.put(finishedAt)
-        if isFailure { writer.put(true) }
-        return writer.bytes
-    }
-
-    init(_ bytes: [UInt8]) throws(UnreadableValue) {
-        var reader = CompactReader(bytes)
-        instant = try reader.instant()
-        finishedAt = try reader.instant()
-        isFailure = reader.isAtEnd ? false : try reader.flag()
     }
 }

@@ -7,7 +7,7 @@ package import Vocabulary
 ///
 /// Handlers in workers go on when node and runner are both dead, until their leases end.
 package struct HoldTerm {
-    let path: String
+    package let path: String
 
     package init(ofHoldFile holdFile: String) { path = holdFile + ".until" }
 
@@ -17,7 +17,8 @@ package struct HoldTerm {
         try FileStore.rewrite(path, with: Array("\(milliseconds)".utf8), mode: 0o600)
     }
 
-    func isOver(at now: MonotonicInstant) -> Bool {
+    /// Whether the time that was written down has come; so it has if there is none.
+    package func isOver(at now: MonotonicInstant) -> Bool {
         guard let bytes = try? FileStore.read(path),
             let milliseconds = Int64(String(decoding: bytes, as: UTF8.self))
         else { return true }

@@ -1,0 +1,42 @@
+// Policies and exits as the words that the stores in SQL keep in their columns.
+
+package import Vocabulary
+
+extension OverlapPolicy {
+    package var word: String {
+        switch self {
+        case .forbid: "forbid"
+        case .queue: "queue"
+        case .allow: "allow"
+        case .replace: "replace"
+        }
+    }
+
+    package var limit: Int? {
+        switch self {
+        case .forbid, .queue, .replace: nil
+        case .allow(let limit): limit
+        }
+    }
+
+    package init?(word: String, limit: Int?) {
+        switch word {
+        case "forbid": self = .forbid
+        case "queue": self = .queue
+        case "allow": self = .allow(limit: limit)
+        case "replace": self = .replace
+        case _: return nil
+        }
+    }
+}
+
+extension ExitStatus {
+    package init?(kind: String?, number: Int64) {
+        switch kind {
+        case "code": self = .code(Int32(clamping: number))
+        case "signal": self = .signal(Int32(clamping: number))
+        case "http": self = .httpStatus(Int(number))
+        case _: return nil
+        }
+    }
+}
