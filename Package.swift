@@ -16,8 +16,25 @@ let settings: [SwiftSetting] = [
 // For what would make tests wait; debug builds of the product stay as they are.
 let optimised: [SwiftSetting] = [.unsafeFlags(["-O"])]
 
-func module(_ name: String, on dependencies: [Target.Dependency] = []) -> Target {
-    .target(name: name, dependencies: dependencies, swiftSettings: settings)
+/// A folder of modules; ARCHITECTURE.md says what belongs in each.
+enum Group: String {
+    case top = "Sources"
+    case stores = "Sources/Stores"
+
+    func path(of name: String) -> String { "\(rawValue)/\(name)" }
+}
+
+func module(
+    _ name: String,
+    in group: Group = .top,
+    on dependencies: [Target.Dependency] = []
+) -> Target {
+    .target(
+        name: name,
+        dependencies: dependencies,
+        path: group.path(of: name),
+        swiftSettings: settings
+    )
 }
 
 func program(_ name: String, on dependencies: [Target.Dependency]) -> Target {
@@ -80,13 +97,21 @@ let package = Package(
         module("RotaWorker", on: ["HTTPClient"]),
         module("Gossip", on: ["Vocabulary"]),
         module("Messages", on: ["Documents", "Sealing", "Vocabulary"]),
-        module(
-            "LockLease",
-            on: ["Vocabulary", "Platform", "SQLite", "Postgres", "Sealing", "HTTPClient"]
-        ),
+        module("LockLease", on: ["Platform", "Sealing", "Vocabulary"]),
         module("LogSink", on: ["Vocabulary", "Platform", "SQLite", "Postgres", "Documents"]),
 
         // Floor 4: decisions about time, and what the objects of the list say.
+        module("SQLiteStore", in: .stores, on: ["LockLease", "Platform", "SQLite", "Vocabulary"]),
+        module(
+            "PostgresStore",
+            in: .stores,
+            on: ["LockLease", "Platform", "Postgres", "Vocabulary"]
+        ),
+        module(
+            "EtcdStore",
+            in: .stores,
+            on: ["HTTPClient", "LockLease", "Platform", "Sealing", "Vocabulary"]
+        ),
         module("Scheduler", on: ["Vocabulary", "CronEval", "LockLease"]),
         module("Manifests", on: ["Vocabulary", "Documents", "CronEval", "LockLease", "Messages"]),
         module("Imports", on: ["CronEval", "Documents", "Vocabulary"]),
@@ -100,6 +125,13 @@ let package = Package(
         ),
 
         // Floor 5: the list's copy, and the process that runs tasks.
+        module(
+            "StoreOpening",
+            in: .stores,
+            on: [
+                "EtcdStore", "LockLease", "Platform", "PostgresStore", "SQLiteStore", "Vocabulary",
+            ]
+        ),
         module(
             "JobList",
             on: ["Vocabulary", "Platform", "SQLite", "Sealing", "Gossip", "LockLease", "Manifests"]
@@ -181,7 +213,8 @@ let package = Package(
             "HostSetup",
             on: [
                 "Certificates", "ClusterAccess", "CommandTable", "Documents", "HTTPClient",
-                "LockLease", "MemberAPI", "Membership", "Platform", "Sealing", "Vocabulary",
+                "LockLease", "MemberAPI", "Membership", "Platform", "Sealing", "StoreOpening",
+                "Vocabulary",
             ]
         ),
 
@@ -192,7 +225,7 @@ let package = Package(
                 "CommandTable", "Compat", "Courier", "CronEval", "Documents", "Gossip",
                 "HTTPClient", "HTTPService", "HostSetup", "JobList", "LockLease", "LogSink",
                 "Manifests", "MemberAPI", "Membership", "Messages", "Operations", "Platform",
-                "Runner", "Scheduler", "Sealing", "Vocabulary", "Workers",
+                "Runner", "Scheduler", "Sealing", "StoreOpening", "Vocabulary", "Workers",
             ]
         ),
         module(
@@ -201,8 +234,8 @@ let package = Package(
                 "CConsole", "Certificates", "ClusterAccess", "CommandTable", "Compat", "CronEval",
                 "Crontab", "Documents", "Gossip", "HTTPClient", "HTTPService", "HostSetup",
                 "JobIndex", "JobList", "LockLease", "LogSink", "Manifests", "MemberAPI",
-                "Membership", "Messages", "Operations", "Platform", "Sealing", "SignIn", "Verdicts",
-                "Vocabulary",
+                "Membership", "Messages", "Operations", "Platform", "Sealing", "SignIn",
+                "StoreOpening", "Verdicts", "Vocabulary",
             ]
         ),
         module(
@@ -248,7 +281,7 @@ let package = Package(
         // Processes that race for claims, under faults or beside the bare store.
         .target(
             name: "StoreRace",
-            dependencies: ["LockLease", "Platform", "RaceWords", "Vocabulary"],
+            dependencies: ["LockLease", "Platform", "RaceWords", "StoreOpening", "Vocabulary"],
             path: "Benchmarks/StoreRace",
             swiftSettings: settings
         ),
@@ -264,7 +297,7 @@ let package = Package(
             name: "GossipRace",
             dependencies: [
                 "Gossip", "JobList", "LockLease", "Membership", "PeerNode", "Platform", "RaceWords",
-                "Sealing", "Vocabulary",
+                "Sealing", "StoreOpening", "Vocabulary",
             ],
             path: "Benchmarks/GossipRace",
             swiftSettings: settings
@@ -281,7 +314,7 @@ let package = Package(
             name: "ListRace",
             dependencies: [
                 "Vocabulary", "Platform", "Sealing", "Gossip", "HTTPService", "JobList",
-                "LockLease", "MemberAPI", "Membership", "RaceWords",
+                "LockLease", "MemberAPI", "Membership", "RaceWords", "StoreOpening",
             ],
             path: "Benchmarks/ListRace",
             swiftSettings: settings
@@ -298,7 +331,7 @@ let package = Package(
             name: "SchedulerRace",
             dependencies: [
                 "CronEval", "Gossip", "JobList", "LockLease", "Manifests", "PeerNode", "Platform",
-                "Scheduler", "Vocabulary",
+                "Scheduler", "StoreOpening", "Vocabulary",
             ],
             path: "Benchmarks/SchedulerRace",
             swiftSettings: settings
@@ -315,7 +348,7 @@ let package = Package(
             name: "RunRace",
             dependencies: [
                 "Vocabulary", "Platform", "HTTPClient", "Sealing", "CronEval", "LockLease",
-                "Scheduler", "Manifests", "MemberAPI",
+                "Scheduler", "Manifests", "MemberAPI", "StoreOpening",
             ],
             path: "Benchmarks/RunRace",
             swiftSettings: settings
@@ -447,7 +480,10 @@ let package = Package(
         tests(of: "Gossip", on: ["GossipSimulator", "Vocabulary"]),
         tests(
             of: "LockLease",
-            on: ["Vocabulary", "Platform", "SQLite", "Postgres", "Manifests", "CronEval"],
+            on: [
+                "Vocabulary", "Platform", "SQLite", "Postgres", "Manifests", "CronEval",
+                "StoreOpening", "EtcdStore", "PostgresStore", "SQLiteStore",
+            ],
             exclude: ["Golden"]
         ),
         tests(
@@ -508,6 +544,7 @@ let package = Package(
                 "Vocabulary", "Platform", "HTTPService", "Documents", "CronEval", "Gossip",
                 "LockLease", "LogSink", "Scheduler", "Manifests", "JobList", "Runner",
                 "RunnerFixtures", "Membership", "MemberAPI", "Courier", "Messages", "Operations",
+                "StoreOpening",
             ]
         ),
         tests(
@@ -515,7 +552,7 @@ let package = Package(
             on: [
                 "CommandTable", "CronEval", "Documents", "Gossip", "HTTPClient", "HTTPService",
                 "JobIndex", "JobList", "LockLease", "Manifests", "MemberAPI", "Membership",
-                "Operations", "Platform", "Sealing", "Verdicts", "Vocabulary",
+                "Operations", "Platform", "Sealing", "StoreOpening", "Verdicts", "Vocabulary",
             ],
             exclude: ["Golden"]
         ),

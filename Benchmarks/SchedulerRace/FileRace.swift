@@ -7,6 +7,7 @@ internal import Manifests
 internal import PeerNode
 internal import Platform
 internal import Scheduler
+internal import StoreOpening
 internal import Vocabulary
 
 /// The races' jobs as the list holds them.

@@ -7,6 +7,7 @@ package import LockLease
 internal import Membership
 internal import Platform
 package import Sealing
+internal import StoreOpening
 internal import Vocabulary
 
 /// Makes a cluster.

@@ -7,6 +7,7 @@ internal import HTTPClient
 internal import LockLease
 internal import Membership
 internal import Platform
+internal import StoreOpening
 internal import Vocabulary
 
 /// Makes this host a member; it writes nothing until master and store have both answered.

@@ -6,6 +6,7 @@ internal import LockLease
 internal import MemberAPI
 package import Membership
 internal import Platform
+internal import StoreOpening
 internal import Vocabulary
 
 /// Checks a member from its own host, whether it runs or not, and needs no master.

@@ -12,6 +12,7 @@ internal import Membership
 internal import Operations
 package import Platform
 internal import Sealing
+internal import StoreOpening
 internal import Vocabulary
 
 /// One `rota-master`.
@@ -52,7 +53,9 @@ package struct Master: Sendable {
         moved: @escaping @Sendable (Position) -> Void
     ) async throws -> MasterParts {
         let plan = MemberServices.Plan(settings, role: .master, httpAddress: server.address)
-        let services = try await MemberServices.open(plan, log: log) { _ in }
+        let services = try await MemberServices.open(plan, openStore: SharedStore.open, log: log) {
+            _ in
+        }
         services.replica.observe { moved($0) }
         let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
         let clock = EditClock(services.gossip)

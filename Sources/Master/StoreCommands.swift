@@ -4,6 +4,7 @@ internal import CommandTable
 internal import LockLease
 internal import Membership
 internal import Platform
+internal import StoreOpening
 internal import Vocabulary
 
 /// Commands that work on the store directly, so that they need no running master.

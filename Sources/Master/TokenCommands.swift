@@ -9,6 +9,7 @@ internal import MemberAPI
 internal import Membership
 internal import Operations
 internal import Sealing
+internal import StoreOpening
 internal import Vocabulary
 
 /// Commands that write tokens into the store itself, so that they need no running master.

@@ -7,6 +7,7 @@ internal import Membership
 internal import Operations
 internal import Platform
 internal import SignIn
+internal import StoreOpening
 internal import Vocabulary
 
 /// Writes a link into the store itself: whoever can reach the store is trusted already.

@@ -13,6 +13,7 @@ internal import Platform
 internal import Runner
 internal import Scheduler
 internal import Sealing
+internal import StoreOpening
 internal import Vocabulary
 internal import Operations
 
@@ -28,7 +29,7 @@ extension NodeParts {
         let newsQueue = Mailbox<NodeNews>()
         let tenants = TenantWatch(settings.host)
         let plan = plan(settings, address: address, serving: tenants.served)
-        let services = try await MemberServices.open(plan, log: log) {
+        let services = try await MemberServices.open(plan, openStore: SharedStore.open, log: log) {
             newsQueue.post(.gossip($0))
         }
         let (store, gossip) = (services.store, services.gossip)

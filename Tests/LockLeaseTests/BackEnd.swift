@@ -1,5 +1,8 @@
+import EtcdStore
 import Foundation
 import LockLease
+import PostgresStore
+import SQLiteStore
 import Synchronization
 import TestSupport
 import Testing

@@ -1,4 +1,5 @@
 import LockLease
+import SQLiteStore
 import Synchronization
 import Testing
 import Vocabulary

@@ -2,6 +2,7 @@ import Foundation
 import LockLease
 import Platform
 import SQLite
+import SQLiteStore
 import TestSupport
 import Testing
 import Vocabulary

@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
+@testable import EtcdStore
 @testable import LockLease
 
 /// Users, passwords, certificates, and prefixes that somebody else or a later release has written.

@@ -3,6 +3,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
+@testable import EtcdStore
 @testable import LockLease
 
 /// Answers that are lost between etcd and us: what was done is done once.

@@ -4,6 +4,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
+@testable import EtcdStore
 @testable import LockLease
 
 @Suite(.tags(.integration), .timeLimit(.minutes(2))) struct EtcdFlowRaceTests {

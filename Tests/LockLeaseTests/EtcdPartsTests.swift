@@ -2,6 +2,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
+@testable import EtcdStore
 @testable import LockLease
 
 @Suite struct `The choice of an endpoint` {

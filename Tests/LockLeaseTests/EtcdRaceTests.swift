@@ -2,6 +2,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
+@testable import EtcdStore
 @testable import LockLease
 
 /// What happens between a decision and its write: the request is held back until others were

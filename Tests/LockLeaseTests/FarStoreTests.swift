@@ -5,7 +5,9 @@ import TestSupport
 import Testing
 import Vocabulary
 
+@testable import EtcdStore
 @testable import LockLease
+@testable import PostgresStore
 
 @Suite(.tags(.integration), .timeLimit(.minutes(3))) struct FarStoreTests {
     private static let servers = BackEnd.real.filter { $0 != .sqlite }

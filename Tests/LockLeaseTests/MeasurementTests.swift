@@ -1,6 +1,8 @@
+import EtcdStore
 import Foundation
 import LockLease
 import Platform
+import SQLiteStore
 import Testing
 import Vocabulary
 

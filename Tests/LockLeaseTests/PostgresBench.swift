@@ -1,6 +1,7 @@
 import Foundation
 import LockLease
 import Postgres
+import PostgresStore
 import TestSupport
 import Testing
 import Vocabulary

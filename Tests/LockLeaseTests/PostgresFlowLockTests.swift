@@ -6,6 +6,7 @@ import Testing
 import Vocabulary
 
 @testable import LockLease
+@testable import PostgresStore
 
 @Suite(.tags(.integration), .timeLimit(.minutes(2)))
 struct PostgresFlowLockTests {

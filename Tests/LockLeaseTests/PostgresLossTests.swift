@@ -1,5 +1,6 @@
 import LockLease
 import Postgres
+import PostgresStore
 import TestSupport
 import Testing
 import Vocabulary

@@ -1,4 +1,5 @@
 import LockLease
+import SQLiteStore
 import TestSupport
 import Testing
 import Vocabulary

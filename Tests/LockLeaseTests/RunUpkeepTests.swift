@@ -4,6 +4,7 @@ import Testing
 import Vocabulary
 
 @testable import LockLease
+@testable import SQLiteStore
 
 @Suite struct RunUpkeepTests {
     private func slice(after last: String, of jobs: [String]) -> [String] {

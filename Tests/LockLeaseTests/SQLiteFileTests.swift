@@ -2,6 +2,8 @@ import Foundation
 import LockLease
 import Platform
 import SQLite
+import SQLiteStore
+import StoreOpening
 import TestSupport
 import Testing
 import Vocabulary

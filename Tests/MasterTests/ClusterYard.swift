@@ -8,6 +8,7 @@ import MemberAPI
 import Membership
 import Platform
 import Sealing
+import StoreOpening
 import Synchronization
 import TestSupport
 import Testing
@@ -58,6 +59,7 @@ final class ClusterYard: Sendable {
                 advertise: nil,
                 httpAddress: "127.0.0.1:9"
             ),
+            openStore: SharedStore.open,
             log: log
         ) { _ in }
     }

@@ -8,6 +8,7 @@ import Manifests
 import PeerNode
 import Platform
 import Scheduler
+import StoreOpening
 import TestSupport
 import Testing
 import Vocabulary

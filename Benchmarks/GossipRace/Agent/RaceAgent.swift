@@ -8,6 +8,7 @@ internal import PeerNode
 internal import Platform
 internal import RaceWords
 internal import Sealing
+internal import StoreOpening
 internal import Vocabulary
 
 /// A real `GossipDriver` with a real `Replica` file and change feed, put together as in a node.

@@ -7,6 +7,7 @@ internal import LockLease
 internal import Platform
 internal import RaceWords
 internal import Sealing
+internal import StoreOpening
 internal import Vocabulary
 
 /// Commits `--jobs` jobs to the store at `--store`, ``RaceJobs/perRevision`` at a time, once

@@ -7,6 +7,7 @@ internal import Manifests
 internal import MemberAPI
 internal import Platform
 internal import Sealing
+internal import StoreOpening
 internal import Vocabulary
 
 /// The nodes of one race.

@@ -4,6 +4,7 @@ internal import Foundation
 internal import LockLease
 internal import Platform
 internal import RaceWords
+internal import StoreOpening
 internal import Vocabulary
 
 /// Claims the next instants of jobs of its own, a batch a call, one call at a time.

@@ -4,6 +4,7 @@ internal import Foundation
 internal import LockLease
 internal import Platform
 internal import RaceWords
+internal import StoreOpening
 internal import Vocabulary
 
 /// Ours and the bare loop alternate, several laps each; the medians count.

@@ -4,6 +4,7 @@ internal import Foundation
 internal import LockLease
 internal import Platform
 internal import RaceWords
+internal import StoreOpening
 internal import Vocabulary
 
 /// Claims, starts, finishes, renews, and takes over from the dead, until it is told to stop.

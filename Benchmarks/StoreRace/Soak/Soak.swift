@@ -4,6 +4,7 @@ internal import Foundation
 internal import LockLease
 internal import Platform
 internal import RaceWords
+internal import StoreOpening
 internal import Vocabulary
 
 /// One soak on one kind of store.

@@ -61,17 +61,21 @@ package struct MemberServices: Sendable {
 
     /// Opens folder, store, list, keys and gossip's sockets, in that order.
     ///
+    /// `openStore`: Is given the store's URL and the member's folder. It comes from outside, so
+    /// that this module knows no back end.
+    ///
     /// `onChange`: Called on gossip's thread, in order; it must not block.
     ///
     /// - Throws: The first thing that could not be opened, as a sentence.
     package static func open(
         _ plan: Plan,
+        openStore: (_ url: String, _ folder: String, DaemonLog) async throws -> any LeaseStore,
         log: DaemonLog,
         onChange: @escaping @Sendable (GossipNews) -> Void
     ) async throws -> MemberServices {
         let folder = plan.member.dataFolder
         try FileStore.makePrivateFolder(folder)
-        let store = try await SharedStore.open(plan.member.storeURL, folder: folder, log: log)
+        let store = try await openStore(plan.member.storeURL, folder, log)
         let replica = try Replica(ReplicaSettings(path: "\(folder)/list.db"))
         let feed = ChangeFeed(replica)
         let tailer = StoreTailer(store: store, list: replica, log: log)

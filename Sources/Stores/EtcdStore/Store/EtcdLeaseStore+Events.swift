@@ -1,0 +1,147 @@
+// The feed of what became of runs: what its keys have held, as etcd remembers it.
+
+package import LockLease
+internal import Vocabulary
+
+/// What one transaction has made of one job's runs.
+struct EventsValue: Equatable {
+    let at: Instant
+    let events: [RunEvent]
+
+    init(at: Instant, events: [RunEvent]) {
+        self.at = at
+        self.events = events
+    }
+
+    var bytes: [UInt8] {
+        var writer = CompactWriter()
+        writer.put(at)
+        writer.put(events.bytes)
+        return writer.bytes
+    }
+
+    init(_ bytes: [UInt8]) throws(UnreadableValue) {
+        var reader = CompactReader(bytes)
+        at = try reader.instant()
+        events = try [RunEvent](try reader.data())
+    }
+}
+
+/// The runs that one transaction has tried to open; their keys tell which of them it has.
+///
+/// A key of events for each job would make a large claim a quarter slower.
+struct ClaimsValue {
+    let at: Instant
+    private(set) var runs: [RunID] = []
+
+    /// Takes the events out of those `jobs` that tell of nothing but their new runs.
+    init(replacingEventsOf jobs: inout [JobWrite], at now: Instant) {
+        at = now
+        for index in jobs.indices {
+            let opened = jobs[index].opened.map(\.record)
+            guard !opened.isEmpty, jobs[index].events == opened.map(RunEvent.claimed) else {
+                continue
+            }
+            jobs[index].events = []
+            jobs[index].operations.removeLast()
+            runs += opened.map(\.id)
+        }
+    }
+
+    var bytes: [UInt8] {
+        var writer = CompactWriter()
+        writer.put(at)
+        for run in runs { writer.put(run.text) }
+        return writer.bytes
+    }
+
+    init(_ bytes: [UInt8]) throws(UnreadableValue) {
+        var reader = CompactReader(bytes)
+        at = try reader.instant()
+        while !reader.isAtEnd { runs.append(RunID(try reader.text())) }
+    }
+}
+
+/// Every transaction writes over the events of the one before, and etcd's own history keeps them in
+/// order: nobody has to number or to prune them, and no two writers meet.
+extension EtcdLeaseStore {
+    package func eventHead() async throws(StoreError) -> EventPosition {
+        try await ready()
+        let reading = try await read([.one(keys.head)])
+        return EventPosition(epoch: try epoch(reading.answers[0]), commit: reading.revision)
+    }
+
+    /// Goes back as far as ``EtcdSettings/historyKept``, or as etcd's operators have it compacted.
+    package func events(
+        after position: EventPosition,
+        limit: Int
+    ) async throws(StoreError) -> [RunEventBatch]? {
+        try await ready()
+        let reading = try await read([.one(keys.head), .all(under: keys.events, .keysOnly)])
+        guard try epoch(reading.answers[0]) == position.epoch else { return nil }
+        let last = reading.answers[1].entries.map(\.modified).max() ?? 0
+        guard last > position.commit, limit > 0 else { return [] }
+        let history = await gateway.history(
+            under: keys.events,
+            revisions: position.commit + 1...last,
+            limit: limit
+        )
+        switch history {
+        case .states(let states):
+            return Array(try await batches(states, in: position.epoch).prefix(limit))
+        case .compacted: return nil
+        case .broken(let why): throw .unavailable("etcd did not tell its history: \(why)")
+        }
+    }
+
+    /// The epoch in a read of the list's head.
+    func epoch(_ answer: RangeAnswer) throws(StoreError) -> UInt32 {
+        var slice = slice()
+        try reading("the list's head") { () throws(UnreadableValue) in
+            try slice.add(head: keys.head, answer)
+        }
+        return slice.head.epoch
+    }
+
+    private func events(in state: KeyEntry) async throws(StoreError) -> EventsValue {
+        guard state.key == keys.claimEvents else {
+            return try reading("an event") { () throws(UnreadableValue) in
+                try EventsValue(state.value)
+            }
+        }
+        let claims = try reading("a claim") { () throws(UnreadableValue) in
+            try ClaimsValue(state.value)
+        }
+        let found = try await read(claims.runs.map { .one(keys.run($0)) }, at: state.modified)
+        var events: [RunEvent] = []
+        for (id, answer) in zip(claims.runs, found.answers) {
+            guard let entry = answer.entries.first, entry.created == state.modified else {
+                continue
+            }
+            let run = try reading("run \(id)") { () throws(UnreadableValue) in
+                try StoredRun(id, entry.value)
+            }
+            events.append(.claimed(run.record))
+        }
+        return EventsValue(at: claims.at, events: events)
+    }
+
+    private func batches(
+        _ states: [KeyEntry],
+        in epoch: UInt32
+    ) async throws(StoreError) -> [RunEventBatch] {
+        var batches: [RunEventBatch] = []
+        for state in states {
+            let value = try await events(in: state)
+            let position = EventPosition(epoch: epoch, commit: state.modified)
+            if batches.last?.position == position {
+                batches[batches.count - 1].events += value.events
+            } else {
+                batches.append(
+                    RunEventBatch(position: position, at: value.at, events: value.events)
+                )
+            }
+        }
+        return batches
+    }
+}

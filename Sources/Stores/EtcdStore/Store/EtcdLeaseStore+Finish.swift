@@ -1,0 +1,281 @@
+// How runs end: by a report, by a takeover, or with their session.
+
+package import LockLease
+package import Vocabulary
+
+extension EtcdLeaseStore {
+    /// Completions of one transaction: each concerns one job at most.
+    private static let completionsPerWrite = 90
+
+    package func finish(
+        _ session: SessionID,
+        completions: [Completion]
+    ) async throws(StoreError) -> [FinishOutcome] {
+        try await ready()
+        var outcomes: [FinishOutcome] = []
+        for start in stride(from: 0, to: completions.count, by: Self.completionsPerWrite) {
+            let end = min(start + Self.completionsPerWrite, completions.count)
+            do throws(StoreError) {
+                outcomes += try await finish(session, part: Array(completions[start..<end]))
+            } catch {
+                guard case .tooLarge = error, end - start > 1 else {
+                    throw start == 0 ? error : error.partlyApplied
+                }
+                // What follows from each end is bounded, but not what follows from ninety.
+                for completion in completions[start..<end] {
+                    outcomes += try await finish(session, part: [completion])
+                }
+            }
+        }
+        return outcomes
+    }
+
+    private func finish(
+        _ session: SessionID,
+        part completions: [Completion]
+    ) async throws(StoreError) -> [FinishOutcome] {
+        var outcomes = [FinishOutcome?](repeating: nil, count: completions.count)
+        var isCached = true
+        return try await withTurn("finish") { turn throws(StoreError) in
+            while true {
+                let open = outcomes.indices.filter { outcomes[$0] == nil }
+                let reports = open.map { completions[$0] }
+                guard !reports.isEmpty else { return outcomes.compactMap { $0 } }
+                let cached = isCached ? cachedSlice(for: reports) : nil
+                var slice: EtcdSlice
+                if let cached { slice = cached } else { slice = try await load(for: reports) }
+                let (model, decided) = try await decide(on: &slice) { model throws(StoreError) in
+                    model.finish(session, completions: reports, at: gateway.clock)
+                }
+                let endsAll = decided.allSatisfy { outcome in
+                    if case .recorded = outcome { true } else { false }
+                }
+                isCached = false
+                // What is cached may be old: it is good enough for what is checked on writing.
+                guard cached == nil || endsAll && !slice.movesPulses(model) else { continue }
+                let failed = try await write(slice, model, .eachJob, in: &turn)
+                for (index, outcome) in zip(open, decided) {
+                    let job = slice.model.runs[completions[index].run]?.record.key.job
+                    guard let failed, job.map({ !failed.contains($0) }) ?? true else { continue }
+                    outcomes[index] = outcome
+                }
+                if outcomes.contains(where: { $0 == nil }) { try await wait(for: &turn) }
+            }
+        }
+    }
+
+    /// Writes what `model` has changed, if `conditions` hold.
+    ///
+    /// - Returns: The jobs of which others were faster; `nil` if nothing was written at all.
+    func write(
+        _ slice: EtcdSlice,
+        _ model: StoreModel,
+        _ scope: WriteScope,
+        if conditions: [KeyCondition] = [],
+        with operations: [KeyOperation] = [],
+        in turn: inout Turn
+    ) async throws(StoreError) -> Set<UID>? {
+        let delta = StoreDelta(from: slice.model, to: model)
+        if slice.isInFlow, delta.isEmpty, operations.isEmpty { return [] }
+        let jobs = slice.jobWrites(delta, to: model, keys)
+        var transaction = EtcdTransaction(
+            conditions: conditions + slice.ledgerConditions,
+            success: operations + [slice.pulseWrite(to: model, keys)].compactMap(\.self)
+        )
+        if slice.isInFlow {
+            return try await send(
+                transaction,
+                with: jobs,
+                delta,
+                of: slice,
+                to: model,
+                scope,
+                in: &turn
+            )?.lost
+        }
+        // The jobs' conditions on the outside as well: then nothing else is written without them.
+        if scope == .whole { transaction.conditions += jobs.flatMap(\.conditions) }
+        transaction.success += EtcdTransaction.grouped(delta.ledgerOperations(keys), width: 64)
+        let first = transaction.success.count
+        let width = EtcdTransaction.width - max(transaction.conditions.count, first + jobs.count)
+        transaction.success += jobs.map { $0.nested(width: width) }
+        guard !transaction.success.isEmpty else { return [] }
+        let answer = try await send(transaction, movingPulsesOf: slice, to: model)
+        guard answer.isSuccess else {
+            cache.forget(jobs.map(\.job), session: nil)
+            return nil
+        }
+        let revision = answer.header.revision ?? 0
+        return cache.remember(jobs, answer.answers[first...], at: revision)
+    }
+
+    private func cachedSlice(for reports: [Completion]) -> EtcdSlice? {
+        var slice = slice()
+        for report in reports {
+            guard let (run, room) = cache[report.run], room.cursor?.waiting == 0,
+                room.gate?.gate.flow == nil, !run.record.cause.isPart
+            else {
+                return nil
+            }
+            let uid = run.record.key.job
+            if slice.rooms[uid] == nil { slice.add(room, of: uid) }
+            slice.model.add(run)
+        }
+        return slice
+    }
+
+    private func load(for reports: [Completion]) async throws(StoreError) -> EtcdSlice {
+        let fixed: [KeyRange] = [.one(keys.counters)]
+        let first = try await read(fixed + reports.map { .one(keys.run($0.run)) })
+        var slice = slice()
+        try add(counters: first.answers[0], in: &slice)
+        slice.revision = first.revision
+        try await load(runs: zip(reports, first.answers[1...]), at: first.revision, into: &slice)
+        return slice
+    }
+
+    private func load(
+        runs found: some Sequence<(Completion, RangeAnswer)>,
+        at revision: Int64,
+        into slice: inout EtcdSlice
+    ) async throws(StoreError) {
+        var entries: [(RunID, KeyEntry)] = []
+        for (report, answer) in found {
+            if let entry = answer.entries.first { entries.append((report.run, entry)) }
+        }
+        try await loadJobs(ofRuns: entries, at: revision, into: &slice)
+    }
+
+    /// Takes in runs that were read, and loads their jobs.
+    private func loadJobs(
+        ofRuns entries: [(RunID, KeyEntry)],
+        at revision: Int64,
+        into slice: inout EtcdSlice
+    ) async throws(StoreError) {
+        var jobs: Set<UID> = []
+        for (id, entry) in entries {
+            let run = try reading("run \(id)") { () throws(UnreadableValue) in
+                try StoredRun(id, entry.value)
+            }
+            jobs.insert(run.record.key.job)
+        }
+        let order = jobs.sorted()
+        let reading = try await read(order.map { .all(under: keys.job($0)) }, at: revision)
+        try add(order, reading.answers, in: &slice)
+        for (id, entry) in entries {
+            try self.reading("run \(id)") { () throws(UnreadableValue) in
+                try slice.add(run: id, entry)
+            }
+        }
+        try await load(aWaitingOf: order, at: revision, into: &slice)
+    }
+
+    // MARK: Runs of sessions that ended
+
+    package func takeOver(
+        _ dead: SessionID,
+        by session: SessionID,
+        limit: Int
+    ) async throws(StoreError) -> [RunRecord] {
+        try await ready()
+        var lost: [RunRecord] = []
+        return try await withTurn("takeover of \(dead)") { turn throws(StoreError) in
+            while true {
+                var slice = try await load(openRunsOf: dead, limit: min(90, limit - lost.count))
+                let living = try await read([.one(keys.living(session)), .one(keys.dead(dead))])
+                try reading("session \(session)") { () throws(UnreadableValue) in
+                    try slice.add(session: session, living.answers[0].entries.first)
+                    if session != dead || slice.sessions[dead] == nil {
+                        try slice.add(session: dead, living.answers[1].entries.first)
+                    }
+                }
+                let (model, taken) = try await decide(on: &slice) { model throws(StoreError) in
+                    try model.takeOver(
+                        dead,
+                        by: session,
+                        limit: limit - lost.count,
+                        at: gateway.clock
+                    )
+                }
+                guard !taken.isEmpty else { return lost.sorted { $0.id < $1.id } }
+                let failed = try await write(
+                    slice,
+                    model,
+                    .eachJob,
+                    if: [.exists(keys.living(session))],
+                    in: &turn
+                )
+                let closed = taken.filter { run in
+                    failed.map { !$0.contains(run.key.job) } ?? false
+                }
+                lost += closed
+                if lost.count >= limit { return lost.sorted { $0.id < $1.id } }
+                guard closed.count < taken.count else { continue }
+                try await wait(for: &turn)
+            }
+        }
+    }
+
+    /// Loads the oldest open runs of `session`, at most `limit`, their jobs and the counters.
+    private func load(
+        openRunsOf session: SessionID,
+        limit: Int
+    ) async throws(StoreError) -> EtcdSlice {
+        var index = KeyRange.all(under: keys.open(by: session), limit: max(1, limit), .keysOnly)
+        if limit <= 0 { index.what = .countOnly }
+        let first = try await read([.one(keys.counters), index])
+        var slice = slice()
+        try add(counters: first.answers[0], in: &slice)
+        slice.revision = first.revision
+        let ids = first.answers[1].entries.map { RunID(keys.lastPart($0.key)) }
+        guard !ids.isEmpty else { return slice }
+        let runs = try await read(ids.map { .one(keys.run($0)) }, at: first.revision)
+        let entries = zip(ids, runs.answers).compactMap { id, answer in
+            answer.entries.first.map { (id, $0) }
+        }
+        try await loadJobs(ofRuns: entries, at: first.revision, into: &slice)
+        return slice
+    }
+
+    package func closeSession(_ session: SessionID) async throws(StoreError) {
+        try await ready()
+        let nonce = random.next()
+        var isOurs = false
+        return try await withTurn("end of \(session)") { turn throws(StoreError) in
+            while true {
+                var slice = try await load(openRunsOf: session, limit: 90)
+                let states = try await read([.one(keys.living(session)), .one(keys.dead(session))])
+                guard let entry = (states.answers[0].entries + states.answers[1].entries).first
+                else {
+                    throw .sessionLost
+                }
+                let value = try reading("session \(session)") { () throws(UnreadableValue) in
+                    try SessionValue(entry.value)
+                }
+                if let end = value.end {
+                    // What an expired session left open is for whoever takes over.
+                    isOurs = isOurs || end.nonce == nonce
+                    guard isOurs, !slice.model.openRuns.isEmpty else { return }
+                }
+                var living = value
+                living.end = nil
+                slice.add(session: session, living, beat: Beat(entry.version - 1))
+                let (model, _) = try await decide(on: &slice) { model throws(StoreError) in
+                    try model.closeSession(session, at: gateway.clock)
+                }
+                let beat = Beat(entry.version - 1)
+                let failed = try await write(
+                    slice,
+                    model,
+                    .eachJob,
+                    if: value.end == nil ? [.exists(keys.living(session))] : [],
+                    with: value.end == nil
+                        ? end(session, value, beat: beat, at: gateway.clock, nonce: nonce) : [],
+                    in: &turn
+                )
+                if failed != nil { isOurs = true }
+                if failed != [] { try await wait(for: &turn) }
+            }
+        }
+    }
+}

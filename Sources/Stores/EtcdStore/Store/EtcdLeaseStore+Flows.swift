@@ -1,0 +1,167 @@
+// What the rules of flows ask for, in etcd, and how what they decide is written.
+
+package import LockLease
+internal import Vocabulary
+
+extension EtcdLeaseStore {
+    package func steer(
+        _ order: FlowOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> [String] {
+        try await ready()
+        return try await withTurn("steering a chain") { turn throws(StoreError) in
+            while true {
+                let first = try await read([.one(keys.counters)])
+                var slice = slice()
+                try add(counters: first.answers[0], in: &slice)
+                slice.revision = first.revision
+                var (model, names) = try await decide(on: &slice) {
+                    $0.steer(order, at: gateway.clock)
+                }
+                try await post(writes, &slice, &model)
+                if try await write(slice, model, .whole, in: &turn) == [] { return names }
+                try await wait(for: &turn)
+            }
+        }
+    }
+
+    /// Makes `call` until the slice has all that it asks for; answers the model after it.
+    func decide<Answer>(
+        on slice: inout EtcdSlice,
+        _ call: (inout StoreModel) throws(StoreError) -> Answer
+    ) async throws(StoreError) -> (StoreModel, Answer) {
+        while true {
+            slice.model.counters.triggers = triggerNumbers.last
+            var model = slice.model
+            let answer = try call(&model)
+            let count = model.counters.triggers - slice.model.counters.triggers
+            if let lacking = model.facts?.lacking, !lacking.isEmpty {
+                try await load(lacking, into: &slice)
+            } else if triggerNumbers.take(count) {
+                return (model, answer)
+            } else {
+                try await renewTriggerNumbers(for: count)
+            }
+        }
+    }
+
+    /// Two round trips at most, however many the facts, unless a job has very many runs.
+    private func load(_ facts: Set<StoreFact>, into slice: inout EtcdSlice) async throws(StoreError)
+    {
+        let names = facts.ledgerKeys
+        let jobs = facts.jobs(besides: slice.model)
+        let works = facts.works
+        let pasts = Dictionary(grouping: facts.pasts, by: \.job).sorted { $0.key < $1.key }
+        var ranges = slice.isInFlow ? [] : [reservationRange]
+        ranges += names.map { .one(keys.ledger($0)) }
+        ranges += jobs.map { .all(under: keys.job($0)) }
+        ranges += works.map { .all(under: keys.waiting(of: $0)) }
+        ranges += pasts.map { .all(under: keys.closed(of: $0.key), limit: settings.pageSize) }
+        var answers = try await read(ranges, at: slice.revision).answers[...]
+        func next(_ count: Int) -> [RangeAnswer] {
+            defer { answers = answers.dropFirst(count) }
+            return Array(answers.prefix(count))
+        }
+        if !slice.isInFlow { slice.reservations = next(1).flatMap(\.entries).map(Reservation.init) }
+        for (name, answer) in zip(names, next(names.count)) {
+            let entry = slice.add(keys.ledger(name), answer)
+            slice.model.ledger[name] = entry?.value
+        }
+        try add(jobs, next(jobs.count), in: &slice)
+        for entry in next(works.count).flatMap(\.entries) { try add(waiting: entry, in: &slice) }
+        var runs: [RunID] = []
+        for job in works { runs += try await openRuns(of: job, in: slice, at: slice.revision) }
+        for ((job, wanted), page) in zip(pasts, next(pasts.count)) {
+            let instants = Set(wanted.map(\.instant))
+            runs += try await closedRuns(of: job, for: instants, from: page, at: slice.revision)
+        }
+        let unread = runs.filter { slice.model.runs[$0] == nil }
+        try await load(runs: unread, at: slice.revision, into: &slice)
+        slice.model.facts?.add(facts)
+    }
+
+    /// The closed runs of `instants`; `page` is the first of the job's index.
+    private func closedRuns(
+        of job: UID,
+        for instants: Set<Instant>,
+        from page: RangeAnswer,
+        at revision: Int64
+    ) async throws(StoreError) -> [RunID] {
+        var entries = page.entries
+        if page.hasMore, let last = entries.last {
+            let rest = EtcdKey(last.key.bytes + [0])
+            try await pages(under: keys.closed(of: job), from: rest, at: revision, size: 1_000) {
+                entries += $0
+                return true
+            }
+        }
+        var runs: [RunID] = []
+        for entry in entries {
+            let (run, mark) = try closedRun(entry)
+            if instants.contains(mark.instant) { runs.append(run) }
+        }
+        return runs
+    }
+
+    /// Sends `transaction` with what `model` has changed, group by group or as a whole.
+    ///
+    /// A group is written if nothing has changed that was read of it, and nobody waits for it.
+    ///
+    /// - Returns: The jobs of the groups that were not, and the revision; `nil`: nothing was
+    ///   written.
+    func send(
+        _ transaction: EtcdTransaction,
+        with jobs: [JobWrite],
+        _ delta: StoreDelta,
+        of slice: EtcdSlice,
+        to model: StoreModel,
+        _ scope: WriteScope,
+        in turn: inout Turn
+    ) async throws(StoreError) -> (lost: Set<UID>, revision: Int64)? {
+        let facts = model.facts ?? SliceFacts()
+        let changed = jobs.map(\.job)
+        let groups =
+            switch scope {
+            case .eachJob: facts.groups(changing: changed)
+            case .whole: [facts.whole(changing: changed)]
+            }
+        let (all, others) = slice.groupWrites(groups, jobs, delta, keys)
+        var lost: Set<UID> = []
+        var writes: [GroupWrite] = []
+        for write in all {
+            if turn.reservations(before: write.group, among: slice.reservations).isEmpty {
+                writes.append(write)
+            } else {
+                turn.yield(write.group)
+                lost.formUnion(write.group.jobs)
+            }
+        }
+        guard !writes.isEmpty || all.isEmpty else { return nil }
+        var transaction = transaction
+        transaction.success += EtcdTransaction.grouped(others, width: 16)
+        transaction.add(writes, keys)
+        cache.forget(changed, session: nil)
+        let answer = try await send(transaction, movingPulsesOf: slice, to: model)
+        guard answer.isSuccess else {
+            for write in writes { turn.lose(write.group) }
+            return nil
+        }
+        for (write, step) in zip(writes, answer.answers.suffix(writes.count)) {
+            if case .nested(isSuccess: true, _) = step { continue }
+            turn.lose(write.group)
+            lost.formUnion(write.group.jobs)
+        }
+        return (lost, answer.header.revision ?? 0)
+    }
+}
+
+/// How much of a call's writes stands or falls together.
+enum WriteScope {
+    /// Each job, or each ``JobGroup``.
+    case eachJob
+    case whole
+}
+
+extension EtcdSlice {
+    var isInFlow: Bool { model.facts?.loaded.isEmpty == false }
+}

@@ -1,0 +1,117 @@
+// The ledger in etcd.
+
+package import LockLease
+internal import Vocabulary
+
+extension EtcdLeaseStore {
+    package func ledger(keys names: [String]) async throws(StoreError) -> [String: [UInt8]] {
+        try await ready()
+        var slice = slice()
+        try await load(ledger: names, into: &slice)
+        return slice.model.ledger
+    }
+
+    package func ledger(in range: LedgerRange, limit: Int) async throws(StoreError) -> [LedgerEntry]
+    {
+        try await ready()
+        let (start, end) = (keys.ledger(range.after + "\0"), keys.ledger(range.before))
+        guard limit > 0, start < end else { return [] }
+        return try await read([KeyRange(start: start, end: end.bytes, limit: bounded(limit))])
+            .answers[0].entries.map {
+                LedgerEntry(key: keys.ledgerKey(of: $0.key), value: $0.value)
+            }
+    }
+
+    package func post(_ writes: [LedgerWrite]) async throws(StoreError) {
+        try await ready()
+        try await withTurn("writing the ledger") { turn throws(StoreError) in
+            while true {
+                var slice = slice()
+                var model = slice.model
+                model.count()
+                try await post(writes, &slice, &model)
+                if try await write(slice, model, .whole, in: &turn) != nil { return }
+                try await wait(for: &turn)
+            }
+        }
+    }
+
+    /// Adds `writes` to `model`, if a call has made it differ from `slice`.
+    func post(
+        _ writes: [LedgerWrite],
+        _ slice: inout EtcdSlice,
+        _ model: inout StoreModel
+    ) async throws(StoreError) {
+        guard !writes.isEmpty, model.counters != slice.model.counters else { return }
+        try await load(ledger: writes.loadedKeys, into: &slice)
+        slice.ledgerConditions = writes.decidingKeys.map(keys.ledger).map(slice.unchanged)
+        for key in writes.loadedKeys { model.ledger[key] = slice.model.ledger[key] }
+        try model.apply(writes, at: gateway.clock)
+    }
+
+    func load(
+        ledger names: [String],
+        at revision: Int64 = 0,
+        into slice: inout EtcdSlice
+    ) async throws(StoreError) {
+        let reading = try await read(names.map { .one(keys.ledger($0)) }, at: revision)
+        for (name, answer) in zip(names, reading.answers) {
+            let entry = slice.add(keys.ledger(name), answer)
+            slice.model.ledger[name] = entry?.value
+        }
+    }
+
+    /// Reads the quotas of the slice's tenants, and their use; `known` has the keys of all quotas.
+    ///
+    /// - Complexity: O(open runs of the fleet) under a quota: etcd has no index of them by tenant.
+    func loadQuotas(
+        _ known: RangeAnswer,
+        at revision: Int64,
+        into slice: inout EtcdSlice
+    ) async throws(StoreError) {
+        cache.quotas = Set(known.entries.map { keys.ledgerKey(of: $0.key) })
+        let tenants = slice.model.tenants.filter { cache.quotas.contains(RunQuota.key($0)) }
+        guard !tenants.isEmpty else { return }
+        try await load(
+            ledger: tenants.map(RunQuota.key) + tenants.map(StartWindow.key),
+            at: revision,
+            into: &slice
+        )
+        var running: [UID] = []
+        try await pages(under: keys.open, at: revision, size: 1_000) { entries in
+            running += entries.map { UID(String(decoding: $0.value, as: UTF8.self)) }
+            return true
+        }
+        // A job never changes its tenant, so here the cache can be believed.
+        var owners = running.reduce(into: [UID: String]()) { $0[$1] = cache[$1]?.gate?.name.tenant }
+        var others = self.slice()
+        try await load(
+            Array(Set(running).subtracting(owners.keys)),
+            everythingOf: false,
+            into: &others
+        )
+        owners.merge(others.model.jobs.mapValues(\.cursor.name.tenant)) { $1 }
+        for tenant in tenants {
+            slice.model.runningByTenant[tenant] = running.count { owners[$0] == tenant }
+        }
+    }
+}
+
+extension EtcdSlice {
+    /// That each tenant still has no quota, or else has started nothing since the slice was read.
+    func quotaConditions(_ keys: StoreKeys) -> [KeyCondition] {
+        model.tenants.sorted().map { tenant in
+            let isLimited = model.runningByTenant[tenant] != nil
+            return unchanged(
+                keys.ledger(isLimited ? StartWindow.key(tenant) : RunQuota.key(tenant))
+            )
+        }
+    }
+}
+
+extension StoreDelta {
+    func ledgerOperations(_ keys: StoreKeys) -> [KeyOperation] {
+        ledger.removed.map { .delete(keys.ledger($0)) }
+            + ledger.put.map { .put(keys.ledger($0.key), $0.value) }
+    }
+}

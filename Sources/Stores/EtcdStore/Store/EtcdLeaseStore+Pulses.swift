@@ -1,0 +1,137 @@
+// The pulses in etcd: they move with a commit, and no commit fails for them.
+
+package import LockLease
+internal import Platform
+internal import Vocabulary
+
+/// A pulse is its number in ``StoreKeys/counters`` plus the version of a key of its own.
+///
+/// Members of 0.2.0 know only the number. Their commits of flows also rely on every other such
+/// commit writing the counters, so one that cannot raise the number still touches them.
+extension EtcdLeaseStore {
+    package func pulse() async throws(StoreError) -> StorePulse {
+        try await ready()
+        return try await readPulse().pulse
+    }
+
+    private func readPulse() async throws(StoreError) -> (pulse: StorePulse, revision: Int64) {
+        let places = [keys.head, keys.counters, keys.triggerPulse, keys.killPulse]
+        let reading = try await read(places.map(KeyRange.one))
+        var slice = slice()
+        try self.reading("the store's own keys") { () throws(UnreadableValue) in
+            try slice.add(head: keys.head, reading.answers[0])
+            try slice.add(counters: keys.counters, reading.answers[1])
+        }
+        let versions = reading.answers[2...].map { $0.entries.first?.version ?? 0 }
+        let pulse = StorePulse(
+            head: slice.head.head,
+            triggers: slice.counters.triggerPulse + versions[0],
+            kills: slice.counters.killPulse + versions[1]
+        )
+        return (pulse, reading.revision)
+    }
+
+    /// How long a call waits that etcd tells nothing: a watch may be refused, or break.
+    private static let pollInterval = Duration.milliseconds(200)
+
+    /// Has etcd tell when a key moves; if that breaks, what is there is asked for all the same.
+    package func pulse(
+        after seen: StorePulse,
+        within limit: Duration
+    ) async throws(StoreError) -> StorePulse {
+        try await ready()
+        let (pulse, revision) = try await readPulse()
+        guard pulse == seen, limit > .zero else { return pulse }
+        let began = SystemClock.monotonic
+        if await !gateway.watch(keys.meta, after: revision, within: limit) {
+            let left = limit - began.duration(to: SystemClock.monotonic)
+            if left > .zero { try? await Task.sleep(for: min(left, Self.pollInterval)) }
+        }
+        return try await readPulse().pulse
+    }
+
+    /// Sends `transaction`, which has the ``EtcdSlice/pulseWrite(to:_:)`` of `model` if there is
+    /// one.
+    ///
+    /// Where that could not raise the numbers, they are raised afterwards, for members of 0.2.0.
+    func send(
+        _ transaction: EtcdTransaction,
+        movingPulsesOf slice: EtcdSlice,
+        to model: StoreModel
+    ) async throws(StoreError) -> TransactionAnswer {
+        let answer = try await send(transaction)
+        guard slice.movesPulses(model), let entry = answer.answers.entry(of: keys.counters),
+            let found = try? CounterValue(entry.value)
+        else { return answer }
+        await raiseCounters(from: found, to: slice.raising(found, as: model))
+        return answer
+    }
+
+    /// Sees to it that the numbers are `wanted` at least, whoever raises them.
+    private func raiseCounters(from found: CounterValue, to wanted: CounterValue) async {
+        var known = found
+        // Each round that is lost is another's rise of one of the two.
+        for _ in 0..<settings.attemptLimit {
+            var raised = known
+            raised.triggerPulse = max(known.triggerPulse, wanted.triggerPulse)
+            raised.killPulse = max(known.killPulse, wanted.killPulse)
+            guard raised != known else { return }
+            let raise = EtcdTransaction(
+                conditions: [.value(keys.counters, known.bytes)],
+                success: [.put(keys.counters, raised.bytes)],
+                failure: [.read(.one(keys.counters))]
+            )
+            guard let entry = try? await gateway.transact(raise).answers.entry(of: keys.counters),
+                let newer = try? CounterValue(entry.value)
+            else { return }
+            known = newer
+        }
+    }
+}
+
+extension EtcdSlice {
+    /// How much of a transaction's width ``pulseWrite(to:_:)`` takes below its own level.
+    static let pulseWidth = 4
+
+    func movesPulses(_ after: StoreModel) -> Bool { raising(counters, as: after) != counters }
+
+    /// The step that moves the pulses as a call has; `nil` if it has not.
+    func pulseWrite(to after: StoreModel, _ keys: StoreKeys) -> KeyOperation? {
+        let raised = raising(counters, as: after)
+        guard raised != counters else { return nil }
+        let isNew = revisions[keys.counters, default: 0] == 0
+        var write = EtcdTransaction(
+            conditions: [isNew ? .isAbsent(keys.counters) : .value(keys.counters, counters.bytes)],
+            success: [.put(keys.counters, raised.bytes)],
+            failure: [.touch(keys.counters), .read(.one(keys.counters))]
+        )
+        if raised.triggerPulse != counters.triggerPulse {
+            write.failure.append(.put(keys.triggerPulse, []))
+        }
+        if raised.killPulse != counters.killPulse { write.failure.append(.put(keys.killPulse, [])) }
+        return .nested(write)
+    }
+
+    /// `value` with its pulses moved as far as a call has moved them.
+    func raising(_ value: CounterValue, as after: StoreModel) -> CounterValue {
+        var value = value
+        value.triggerPulse += after.counters.triggerPulse - model.counters.triggerPulse
+        value.killPulse += after.counters.killPulse - model.counters.killPulse
+        return value
+    }
+}
+
+extension [OperationAnswer] {
+    /// What a read of `key` has found, at any depth.
+    fileprivate func entry(of key: EtcdKey) -> KeyEntry? {
+        for answer in self {
+            switch answer {
+            case .range(let range):
+                if let entry = range.entries.first, entry.key == key { return entry }
+            case .nested(_, let answers): if let entry = answers.entry(of: key) { return entry }
+            case .put, .deleted: break
+            }
+        }
+        return nil
+    }
+}

@@ -1,0 +1,47 @@
+// The runs and skips of a backup in etcd.
+
+package import LockLease
+internal import Vocabulary
+
+extension EtcdLeaseStore {
+    /// Records of one transaction: each may need a condition, and these take from its width.
+    private static let restoredAtOnce = 64
+
+    package func restore(past: [RunEvent]) async throws(StoreError) {
+        try await ready()
+        for start in stride(from: 0, to: past.count, by: Self.restoredAtOnce) {
+            let part = Array(past[start...].prefix(Self.restoredAtOnce))
+            var rounds = 0
+            while try await !write(past: part) {
+                rounds += 1
+                try await rest(rounds, "restored runs")
+            }
+        }
+    }
+
+    /// Answers whether it was written; if not, one of its jobs has arrived meanwhile.
+    private func write(past: [RunEvent]) async throws(StoreError) -> Bool {
+        var slice = slice()
+        try await load(past.jobs, everythingOf: false, into: &slice)
+        cache.forget(past.jobs, session: nil)
+        try await load(runs: past.runIDs, into: &slice)
+        var model = slice.model
+        model.restore(past: past, at: gateway.clock)
+        let delta = StoreDelta(from: slice.model, to: model)
+        var operations = slice.gateWrites(delta, keys)
+        for run in delta.runs.put {
+            let record = run.value.record
+            operations += [
+                .put(keys.run(run.key), run.value.bytes),
+                .put(keys.closed(run.key, of: record.key.job), ClosedMark(record).bytes),
+            ]
+        }
+        guard !operations.isEmpty else { return true }
+        let width = EtcdTransaction.width - Self.restoredAtOnce
+        let transaction = EtcdTransaction(
+            conditions: delta.cursors.put.map { .isAbsent(keys.cursor($0.key)) },
+            success: EtcdTransaction.grouped(operations, width: width)
+        )
+        return try await send(transaction).isSuccess
+    }
+}

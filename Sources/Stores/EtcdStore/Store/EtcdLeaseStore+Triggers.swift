@@ -1,0 +1,239 @@
+// Triggers and kills: runs by hand, what waits to be claimed, and orders to end.
+
+package import LockLease
+package import Vocabulary
+
+extension EtcdLeaseStore {
+    package func trigger(
+        _ job: ObjectKey,
+        id: RequestID,
+        author: String,
+        inputs: [String: String],
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> Trigger {
+        try await ready()
+        return try await withTurn("trigger of \(job.name)") { turn throws(StoreError) in
+            while true {
+                let places = requestKeys(id)
+                let object = keys.object(job)
+                let first = try await read(
+                    [.one(object), .one(keys.counters)] + places.map(KeyRange.one)
+                )
+                var slice = slice()
+                switch try remembered(places, first.answers[2..<4], in: &slice) {
+                case .trigger(let kept): return kept
+                case .claim, .commit, .backfill:
+                    throw .incompatible("request \(id) was used for something else before")
+                case nil: break
+                }
+                try add(counters: first.answers[1], in: &slice)
+                slice.revision = first.revision
+                try reading("\(job)") { () throws(UnreadableValue) in
+                    try slice.add(object: job, at: object, first.answers[0])
+                }
+                let now = gateway.clock
+                if let record = slice.model.objects[job], !record.isDeleted, job.kind == .job {
+                    try await load(for: record.uid, at: now, revision: first.revision, into: &slice)
+                }
+                var (model, trigger) = try await decide(on: &slice) { model throws(StoreError) in
+                    try model.trigger(job, id: id, author: author, inputs: inputs, at: now)
+                }
+                try await post(writes, &slice, &model)
+                let failed = try await write(
+                    slice,
+                    model,
+                    .whole,
+                    if: places.map(slice.unchanged),
+                    with: [.put(places[0], RememberedValue.trigger(trigger).bytes)],
+                    in: &turn
+                )
+                if failed == [] { return trigger }
+                try await wait(for: &turn)
+            }
+        }
+    }
+
+    /// Loads a job with all that a new trigger must not collide with: what waits, what is open, and
+    /// the closed runs whose instants are not over.
+    private func load(
+        for uid: UID,
+        at now: Instant,
+        revision: Int64,
+        into slice: inout EtcdSlice
+    ) async throws(StoreError) {
+        let reading = try await read([.all(under: keys.job(uid))], at: revision)
+        try add([uid], reading.answers, in: &slice)
+        var wanted = try await openRuns(of: uid, in: slice, at: revision)
+        try await pages(under: keys.closed(of: uid), at: revision, size: 1_000) {
+            entries throws(StoreError) in
+            for entry in entries {
+                let (id, mark) = try closedRun(entry)
+                if mark.instant >= now { wanted.append(id) }
+            }
+            return true
+        }
+        try await load(runs: wanted, at: revision, into: &slice)
+        try await load(allWaitingFor: uid, at: revision, into: &slice)
+    }
+
+    func closedRun(_ entry: KeyEntry) throws(StoreError) -> (RunID, ClosedMark) {
+        try reading("the index of closed runs") { () throws(UnreadableValue) in
+            let (_, id) = try keys.jobAndRest(entry.key, under: keys.closed)
+            return (try keys.runID(id), try ClosedMark(entry.value))
+        }
+    }
+
+    package func kill(
+        _ order: KillOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> RunRecord? {
+        try await ready()
+        return try await withTurn("kill of \(order.run)") { turn throws(StoreError) in
+            while true {
+                let first = try await read([.one(keys.run(order.run)), .one(keys.counters)])
+                guard let entry = first.answers[0].entries.first else { return nil }
+                let run = try reading("run \(order.run)") { () throws(UnreadableValue) in
+                    try StoredRun(order.run, entry.value)
+                }
+                var slice = slice()
+                try add(counters: first.answers[1], in: &slice)
+                slice.revision = first.revision
+                let uid = run.record.key.job
+                let room = try await read([.all(under: keys.job(uid))], at: first.revision)
+                try add([uid], room.answers, in: &slice)
+                guard slice.model.jobs[uid] != nil else { return run.record }
+                try await load(runs: [order.run], at: first.revision, into: &slice)
+                if (slice.rooms[uid]?.cursor?.waiting ?? 0) > 0 {
+                    try await load(allWaitingFor: uid, at: first.revision, into: &slice)
+                }
+                var (model, record) = try await decide(on: &slice) { $0.kill(order) }
+                try await post(writes, &slice, &model)
+                if try await write(slice, model, .whole, in: &turn) == [] { return record }
+                try await wait(for: &turn)
+            }
+        }
+    }
+
+    // MARK: What waits
+
+    package func triggerOutlook(limit: Int) async throws(StoreError) -> TriggerOutlook {
+        try await ready()
+        let now = gateway.clock
+        let limit = bounded(limit)
+        var range = KeyRange.all(under: keys.due, limit: settings.pageSize)
+        range.end = keys.due(after: now).bytes
+        let later = KeyRange.all(under: keys.due, from: keys.due(after: now), limit: 1, .keysOnly)
+        let first = try await read([range, later])
+        var outlook = TriggerOutlook(due: [], next: nil, clock: now)
+        if let entry = first.answers[1].entries.first { outlook.next = try dueTime(of: entry) }
+        var slice = slice()
+        var page = first.answers[0]
+        while true {
+            try await load(due: page.entries, at: first.revision, into: &slice)
+            outlook.due = slice.model.dueTriggers(limit: limit, at: now)
+            // Later pages hold later triggers only, and take no room from these.
+            guard outlook.due.count < limit, page.hasMore, let last = page.entries.last else {
+                return outlook
+            }
+            range.start = EtcdKey(last.key.bytes + [0])
+            page = try await read([range], at: first.revision).answers[0]
+        }
+    }
+
+    private func dueTime(of entry: KeyEntry) throws(StoreError) -> Instant {
+        try reading("the index of triggers") { () throws(UnreadableValue) in
+            let end = entry.key.bytes.lastIndex(of: UInt8(ascii: "/")) ?? 0
+            let time = EtcdKey(Array(entry.key.bytes[..<end]))
+            return Instant(unixMilliseconds: try keys.lastNumber(time))
+        }
+    }
+
+    /// Loads the triggers of one page of the index, and their jobs.
+    private func load(
+        due entries: [KeyEntry],
+        at revision: Int64,
+        into slice: inout EtcdSlice
+    ) async throws(StoreError) {
+        var places: [EtcdKey] = []
+        var jobs: Set<UID> = []
+        for entry in entries {
+            let uid = UID(String(decoding: entry.value, as: UTF8.self))
+            let id = try reading("the index of triggers") { () throws(UnreadableValue) in
+                TriggerID(try keys.lastNumber(entry.key))
+            }
+            places.append(keys.waiting(id, of: uid))
+            if slice.rooms[uid] == nil { jobs.insert(uid) }
+        }
+        let order = jobs.sorted()
+        let rooms = order.map { KeyRange.all(under: keys.job($0)) }
+        let answers = try await read(rooms + places.map(KeyRange.one), at: revision).answers
+        for (uid, answer) in zip(order, answers) {
+            try reading("job \(uid)") { () throws(UnreadableValue) in
+                try slice.add(job: uid, answer)
+            }
+        }
+        for answer in answers[rooms.count...] {
+            if let entry = answer.entries.first { try add(waiting: entry, in: &slice) }
+        }
+    }
+
+    package func waitingTriggers(of job: UID) async throws(StoreError) -> [Trigger] {
+        try await ready()
+        var slice = slice()
+        let reading = try await read([.all(under: keys.job(job))])
+        try add([job], reading.answers, in: &slice)
+        try await load(allWaitingFor: job, at: reading.revision, into: &slice)
+        return slice.model.pending.values.map(\.trigger)
+            .sorted { ($0.key.instant, $0.id) < ($1.key.instant, $1.id) }
+    }
+
+    package func waitingTriggers(
+        in tenant: String?,
+        limit: Int
+    ) async throws(StoreError) -> [Trigger] {
+        try await ready()
+        let limit = bounded(limit)
+        var slice = slice()
+        var revision: Int64 = 0
+        var range = KeyRange.all(under: keys.due, limit: settings.pageSize)
+        while true {
+            let page = try await read([range], at: revision)
+            revision = page.revision
+            let entries = page.answers[0].entries
+            try await load(due: entries, at: revision, into: &slice)
+            let found = slice.model.waitingTriggers(in: tenant, limit: limit)
+            guard found.count < limit, page.answers[0].hasMore, let last = entries.last else {
+                return found
+            }
+            range.start = EtcdKey(last.key.bytes + [0])
+        }
+    }
+
+    package func cancel(
+        _ trigger: TriggerID,
+        of job: UID,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> Trigger? {
+        try await ready()
+        return try await withTurn("cancelling a start of \(job)") { turn throws(StoreError) in
+            while true {
+                let first = try await read([.all(under: keys.job(job)), .one(keys.counters)])
+                var slice = slice()
+                try add([job], [first.answers[0]], in: &slice)
+                try add(counters: first.answers[1], in: &slice)
+                slice.revision = first.revision
+                guard slice.model.jobs[job] != nil else { return nil }
+                try await load(allWaitingFor: job, at: first.revision, into: &slice)
+                var (model, found) = try await decide(on: &slice) {
+                    $0.cancel(trigger, of: job, at: gateway.clock)
+                }
+                guard let cancelled = found else {
+                    return nil
+                }
+                try await post(writes, &slice, &model)
+                if try await write(slice, model, .whole, in: &turn) == [] { return cancelled }
+                try await wait(for: &turn)
+            }
+        }
+    }
+}

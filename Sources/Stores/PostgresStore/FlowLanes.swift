@@ -1,0 +1,47 @@
+// The connections on which flows wait for their tenant's lock.
+
+internal import LockLease
+internal import Synchronization
+
+/// Lanes that are made when calls of several tenants are under way at once.
+///
+/// A tenant's calls share a lane, since they would wait for each other anyway. Tenants share one
+/// only beyond `limit`, which bounds what a member takes of the server's connections.
+final class FlowLanes<Lane: Sendable>: Sendable {
+    private struct Entry {
+        let lane: Lane
+        /// Whose calls are under way, once for each call.
+        var tenants: [String] = []
+    }
+
+    private let limit: Int
+    private let entries = Mutex<[Entry]>([])
+
+    init(limit: Int) { self.limit = limit }
+
+    var all: [Lane] { entries.withLock { $0.map(\.lane) } }
+
+    /// The lane for a call of `tenant`, and its place for ``leave(_:for:)``.
+    func enter(for tenant: String, making make: () -> Lane) -> (place: Int, lane: Lane) {
+        entries.withLock { entries in
+            var place =
+                entries.firstIndex { $0.tenants.contains(tenant) }
+                ?? entries.firstIndex(where: \.tenants.isEmpty) ?? entries.count
+            if place == limit {
+                place =
+                    entries.indices.min { entries[$0].tenants.count < entries[$1].tenants.count }
+                    ?? 0
+            }
+            if place == entries.count { entries.append(Entry(lane: make())) }
+            entries[place].tenants.append(tenant)
+            return (place, entries[place].lane)
+        }
+    }
+
+    func leave(_ place: Int, for tenant: String) {
+        entries.withLock { entries in
+            guard let index = entries[place].tenants.firstIndex(of: tenant) else { return }
+            entries[place].tenants.remove(at: index)
+        }
+    }
+}

@@ -1,0 +1,78 @@
+// What the rules of flows ask for, in PostgreSQL.
+
+package import LockLease
+internal import Postgres
+internal import Vocabulary
+
+extension PostgresLeaseStore {
+    /// In the order of their numbers, which are positive: the store's other locks have none such.
+    private static let lockTenants = """
+        SELECT pg_advisory_xact_lock($1::int4, number) FROM (
+            SELECT DISTINCT (hashtext(tenant) & 1073741823) + 1 AS number
+            FROM unnest($2::text[]) AS tenant ORDER BY number) AS ordered
+        """
+
+    /// A tenant's calls that have to do with flows go one by one: none knows its jobs before it
+    /// decides.
+    ///
+    /// Members of 0.2.0 take the first lock for themselves, whatever the tenant.
+    func flowLocks(of tenants: Set<String>) -> [Step] {
+        guard !tenants.isEmpty else { return [] }
+        return [
+            Step("SELECT pg_advisory_xact_lock_shared($1::int4, -3)", [lockSpace]),
+            Step(Self.lockTenants, [lockSpace, .texts(tenants.sorted())]),
+        ]
+    }
+
+    private static let pastRuns = """
+        SELECT \(StoredRun.postgresColumns.names()) FROM closed_run WHERE uid=$1 AND instant=$2
+        """
+
+    package func steer(
+        _ order: FlowOrder,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> [String] {
+        let deadline = link.deadline()
+        let call = WriteCall(counter: .store, writes: writes) { model, now in
+            model.steer(order, at: now)
+        }
+        return try write(call, until: deadline) { _ throws(LinkFailure) in
+            var slice = Slice(settings: settings)
+            slice.setClock(
+                try link.round(
+                    [ServerLink.begin, Step("SELECT \(SliceQuery.clock(1))", [clock])],
+                    until: deadline
+                )[1]
+            )
+            return slice
+        }
+    }
+
+    /// One round trip, under ``flowLocks(of:)``; an edit that comes between is found by the jobs'
+    /// turns.
+    func load(
+        _ facts: Set<StoreFact>,
+        into slice: inout Slice,
+        _ deadline: Connection.Deadline
+    ) throws(LinkFailure) {
+        let answers = try link.round(
+            [
+                Step(Self.values, [.texts(facts.ledgerKeys)]),
+                Step(
+                    SliceQuery.cursors(where: "uid=ANY($1)", .looking),
+                    [.texts(facts.jobs(besides: slice.model))]
+                ),
+                Step(SliceQuery.triggers(where: "uid=ANY($1)"), [.texts(facts.works)]),
+                Step(SliceQuery.openRuns(where: "uid=ANY($1)"), [.texts(facts.works)]),
+            ] + facts.pasts.map { Step(Self.pastRuns, [.text($0.job), .instant($0.instant)]) },
+            until: deadline
+        )
+        try link.decoding { () throws(StoreError) in
+            slice.model.ledger.merge(try answers[0].ledger()) { $1 }
+            try slice.addJobs(answers[1])
+            try slice.addTriggers(answers[2])
+            for rows in answers[3...] { try slice.addRuns(rows) }
+        }
+        slice.model.facts?.add(facts)
+    }
+}

@@ -1,0 +1,134 @@
+// History: who the store is, and what accepting a restored one does.
+
+package import LockLease
+internal import Postgres
+internal import Vocabulary
+
+extension PostgresLeaseStore {
+    package func identify() throws(StoreError) -> StoreIdentity {
+        try link.identify(until: link.deadline())
+        return try identity()
+    }
+
+    /// SQL for all that is counted, from the store's own row and those of the sessions.
+    static func total(_ counter: String) -> String {
+        func sum(_ table: String) -> String {
+            "(SELECT coalesce(sum(\(counter)), 0)::int8 FROM \(table))"
+        }
+        let renewals = counter == "writes" ? " + \(sum("session"))" : ""
+        return "\(counter) + \(sum("tally"))\(renewals)"
+    }
+
+    private func identity() throws(StoreError) -> StoreIdentity {
+        let sql = """
+            SELECT store_id, head_epoch, sequence, digest, \(Self.total("writes")),
+            \(SliceQuery.clock(1)) FROM meta
+            """
+        let identity = try link.read(sql, [clock]).first("the store") { columns in
+            let id = columns.text()
+            let revision = columns.revision()
+            return StoreIdentity(
+                id: id,
+                schema: Migration.newest,
+                head: Position(revision: revision, digest: columns.digest()),
+                writes: columns.integer(),
+                clock: columns.instant()
+            )
+        }
+        guard let identity else {
+            throw .corrupt("\(link.url.address) has lost the store's own row")
+        }
+        return identity
+    }
+
+    package func acceptHistory(beyond past: UInt32) throws(StoreError) -> StoreIdentity {
+        let deadline = link.deadline(settings.sweepLimit)
+        do throws(LinkFailure) {
+            try link.prepare(until: deadline)
+            // Everybody has to wait here, those too who need no lock of the list.
+            let rows = try link.round(
+                [
+                    ServerLink.begin,
+                    Step(SliceQuery.lockList, [lockSpace]),
+                    Step("LOCK TABLE cursor, session, tally, open_run, pending IN EXCLUSIVE MODE"),
+                    Step("SELECT \(SliceQuery.clock(1))", [clock]),
+                ],
+                until: deadline
+            )
+            let now = Instant(unixMilliseconds: rows[3].first?.integer(0) ?? 0)
+            let beginning = Step(Self.beginEpoch, [.integer(Int64(past))])
+            let begun = try link.round([beginning], until: deadline)
+            let epoch = UInt32(clamping: begun[0].first?.integer(0) ?? 0)
+            let numbers = StoreHistory.firstNumber(ofEpoch: epoch)
+            _ = try link.commit(Self.acceptance(at: now, numbers), until: deadline)
+        } catch {
+            link.rollBack()
+            throw link.inStoreWords(error)
+        }
+        pulses.hint()
+        return try identity()
+    }
+
+    private static let beginEpoch = """
+        UPDATE meta SET epoch=greatest(epoch, head_epoch, $1)+1,
+        head_epoch=greatest(epoch, head_epoch, $1)+1, floor=sequence, writes=writes+1,
+        triggers=triggers+1, kills=kills+1 RETURNING epoch
+        """
+
+    private static func acceptance(at now: Instant, _ numbers: Int64) -> [Step] {
+        let columns = StoredRun.postgresColumns.names()
+        let ended = columns.replacing("state,", with: "$1,").replacing("reason,", with: "$2,")
+            .replacing("finished_at,", with: "$3,")
+        let reason = Parameter.text(SkipReason.history.rawValue)
+        let causes = [Cause.schedule, .catchUp, .queued, .replacement].filter(\.isOfSchedule)
+        let putSkip = "INSERT INTO skip(uid, through, since, count, reason, at)"
+        let again = """
+            ON CONFLICT (uid, through) DO UPDATE SET since=excluded.since, count=excluded.count,
+            reason=excluded.reason, at=excluded.at
+            """
+        return [
+            Step("UPDATE tally SET live=false WHERE live"),
+            Step("UPDATE session SET live=false, ended_at=$1 WHERE live", [.instant(now)]),
+            Step(
+                "INSERT INTO closed_run(\(columns)) SELECT \(ended) FROM open_run",
+                [.text(RunState.lost.rawValue), .text(StoreHistory.reason), .instant(now)]
+            ),
+            Step("DELETE FROM open_run"),
+            Step(
+                """
+                \(putSkip) SELECT DISTINCT ON (uid, instant) uid, instant, instant-1, 1, $1, $2
+                FROM pending WHERE cause=ANY($3) \(again)
+                """,
+                [reason, .instant(now), .texts(causes.map(\.word))]
+            ),
+            Step("DELETE FROM pending"),
+            // Whoever follows the events has to list the runs now.
+            Step("DELETE FROM event"),
+            Step("INSERT INTO event(at, body) VALUES(0, ''::bytea)"),
+            Step(
+                """
+                \(putSkip) SELECT uid, $2, at, 0, $1, $2 FROM cursor
+                WHERE deleted_at IS NULL AND at<$2 \(again)
+                """,
+                [reason, .instant(now)]
+            ),
+            Step(
+                """
+                UPDATE cursor SET open=0, turn=turn+1, fence=greatest(fence, $2),
+                at=CASE WHEN deleted_at IS NULL THEN greatest(at, $1) ELSE at END
+                """,
+                [.instant(now), .integer(numbers)]
+            ),
+            Step("UPDATE meta SET fence_floor=greatest(fence_floor, $1)", [.integer(numbers)]),
+            raise("session_id", to: numbers),
+            raise("trigger_id", to: numbers),
+        ]
+    }
+
+    private static func raise(_ sequence: String, to number: Int64) -> Step {
+        Step(
+            "SELECT setval('\(sequence)', greatest(last_value, $1)) FROM \(sequence)",
+            [.integer(number)]
+        )
+    }
+}

@@ -1,0 +1,87 @@
+// The ledger in PostgreSQL.
+
+package import LockLease
+internal import Postgres
+internal import Vocabulary
+
+extension PostgresLeaseStore {
+    static let values = "SELECT key, value FROM ledger WHERE key=ANY($1)"
+
+    /// The tenants with a quota, among those of some jobs.
+    static let limitedTenants = """
+        SELECT tenant FROM (SELECT DISTINCT tenant FROM cursor WHERE uid=ANY($1)) AS job
+        WHERE EXISTS(SELECT 1 FROM ledger WHERE key='\(RunQuota.prefix)' || tenant)
+        """
+
+    package func ledger(keys: [String]) throws(StoreError) -> [String: [UInt8]] {
+        try link.read(Self.values, [.texts(keys)]).ledger()
+    }
+
+    package func ledger(in range: LedgerRange, limit: Int) throws(StoreError) -> [LedgerEntry] {
+        try link.read(
+            "SELECT key, value FROM ledger WHERE key>$1 AND key<$2 ORDER BY key LIMIT $3",
+            [.text(range.after), .text(range.before), .integer(bounded(limit))]
+        ).all("the ledger") { LedgerEntry(key: $0.text(), value: $0.bytes()) }
+    }
+
+    package func post(_ writes: [LedgerWrite]) throws(StoreError) {
+        let deadline = link.deadline()
+        let call = WriteCall(counter: .store, writes: writes) { model, _ in model.count() }
+        try write(call, until: deadline) { _ throws(LinkFailure) in
+            _ = try link.round([ServerLink.begin], until: deadline)
+            return Slice(settings: settings)
+        }
+    }
+
+    /// One lock for all writers: a key that is not there has no row to lock.
+    func lockLedger(
+        for writes: [LedgerWrite],
+        _ slice: inout Slice,
+        _ deadline: Connection.Deadline
+    ) throws(LinkFailure) {
+        let answers = try link.round(
+            [
+                Step("SELECT pg_advisory_xact_lock($1::int4, -2)", [lockSpace]),
+                Step(Self.values, [.texts(writes.loadedKeys)]),
+                Step("SELECT \(SliceQuery.clock(1))", [clock]),
+            ],
+            until: deadline
+        )
+        slice.model.ledger = try link.decoding { () throws(StoreError) in try answers[1].ledger() }
+        slice.setClock(answers[2])
+    }
+
+    /// Locks the quotas of `tenants`, so that their claims go one by one, and reads their use.
+    ///
+    /// Runs may end meanwhile, which only leaves more room.
+    func lockQuotas(
+        of tenants: [String],
+        _ slice: inout Slice,
+        _ deadline: Connection.Deadline
+    ) throws(LinkFailure) {
+        let running = """
+            SELECT wanted, (SELECT count(*) FROM open_run WHERE tenant=wanted)
+            FROM unnest($1::text[]) AS wanted
+            """
+        let answers = try link.round(
+            [
+                Step(Self.values + " ORDER BY key FOR UPDATE", [.texts(tenants.map(RunQuota.key))]),
+                Step(Self.values, [.texts(tenants.map(StartWindow.key))]),
+                Step(running, [.texts(tenants)]),
+            ],
+            until: deadline
+        )
+        try link.decoding { () throws(StoreError) in
+            slice.model.ledger = try answers[0].ledger().merging(answers[1].ledger()) { $1 }
+            for (tenant, count) in try answers[2].all("a count", { ($0.text(), $0.integer()) }) {
+                slice.model.runningByTenant[tenant] = Int(count)
+            }
+        }
+    }
+}
+
+extension Rows {
+    func ledger() throws(StoreError) -> [String: [UInt8]] {
+        Dictionary(try all("the ledger") { ($0.text(), $0.bytes()) }) { $1 }
+    }
+}

@@ -1,0 +1,170 @@
+// How long closed things stay.
+
+package import LockLease
+internal import Postgres
+internal import Vocabulary
+
+extension PostgresLeaseStore {
+    package func prune(_ retention: StoreRetention) async throws(StoreError) -> Int {
+        let reading = try link.read("SELECT \(SliceQuery.clock(1))", [clock]).first?.integer(0)
+        let now = Instant(unixMilliseconds: reading ?? 0)
+        let days = DayPartitions(link: link, now: now)
+        var count = try days.dropOld(skips: retention.skips)
+        count += try await pruneRuns(at: now)
+        count += try sweep([
+            Step(
+                "DELETE FROM skip WHERE at<$1",
+                [.instant(now.advanced(by: .zero - retention.skips))]
+            )
+        ])
+        _ = try sweep([Self.forgetEvents(before: now.advanced(by: .zero - retention.events))])
+        count += try pruneSessions(now.advanced(by: .zero - deadSessionMemory))
+        count += try pruneTombstones(now.advanced(by: .zero - retention.tombstones))
+        count += try pruneBatches(keeping: retention.batches)
+        let forgotten = now.advanced(by: .zero - settings.requestMemory)
+        _ = try sweep([Self.forgetRequests(before: forgotten, limit: 100_000)])
+        if count > 0 { _ = try sweep([Step("UPDATE meta SET writes=writes+1")]) }
+        days.makeNext()
+        return count
+    }
+
+    /// Removes some old requests, those that nobody is looking at.
+    static func forgetRequests(before oldest: Instant, limit: Int) -> Step {
+        Step(
+            """
+            DELETE FROM request WHERE id IN (SELECT id FROM request WHERE at<$1
+            ORDER BY at LIMIT $2 FOR UPDATE SKIP LOCKED)
+            """,
+            [.instant(oldest), .integer(limit)]
+        )
+    }
+
+    /// Removes the events before `oldest` but for the newest of them.
+    private static func forgetEvents(before oldest: Instant) -> Step {
+        Step(
+            """
+            DELETE FROM event WHERE number<(SELECT max(number) FROM event WHERE number<(
+                SELECT number FROM event WHERE at>=$1 ORDER BY number LIMIT 1))
+            """,
+            [.instant(oldest)]
+        )
+    }
+
+    /// Does `steps` in one transaction; answers how many rows the last one changed.
+    private func sweep(_ steps: [Step]) throws(StoreError) -> Int {
+        let deadline = link.deadline(settings.sweepLimit)
+        do throws(LinkFailure) {
+            try link.prepare(until: deadline)
+            return try link.commit(steps, until: deadline)[steps.count - 1].changed
+        } catch {
+            link.rollBack()
+            throw link.inStoreWords(error)
+        }
+    }
+
+    /// Removes closed runs beyond what their job keeps, those of some jobs at a time, between which
+    /// claims get on.
+    private func pruneRuns(at now: Instant) async throws(StoreError) -> Int {
+        let since = runUpkeep.begin(at: now)
+        let active = try link.read(
+            "SELECT DISTINCT uid FROM closed_run WHERE id>=$1",
+            [.text(RunID.first(at: since))]
+        ).all("a job") { $0.text() }
+        let slice = try link.read(
+            "SELECT uid FROM cursor WHERE uid>$1 ORDER BY uid LIMIT \(RunUpkeep.slice)",
+            [.text(runUpkeep.last)]
+        ).all("a job") { $0.text() }
+        let sql = """
+            SELECT id FROM cursor CROSS JOIN LATERAL (
+                SELECT id, finished_at, state IN ('succeeded', 'skipped') AS is_good,
+                    row_number() OVER (ORDER BY id DESC) AS place, row_number() OVER (
+                        PARTITION BY state IN ('succeeded', 'skipped')
+                        ORDER BY id DESC) AS own_place
+                FROM closed_run WHERE closed_run.uid=cursor.uid) AS run
+            WHERE cursor.uid=ANY($2) AND (finished_at<$1-keep_ms OR place>keep_runs
+                AND (is_good OR own_place>least(keep_runs, \(RunTrim.keptFailures))))
+            """
+        var count = 0
+        for jobs in runUpkeep.advance(over: slice, active: active) {
+            let ids = try link.read(sql, [.instant(now), .texts(Array(jobs))])
+                .all("a run") { $0.text() }
+            for start in stride(from: 0, to: ids.count, by: RunUpkeep.page) {
+                let some = Array(ids[start..<min(start + RunUpkeep.page, ids.count)])
+                count += try sweep([
+                    Step("DELETE FROM closed_run WHERE id=ANY($1)", [.texts(some)])
+                ])
+                await Task.yield()
+            }
+            await Task.yield()
+        }
+        return count
+    }
+
+    /// Removes dead sessions; what they counted is the store's from then on.
+    private func pruneSessions(_ oldest: Instant) throws(StoreError) -> Int {
+        let sum = { (counter: String) in
+            "\(counter)=\(counter)+(SELECT coalesce(sum(\(counter)), 0)::int8 FROM counted)"
+        }
+        let sql = """
+            WITH gone AS (DELETE FROM session WHERE NOT live AND ended_at<$1
+                AND NOT EXISTS (SELECT FROM open_run WHERE open_run.session=session.id)
+                RETURNING id, writes),
+            counted AS (DELETE FROM tally USING gone WHERE session=id
+                RETURNING tally.writes + gone.writes AS writes, triggers, kills)
+            UPDATE meta SET \(sum("writes")), \(sum("triggers")), \(sum("kills"))
+            RETURNING (SELECT count(*) FROM gone)
+            """
+        let deadline = link.deadline()
+        do throws(LinkFailure) {
+            try link.prepare(until: deadline)
+            let step = Step(sql, [.instant(oldest)])
+            return Int(try link.commit([step], until: deadline)[0].first?.integer(0) ?? 0)
+        } catch {
+            link.rollBack()
+            throw link.inStoreWords(error)
+        }
+    }
+
+    /// Removes what is left of jobs and objects that were deleted long ago.
+    ///
+    /// Shares the list, so that no edit comes in between: a new job of an old name must not start
+    /// below the fences of the one before it.
+    private func pruneTombstones(_ oldest: Instant) throws(StoreError) -> Int {
+        let old = "(SELECT uid FROM cursor WHERE deleted_at<$1 AND open=0)"
+        let values: [Parameter] = [.instant(oldest)]
+        return try sweep([
+            Step(SliceQuery.shareList, [lockSpace]),
+            Step(SliceQuery.cursors(where: "deleted_at<$1 AND open=0", .locking), values),
+            Step(
+                """
+                UPDATE meta SET fence_floor=greatest(fence_floor,
+                (SELECT max(fence) FROM cursor WHERE uid IN \(old)))
+                """,
+                values
+            ),
+            Step("DELETE FROM closed_run WHERE uid IN \(old)", values),
+            Step("DELETE FROM skip WHERE uid IN \(old)", values),
+            Step("DELETE FROM cursor WHERE uid IN \(old)", values),
+            Step(
+                """
+                DELETE FROM object WHERE deleted AND updated_at<$1
+                AND NOT EXISTS (SELECT FROM cursor WHERE cursor.uid=object.uid)
+                """,
+                values
+            ),
+        ])
+    }
+
+    private func pruneBatches(keeping kept: Int) throws(StoreError) -> Int {
+        let least: [Parameter] = [.integer(max(1, kept))]
+        let gone = "sequence<=(SELECT floor FROM meta WHERE sequence>$1)"
+        return try sweep([
+            Step(
+                "UPDATE meta SET floor=greatest(floor, sequence-$1) WHERE sequence>$1",
+                least
+            ),
+            Step("DELETE FROM change WHERE \(gone)", least),
+            Step("DELETE FROM batch WHERE \(gone)", least),
+        ])
+    }
+}

@@ -1,0 +1,34 @@
+// The runs and skips of a backup in PostgreSQL.
+
+package import LockLease
+internal import Postgres
+internal import Vocabulary
+
+extension PostgresLeaseStore {
+    package func restore(past: [RunEvent]) throws(StoreError) {
+        let deadline = link.deadline()
+        let call = WriteCall<Void>(counter: .store) { model, now throws(StoreError) in
+            model.restore(past: past, at: now)
+        }
+        try write(call, until: deadline) { _ throws(LinkFailure) in
+            let answers = try link.round(
+                [
+                    ServerLink.begin,
+                    // A job that is not there has no row to lock, and must not arrive meanwhile.
+                    Step(SliceQuery.lockList, [lockSpace]),
+                    Step("SELECT \(SliceQuery.clock(1))", [clock]),
+                    Step(SliceQuery.cursors(where: "uid=ANY($1)", .locking), [.texts(past.jobs)]),
+                    Step(SliceQuery.closedRuns, [.texts(past.runIDs)]),
+                ],
+                until: deadline
+            )
+            return try link.decoding { () throws(StoreError) in
+                var slice = Slice(settings: settings)
+                slice.setClock(answers[2])
+                try slice.addJobs(answers[3])
+                try slice.addRuns(answers[4])
+                return slice
+            }
+        }
+    }
+}

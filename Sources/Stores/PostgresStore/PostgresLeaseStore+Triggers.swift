@@ -1,0 +1,206 @@
+// Triggers and kills: runs by hand, what waits to be claimed, and orders to end runs.
+
+package import LockLease
+internal import Postgres
+package import Vocabulary
+
+extension PostgresLeaseStore {
+    package func trigger(
+        _ job: ObjectKey,
+        id: RequestID,
+        author: String,
+        inputs: [String: String],
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> Trigger {
+        let deadline = link.deadline()
+        let call = WriteCall(counter: .store, writes: writes) { model, now throws(StoreError) in
+            try model.trigger(job, id: id, author: author, inputs: inputs, at: now)
+        }
+        return try write(call, until: deadline) { _ throws(LinkFailure) in
+            try loadTrigger(job, id, author, deadline)
+        }
+    }
+
+    private static let named = "(SELECT uid FROM object WHERE tenant=$1 AND kind=$2 AND name=$3)"
+
+    private func loadTrigger(
+        _ job: ObjectKey,
+        _ id: RequestID,
+        _ author: String,
+        _ deadline: Connection.Deadline
+    ) throws(LinkFailure) -> Slice {
+        let key: [Parameter] = [.text(job.tenant), .text(job.kind.rawValue), .text(job.name)]
+        // Runs of the past are in nobody's way; some seconds are left for a clock that is read
+        // twice.
+        let closed = """
+            SELECT \(StoredRun.postgresColumns.names()) FROM closed_run WHERE uid=\(Self.named)
+            AND instant >= \(SliceQuery.clock(4)) - 10000
+            """
+        let answers = try link.round(
+            [
+                ServerLink.begin,
+                Step(SliceQuery.shareList, [lockSpace]),
+                Step(
+                    """
+                    SELECT \(SliceQuery.clock(2)), (SELECT outcome FROM request WHERE id=$1)
+                    """,
+                    [.text(id.text), clock]
+                ),
+                Step(
+                    """
+                    SELECT \(ObjectRecord.postgresColumns.names()) FROM object
+                    WHERE tenant=$1 AND kind=$2 AND name=$3
+                    """,
+                    key
+                ),
+                Step(SliceQuery.cursors(where: "uid=\(Self.named)", .locking), key),
+                Step(SliceQuery.openRuns(where: "uid=\(Self.named)"), key),
+                Step(closed, key + [clock]),
+                Step(SliceQuery.triggers(where: "uid=\(Self.named)"), key),
+            ],
+            until: deadline
+        )
+        return try link.decoding { () throws(StoreError) in
+            var slice = Slice(settings: settings)
+            slice.setClock(answers[2])
+            try slice.addObjects(answers[3])
+            try slice.addJobs(answers[4])
+            for rows in answers[5...6] { try slice.addRuns(rows) }
+            try slice.addTriggers(answers[7])
+            guard let memory = answers[2].first?.bytes(1) else { return slice }
+            var reader = PackedReader(memory)
+            guard let kept = reader.trigger(author: author) else {
+                throw .unavailable("request \(id) was used for something else before")
+            }
+            slice.model.requests[id] = .trigger(kept)
+            slice.isRepeated = true
+            return slice
+        }
+    }
+
+    /// The store's clock as it was when the transaction began, and so the same in every statement.
+    private static let fixedClock = """
+        coalesce($1, floor(extract(epoch FROM transaction_timestamp()) * 1000)::int8)
+        """
+
+    package func triggerOutlook(limit: Int) throws(StoreError) -> TriggerOutlook {
+        // Per job no more than it has room for: a long queue of one must not hide the others.
+        let sql = """
+            SELECT \(PendingTrigger.postgresColumns.names("due.")) FROM (
+                SELECT pending.*, row_number() OVER (
+                    PARTITION BY pending.uid, cause='part'
+                    ORDER BY not_before, pending.id) AS place,
+                CASE WHEN overlap='allow' THEN overlap_limit ELSE 1 END - open AS room
+                FROM pending JOIN cursor ON cursor.uid=pending.uid
+                WHERE not_before<=\(Self.fixedClock)
+                    AND (enabled OR cause IN ('manual', 'part'))) AS due
+            WHERE room IS NULL OR place<=room OR cause='part' ORDER BY not_before, id LIMIT $2
+            """
+        let times = """
+            SELECT \(Self.fixedClock), min(not_before) FROM pending
+            WHERE not_before>\(Self.fixedClock)
+            """
+        let now = clock
+        let answers = try link.read([
+            Step(sql, [now, .integer(bounded(limit))]), Step(times, [now]),
+        ])
+        return TriggerOutlook(
+            due: try answers[0].all("a trigger") { PendingTrigger(&$0)?.trigger },
+            next: answers[1].first?.integer(1).map(Instant.init(unixMilliseconds:)),
+            clock: Instant(unixMilliseconds: answers[1].first?.integer(0) ?? 0)
+        )
+    }
+
+    package func waitingTriggers(of job: UID) throws(StoreError) -> [Trigger] {
+        try link.read(
+            SliceQuery.triggers(where: "uid=$1 ORDER BY instant, id LIMIT $2"),
+            [.text(job), .integer(Int64(settings.rowLimit))]
+        ).all("a trigger") { PendingTrigger(&$0)?.trigger }
+    }
+
+    package func waitingTriggers(
+        in tenant: String?,
+        limit: Int
+    ) throws(StoreError) -> [Trigger] {
+        let condition = tenant == nil ? "true" : "tenant=$2"
+        return try link.read(
+            SliceQuery.triggers(where: "\(condition) ORDER BY not_before, id LIMIT $1"),
+            [.integer(bounded(limit))] + (tenant.map { [.text($0)] } ?? [])
+        ).all("a trigger") { PendingTrigger(&$0)?.trigger }
+    }
+
+    package func cancel(
+        _ trigger: TriggerID,
+        of job: UID,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> Trigger? {
+        let deadline = link.deadline()
+        let call = WriteCall(counter: .store, writes: writes) { model, now throws(StoreError) in
+            model.cancel(trigger, of: job, at: now)
+        }
+        return try write(call, until: deadline) { _ throws(LinkFailure) in
+            let answers = try link.round(
+                [
+                    ServerLink.begin,
+                    Step("SELECT \(SliceQuery.clock(1))", [clock]),
+                    Step(SliceQuery.cursors(where: "uid=$1", .locking), [.text(job)]),
+                    Step(
+                        SliceQuery.triggers(where: "uid=$1 AND id=$2"),
+                        [.text(job), .integer(trigger.rawValue)]
+                    ),
+                ],
+                until: deadline
+            )
+            return try link.decoding { () throws(StoreError) in
+                var slice = Slice(settings: settings)
+                slice.setClock(answers[1])
+                try slice.addJobs(answers[2])
+                try slice.addTriggers(answers[3])
+                return slice
+            }
+        }
+    }
+
+    package func kill(
+        _ order: KillOrder,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> RunRecord? {
+        let deadline = link.deadline()
+        let call = WriteCall(counter: .store, writes: writes) { model, _ throws(StoreError) in
+            model.kill(order)
+        }
+        return try write(call, until: deadline) { _ throws(LinkFailure) in
+            try loadKill(order.run, deadline)
+        }
+    }
+
+    private func loadKill(
+        _ run: RunID,
+        _ deadline: Connection.Deadline
+    ) throws(LinkFailure) -> Slice {
+        let job = """
+            (SELECT uid FROM open_run WHERE id=$1 UNION ALL SELECT uid FROM closed_run WHERE id=$1)
+            """
+        let values: [Parameter] = [.text(run.text)]
+        let isNext = "uid IN \(job) AND cause IN ('retry', 'node-loss')"
+        let answers = try link.round(
+            [
+                ServerLink.begin,
+                Step(SliceQuery.cursors(where: "uid IN \(job)", .locking), values),
+                Step(SliceQuery.openRuns(where: "id=$1"), values),
+                Step(SliceQuery.closedRuns, [.texts([run.text])]),
+                Step(SliceQuery.triggers(where: isNext), values),
+            ],
+            until: deadline
+        )
+        return try link.decoding { () throws(StoreError) in
+            var slice = Slice(settings: settings)
+            try slice.addJobs(answers[1])
+            for rows in answers[2...3] { try slice.addRuns(rows) }
+            try slice.addTriggers(answers[4])
+            // The order stands already: an answer that rests on an earlier commit.
+            slice.isRepeated = slice.model.runs[run]?.record.kill != nil
+            return slice
+        }
+    }
+}

@@ -1,0 +1,67 @@
+// The statements of which every claimed run needs one each, kept at hand.
+
+internal import LockLease
+internal import SQLite
+internal import Vocabulary
+
+/// What is run for every single claim: looking a statement up by its text would cost as much as the
+/// statement.
+struct ClaimStatements {
+    private let cursor: Statement
+    private let move: Statement
+    private let open: Statement
+
+    init(_ connection: Connection) throws(SQLiteError) {
+        cursor = try connection.prepare("SELECT \(JobCursor.columns) FROM cursor WHERE uid=?")
+        move = try connection.prepare("UPDATE cursor SET at=?, fence=?, open=? WHERE uid=?")
+        open = try connection.prepare(
+            """
+            INSERT INTO run(id, uid, instant, shard, shards, attempt, tenant, name, cause, detail,
+            by_hand, retries, losses, fence, epoch, sequence, node, session, state, claimed_at)
+            VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)
+            """
+        )
+    }
+
+    /// The job's row.
+    ///
+    /// Outer `nil`: there is no such job. Inner `nil`: its row makes no sense.
+    func cursor(of job: UID) throws(SQLiteError) -> JobCursor?? {
+        try cursor.first({ $0.put(job.text) }, row: { JobCursor(row: $0) })
+    }
+
+    func move(_ job: JobCursor) throws(SQLiteError) {
+        try move.run { values in
+            values.put(job.at.unixMilliseconds)
+            values.put(job.fence.rawValue)
+            values.put(job.open)
+            values.put(job.uid.text)
+        }
+    }
+
+    func open(_ run: StoredRun) throws(SQLiteError) {
+        let (record, lineage) = (run.record, run.lineage)
+        try open.run { values in
+            values.put(record.id.text)
+            values.put(record.key.job.text)
+            values.put(record.key.instant.unixMilliseconds)
+            values.put(record.key.shard.index)
+            values.put(record.key.shard.count)
+            values.put(record.key.attempt)
+            values.put(record.name.tenant)
+            values.put(record.name.name)
+            values.put(record.cause.word)
+            values.put(record.cause.detail)
+            values.put(lineage.isByHand ? 1 : 0)
+            values.put(lineage.retries)
+            values.put(lineage.losses)
+            values.put(record.fence.rawValue)
+            values.put(.epoch(record.revision))
+            values.put(.sequence(record.revision))
+            values.put(record.node.text)
+            values.put(record.session.rawValue)
+            values.put(record.state.rawValue)
+            values.put(record.claimedAt.unixMilliseconds)
+        }
+    }
+}

@@ -1,0 +1,50 @@
+// Renewals on a thread and a connection of their own.
+
+internal import LockLease
+internal import Platform
+internal import SQLite
+internal import Vocabulary
+
+/// Renews sessions without waiting for what else the same process asks of the store.
+///
+/// A claim storm would otherwise let the node's own heartbeat stand in its queue; only the turn on
+/// the file is shared, and that is fair.
+actor RenewalLane {
+    private var openFile: StoreFile?
+    private let loop: EventLoop
+
+    init(path: String, settings: SQLiteStoreSettings) throws(StoreError) {
+        openFile = try StoreFile.join(path: path, settings: settings)
+        loop = EventLoop(name: "store-renewals")
+    }
+
+    deinit {
+        loop.stop()
+    }
+
+    nonisolated var unownedExecutor: UnownedSerialExecutor {
+        unsafe loop.asUnownedSerialExecutor()
+    }
+
+    func shutDown() {
+        openFile = nil
+    }
+
+    func renew(_ session: SessionID) throws(StoreError) -> Renewal {
+        guard let file = openFile else { throw .unavailable("this store has been shut down") }
+        return try file.write { () throws(StoreError) in
+            try file.decide(at: .epoch) { model throws(StoreError) in
+                try file.load(session: session, into: &model)
+                guard model.isLive(session) == true else { return }
+                try file.loadRuns(
+                    where: "session=? AND state='open' AND kill_author IS NOT NULL",
+                    [.integer(session.rawValue)],
+                    into: &model
+                )
+                try file.loadMeta(into: &model)
+            } call: { model throws(StoreError) in
+                try model.renew(session)
+            }
+        }
+    }
+}

@@ -1,0 +1,55 @@
+// Backfills in the embedded store.
+
+package import LockLease
+internal import SQLite
+package import Vocabulary
+
+extension SQLiteLeaseStore {
+    package func backfill(
+        _ order: BackfillOrder,
+        id: RequestID,
+        author: String,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> [BackfillVerdict] {
+        order.check()
+        let file = try file()
+        return try file.write { () throws(StoreError) in
+            let now = settings.clock()
+            return try file.decide(at: now, posting: writes) { model throws(StoreError) in
+                if var kept = try file.remembered(id) {
+                    guard let verdicts = kept.backfill(of: order) else {
+                        throw .unavailable("request \(id) was used for something else before")
+                    }
+                    model.requests[id] = .backfill(verdicts)
+                } else {
+                    try file.load(order, into: &model)
+                }
+            } call: { model throws(StoreError) in
+                try model.backfill(order, id: id, author: author, at: now)
+            }
+        }
+    }
+}
+
+extension StoreFile {
+    /// Reads the job and all that is known of the order's instants.
+    fileprivate func load(
+        _ order: BackfillOrder,
+        into model: inout StoreModel
+    ) throws(StoreError) {
+        guard let job = try loadJob(named: order.job, into: &model),
+            let first = order.instants.first, let last = order.instants.last
+        else { return }
+        let values: [SQLValue] = [.text(job.uid.text), .instant(first), .instant(last)]
+        try loadRuns(where: "uid=? AND instant BETWEEN ? AND ?", values, into: &model)
+        try loadTriggers(where: "uid=? AND instant BETWEEN ? AND ?", values, into: &model)
+        let skips = try rows(
+            """
+            SELECT since, through, count, reason FROM skip
+            WHERE uid=? AND through>=? AND since<? ORDER BY through
+            """,
+            values
+        ) { SkipRange(row: $0) }
+        for skip in try all(skips, what: "a skip") { model.add(skip, of: job.uid) }
+    }
+}

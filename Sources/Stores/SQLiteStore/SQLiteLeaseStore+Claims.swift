@@ -1,0 +1,114 @@
+// Claims: what the rules look at before they decide.
+
+package import LockLease
+internal import SQLite
+package import Vocabulary
+
+extension SQLiteLeaseStore {
+    package func claim(
+        _ session: SessionID,
+        id: RequestID,
+        items: [ClaimItem]
+    ) throws(StoreError) -> [ClaimOutcome] {
+        let file = try file()
+        return try file.write { () throws(StoreError) in
+            let now = settings.clock()
+            return try file.decide(at: now, items: items) { model throws(StoreError) in
+                try file.load(session: session, into: &model)
+                guard model.isLive(session) == true else { return }
+                try file.load(items, into: &model)
+                try file.loadQuotas(into: &model)
+                // Whatever won has left its place: only then may this be a repetition.
+                guard items.contains(where: { !model.isInPlace($0) }) else { return }
+                if let kept = try file.outcomes(of: id, by: session, items, model) {
+                    model.requests[id] = .claim(kept)
+                }
+            } call: { model throws(StoreError) in
+                try model.claim(session, id: id, items: items, at: now)
+            }
+        }
+    }
+
+    package func cursors(of jobs: [UID]) throws(StoreError) -> [UID: Instant] {
+        let file = try file()
+        return try file.read { () throws(StoreError) in
+            var cursors: [UID: Instant] = [:]
+            for job in jobs {
+                cursors[job] = try file.first(
+                    "SELECT at FROM cursor WHERE uid=? AND deleted_at IS NULL",
+                    [.text(job.text)]
+                ) { Instant(unixMilliseconds: $0.integer(0)) }
+            }
+            return cursors
+        }
+    }
+}
+
+extension StoreFile {
+    /// The first outcomes of a claim that won something, if this is its repetition.
+    fileprivate func outcomes(
+        of id: RequestID,
+        by session: SessionID,
+        _ items: [ClaimItem],
+        _ model: StoreModel
+    ) throws(StoreError) -> [ClaimOutcome]? {
+        var runs: [RunID: RunRecord] = [:]
+        for run in items.flatMap(\.runIDs) { runs[run] = try storedRun(run)?.record }
+        if var kept = try remembered(id) {
+            guard let outcomes = kept.outcomes(of: items, runs: runs) else {
+                throw .unavailable("request \(id) was sent before with other items")
+            }
+            return outcomes
+        }
+        var digests: [RunID: Digest] = [:]
+        for run in runs.values { digests[run.id] = try digest(of: run, model) }
+        return items.outcomes(of: runs, by: session, digests)
+    }
+
+    /// What `run` was to do; `nil`: nobody can tell any longer.
+    private func digest(of run: RunRecord, _ model: StoreModel) throws(StoreError) -> Digest? {
+        if let known = model.digest(of: run) { return known }
+        return try first(
+            "SELECT digest FROM change WHERE sequence=? AND uid=? ORDER BY ordinal DESC",
+            [.sequence(run.revision), .text(run.key.job.text)]
+        ) { row in
+            var columns = ColumnReader()
+            return columns.digest(row)
+        } ?? nil
+    }
+
+    /// Reads the jobs of `items`, and what waits or runs where the job's policy looks at it.
+    fileprivate func load(
+        _ items: [ClaimItem],
+        into model: inout StoreModel
+    ) throws(StoreError) {
+        model.jobs.reserveCapacity(items.count)
+        for item in items {
+            let isNew = model.jobs[item.job] == nil
+            guard let job = try load(job: item.job, into: &model) else { continue }
+            for mark in item.calendars {
+                let key = ObjectKey(tenant: job.name.tenant, kind: .calendar, name: mark.name)
+                if model.objects[key] == nil { try load(object: key, into: &model) }
+            }
+            if case .trigger(let id, run: _) = item.subject, let waiting = try pending(id) {
+                model.add(waiting)
+            }
+            if isNew { try loadWhatOverlaps(job, into: &model) }
+        }
+    }
+
+    private func loadWhatOverlaps(
+        _ job: JobCursor,
+        into model: inout StoreModel
+    ) throws(StoreError) {
+        let uid: [SQLValue] = [.text(job.uid.text)]
+        switch job.gate.overlap {
+        case .forbid, .allow: break
+        case .queue:
+            try loadTriggers(where: "uid=? AND cause='queued' LIMIT 1", uid, into: &model)
+        case .replace:
+            try loadTriggers(where: "uid=? AND cause='replacement'", uid, into: &model)
+            try loadOpenRuns(of: job, into: &model)
+        }
+    }
+}

@@ -1,0 +1,60 @@
+// The feed of what became of runs: a row for each commit that did something.
+
+package import LockLease
+internal import SQLite
+internal import Vocabulary
+
+extension SQLiteLeaseStore {
+    package func eventHead() throws(StoreError) -> EventPosition {
+        let head = try file().first("SELECT epoch, (SELECT max(number) FROM event) FROM meta") {
+            EventPosition(epoch: UInt32(clamping: $0.integer(0)), commit: $0.integer(1))
+        }
+        return head ?? EventPosition(epoch: 1, commit: 0)
+    }
+
+    package func events(
+        after position: EventPosition,
+        limit: Int
+    ) throws(StoreError) -> [RunEventBatch]? {
+        let file = try file()
+        return try file.read { () throws(StoreError) in
+            let isKept = try file.first(
+                "SELECT epoch=? AND (SELECT min(number) FROM event)<=? FROM meta",
+                [.integer(Int64(position.epoch)), .integer(position.commit)]
+            ) { $0.integer(0) != 0 }
+            guard isKept == true else { return nil }
+            let found = try file.rows(
+                "SELECT number, at, body FROM event WHERE number>? ORDER BY number LIMIT ?",
+                [.integer(position.commit), .integer(bounded(limit))]
+            ) { row -> RunEventBatch? in
+                guard let events = try? [RunEvent](row.blob(2)) else { return nil }
+                return RunEventBatch(
+                    position: EventPosition(epoch: position.epoch, commit: row.integer(0)),
+                    at: Instant(unixMilliseconds: row.integer(1)),
+                    events: events
+                )
+            }
+            return try file.all(found, what: "an event")
+        }
+    }
+}
+
+extension StoreFile {
+    func put(_ events: [RunEvent], at now: Instant) throws(StoreError) {
+        guard !events.isEmpty else { return }
+        try run("INSERT INTO event(at, body) VALUES(?, ?)", [.instant(now), .blob(events.bytes)])
+    }
+
+    /// Removes what is older than `oldest` but for the newest of it.
+    func pruneEvents(before oldest: Instant) throws(StoreError) {
+        let young = try first(
+            "SELECT number FROM event WHERE at>=? ORDER BY number LIMIT 1",
+            [.instant(oldest)]
+        ) { $0.integer(0) }
+        guard let young else { return }
+        try run(
+            "DELETE FROM event WHERE number<(SELECT max(number) FROM event WHERE number<?)",
+            [.integer(young)]
+        )
+    }
+}

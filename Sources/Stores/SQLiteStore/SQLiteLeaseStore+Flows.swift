@@ -1,0 +1,48 @@
+// What the rules of flows ask for, in the embedded store.
+
+package import LockLease
+internal import SQLite
+internal import Vocabulary
+
+extension SQLiteLeaseStore {
+    package func steer(
+        _ order: FlowOrder,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> [String] {
+        let file = try file()
+        return try file.write { () throws(StoreError) in
+            let now = settings.clock()
+            return try file.decide(
+                at: now,
+                posting: writes,
+                load: { _ in },
+                call: { $0.steer(order, at: now) }
+            )
+        }
+    }
+}
+
+extension StoreFile {
+    func load(_ facts: Set<StoreFact>, into model: inout StoreModel) throws(StoreError) {
+        for key in facts.ledgerKeys { model.ledger[key] = try ledger(key) }
+        for job in facts.jobs(besides: model) { try load(job: job, into: &model) }
+        for job in facts.works {
+            try loadTriggers(where: "uid=?", [.text(job.text)], into: &model)
+            guard model.jobs[job]?.cursor.open != 0 else { continue }
+            try loadRuns(
+                where:
+                    "id IN (SELECT id FROM run INDEXED BY run_open WHERE state='open') AND +uid=?",
+                [.text(job.text)],
+                into: &model
+            )
+        }
+        for key in facts.pasts {
+            try loadRuns(
+                where: "uid=? AND instant=?",
+                [.text(key.job.text), .instant(key.instant)],
+                into: &model
+            )
+        }
+        model.facts?.add(facts)
+    }
+}

@@ -1,0 +1,110 @@
+// History: who the store is, and what accepting a restored one does.
+
+package import LockLease
+internal import SQLite
+internal import Vocabulary
+
+extension SQLiteLeaseStore {
+    package func identify() throws(StoreError) -> StoreIdentity {
+        try identity(of: file().meta())
+    }
+
+    package func acceptHistory(beyond past: UInt32) throws(StoreError) -> StoreIdentity {
+        let file = try file()
+        let now = settings.clock()
+        try file.write { () throws(StoreError) in
+            let epoch = try file.beginEpoch(beyond: past)
+            try file.raiseNumbers(to: StoreHistory.firstNumber(ofEpoch: epoch))
+            try file.run("UPDATE session SET live=0, ended_at=? WHERE live=1", [.instant(now)])
+            // Whoever follows the events has to list the runs now.
+            try file.run("DELETE FROM event")
+            try file.run(
+                "INSERT INTO event(number, at, body) VALUES(?, 0, x'')",
+                [.integer(StoreHistory.firstNumber(ofEpoch: epoch))]
+            )
+            try file.run(
+                "UPDATE run SET state=?, reason=?, finished_at=? WHERE state='open'",
+                [.text(RunState.lost.rawValue), .text(StoreHistory.reason), .instant(now)]
+            )
+            try file.forgetTriggers(at: now)
+            try file.moveCursors(to: now)
+            file.moveTriggers()
+            file.moveKills()
+        }
+        return try identify()
+    }
+
+    package func restore(past: [RunEvent]) throws(StoreError) {
+        let file = try file()
+        try file.write { () throws(StoreError) in
+            let now = settings.clock()
+            try file.decide(at: now) { model throws(StoreError) in
+                for job in past.jobs { try file.load(job: job, into: &model) }
+                for id in past.runIDs {
+                    if let run = try file.storedRun(id) { model.add(run) }
+                }
+            } call: { model in
+                model.restore(past: past, at: now)
+            }
+        }
+    }
+
+    private func identity(of meta: StoreMeta) -> StoreIdentity {
+        StoreIdentity(
+            id: meta.storeID,
+            schema: Int(StoreSchema.version),
+            head: meta.head,
+            writes: meta.writes,
+            clock: settings.clock()
+        )
+    }
+}
+
+extension StoreFile {
+    fileprivate func beginEpoch(beyond past: UInt32) throws(StoreError) -> UInt32 {
+        try run(
+            "UPDATE meta SET epoch=max(epoch, head_epoch, ?)+1, floor=sequence",
+            [.integer(Int64(past))]
+        )
+        try run("UPDATE meta SET head_epoch=epoch")
+        return try meta().epoch
+    }
+
+    /// Has fences, sessions and triggers count on from `number`.
+    fileprivate func raiseNumbers(to number: Int64) throws(StoreError) {
+        try run("UPDATE cursor SET fence=max(fence, ?)", [.integer(number)])
+        try run("UPDATE meta SET fence_floor=max(fence_floor, ?)", [.integer(number)])
+        // Where AUTOINCREMENT keeps its count. <https://www.sqlite.org/autoinc.html>
+        for table in ["session", "pending"] {
+            let values: [SQLValue] = [.integer(number), .text(table)]
+            let update = "UPDATE sqlite_sequence SET seq=max(seq, ?) WHERE name=?"
+            if try run(update, values) == 0 {
+                try run("INSERT INTO sqlite_sequence(seq, name) VALUES(?, ?)", values)
+            }
+        }
+    }
+
+    fileprivate func forgetTriggers(at now: Instant) throws(StoreError) {
+        for waiting in try triggers(where: "1", []) where waiting.trigger.cause.isOfSchedule {
+            let skip = SkipRange.single(waiting.trigger.key.instant, because: .history)
+            try put(StoredSkip(range: skip, at: now), of: waiting.trigger.key.job)
+        }
+        try run("DELETE FROM pending")
+    }
+
+    fileprivate func moveCursors(to now: Instant) throws(StoreError) {
+        try run("UPDATE cursor SET open=0 WHERE open>0")
+        let behind = try rows(
+            "SELECT uid, at FROM cursor WHERE deleted_at IS NULL AND at<?",
+            [.instant(now)]
+        ) { (UID($0.text(0)), Instant(unixMilliseconds: $0.integer(1))) }
+        for (uid, at) in behind {
+            let skip = StoreHistory.unknown(from: at, through: now)
+            try put(StoredSkip(range: skip, at: now), of: uid)
+        }
+        try run(
+            "UPDATE cursor SET at=? WHERE deleted_at IS NULL AND at<?",
+            [.instant(now), .instant(now)]
+        )
+    }
+}

@@ -1,0 +1,63 @@
+// The ledger in the embedded store.
+
+package import LockLease
+internal import SQLite
+
+extension SQLiteLeaseStore {
+    package func ledger(keys: [String]) throws(StoreError) -> [String: [UInt8]] {
+        let file = try file()
+        return try file.read { () throws(StoreError) in
+            var values: [String: [UInt8]] = [:]
+            for key in keys { values[key] = try file.ledger(key) }
+            return values
+        }
+    }
+
+    package func ledger(in range: LedgerRange, limit: Int) throws(StoreError) -> [LedgerEntry] {
+        try file().rows(
+            "SELECT key, value FROM ledger WHERE key>? AND key<? ORDER BY key LIMIT ?",
+            [.text(range.after), .text(range.before), .integer(bounded(limit))]
+        ) { LedgerEntry(key: $0.text(0), value: $0.blob(1)) }
+    }
+
+    package func post(_ writes: [LedgerWrite]) throws(StoreError) {
+        let file = try file()
+        try file.write { () throws(StoreError) in
+            try file.decide(
+                at: settings.clock(),
+                posting: writes,
+                load: { _ in },
+                call: { $0.count() }
+            )
+        }
+    }
+}
+
+extension StoreFile {
+    func ledger(_ key: String) throws(StoreError) -> [UInt8]? {
+        try first("SELECT value FROM ledger WHERE key=?", [.text(key)]) { $0.blob(0) }
+    }
+
+    func put(_ changes: Changes<String, [UInt8]>) throws(StoreError) {
+        for key in changes.removed { try run("DELETE FROM ledger WHERE key=?", [.text(key)]) }
+        for entry in changes.put {
+            try run(
+                "INSERT OR REPLACE INTO ledger VALUES(?, ?)",
+                [.text(entry.key), .blob(entry.value)]
+            )
+        }
+    }
+
+    /// Reads the quotas of the slice's tenants, and how much of them is used.
+    func loadQuotas(into model: inout StoreModel) throws(StoreError) {
+        for tenant in model.tenants {
+            guard let quota = try ledger(RunQuota.key(tenant)) else { continue }
+            model.ledger[RunQuota.key(tenant)] = quota
+            model.ledger[StartWindow.key(tenant)] = try ledger(StartWindow.key(tenant))
+            model.runningByTenant[tenant] = try first(
+                "SELECT count(*) FROM run INDEXED BY run_open WHERE state='open' AND tenant=?",
+                [.text(tenant)]
+            ) { Int($0.integer(0)) }
+        }
+    }
+}

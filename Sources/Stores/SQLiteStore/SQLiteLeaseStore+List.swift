@@ -1,0 +1,127 @@
+// The list: commits, its history, and its state.
+
+package import LockLease
+internal import SQLite
+package import Vocabulary
+
+extension SQLiteLeaseStore {
+    package func commit(
+        _ edits: [ObjectEdit],
+        id: RequestID,
+        author: String,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> ChangeBatch {
+        let file = try file()
+        return try file.write { () throws(StoreError) in
+            let now = settings.clock()
+            return try file.decide(at: now, posting: writes) { model throws(StoreError) in
+                try file.loadMeta(into: &model)
+                if var kept = try file.remembered(id), let sequence = kept.number() {
+                    model.requests[id] = .commit(UInt64(clamping: sequence))
+                    model.batches = try file.batches(where: "sequence=?", [.integer(sequence)])
+                } else {
+                    try file.load(edits, into: &model)
+                }
+            } call: { model throws(StoreError) in
+                try model.commit(edits, id: id, author: author, at: now)
+            }
+        }
+    }
+
+    package func object(_ key: ObjectKey) throws(StoreError) -> ObjectRecord? {
+        try file().object(key)
+    }
+
+    package func changes(
+        after revision: Revision,
+        limit: Int
+    ) throws(StoreError) -> [ChangeBatch] {
+        let file = try file()
+        return try file.read { () throws(StoreError) in
+            let meta = try file.meta()
+            let isOfThisHistory = revision == .zero || revision.epoch == meta.epoch
+            guard isOfThisHistory, revision.sequence >= meta.floor.sequence else {
+                throw .compacted(floor: meta.floor)
+            }
+            return try file.batches(
+                where: "sequence>? ORDER BY sequence LIMIT ?",
+                [.sequence(revision), .integer(bounded(limit))]
+            )
+        }
+    }
+
+    package func snapshot(
+        after key: ObjectKey?,
+        limit: Int
+    ) throws(StoreError) -> (records: [ObjectRecord], position: Position) {
+        let file = try file()
+        return try file.read { () throws(StoreError) in
+            let records = try file.rows(
+                """
+                SELECT \(StoreSchema.objectColumns) FROM object
+                WHERE (tenant, kind, name) > (?, ?, ?) ORDER BY tenant, kind, name LIMIT ?
+                """,
+                [
+                    .text(key?.tenant ?? ""), .text(key?.kind.rawValue ?? ""),
+                    .text(key?.name ?? ""), .integer(bounded(limit)),
+                ]
+            ) { ObjectRecord(row: $0) }
+            return (try file.all(records, what: "an object"), try file.meta().head)
+        }
+    }
+
+    /// `limit`, at least nothing and at most ``SQLiteStoreSettings/rowLimit``.
+    func bounded(_ limit: Int) -> Int {
+        min(max(0, limit), settings.rowLimit)
+    }
+}
+
+extension StoreFile {
+    /// Reads what `edits` replace: objects, the rows of jobs, and what waits for these.
+    fileprivate func load(
+        _ edits: [ObjectEdit],
+        into model: inout StoreModel
+    ) throws(StoreError) {
+        for edit in edits where model.objects[edit.key] == nil {
+            guard let object = try object(edit.key) else { continue }
+            model.add(object)
+            guard edit.key.kind == .job else { continue }
+            let uid = object.uid
+            guard try load(job: uid, into: &model) != nil || object.isDeleted else {
+                throw .corrupt("\(path): \(edit.key) is listed and has no cursor")
+            }
+            try loadTriggers(where: "uid=?", [.text(uid.text)], into: &model)
+        }
+    }
+
+    fileprivate func batches(
+        where condition: String,
+        _ values: [SQLValue]
+    ) throws(StoreError) -> [ChangeBatch] {
+        let sql = """
+            SELECT previous_epoch, previous_sequence, previous_digest, epoch, sequence, digest
+            FROM batch WHERE \(condition)
+            """
+        let found = try rows(sql, values) { row -> ChangeBatch? in
+            var columns = ColumnReader()
+            let before = columns.revision(row)
+            guard let beforeDigest = columns.digest(row) else { return nil }
+            let revision = columns.revision(row)
+            guard let digest = columns.digest(row) else { return nil }
+            return ChangeBatch(
+                previous: Position(revision: before, digest: beforeDigest),
+                position: Position(revision: revision, digest: digest),
+                records: []
+            )
+        }
+        var batches = try all(found, what: "a commit")
+        for index in batches.indices {
+            let records = try rows(
+                "SELECT \(StoreSchema.objectColumns) FROM change WHERE sequence=? ORDER BY ordinal",
+                [.sequence(batches[index].position.revision)]
+            ) { ObjectRecord(row: $0) }
+            batches[index].records = try all(records, what: "a change")
+        }
+        return batches
+    }
+}

@@ -1,0 +1,265 @@
+// Records: what ran, what was skipped, and how long either is kept.
+
+package import LockLease
+internal import SQLite
+package import Vocabulary
+
+extension SQLiteLeaseStore {
+    package func run(_ id: RunID) throws(StoreError) -> RunRecord? {
+        try file().storedRun(id)?.record
+    }
+
+    package func runs(_ filter: RunFilter) throws(StoreError) -> [RunRecord] {
+        var conditions: [String] = []
+        var values: [SQLValue] = []
+        func require(_ condition: String, _ value: SQLValue?) {
+            guard let value else { return }
+            conditions.append(condition)
+            values.append(value)
+        }
+        require("tenant=?", filter.tenant.map { .text($0) })
+        require("uid=?", filter.job.map { .text($0.text) })
+        require("node=?", filter.node.map { .text($0.text) })
+        require("session=?", filter.session.map { .integer($0.rawValue) })
+        require("instant>=?", filter.from.map { .instant($0) })
+        require("instant<=?", filter.through.map { .instant($0) })
+        require("id<?", filter.before.map { .text($0.text) })
+        if !filter.states.isEmpty {
+            let marks = filter.states.map { _ in "?" }.joined(separator: ",")
+            conditions.append("state IN (\(marks))")
+            values += filter.states.map { .text($0.rawValue) }
+        }
+        let (file, limit) = (try file(), bounded(filter.limit))
+        let found = try file.read { () throws(StoreError) in
+            try Self.indexes(for: filter).map { index, part throws(StoreError) in
+                try file.storedRuns(
+                    by: index,
+                    where: (conditions + [part]).joined(separator: " AND ")
+                        + " ORDER BY id DESC LIMIT ?",
+                    values + [.integer(limit)]
+                )
+            }
+        }
+        return Array(found.joined().map(\.record).sorted { $0.id > $1.id }.prefix(limit))
+    }
+
+    /// The indexes that hold all runs of `filter` and few others, each with its own condition.
+    private static func indexes(for filter: RunFilter) -> [(name: String?, condition: String)] {
+        let open = (name: Optional("run_open"), condition: "state='open'")
+        if filter.states == [.open] { return [open] }
+        if !filter.states.isEmpty, filter.states.isSubset(of: RunState.troubles) {
+            return [(filter.job == nil ? "run_trouble" : "run_job_trouble", StoreSchema.isTrouble)]
+        }
+        // SQLite would sort all of a job's runs; a stretch of instants it finds well by itself.
+        guard filter.job != nil, filter.from == nil else { return [(nil, "1")] }
+        return [open, ("run_closed", "state<>'open'")]
+    }
+
+    package func recentRuns(of jobs: [UID], count: Int) throws(StoreError) -> RecentRuns {
+        let file = try file()
+        let found = try file.read { () throws(StoreError) in
+            // The one moves with others' commits, the other with our own.
+            let changes = try file.first(
+                "SELECT data_version, total_changes() FROM pragma_data_version"
+            ) { [$0.integer(0), $0.integer(1)] }
+            if let recent, recent.changes == changes, recent.count == count, recent.jobs == jobs {
+                return recent.runs
+            }
+            var found: [StoredRun] = []
+            let open = try file.rows(
+                "SELECT uid, id FROM run INDEXED BY run_open WHERE state='open'"
+            ) { (UID($0.text(0)), RunID($0.text(1))) }
+            let wanted = open.isEmpty ? [] : Set(jobs)
+            for (job, id) in open where wanted.contains(job) {
+                if let run = try file.storedRun(id) { found.append(run) }
+            }
+            for job in jobs {
+                found += try file.storedRuns(
+                    where: "uid=? AND state<>'open' ORDER BY id DESC LIMIT ?",
+                    [.text(job.text), .integer(count)]
+                )
+            }
+            let runs = found.map(\.record)
+            recent = (jobs, count, changes, runs)
+            return runs
+        }
+        return RecentRuns(
+            found,
+            sessions: found.contains(where: \.state.isOpen) ? try sessions() : []
+        )
+    }
+
+    package func skips(
+        of job: UID,
+        from: Instant,
+        through: Instant,
+        limit: Int
+    ) throws(StoreError) -> [SkipRange] {
+        let file = try file()
+        let found = try file.rows(
+            """
+            SELECT since, through, count, reason FROM skip
+            WHERE uid=? AND through>=? AND since<? ORDER BY through LIMIT ?
+            """,
+            [.text(job.text), .instant(from), .instant(through), .integer(bounded(limit))]
+        ) { SkipRange(row: $0) }
+        return try file.all(found, what: "a skip")
+    }
+
+    package func prune(_ retention: StoreRetention) async throws(StoreError) -> Int {
+        let now = settings.clock()
+        var count = try await pruneRuns(at: now)
+        let file = try file()
+        let forgotten = try file.forgettableSessions(at: now)
+        count += try file.write { () throws(StoreError) in
+            try file.pruneList(retention, forgotten, at: now)
+        }
+        for session in forgotten { locks.clear(session) }
+        return count
+    }
+}
+
+extension SQLiteLeaseStore {
+    /// Without the plus, SQLite reads all kept runs in the order of their jobs.
+    static let activeJobs = "SELECT DISTINCT +uid FROM run WHERE id>=?"
+
+    /// Removes closed runs beyond what their job keeps, a page at a time, between which claims get
+    /// on.
+    private func pruneRuns(at now: Instant) async throws(StoreError) -> Int {
+        let since = runUpkeep.begin(at: now)
+        let active = try file().rows(
+            Self.activeJobs,
+            [.text(RunID.first(at: since))]
+        ) { $0.text(0) }
+        let slice = try file().rows(
+            "SELECT uid FROM cursor WHERE uid>? ORDER BY uid LIMIT \(RunUpkeep.slice)",
+            [.text(runUpkeep.last)]
+        ) { $0.text(0) }
+        var (count, read) = (0, 0)
+        var surplus: [String] = []
+        for job in runUpkeep.advance(over: slice, active: active).joined() {
+            guard var trim = try file().trim(of: job, at: now) else { continue }
+            var last: String?
+            repeat {
+                let page = try file().closedRuns(of: job, before: last)
+                for run in page where trim.drops(finishedAt: run.end, isFailure: run.isFailure) {
+                    surplus.append(run.id)
+                }
+                last = page.count < RunUpkeep.page ? nil : page.last?.id
+                read += page.count + 1
+                guard read >= RunUpkeep.page else { continue }
+                read = 0
+                if surplus.count >= RunUpkeep.page {
+                    count += try file().remove(runs: exchange(&surplus, with: []))
+                }
+                await Task.yield()
+            } while last != nil
+        }
+        return try count + file().remove(runs: surplus)
+    }
+}
+
+extension StoreFile {
+    fileprivate func trim(of job: String, at now: Instant) throws(StoreError) -> RunTrim? {
+        try first("SELECT keep_runs, keep_ms FROM cursor WHERE uid=?", [.text(job)]) {
+            RunTrim(keeping: Int($0.integer(0)), for: .milliseconds($0.integer(1)), at: now)
+        }
+    }
+
+    /// One page, the newest first.
+    fileprivate func closedRuns(
+        of job: String,
+        before id: String?
+    ) throws(StoreError) -> [(id: String, end: Instant, isFailure: Bool)] {
+        try rows(
+            """
+            SELECT id, finished_at, state<>'succeeded' AND state<>'skipped' FROM run
+            INDEXED BY run_closed WHERE uid=? AND id<? AND state<>'open' ORDER BY id DESC LIMIT ?
+            """,
+            [.text(job), .text(id ?? "\u{10FFFF}"), .integer(RunUpkeep.page)]
+        ) { ($0.text(0), Instant(unixMilliseconds: $0.integer(1)), $0.integer(2) != 0) }
+    }
+
+    fileprivate func remove(runs ids: [String]) throws(StoreError) -> Int {
+        guard !ids.isEmpty else { return 0 }
+        return try write { () throws(StoreError) in
+            var count = 0
+            for id in ids {
+                count += try run("DELETE FROM run WHERE id=? AND state<>'open'", [.text(id)])
+            }
+            return count
+        }
+    }
+
+    /// Sessions that ended long ago and left nothing open; they stay that way.
+    fileprivate func forgettableSessions(at now: Instant) throws(StoreError) -> [SessionID] {
+        try rows(
+            """
+            SELECT id FROM session WHERE live=0 AND ended_at<? AND NOT EXISTS(
+                SELECT 1 FROM run WHERE run.session=session.id AND state='open')
+            """,
+            [.instant(now.advanced(by: .zero - deadSessionMemory))]
+        ) { SessionID($0.integer(0)) }
+    }
+
+    /// Removes old skips, dead sessions, tombstones and commits; called inside a transaction.
+    fileprivate func pruneList(
+        _ retention: StoreRetention,
+        _ sessions: [SessionID],
+        at now: Instant
+    ) throws(StoreError) -> Int {
+        var count = 0
+        count += try run(
+            "DELETE FROM skip WHERE at<?",
+            [.instant(now.advanced(by: .zero - retention.skips))]
+        )
+        for session in sessions {
+            let id: [SQLValue] = [.integer(session.rawValue)]
+            // What its beats have counted stays counted.
+            try run(
+                "UPDATE meta SET writes=writes+coalesce((SELECT beat FROM session WHERE id=?), 0)",
+                id
+            )
+            count += try run("DELETE FROM session WHERE id=?", id)
+        }
+        try pruneEvents(before: now.advanced(by: .zero - retention.events))
+        count += try pruneTombstones(now.advanced(by: .zero - retention.tombstones))
+        count += try pruneBatches(keeping: retention.batches)
+        return count
+    }
+
+    private func pruneTombstones(_ oldest: Instant) throws(StoreError) -> Int {
+        // A new job of an old name must not start below the fences of the one before it.
+        let old = "deleted_at<? AND open=0"
+        let values: [SQLValue] = [.instant(oldest)]
+        try run(
+            """
+            UPDATE meta SET fence_floor=max(fence_floor,
+            coalesce((SELECT max(fence) FROM cursor WHERE \(old)), 0))
+            """,
+            values
+        )
+        for table in ["run", "skip"] {
+            let gone = "uid IN (SELECT uid FROM cursor WHERE \(old))"
+            try run("DELETE FROM \(table) WHERE \(gone)", values)
+        }
+        try run("DELETE FROM cursor WHERE \(old)", values)
+        return try run(
+            """
+            DELETE FROM object WHERE deleted=1 AND updated_at<?
+            AND NOT EXISTS(SELECT 1 FROM cursor WHERE cursor.uid=object.uid)
+            """,
+            values
+        )
+    }
+
+    private func pruneBatches(keeping kept: Int) throws(StoreError) -> Int {
+        let sequence = try meta().head.revision.sequence
+        let floor = Int64(clamping: sequence) - Int64(max(1, kept))
+        guard floor > 0 else { return 0 }
+        try run("UPDATE meta SET floor=max(floor, ?)", [.integer(floor)])
+        let gone = "sequence<=(SELECT floor FROM meta)"
+        try run("DELETE FROM change WHERE \(gone)")
+        return try run("DELETE FROM batch WHERE \(gone)")
+    }
+}

@@ -1,0 +1,162 @@
+// Sessions: who is alive, who is dead, and what becomes of the runs of the dead.
+
+package import LockLease
+internal import SQLite
+package import Vocabulary
+
+extension SQLiteLeaseStore {
+    package func openSession(
+        _ node: NodeIdentity,
+        term: Duration
+    ) throws(StoreError) -> SessionID {
+        let file = try file()
+        var opened: SessionID?
+        do throws(StoreError) {
+            return try file.write { () throws(StoreError) in
+                let now = settings.clock()
+                let id = try file.decide(at: now) { model throws(StoreError) in
+                    try loadNamesakes(of: node, from: file, into: &model)
+                } call: { model throws(StoreError) in
+                    try model.openSession(node, term: term, at: now)
+                }
+                // The lock is there before anybody can see the session and look for it.
+                opened = id
+                try locks.acquire(id)
+                return id
+            }
+        } catch {
+            if let opened { locks.drop(opened) }
+            throw error
+        }
+    }
+
+    private func loadNamesakes(
+        of node: NodeIdentity,
+        from file: StoreFile,
+        into model: inout StoreModel
+    ) throws(StoreError) {
+        model.counters.sessions = try file.newestNumber(in: "session")
+        for view in try views(in: file, where: "node=? AND live=1", [.text(node.name.text)]) {
+            model.add(view)
+            if view.isGone { model.gone.insert(view.id) }
+        }
+    }
+
+    package func resumeSession(
+        _ session: SessionID,
+        of node: NodeName
+    ) async throws(StoreError) {
+        let file = try file()
+        let living = try views(
+            in: file,
+            where: "id=? AND node=? AND live=1",
+            [.integer(session.rawValue), .text(node.text)]
+        )
+        guard let view = living.first else { throw .sessionLost }
+        // A lock that cannot be had is held by a process that still lives.
+        guard locks.reacquire(session) else { throw .nodeNameInUse(view) }
+        do throws(StoreError) {
+            _ = try await renew(session)
+        } catch {
+            locks.drop(session)
+            throw error
+        }
+    }
+
+    package func holdFile(of session: SessionID) -> String? {
+        locks.holdFile(of: session)
+    }
+
+    package func sessions() throws(StoreError) -> [SessionView] {
+        let file = try file()
+        return try views(in: file, where: "1", [])
+    }
+
+    private func views(
+        in file: StoreFile,
+        where condition: String,
+        _ values: [SQLValue]
+    ) throws(StoreError) -> [SessionView] {
+        let sql = """
+            SELECT \(SessionView.columns),
+            (SELECT count(*) FROM run WHERE run.session=session.id AND state='open')
+            FROM session WHERE \(condition) ORDER BY id
+            """
+        return try file.rows(sql, values) { row in
+            let view = SessionView(row: row)
+            let bootID = view.node.bootID
+            let isOfOtherBoot =
+                !bootID.isEmpty && !settings.bootID.isEmpty && bootID != settings.bootID
+            return SessionView(
+                id: view.id,
+                node: view.node,
+                beat: view.beat,
+                term: view.term,
+                isLive: view.isLive,
+                isGone: isOfOtherBoot || locks.isGone(view.id),
+                openRuns: Int(row.integer(8))
+            )
+        }
+    }
+
+    package func expire(
+        _ session: SessionID,
+        observed: Beat
+    ) throws(StoreError) -> Bool {
+        let file = try file()
+        return try file.write { () throws(StoreError) in
+            let now = settings.clock()
+            return try file.decide(at: now) { model throws(StoreError) in
+                try file.load(session: session, into: &model)
+            } call: { model in
+                model.expire(session, observed: observed, at: now)
+            }
+        }
+    }
+
+    package func closeSession(_ session: SessionID) throws(StoreError) {
+        let file = try file()
+        try file.write { () throws(StoreError) in
+            let now = settings.clock()
+            try file.decide(at: now) { model throws(StoreError) in
+                try file.load(session: session, into: &model)
+                // What an expired session left open is for whoever takes over.
+                guard model.isLive(session) == true else { return }
+                try file.loadEnding(file.openRuns(of: session, limit: .max), into: &model)
+            } call: { model throws(StoreError) in
+                try model.closeSession(session, at: now)
+            }
+        }
+        locks.drop(session)
+    }
+
+    package func takeOver(
+        _ dead: SessionID,
+        by session: SessionID,
+        limit: Int
+    ) throws(StoreError) -> [RunRecord] {
+        let file = try file()
+        return try file.write { () throws(StoreError) in
+            let now = settings.clock()
+            return try file.decide(at: now) { model throws(StoreError) in
+                for id in [dead, session] { try file.load(session: id, into: &model) }
+                guard model.isLive(dead) == false else { return }
+                try file.loadEnding(file.openRuns(of: dead, limit: limit), into: &model)
+            } call: { model throws(StoreError) in
+                try model.takeOver(dead, by: session, limit: limit, at: now)
+            }
+        }
+    }
+}
+
+extension StoreFile {
+    fileprivate func openRuns(
+        of session: SessionID,
+        limit: Int
+    ) throws(StoreError) -> [StoredRun] {
+        try storedRuns(
+            where: "session=? AND state='open' ORDER BY id LIMIT ?",
+            [.integer(session.rawValue), .integer(Int64(clamping: max(0, limit)))]
+        )
+    }
+}

@@ -1,0 +1,144 @@
+// Triggers: runs by hand, and what waits to be claimed.
+
+package import LockLease
+internal import SQLite
+package import Vocabulary
+
+extension SQLiteLeaseStore {
+    package func trigger(
+        _ job: ObjectKey,
+        id: RequestID,
+        author: String,
+        inputs: [String: String],
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> Trigger {
+        let file = try file()
+        return try file.write { () throws(StoreError) in
+            let now = settings.clock()
+            return try file.decide(at: now, posting: writes) { model throws(StoreError) in
+                if let kept = try file.rememberedTrigger(id, author: author) {
+                    model.requests[id] = .trigger(kept)
+                } else if let job = try file.loadJob(named: job, into: &model) {
+                    try file.loadWhatIsInTheWay(of: job, at: now, into: &model)
+                }
+            } call: { model throws(StoreError) in
+                try model.trigger(job, id: id, author: author, inputs: inputs, at: now)
+            }
+        }
+    }
+
+    package func triggerOutlook(limit: Int) throws(StoreError) -> TriggerOutlook {
+        // Per job no more than it has room for: a long queue of one must not hide the others.
+        let sql = """
+            SELECT \(PendingTrigger.columns) FROM (
+                SELECT pending.*, row_number() OVER (
+                    PARTITION BY pending.uid, cause='part'
+                    ORDER BY not_before, pending.id) AS place,
+                CASE WHEN overlap='allow' THEN overlap_limit ELSE 1 END - open AS room
+                FROM pending JOIN cursor ON cursor.uid=pending.uid
+                WHERE not_before<=? AND (enabled=1 OR cause IN ('manual', 'part')))
+            WHERE room IS NULL OR place<=room OR cause='part'
+            ORDER BY not_before, id LIMIT ?
+            """
+        let file = try file()
+        let now = settings.clock()
+        let values: [SQLValue] = [.instant(now), .integer(bounded(limit))]
+        let found = try file.rows(sql, values) { PendingTrigger(row: $0) }
+        let next = try file.first(
+            "SELECT min(not_before) FROM pending WHERE not_before>?",
+            [.instant(now)]
+        ) { $0.optionalInteger(0) }
+        return TriggerOutlook(
+            due: try file.all(found, what: "a trigger").map(\.trigger),
+            next: (next ?? nil).map(Instant.init(unixMilliseconds:)),
+            clock: now
+        )
+    }
+
+    package func waitingTriggers(of job: UID) throws(StoreError) -> [Trigger] {
+        let file = try file()
+        return try file.triggers(
+            where: "uid=? ORDER BY instant, id LIMIT \(settings.rowLimit)",
+            [.text(job.text)]
+        ).map(\.trigger)
+    }
+
+    package func waitingTriggers(
+        in tenant: String?,
+        limit: Int
+    ) throws(StoreError) -> [Trigger] {
+        let file = try file()
+        return try file.triggers(
+            where: "\(tenant == nil ? "1" : "tenant=?") ORDER BY not_before, id LIMIT ?",
+            (tenant.map { [.text($0)] } ?? []) + [.integer(bounded(limit))]
+        ).map(\.trigger)
+    }
+
+    package func cancel(
+        _ trigger: TriggerID,
+        of job: UID,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> Trigger? {
+        let file = try file()
+        return try file.write { () throws(StoreError) in
+            let now = settings.clock()
+            return try file.decide(at: now, posting: writes) { model throws(StoreError) in
+                guard let waiting = try file.pending(trigger) else { return }
+                model.add(waiting)
+                try file.load(job: waiting.trigger.key.job, into: &model)
+            } call: { model in
+                model.cancel(trigger, of: job, at: now)
+            }
+        }
+    }
+
+    package func kill(
+        _ order: KillOrder,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> RunRecord? {
+        let file = try file()
+        return try file.write { () throws(StoreError) in
+            try file.decide(at: settings.clock(), posting: writes) { model throws(StoreError) in
+                guard let run = try file.storedRun(order.run) else { return }
+                model.add(run)
+                try file.loadTriggers(
+                    where: "uid=? AND instant=? AND cause IN ('retry', 'node-loss')",
+                    [.text(run.record.key.job.text), .instant(run.record.key.instant)],
+                    into: &model
+                )
+            } call: { model in
+                model.kill(order)
+            }
+        }
+    }
+}
+
+extension StoreFile {
+    fileprivate func rememberedTrigger(
+        _ id: RequestID,
+        author: String
+    ) throws(StoreError) -> Trigger? {
+        guard var kept = try remembered(id) else { return nil }
+        guard let trigger = kept.trigger(author: author) else {
+            throw .unavailable("request \(id) was used for something else before")
+        }
+        return trigger
+    }
+
+    /// Reads what a run by hand ends or is refused for, and the instants it cannot have.
+    ///
+    /// Runs of the past are in nobody's way.
+    fileprivate func loadWhatIsInTheWay(
+        of job: JobCursor,
+        at now: Instant,
+        into model: inout StoreModel
+    ) throws(StoreError) {
+        let later: [SQLValue] = [.text(job.uid.text), .instant(now)]
+        try loadRuns(where: "uid=? AND instant>=?", later, into: &model)
+        try loadTriggers(where: "uid=? AND instant>=?", later, into: &model)
+        switch job.gate.overlap {
+        case .queue, .allow: break
+        case .forbid, .replace: try loadOpenRuns(of: job, into: &model)
+        }
+    }
+}

@@ -1,0 +1,244 @@
+// One call on the store's rules: read what they look at, decide, write the difference.
+
+internal import LockLease
+internal import SQLite
+internal import Vocabulary
+
+extension StoreFile {
+    /// Decides one call by the store's rules; called inside of ``write(_:)``.
+    ///
+    /// - Parameters:
+    ///   - now: The store's clock.
+    ///   - items: What a claim asks for; its memory is packed against them.
+    ///   - writes: What goes into the ledger if the call changes anything.
+    ///   - load: Reads all that the rules look at.
+    ///   - call: Makes the call; may be made several times.
+    /// - Returns: What the call answers.
+    /// - Throws: What `load` or `call` throws, or the file's own failure.
+    func decide<Answer>(
+        at now: Instant,
+        items: [ClaimItem] = [],
+        posting writes: [LedgerWrite] = [],
+        load: (inout StoreModel) throws(StoreError) -> Void,
+        call: (inout StoreModel) throws(StoreError) -> Answer
+    ) throws(StoreError) -> Answer {
+        var before = StoreModel(
+            storeID: "",
+            tolerance: settings.tolerance,
+            requestMemory: settings.requestMemory
+        )
+        before.facts = SliceFacts()
+        try load(&before)
+        for key in writes.loadedKeys { before.ledger[key] = try ledger(key) }
+        var after = before
+        var answer = try after.posting(writes, at: now, with: call)
+        while let lacking = after.facts?.lacking, !lacking.isEmpty {
+            try self.load(lacking, into: &before)
+            after = before
+            answer = try after.posting(writes, at: now, with: call)
+        }
+        if after.counters.triggers != before.counters.triggers {
+            // The decision is the same again, only the numbers are now the store's.
+            before.counters.triggers = try newestNumber(in: "pending")
+            after = before
+            answer = try after.posting(writes, at: now, with: call)
+        }
+        let delta = StoreDelta(from: before, to: after)
+        if !delta.isEmpty { try put(delta, from: before, items: items, at: now) }
+        return answer
+    }
+
+    /// The newest id that a table has given out.
+    ///
+    /// Where AUTOINCREMENT keeps its count. <https://www.sqlite.org/autoinc.html>
+    func newestNumber(in table: String) throws(StoreError) -> Int64 {
+        try first("SELECT seq FROM sqlite_sequence WHERE name=?", [.text(table)]) {
+            $0.integer(0)
+        } ?? 0
+    }
+
+    // MARK: Writing the difference
+
+    private func put(
+        _ delta: StoreDelta,
+        from before: StoreModel,
+        items: [ClaimItem],
+        at now: Instant
+    ) throws(StoreError) {
+        try putList(delta)
+        try put(delta.ledger)
+        for entry in delta.cursors.put {
+            // Only edits change more of a job than claims do.
+            let isMoved = delta.batches.isEmpty && !entry.isNew
+            if isMoved { try move(entry.value) } else { try put(entry.value) }
+        }
+        for entry in delta.runs.put {
+            switch (entry.isNew, entry.value.record.state.isOpen) {
+            case (true, true): try open(entry.value)
+            case (true, false): try restore(entry.value)
+            case (false, _): try update(entry.value)
+            }
+        }
+        for id in delta.triggers.removed {
+            try run("DELETE FROM pending WHERE id=?", [.integer(id.rawValue)])
+        }
+        for entry in delta.triggers.put { try put(entry.value) }
+        for entry in delta.skips { try put(entry.skip, of: entry.job) }
+        try put(delta.events, at: now)
+        for request in delta.requests where !request.outcome.isToldByRuns {
+            try remember(request.id, PackedBytes(request.outcome, of: items), at: now)
+        }
+        for entry in delta.sessions.put { try put(entry, before: before.sessions[entry.key]) }
+        let (old, new) = (delta.counters.before, delta.counters.after)
+        if new.triggerPulse != old.triggerPulse { moveTriggers() }
+        if new.killPulse != old.killPulse { moveKills() }
+    }
+
+    private func putList(_ delta: StoreDelta) throws(StoreError) {
+        let columns = StoreSchema.objectColumns
+        for object in delta.objects.put {
+            try run(
+                "INSERT OR REPLACE INTO object(\(columns)) VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?)",
+                object.value.values
+            )
+        }
+        for batch in delta.batches {
+            for (ordinal, record) in batch.records.enumerated() {
+                try run(
+                    """
+                    INSERT INTO change(\(columns), ordinal)
+                    VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?,?)
+                    """,
+                    record.values + [.integer(ordinal)]
+                )
+            }
+            try put(batch)
+        }
+    }
+
+    private func put(_ batch: ChangeBatch) throws(StoreError) {
+        let (previous, position) = (batch.previous, batch.position)
+        try run(
+            """
+            INSERT INTO batch(sequence, epoch, digest, previous_epoch, previous_sequence,
+            previous_digest) VALUES(?, ?, ?, ?, ?, ?)
+            """,
+            [
+                .sequence(position.revision), .epoch(position.revision), .digest(position.digest),
+                .epoch(previous.revision), .sequence(previous.revision), .digest(previous.digest),
+            ]
+        )
+        try run(
+            "UPDATE meta SET head_epoch=?, sequence=?, digest=?",
+            [.epoch(position.revision), .sequence(position.revision), .digest(position.digest)]
+        )
+    }
+
+    private func put(_ job: JobCursor) throws(StoreError) {
+        try run(
+            """
+            INSERT OR REPLACE INTO cursor(\(JobCursor.columns))
+            VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?,?)
+            """,
+            job.values
+        )
+    }
+
+    /// Writes the job's new place, fence and count of open runs.
+    private func move(_ job: JobCursor) throws(StoreError) {
+        try claiming { statements throws(SQLiteError) in try statements.move(job) }
+        noteChange()
+    }
+
+    private func open(_ run: StoredRun) throws(StoreError) {
+        try claiming { statements throws(SQLiteError) in try statements.open(run) }
+        noteChange()
+    }
+
+    /// Writes a run that has ended in another cluster.
+    private func restore(_ saved: StoredRun) throws(StoreError) {
+        // A backup has no lineage, and only that keeps two runs of one key apart in `run_key`.
+        let twin = try first(
+            "SELECT 1 FROM run WHERE uid=? AND instant=? AND shard=? AND shards=? AND attempt=?",
+            saved.record.key.values
+        ) { $0.integer(0) }
+        try open(StoredRun(record: saved.record, lineage: Lineage(isByHand: twin != nil)))
+        try update(saved)
+    }
+
+    /// Writes what may change of a run: its order to end, and how it ended.
+    private func update(_ run: StoredRun) throws(StoreError) {
+        let record = run.record
+        try self.run(
+            """
+            UPDATE run SET state=?, finished_at=?, reason=?, retry=?, kill_author=?,
+            kill_grace_ms=?, kill_at=?, exit_kind=?, exit=? WHERE id=?
+            """,
+            [
+                .text(record.state.rawValue), .optional(record.finishedAt?.unixMilliseconds),
+                .text(record.reason), .optional(run.retry?.rawValue),
+                record.kill.map { .text($0.author) } ?? .null,
+                .optional(record.kill?.grace?.milliseconds),
+                .optional(record.kill?.requestedAt.unixMilliseconds),
+            ] + ExitStatus.values(record.exit) + [.text(record.id.text)]
+        )
+    }
+
+    private func put(_ waiting: PendingTrigger) throws(StoreError) {
+        let trigger = waiting.trigger
+        try run(
+            """
+            INSERT INTO pending(\(PendingTrigger.columns)) VALUES(?,?,?,?,?,?,?,?,?,?,?,?,?,?)
+            """,
+            [.integer(trigger.id.rawValue)] + trigger.key.values + [
+                .text(trigger.name.tenant), .text(trigger.name.name), .text(trigger.cause.word),
+                .text(trigger.cause.detail),
+            ] + waiting.lineage.values + [.instant(trigger.notBefore)]
+        )
+    }
+
+    func put(_ skip: StoredSkip, of job: UID) throws(StoreError) {
+        let range = skip.range
+        try run(
+            """
+            INSERT OR REPLACE INTO skip(uid, through, since, count, reason, at)
+            VALUES(?, ?, ?, ?, ?, ?)
+            """,
+            [
+                .text(job.text), .instant(range.through), .instant(range.from),
+                .integer(range.count), .text(range.reason.rawValue), .instant(skip.at),
+            ]
+        )
+    }
+
+    private func put(
+        _ entry: Changes<SessionID, StoreModel.Session>.Entry,
+        before: StoreModel.Session?
+    ) throws(StoreError) {
+        let (id, view) = (SQLValue.integer(entry.key.rawValue), entry.value.view)
+        guard let before else {
+            try run(
+                """
+                INSERT INTO session(id, node, boot_id, pid, address, beat, term_ms, live)
+                VALUES(?, ?, ?, ?, ?, ?, ?, 1)
+                """,
+                [
+                    id, .text(view.node.name.text), .text(view.node.bootID),
+                    .integer(Int64(view.node.processID)), .text(view.node.address),
+                    .integer(view.beat.rawValue), .integer(view.term.milliseconds),
+                ]
+            )
+            return
+        }
+        if !view.isLive {
+            try run(
+                "UPDATE session SET live=0, ended_at=? WHERE id=?",
+                [.optional(entry.value.endedAt?.unixMilliseconds), id]
+            )
+        }
+        if view.beat != before.view.beat {
+            try run("UPDATE session SET beat=? WHERE id=?", [.integer(view.beat.rawValue), id])
+            noteBeat()
+        }
+    }
+}

@@ -1,0 +1,46 @@
+// From a `store:` setting to the back end that it names.
+
+internal import EtcdStore
+package import LockLease
+internal import PostgresStore
+internal import SQLiteStore
+
+/// Opens the store that a `store:` setting names, or makes it.
+///
+/// A networked store is reached at the first call, not here. The `witness` remembers how far the
+/// store's history went, and refuses one that went back.
+///
+/// `isThere`: An embedded store is only looked for, not made.
+///
+/// - Throws: ``StoreError/incompatible(_:)`` for a setting that names none, and what opening the
+///   store throws.
+package func openStore(
+    _ url: String,
+    isThere: Bool = false,
+    witness: HistoryWitness = HistoryWitness()
+) throws(StoreError) -> any LeaseStore {
+    var settings = SQLiteStoreSettings()
+    settings.makesStore = !isThere
+    let store: any LeaseStore =
+        switch try StoreURL(url) {
+        case .sqlite(let path): try SQLiteLeaseStore(path: path, settings: settings)
+        case .postgres(let url): try PostgresLeaseStore(url: url)
+        case .etcd(let url): EtcdLeaseStore(try EtcdSettings(url: url))
+        }
+    return WitnessedStore(store, witness: witness)
+}
+
+/// Copies the store that a `store:` setting names to the new file `target`.
+///
+/// - Throws: ``StoreError/incompatible(_:)`` for a store that has tools of its own for that.
+package func backUpStore(_ url: String, to target: String) async throws(StoreError) {
+    switch try StoreURL(url) {
+    case .sqlite(let path):
+        var settings = SQLiteStoreSettings()
+        settings.makesStore = false
+        try await SQLiteLeaseStore(path: path, settings: settings).backUp(to: target)
+    case .postgres:
+        throw .incompatible("a PostgreSQL store is backed up with pg_dump, or as its server is")
+    case .etcd: throw .incompatible("an etcd store is backed up with: etcdctl snapshot save FILE")
+    }
+}
