@@ -116,13 +116,6 @@ let package = Package(
         module("Manifests", on: ["Vocabulary", "Documents", "CronEval", "LockLease", "Messages"]),
         module("Imports", on: ["CronEval", "Documents", "Vocabulary"]),
         module("Crontab", on: ["Vocabulary", "CronEval"]),
-        module(
-            "CLISession",
-            on: [
-                "ClusterAccess", "CommandTable", "CronEval", "Documents", "HTTPClient", "Platform",
-                "Vocabulary",
-            ]
-        ),
 
         // Floor 5: the list's copy, and the process that runs tasks.
         module(
@@ -143,7 +136,6 @@ let package = Package(
                 "Platform", "Sealing", "Spreadsheet", "Vocabulary", "Workers",
             ]
         ),
-        module("CLITable", on: ["CLISession", "CommandTable", "Vocabulary"]),
 
         // Floor 6: the cluster that a member belongs to, and what people can have done.
         module(
@@ -241,7 +233,7 @@ let package = Package(
         module(
             "RotaCLI",
             on: [
-                "CLISession", "CLITable", "ClusterAccess", "CommandTable", "CronEval", "Crontab",
+                "ClusterAccess", "CommandTable", "CronEval", "Crontab", "Documents", "HTTPClient",
                 "Imports", "Platform", "Vocabulary",
             ]
         ),
@@ -558,7 +550,7 @@ let package = Package(
         ),
         tests(
             of: "RotaCLI",
-            on: ["CLISession", "CLITable", "CommandTable", "Documents", "Platform", "Vocabulary"],
+            on: ["CommandTable", "Documents", "Platform", "Vocabulary"],
             exclude: ["Golden"]
         ),
     ]

@@ -1,6 +1,5 @@
 // Finding an attempt that may be a run, a start that waits, or neither.
 
-internal import CLISession
 internal import Vocabulary
 
 /// Looks for an attempt at one instant of a job, or a later one.

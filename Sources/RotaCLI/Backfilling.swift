@@ -1,6 +1,5 @@
 // Runs for instants of the past.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

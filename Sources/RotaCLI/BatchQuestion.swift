@@ -1,6 +1,5 @@
 // One line of `rota job next --batch`.
 
-internal import CLISession
 internal import Vocabulary
 
 /// A question such as `{"expr":"0 3 * * *","after":"2026-11-21T00:00:00Z","n":2}`.

@@ -1,6 +1,5 @@
 // Calendars from iCalendar files: holidays, and the days on which they are made up for.
 
-internal import CLISession
 internal import CommandTable
 internal import CronEval
 internal import Vocabulary

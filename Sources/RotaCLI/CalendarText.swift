@@ -1,6 +1,5 @@
 // A calendar's document as days, and days as people look at them.
 
-internal import CLISession
 internal import CronEval
 internal import Vocabulary
 

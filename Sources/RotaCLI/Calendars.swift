@@ -1,6 +1,5 @@
 // Calendars: lists of them, a year of one, and whether a day is in.
 
-internal import CLISession
 internal import CommandTable
 internal import CronEval
 internal import Vocabulary

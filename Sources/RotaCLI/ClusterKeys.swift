@@ -1,6 +1,5 @@
 // Changing the keys that gossip is sealed with: add, use, take the old one away.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // Is every member well?
 
-internal import CLISession
 internal import Vocabulary
 
 /// The command `cluster status`.

@@ -1,6 +1,5 @@
 // Which code answers which command.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // Which clusters the user knows, and which one commands go to.
 
-internal import CLISession
 internal import ClusterAccess
 internal import CommandTable
 internal import Vocabulary

@@ -1,6 +1,5 @@
 // Takes over a crontab: told line by line first, then asked, then done.
 
-internal import CLISession
 internal import CommandTable
 internal import CronEval
 internal import Crontab

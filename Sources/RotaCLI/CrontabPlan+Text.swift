@@ -1,6 +1,5 @@
 // The plan of an import as people read it before anything happens.
 
-internal import CLISession
 internal import Crontab
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // Brings the jobs of a crontab into the cluster: tried out first, and in portions.
 
-internal import CLISession
 internal import Crontab
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // Every check, with what mends it.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // A run that is no longer running, and of which something may still be at work.
 
-internal import CLISession
 internal import Vocabulary
 
 /// What a master says of a run whose end nobody has confirmed.

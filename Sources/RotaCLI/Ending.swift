@@ -1,6 +1,5 @@
 // Ending runs, and taking back starts before they are any.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

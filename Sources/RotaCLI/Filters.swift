@@ -1,6 +1,5 @@
 // Filters that add up: `--job a --job b` finds what is of either.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // Inviting a host, and being invited.
 
-internal import CLISession
 internal import ClusterAccess
 internal import CommandTable
 internal import Vocabulary

@@ -1,7 +1,5 @@
 // Which jobs a command is about: by their names, by patterns such as 'web1/*', by labels.
 
-internal import CLISession
-internal import CLITable
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // A job's text on its way through the editor, kept with what it was made from.
 
-internal import CLISession
 internal import ClusterAccess
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // Adding, changing, pausing and deleting jobs: never over somebody else's edit.
 
-internal import CLISession
 internal import CommandTable
 internal import Platform
 internal import Vocabulary

@@ -1,6 +1,5 @@
 // What a job has been, and going back to it.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

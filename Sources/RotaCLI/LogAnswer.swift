@@ -1,6 +1,5 @@
 // One page of a log, as a member has answered it.
 
-internal import CLISession
 internal import Platform
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // What runs printed: whole, the end of it, or as it comes.
 
-internal import CLISession
 internal import CommandTable
 internal import Synchronization
 internal import Vocabulary

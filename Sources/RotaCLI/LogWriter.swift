@@ -1,6 +1,5 @@
 // Prints lines of logs, as text for people or as objects for programs.
 
-internal import CLISession
 internal import CommandTable
 internal import Platform
 internal import Synchronization

@@ -1,7 +1,5 @@
 // Making the list what files say, and files what the list says.
 
-internal import CLITable
-internal import CLISession
 internal import ClusterAccess
 internal import CommandTable
 internal import Platform

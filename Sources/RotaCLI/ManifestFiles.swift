@@ -1,6 +1,5 @@
 // The manifests that the options -f name: files, folders, standard input.
 
-internal import CLISession
 internal import CommandTable
 internal import Platform
 internal import Vocabulary

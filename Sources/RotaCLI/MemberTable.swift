@@ -1,6 +1,5 @@
 // One member as a row, the same for nodes and for the whole cluster.
 
-internal import CLISession
 internal import Vocabulary
 
 /// Columns about members, and what stands in them.

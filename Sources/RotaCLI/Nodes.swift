@@ -1,6 +1,5 @@
 // The machines that run jobs.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

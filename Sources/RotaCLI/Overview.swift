@@ -1,6 +1,5 @@
 // The questions asked first: is all well, what comes next, and why not.
 
-internal import CLISession
 internal import ClusterAccess
 internal import CommandTable
 internal import Vocabulary

@@ -1,7 +1,5 @@
 // Names as `-o name` prints them, `job/etl/orders`, taken wherever a name is.
 
-internal import CLISession
-internal import CLITable
 internal import ClusterAccess
 internal import CommandTable
 internal import Platform

@@ -1,6 +1,5 @@
 // Where the process begins and ends.
 
-internal import CLISession
 internal import Platform
 
 /// The entry point of `rota`.

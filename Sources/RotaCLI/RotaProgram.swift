@@ -1,7 +1,5 @@
 // `rota` from its words to its exit code.
 
-package import CLISession
-internal import CLITable
 internal import ClusterAccess
 internal import CommandTable
 internal import Platform

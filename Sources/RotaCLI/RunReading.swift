@@ -1,6 +1,5 @@
 // Lists of runs, and single ones.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

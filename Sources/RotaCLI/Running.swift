@@ -1,6 +1,5 @@
 // Starting runs, and waiting for what becomes of them.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // Many questions about schedules, a JSON line each, answered by a JSON line each.
 
-internal import CLISession
 internal import CronEval
 internal import Vocabulary
 

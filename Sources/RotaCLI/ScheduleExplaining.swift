@@ -1,6 +1,5 @@
 // What a schedule does, in words: of an expression, or of a job as the cluster has it.
 
-internal import CLISession
 internal import CommandTable
 internal import CronEval
 internal import Vocabulary

@@ -1,6 +1,5 @@
 // When something is due: of a job, of an expression, or of many expressions at once.
 
-internal import CLISession
 internal import CommandTable
 internal import CronEval
 internal import Platform

@@ -1,6 +1,5 @@
 // The options of a command to run, as the member `shell` of a spec.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

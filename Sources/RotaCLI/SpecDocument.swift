@@ -1,6 +1,5 @@
 // A job's specification as manifests and the API write it, made from options.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // Waiting for what a master will say later: how long, and across how many failures.
 
-internal import CLISession
 internal import Vocabulary
 
 /// How many failures in a row are borne by a command whose masters have answered before.

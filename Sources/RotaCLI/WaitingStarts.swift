@@ -1,6 +1,5 @@
 // Starts that nobody has begun yet, among the runs.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

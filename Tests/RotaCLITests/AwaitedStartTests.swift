@@ -1,4 +1,3 @@
-import CLISession
 import RotaCLI
 import Synchronization
 import Testing

@@ -1,4 +1,3 @@
-import CLISession
 import Foundation
 import Platform
 import RotaCLI

@@ -1,4 +1,3 @@
-import CLISession
 import Platform
 import RotaCLI
 import TestSupport

@@ -1,4 +1,3 @@
-import CLISession
 import Documents
 import Platform
 import RotaCLI

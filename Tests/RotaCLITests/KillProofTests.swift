@@ -1,4 +1,4 @@
-import CLISession
+import RotaCLI
 import Synchronization
 import TestSupport
 import Testing

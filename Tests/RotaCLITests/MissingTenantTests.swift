@@ -1,4 +1,4 @@
-import CLISession
+import RotaCLI
 import Testing
 
 @Suite struct `A command in a tenant that is not there` {

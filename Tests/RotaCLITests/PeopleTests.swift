@@ -1,5 +1,5 @@
-import CLISession
 import Platform
+import RotaCLI
 import Testing
 
 @Suite struct `A command that would make a tenant` {

@@ -1,5 +1,5 @@
-import CLISession
 import Documents
+import RotaCLI
 import Testing
 import Vocabulary
 

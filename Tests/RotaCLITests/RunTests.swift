@@ -1,4 +1,3 @@
-import CLISession
 import Platform
 import RotaCLI
 import Synchronization
@@ -171,7 +170,6 @@ import Vocabulary
             fake.output == """
                 one
                 two
-
 
                 three
                 four

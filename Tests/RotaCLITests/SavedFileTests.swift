@@ -1,4 +1,3 @@
-import CLISession
 import Documents
 import RotaCLI
 import Synchronization

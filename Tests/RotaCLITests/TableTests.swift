@@ -1,4 +1,3 @@
-import CLITable
 import CommandTable
 import RotaCLI
 import TestSupport

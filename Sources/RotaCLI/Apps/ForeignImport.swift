@@ -1,7 +1,6 @@
 // Takes over the jobs of another scheduler: told field by field first, then applied.
 
 internal import Platform
-internal import CLISession
 internal import CommandTable
 internal import CronEval
 internal import Imports

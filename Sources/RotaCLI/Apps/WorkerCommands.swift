@@ -1,6 +1,5 @@
 // Workers, for their operators.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // The file of a backup: its version, a line of JSON for each page, and a checksum.
 
-internal import CLISession
 internal import Platform
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // What a backup holds and what it lacks, for people and for programs.
 
-internal import CLISession
 internal import Vocabulary
 
 /// Adds up what the pages of a backup say of themselves.

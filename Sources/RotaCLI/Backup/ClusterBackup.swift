@@ -1,6 +1,5 @@
 // `rota cluster backup` and `rota cluster restore`: pages from a master into a file, and back.
 
-internal import CLISession
 internal import CommandTable
 internal import Platform
 internal import Vocabulary

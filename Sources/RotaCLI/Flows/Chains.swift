@@ -1,6 +1,5 @@
 // Chains, seen and steered, and approvals.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // Limits over several jobs.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

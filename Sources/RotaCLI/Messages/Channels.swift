@@ -1,6 +1,5 @@
 // Channels, templates and policies.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

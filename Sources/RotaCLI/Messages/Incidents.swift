@@ -1,6 +1,5 @@
 // What is wrong now, and asking for quiet about it.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

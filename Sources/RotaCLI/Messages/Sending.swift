@@ -1,6 +1,5 @@
 // Sending messages, and reading their log.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

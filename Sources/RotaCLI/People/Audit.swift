@@ -1,6 +1,5 @@
 // Who did what.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,7 +1,5 @@
 // Tenants, with their defaults and quotas.
 
-internal import CLITable
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // What programs sign in with.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

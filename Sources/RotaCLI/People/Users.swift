@@ -1,6 +1,5 @@
 // The people who sign in.
 
-internal import CLISession
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // The table of everything `rota` can be asked to do.
 
-internal import CLISession
 package import CommandTable
 internal import Vocabulary
 

@@ -1,6 +1,5 @@
 // Pages of `rota help` that are about no single command.
 
-internal import CLISession
 internal import Vocabulary
 
 /// What `rota help` explains besides commands.
