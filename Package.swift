@@ -20,6 +20,14 @@ let optimised: [SwiftSetting] = [.unsafeFlags(["-O"])]
 enum Group: String {
     case top = "Sources"
     case stores = "Sources/Stores"
+    case model = "Sources/Model"
+    case cluster = "Sources/Cluster"
+    case control = "Sources/Control"
+    case features = "Sources/Features"
+    case clients = "Sources/Clients"
+    case system = "Sources/System"
+    case c = "Sources/System/C"
+    case programs = "Sources/Programs"
 
     func path(of name: String) -> String { "\(rawValue)/\(name)" }
 }
@@ -38,11 +46,21 @@ func module(
 }
 
 func program(_ name: String, on dependencies: [Target.Dependency]) -> Target {
-    .executableTarget(name: name, dependencies: dependencies, swiftSettings: settings)
+    .executableTarget(
+        name: name,
+        dependencies: dependencies,
+        path: Group.programs.path(of: name),
+        swiftSettings: settings
+    )
 }
 
 func library(_ name: String, pkgConfig: String, apt package: String) -> Target {
-    .systemLibrary(name: name, pkgConfig: pkgConfig, providers: [.apt([package])])
+    .systemLibrary(
+        name: name,
+        path: Group.c.path(of: name),
+        pkgConfig: pkgConfig,
+        providers: [.apt([package])]
+    )
 }
 
 func tests(of name: String, on more: [Target.Dependency] = [], exclude: [String] = []) -> Target {
@@ -61,8 +79,8 @@ let package = Package(
         // The floors are those of ARCHITECTURE.md.
 
         // Floor 0: C. A library is seen by exactly one Swift target.
-        .target(name: "CLinux"),
-        .target(name: "CConsole"),
+        .target(name: "CLinux", path: Group.c.path(of: "CLinux")),
+        .target(name: "CConsole", path: Group.c.path(of: "CConsole")),
         library("CSQLite", pkgConfig: "sqlite3", apt: "libsqlite3-dev"),
         library("CPostgres", pkgConfig: "libpq", apt: "libpq-dev"),
         library("CMicroHTTPD", pkgConfig: "libmicrohttpd", apt: "libmicrohttpd-dev"),
@@ -75,28 +93,28 @@ let package = Package(
         library("CXLSXWriter", pkgConfig: "xlsxwriter", apt: "libxlsxwriter-dev"),
 
         // Floor 1: words.
-        module("Vocabulary"),
+        module("Vocabulary", in: .model),
 
         // Floor 2: the only places that touch the system or a C library.
-        module("Platform", on: ["CLinux", "Vocabulary"]),
-        module("SQLite", on: ["CSQLite"]),
-        module("Postgres", on: ["CPostgres"]),
-        module("ODBC", on: ["CODBC"]),
-        module("Spreadsheet", on: ["CXLSXWriter"]),
-        module("HTTPService", on: ["CMicroHTTPD", "CZlib"]),
-        module("HTTPClient", on: ["CCurl"]),
-        module("Sealing", on: ["CSodium", "Vocabulary"]),
-        module("Certificates", on: ["CGnuTLS", "Vocabulary"]),
-        module("Documents", on: ["CYAML", "Vocabulary"]),
-        module("CommandTable", on: ["Vocabulary"]),
+        module("Platform", in: .system, on: ["CLinux", "Vocabulary"]),
+        module("SQLite", in: .system, on: ["CSQLite"]),
+        module("Postgres", in: .system, on: ["CPostgres"]),
+        module("ODBC", in: .system, on: ["CODBC"]),
+        module("Spreadsheet", in: .system, on: ["CXLSXWriter"]),
+        module("HTTPService", in: .system, on: ["CMicroHTTPD", "CZlib"]),
+        module("HTTPClient", in: .system, on: ["CCurl"]),
+        module("Sealing", in: .system, on: ["CSodium", "Vocabulary"]),
+        module("Certificates", in: .system, on: ["CGnuTLS", "Vocabulary"]),
+        module("Documents", in: .model, on: ["CYAML", "Vocabulary"]),
+        module("CommandTable", in: .clients, on: ["Vocabulary"]),
 
         // Floor 3: none imports another.
-        module("ClusterAccess", on: ["Documents", "Sealing", "Vocabulary"]),
+        module("ClusterAccess", in: .cluster, on: ["Documents", "Sealing", "Vocabulary"]),
         module("CronEval", on: ["Vocabulary"]),
-        module("Workers", on: ["Vocabulary"]),
-        module("RotaWorker", on: ["HTTPClient"]),
+        module("Workers", in: .features, on: ["Vocabulary"]),
+        module("RotaWorker", in: .clients, on: ["HTTPClient"]),
         module("Gossip", on: ["Vocabulary"]),
-        module("Messages", on: ["Documents", "Sealing", "Vocabulary"]),
+        module("Messages", in: .features, on: ["Documents", "Sealing", "Vocabulary"]),
         module("LockLease", on: ["Platform", "Sealing", "Vocabulary"]),
         module("LogSink", on: ["Vocabulary", "Platform", "SQLite", "Postgres", "Documents"]),
 
@@ -112,10 +130,14 @@ let package = Package(
             in: .stores,
             on: ["HTTPClient", "LockLease", "Platform", "Sealing", "Vocabulary"]
         ),
-        module("Scheduler", on: ["Vocabulary", "CronEval", "LockLease"]),
-        module("Manifests", on: ["Vocabulary", "Documents", "CronEval", "LockLease", "Messages"]),
-        module("Imports", on: ["CronEval", "Documents", "Vocabulary"]),
-        module("Crontab", on: ["Vocabulary", "CronEval"]),
+        module("Scheduler", in: .cluster, on: ["Vocabulary", "CronEval", "LockLease"]),
+        module(
+            "Manifests",
+            in: .model,
+            on: ["Vocabulary", "Documents", "CronEval", "LockLease", "Messages"]
+        ),
+        module("Imports", in: .features, on: ["CronEval", "Documents", "Vocabulary"]),
+        module("Crontab", in: .features, on: ["Vocabulary", "CronEval"]),
 
         // Floor 5: the list's copy, and the process that runs tasks.
         module(
@@ -127,10 +149,12 @@ let package = Package(
         ),
         module(
             "JobList",
+            in: .cluster,
             on: ["Vocabulary", "Platform", "SQLite", "Sealing", "Gossip", "LockLease", "Manifests"]
         ),
         module(
             "Runner",
+            in: .cluster,
             on: [
                 "Documents", "HTTPClient", "LockLease", "LogSink", "Manifests", "Messages", "ODBC",
                 "Platform", "Sealing", "Spreadsheet", "Vocabulary", "Workers",
@@ -140,6 +164,7 @@ let package = Package(
         // Floor 6: the cluster that a member belongs to, and what people can have done.
         module(
             "Membership",
+            in: .cluster,
             on: [
                 "Vocabulary", "Platform", "Sealing", "Documents", "CommandTable", "Gossip",
                 "LockLease", "JobList",
@@ -148,6 +173,7 @@ let package = Package(
 
         module(
             "Operations",
+            in: .control,
             on: [
                 "Vocabulary", "Sealing", "Documents", "CronEval", "LockLease", "Manifests",
                 "JobList", "Platform", "Messages",
@@ -157,6 +183,7 @@ let package = Package(
         // Floor 7: messages, what a master works out, and what every member answers over HTTP.
         module(
             "Verdicts",
+            in: .control,
             on: [
                 "CronEval", "Gossip", "LockLease", "Manifests", "Membership", "Operations",
                 "Vocabulary",
@@ -164,6 +191,7 @@ let package = Package(
         ),
         module(
             "JobIndex",
+            in: .control,
             on: [
                 "CronEval", "JobList", "LockLease", "Manifests", "Operations", "Platform",
                 "Vocabulary",
@@ -171,6 +199,7 @@ let package = Package(
         ),
         module(
             "Courier",
+            in: .features,
             on: [
                 "CronEval", "Documents", "Gossip", "JobList", "LockLease", "Manifests", "Messages",
                 "Operations", "Platform", "Sealing", "Vocabulary",
@@ -178,6 +207,7 @@ let package = Package(
         ),
         module(
             "MemberAPI",
+            in: .cluster,
             on: [
                 "Certificates", "CronEval", "Documents", "Gossip", "HTTPClient", "HTTPService",
                 "JobList", "LockLease", "LogSink", "Manifests", "Membership", "Messages",
@@ -188,6 +218,7 @@ let package = Package(
         // Floor 8: how people sign in, how a host is set up, and other schedulers' protocols.
         module(
             "Compat",
+            in: .features,
             on: [
                 "CronEval", "Documents", "Gossip", "HTTPClient", "HTTPService", "Imports",
                 "LockLease", "Manifests", "MemberAPI", "Membership", "Operations", "Platform",
@@ -196,6 +227,7 @@ let package = Package(
         ),
         module(
             "SignIn",
+            in: .control,
             on: [
                 "CommandTable", "Documents", "HTTPClient", "HTTPService", "LockLease", "Manifests",
                 "MemberAPI", "Membership", "Operations", "Platform", "Sealing", "Vocabulary",
@@ -203,6 +235,7 @@ let package = Package(
         ),
         module(
             "HostSetup",
+            in: .cluster,
             on: [
                 "Certificates", "ClusterAccess", "CommandTable", "Documents", "HTTPClient",
                 "LockLease", "MemberAPI", "Membership", "Platform", "Sealing", "StoreOpening",
@@ -222,6 +255,7 @@ let package = Package(
         ),
         module(
             "Master",
+            in: .control,
             on: [
                 "CConsole", "Certificates", "ClusterAccess", "CommandTable", "Compat", "CronEval",
                 "Crontab", "Documents", "Gossip", "HTTPClient", "HTTPService", "HostSetup",
@@ -232,6 +266,7 @@ let package = Package(
         ),
         module(
             "RotaCLI",
+            in: .clients,
             on: [
                 "ClusterAccess", "CommandTable", "CronEval", "Crontab", "Documents", "HTTPClient",
                 "Imports", "Platform", "Vocabulary",

@@ -1,0 +1,152 @@
+// The console's files, built into the program. A test compares this list with the folder.
+
+#include "CConsole.h"
+
+#pragma clang diagnostic ignored "-Wc23-extensions"
+
+typedef const unsigned char text[];
+
+static const struct {
+    const char *path;
+    const unsigned char *text;
+} files[] = {
+    {"chinese/sentences.js", (text){
+#embed "../../../../console/chinese/sentences.js" suffix(, 0)
+    }},
+    {"chinese/texts.js", (text){
+#embed "../../../../console/chinese/texts.js" suffix(, 0)
+    }},
+    {"core/api.js", (text){
+#embed "../../../../console/core/api.js" suffix(, 0)
+    }},
+    {"core/dom.js", (text){
+#embed "../../../../console/core/dom.js" suffix(, 0)
+    }},
+    {"core/feed.js", (text){
+#embed "../../../../console/core/feed.js" suffix(, 0)
+    }},
+    {"core/live.js", (text){
+#embed "../../../../console/core/live.js" suffix(, 0)
+    }},
+    {"core/pages.js", (text){
+#embed "../../../../console/core/pages.js" suffix(, 0)
+    }},
+    {"core/place.js", (text){
+#embed "../../../../console/core/place.js" suffix(, 0)
+    }},
+    {"core/texts.js", (text){
+#embed "../../../../console/core/texts.js" suffix(, 0)
+    }},
+    {"core/time.js", (text){
+#embed "../../../../console/core/time.js" suffix(, 0)
+    }},
+    {"editor/draft.js", (text){
+#embed "../../../../console/editor/draft.js" suffix(, 0)
+    }},
+    {"editor/fields.js", (text){
+#embed "../../../../console/editor/fields.js" suffix(, 0)
+    }},
+    {"editor/form.js", (text){
+#embed "../../../../console/editor/form.js" suffix(, 0)
+    }},
+    {"editor/preview.js", (text){
+#embed "../../../../console/editor/preview.js" suffix(, 0)
+    }},
+    {"editor/saving.js", (text){
+#embed "../../../../console/editor/saving.js" suffix(, 0)
+    }},
+    {"editor/sentence.js", (text){
+#embed "../../../../console/editor/sentence.js" suffix(, 0)
+    }},
+    {"editor/spec.js", (text){
+#embed "../../../../console/editor/spec.js" suffix(, 0)
+    }},
+    {"parts/actions.js", (text){
+#embed "../../../../console/parts/actions.js" suffix(, 0)
+    }},
+    {"parts/chain.js", (text){
+#embed "../../../../console/parts/chain.js" suffix(, 0)
+    }},
+    {"parts/elements.js", (text){
+#embed "../../../../console/parts/elements.js" suffix(, 0)
+    }},
+    {"parts/log-text.js", (text){
+#embed "../../../../console/parts/log-text.js" suffix(, 0)
+    }},
+    {"parts/log-window.js", (text){
+#embed "../../../../console/parts/log-window.js" suffix(, 0)
+    }},
+    {"parts/log.js", (text){
+#embed "../../../../console/parts/log.js" suffix(, 0)
+    }},
+    {"parts/overlays.js", (text){
+#embed "../../../../console/parts/overlays.js" suffix(, 0)
+    }},
+    {"parts/states.js", (text){
+#embed "../../../../console/parts/states.js" suffix(, 0)
+    }},
+    {"parts/timeline.js", (text){
+#embed "../../../../console/parts/timeline.js" suffix(, 0)
+    }},
+    {"style/base.css", (text){
+#embed "../../../../console/style/base.css" suffix(, 0)
+    }},
+    {"style/mark.svg", (text){
+#embed "../../../../console/style/mark.svg" suffix(, 0)
+    }},
+    {"style/parts.css", (text){
+#embed "../../../../console/style/parts.css" suffix(, 0)
+    }},
+    {"style/views.css", (text){
+#embed "../../../../console/style/views.css" suffix(, 0)
+    }},
+    {"views/access.js", (text){
+#embed "../../../../console/views/access.js" suffix(, 0)
+    }},
+    {"views/account.js", (text){
+#embed "../../../../console/views/account.js" suffix(, 0)
+    }},
+    {"views/audit.js", (text){
+#embed "../../../../console/views/audit.js" suffix(, 0)
+    }},
+    {"views/calendars.js", (text){
+#embed "../../../../console/views/calendars.js" suffix(, 0)
+    }},
+    {"views/edit.js", (text){
+#embed "../../../../console/views/edit.js" suffix(, 0)
+    }},
+    {"views/import.js", (text){
+#embed "../../../../console/views/import.js" suffix(, 0)
+    }},
+    {"views/job.js", (text){
+#embed "../../../../console/views/job.js" suffix(, 0)
+    }},
+    {"views/jobs.js", (text){
+#embed "../../../../console/views/jobs.js" suffix(, 0)
+    }},
+    {"views/main.js", (text){
+#embed "../../../../console/views/main.js" suffix(, 0)
+    }},
+    {"views/nodes.js", (text){
+#embed "../../../../console/views/nodes.js" suffix(, 0)
+    }},
+    {"views/overview.js", (text){
+#embed "../../../../console/views/overview.js" suffix(, 0)
+    }},
+    {"views/run.js", (text){
+#embed "../../../../console/views/run.js" suffix(, 0)
+    }},
+    {"views/runs.js", (text){
+#embed "../../../../console/views/runs.js" suffix(, 0)
+    }},
+    {"views/tenants.js", (text){
+#embed "../../../../console/views/tenants.js" suffix(, 0)
+    }},
+    {"views/why.js", (text){
+#embed "../../../../console/views/why.js" suffix(, 0)
+    }},
+};
+
+long cconsole_count(void) { return sizeof files / sizeof files[0]; }
+const char *cconsole_path(long index) { return files[index].path; }
+const unsigned char *cconsole_text(long index) { return files[index].text; }
