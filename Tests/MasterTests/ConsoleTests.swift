@@ -14,7 +14,7 @@ import Vocabulary
             let isSame =
                 try ConsoleFiles.current.contents[path]
                 == Array(Data(contentsOf: folder.appending(path: path)))
-            #expect(isSame, "\(path) belongs into Sources/CConsole/CConsole.c")
+            #expect(isSame, "\(path) belongs into Sources/System/C/CConsole/CConsole.c")
         }
         #expect(paths.count == ConsoleFiles.current.contents.count)
     }

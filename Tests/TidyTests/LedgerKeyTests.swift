@@ -7,9 +7,9 @@ import Testing
     private let others: Set = ["local/", "job/", "try/"]
 
     @Test func `are all of a listed kind`() throws {
-        let list = try SourceTree.text("Sources/Operations/Tenants/LedgerKind.swift")
+        let list = try SourceTree.text("Sources/Control/Operations/Tenants/LedgerKind.swift")
         let files = try SourceTree.files().filter { file in
-            file.path.hasPrefix("Sources/") && !file.path.has("/Etcd/")
+            file.path.hasPrefix("Sources/") && !file.path.has("/EtcdStore/")
                 && (file.target == "Operations" || file.lines.contains { $0.has("edger") })
         }
         var found: Set<String> = []

@@ -7,8 +7,21 @@ struct SourceFile {
     let lines: [String]
 
     var isTest: Bool { path.hasPrefix("Tests/") }
-    var target: String { path.split(separator: "/").dropFirst().first.map(String.init) ?? "" }
     var numbered: [(number: Int, line: String)] { zip(1..., lines).map { ($0, $1) } }
+
+    /// The folder of `Sources` that holds this file's module; `nil` if that stands in none.
+    var group: String? {
+        guard path.hasPrefix("Sources/"), Self.groups.contains(folders[1]) else { return nil }
+        return folders[1]
+    }
+
+    var target: String { folders[group == nil ? 1 : 2] }
+
+    private var folders: [String] { path.split(separator: "/").map(String.init) }
+
+    private static let groups: Set = [
+        "Clients", "Cluster", "Control", "Features", "Model", "Programs", "Stores", "System",
+    ]
 
     /// The modules this file imports.
     var imports: Set<String> {

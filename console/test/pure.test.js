@@ -33,7 +33,7 @@ test('the form has every field that a master reads', () => {
     ['HTTPTaskForm', 'http.'],
     ['SQLTaskForm', 'sql.'],
   ]) {
-    const source = readFileSync(new URL(`../../Sources/Manifests/${file}.swift`, import.meta.url), 'utf8');
+    const source = readFileSync(new URL(`../../Sources/Model/Manifests/${file}.swift`, import.meta.url), 'utf8');
     const names = /fieldNames =\s+\[(.*?)\]/s.exec(source)[1].match(/\w+/g);
     deepEqual(
       names.filter(name => !paths.some(path => path.startsWith(`${prefix}${name}.`))),
