@@ -114,11 +114,10 @@ let package = Package(
         module("Workers", in: .features, on: ["Vocabulary"]),
         module("RotaWorker", in: .clients, on: ["HTTPClient"]),
         module("Gossip", on: ["Vocabulary"]),
-        module("Messages", in: .features, on: ["Documents", "Sealing", "Vocabulary"]),
         module("LockLease", on: ["Platform", "Sealing", "Vocabulary"]),
         module("LogSink", on: ["Vocabulary", "Platform", "SQLite", "Postgres", "Documents"]),
 
-        // Floor 4: decisions about time, and what the objects of the list say.
+        // Floor 4: the store's back ends, and decisions about time.
         module("SQLiteStore", in: .stores, on: ["LockLease", "Platform", "SQLite", "Vocabulary"]),
         module(
             "PostgresStore",
@@ -131,15 +130,9 @@ let package = Package(
             on: ["HTTPClient", "LockLease", "Platform", "Sealing", "Vocabulary"]
         ),
         module("Scheduler", in: .cluster, on: ["Vocabulary", "CronEval", "LockLease"]),
-        module(
-            "Manifests",
-            in: .model,
-            on: ["Vocabulary", "Documents", "CronEval", "LockLease", "Messages"]
-        ),
-        module("Imports", in: .features, on: ["CronEval", "Documents", "Vocabulary"]),
         module("Crontab", in: .features, on: ["Vocabulary", "CronEval"]),
 
-        // Floor 5: the list's copy, and the process that runs tasks.
+        // Floor 5: opening a store, and the rules of messages.
         module(
             "StoreOpening",
             in: .stores,
@@ -147,6 +140,17 @@ let package = Package(
                 "EtcdStore", "LockLease", "Platform", "PostgresStore", "SQLiteStore", "Vocabulary",
             ]
         ),
+        module("Messages", in: .features, on: ["Documents", "Sealing", "Vocabulary"]),
+
+        // Floor 6: what the objects of the list say.
+        module(
+            "Manifests",
+            in: .model,
+            on: ["Vocabulary", "Documents", "CronEval", "LockLease", "Messages"]
+        ),
+        module("Imports", in: .features, on: ["CronEval", "Documents", "Vocabulary"]),
+
+        // Floor 7: the list's copy, and the process that runs tasks.
         module(
             "JobList",
             in: .cluster,
@@ -161,7 +165,7 @@ let package = Package(
             ]
         ),
 
-        // Floor 6: the cluster that a member belongs to, and what people can have done.
+        // Floor 8: the cluster that a member belongs to, and what people can have done.
         module(
             "Membership",
             in: .cluster,
@@ -180,7 +184,7 @@ let package = Package(
             ]
         ),
 
-        // Floor 7: messages, what a master works out, and what every member answers over HTTP.
+        // Floor 9: messages, what a master works out, and what every member answers over HTTP.
         module(
             "Verdicts",
             in: .control,
@@ -215,7 +219,7 @@ let package = Package(
             ]
         ),
 
-        // Floor 8: how people sign in, how a host is set up, and other schedulers' protocols.
+        // Floor 10: how people sign in, how a host is set up, and other schedulers' protocols.
         module(
             "Compat",
             in: .features,
@@ -243,7 +247,7 @@ let package = Package(
             ]
         ),
 
-        // Floor 9: shells.
+        // Floor 11: shells.
         module(
             "PeerNode",
             on: [
@@ -273,7 +277,7 @@ let package = Package(
             ]
         ),
 
-        // Floor 10: a main file each.
+        // Floor 12: a main file each.
         program("rota-node", on: ["PeerNode"]),
         program("rota-master", on: ["Master"]),
         program("rota", on: ["RotaCLI"]),

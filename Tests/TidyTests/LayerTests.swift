@@ -1,10 +1,10 @@
 import Testing
 
-/// ARCHITECTURE.md's table of modules is the imports' own picture.
+/// ARCHITECTURE.md's table of modules agrees with the imports and with the folders.
 @Suite struct `The floors` {
     struct Module {
         let floor: Int
-        let imports: Set<String>
+        let group: String?
     }
 
     let drawn: [String: Module]
@@ -23,20 +23,42 @@ import Testing
         #expect(Set(drawn.keys) == Set(found.keys))
     }
 
-    @Test func `are drawn as the code imports`() {
-        for (module, imports) in found {
-            let ours = imports.filter { drawn[$0] != nil || $0.hasPrefix("C") && $0 != "CronEval" }
-                .filter { drawn[$0] != nil || Self.shims.contains($0) }
-            #expect(drawn[module]?.imports == ours, "\(module)")
-        }
-    }
-
-    @Test func `are only ever looked down from`() {
-        for (name, module) in drawn {
-            for other in module.imports {
+    @Test func `are only ever looked down from`() throws {
+        for (name, imports) in found {
+            let module = try #require(drawn[name], "\(name)")
+            for other in imports {
                 guard let below = drawn[other]?.floor else { continue }
                 #expect(below < module.floor, "\(name) imports \(other)")
             }
+        }
+    }
+
+    @Test func `name the group in whose folder each module is`() throws {
+        for file in try SourceTree.files() where !file.isTest {
+            #expect(drawn[file.target]?.group == file.group, "\(file.path)")
+        }
+    }
+
+    @Test func `are in at most 15 folders of Sources`() throws {
+        let entries = try SourceTree.paths().filter {
+            $0.hasPrefix("Sources/") && $0.split(separator: "/").count == 2
+        }
+        #expect((1...15).contains(entries.count), "\(entries)")
+    }
+
+    @Test(arguments: ["LockLease", "Manifests", "Scheduler"])
+    func `lead to no database from`(module: String) {
+        let below = modules(below: module)
+        #expect(below.contains("Vocabulary"))
+        #expect(below.intersection(["CSQLite", "CPostgres", "CODBC", "CCurl"]) == [])
+    }
+
+    @Test func `lead to the back ends only from those who open a store`() {
+        let backEnds: Set = ["EtcdStore", "PostgresStore", "SQLiteStore"]
+        let openers = found.filter { !$0.value.isDisjoint(with: backEnds) }.keys
+        #expect(Set(openers) == ["StoreOpening"])
+        for module in ["MemberAPI", "Membership", "Operations", "RotaCLI", "Runner"] {
+            #expect(modules(below: module).intersection(backEnds) == [], "\(module)")
         }
     }
 
@@ -63,7 +85,19 @@ import Testing
         "CODBC", "CZlib", "CGnuTLS", "CConsole", "CXLSXWriter",
     ]
 
-    /// Reads rows such as `| 3 | JobList | what for | Vocabulary, Platform |`.
+    /// What a module imports, also through others.
+    func modules(below module: String) -> Set<String> {
+        var below: Set<String> = []
+        var waiting = [module]
+        while let next = waiting.popLast() {
+            let new = found[next, default: []].subtracting(below)
+            below.formUnion(new)
+            waiting += new
+        }
+        return below
+    }
+
+    /// Reads rows such as `| 7 | JobList | Cluster | what for |`.
     static func table(in text: String) throws -> [String: Module] {
         var modules: [String: Module] = [:]
         for line in text.split(separator: "\n") where line.hasPrefix("| ") {
@@ -71,10 +105,7 @@ import Testing
                 .map { $0.filter { $0 != "`" } }
                 .map { $0.split(separator: " ").joined(separator: " ") }
             guard cells.count == 6, let floor = Int(cells[1]) else { continue }
-            let imports = cells[4].split(separator: ",").map {
-                $0.split(separator: " ").joined()
-            }
-            modules[cells[2]] = Module(floor: floor, imports: Set(imports.filter { $0 != "–" }))
+            modules[cells[2]] = Module(floor: floor, group: cells[3] == "–" ? nil : cells[3])
         }
         return modules
     }
