@@ -117,7 +117,8 @@ let package = Package(
         module("LockLease", on: ["Platform", "Sealing", "Vocabulary"]),
         module("LogSink", on: ["Vocabulary", "Platform", "SQLite", "Postgres", "Documents"]),
 
-        // Floor 4: the store's back ends, and decisions about time.
+        // Floor 4: the store's back ends, decisions about time, and tables of fields.
+        module("Fields", in: .model, on: ["CronEval", "Vocabulary"]),
         module("SQLiteStore", in: .stores, on: ["LockLease", "Platform", "SQLite", "Vocabulary"]),
         module(
             "PostgresStore",
@@ -140,13 +141,17 @@ let package = Package(
                 "EtcdStore", "LockLease", "Platform", "PostgresStore", "SQLiteStore", "Vocabulary",
             ]
         ),
-        module("Messages", in: .features, on: ["Documents", "Sealing", "Vocabulary"]),
+        module(
+            "Messages",
+            in: .features,
+            on: ["CronEval", "Documents", "Fields", "Sealing", "Vocabulary"]
+        ),
 
         // Floor 6: what the objects of the list say.
         module(
             "Manifests",
             in: .model,
-            on: ["Vocabulary", "Documents", "CronEval", "LockLease", "Messages"]
+            on: ["CronEval", "Documents", "Fields", "LockLease", "Messages", "Vocabulary"]
         ),
         module("Imports", in: .features, on: ["CronEval", "Documents", "Vocabulary"]),
 
@@ -179,8 +184,8 @@ let package = Package(
             "Operations",
             in: .control,
             on: [
-                "Vocabulary", "Sealing", "Documents", "CronEval", "LockLease", "Manifests",
-                "JobList", "Platform", "Messages",
+                "CronEval", "Documents", "Fields", "JobList", "LockLease", "Manifests", "Messages",
+                "Platform", "Sealing", "Vocabulary",
             ]
         ),
 
@@ -213,9 +218,9 @@ let package = Package(
             "MemberAPI",
             in: .cluster,
             on: [
-                "Certificates", "CronEval", "Documents", "Gossip", "HTTPClient", "HTTPService",
-                "JobList", "LockLease", "LogSink", "Manifests", "Membership", "Messages",
-                "Operations", "Platform", "Sealing", "Vocabulary", "Workers",
+                "Certificates", "CronEval", "Documents", "Fields", "Gossip", "HTTPClient",
+                "HTTPService", "JobList", "LockLease", "LogSink", "Manifests", "Membership",
+                "Messages", "Operations", "Platform", "Sealing", "Vocabulary", "Workers",
             ]
         ),
 
@@ -262,10 +267,10 @@ let package = Package(
             in: .control,
             on: [
                 "CConsole", "Certificates", "ClusterAccess", "CommandTable", "Compat", "CronEval",
-                "Crontab", "Documents", "Gossip", "HTTPClient", "HTTPService", "HostSetup",
-                "JobIndex", "JobList", "LockLease", "LogSink", "Manifests", "MemberAPI",
-                "Membership", "Messages", "Operations", "Platform", "Sealing", "SignIn",
-                "StoreOpening", "Verdicts", "Vocabulary",
+                "Crontab", "Documents", "Fields", "Gossip", "HTTPClient", "HTTPService",
+                "HostSetup", "JobIndex", "JobList", "LockLease", "LogSink", "Manifests",
+                "MemberAPI", "Membership", "Messages", "Operations", "Platform", "Sealing",
+                "SignIn", "StoreOpening", "Verdicts", "Vocabulary",
             ]
         ),
         module(
@@ -273,7 +278,7 @@ let package = Package(
             in: .clients,
             on: [
                 "ClusterAccess", "CommandTable", "CronEval", "Crontab", "Documents", "HTTPClient",
-                "Imports", "Platform", "Vocabulary",
+                "Imports", "Manifests", "Platform", "Vocabulary",
             ]
         ),
 
@@ -420,6 +425,13 @@ let package = Package(
             swiftSettings: settings
         ),
 
+        .target(
+            name: "FormerManifests",
+            dependencies: ["CronEval", "Documents", "Fields", "Messages", "Vocabulary"],
+            path: "Tests/FormerManifests",
+            swiftSettings: settings
+        ),
+
         // Proofs and simulators, each with a program of its own.
         .target(
             name: "CronProof",
@@ -474,14 +486,15 @@ let package = Package(
         .testTarget(
             name: "FuzzTests",
             dependencies: [
-                "CronEval", "Crontab", "Documents", "Gossip", "Imports", "Manifests", "Membership",
-                "Messages", "Sealing", "Vocabulary", "Workers",
+                "CronEval", "Crontab", "Documents", "Fields", "Gossip", "Imports", "Manifests",
+                "Membership", "Messages", "Sealing", "Vocabulary", "Workers",
             ],
             path: "Fuzzing",
             exclude: ["Drivers/LibFuzzer.swift", "Seeds", "run"],
             swiftSettings: settings
         ),
         tests(of: "Vocabulary"),
+        tests(of: "Fields", on: ["Vocabulary"]),
         tests(of: "Workers", on: ["Vocabulary"]),
         tests(of: "RotaWorker", on: ["HTTPService"]),
         tests(
@@ -493,7 +506,7 @@ let package = Package(
         tests(of: "SQLite"),
         tests(of: "Postgres", on: ["Platform"]),
         tests(of: "ODBC"),
-        tests(of: "Messages", on: ["Documents", "Sealing", "Vocabulary"]),
+        tests(of: "Messages", on: ["Documents", "Fields", "Sealing", "Vocabulary"]),
         tests(of: "HTTPService", on: ["HTTPClient"]),
         tests(of: "HTTPClient", on: ["HTTPService"]),
         tests(of: "Sealing", on: ["Vocabulary"]),
@@ -524,7 +537,7 @@ let package = Package(
         tests(of: "Scheduler", on: ["Vocabulary", "CronEval", "LockLease", "Platform"]),
         tests(
             of: "Manifests",
-            on: ["Vocabulary", "Platform", "Documents", "CronEval"],
+            on: ["CronEval", "Documents", "Fields", "FormerManifests", "Platform", "Vocabulary"],
             exclude: ["Golden"]
         ),
         tests(
@@ -556,8 +569,8 @@ let package = Package(
         tests(
             of: "Operations",
             on: [
-                "CronEval", "JobList", "ListFixtures", "LockLease", "Manifests", "Messages",
-                "Platform", "Sealing", "Vocabulary",
+                "CronEval", "Fields", "JobList", "ListFixtures", "LockLease", "Manifests",
+                "Messages", "Platform", "Sealing", "Vocabulary",
             ]
         ),
         tests(

@@ -1,6 +1,7 @@
 // What every document that was read must keep, and every refusal of one.
 
 internal import Documents
+import Manifests
 internal import Vocabulary
 
 enum DocumentChecks {
@@ -14,7 +15,7 @@ enum DocumentChecks {
         check(JSON.bytes(again) == bytes, "JSON is written otherwise the second time: \(value)")
         let pretty = try? JSON.parse(JSON.bytes(value, pretty: true))
         check(pretty == again, "pretty JSON says something else: \(value)")
-        let text = YAML.text(value, keyOrder: YAML.manifestOrder)
+        let text = YAML.text(value, keyOrder: .ofManifests)
         check((try? YAML.parse(Array(text.utf8))) == [value], "YAML is not read back: \(text)")
     }
 

@@ -1,6 +1,7 @@
 // Any bytes as JSON, and what was read through both writers.
 
 internal import Documents
+import Manifests
 internal import Vocabulary
 
 func fuzzJSON(_ bytes: [UInt8]) {

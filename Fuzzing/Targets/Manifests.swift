@@ -24,18 +24,18 @@ func fuzzManifests(_ bytes: [UInt8]) {
 
 private func readSpec(_ spec: Value, kind: String) {
     let zones = SystemZones.catalog
-    switch kind {
-    case "calendar": readCalendar(spec)
-    case "channel": readStored(spec) { try ChannelDocument.spec($0, at: "#/spec") }
-    case "policy": readStored(spec) { try PolicyDocument.spec($0, zones: zones, at: "#/spec") }
-    case "pool": readStored(spec) { try PoolDocument.spec($0, at: "#/spec") }
-    case "template": readStored(spec) { try TemplateDocument.spec($0, at: "#/spec") }
-    case "tenant":
-        readStored(spec) {
+    guard kind != "tenant" else {
+        return readStored(spec) {
             _ = try TenantSpec($0, zones: zones)
             return $0
         }
-    default: readJob(spec)
+    }
+    let kind = ManifestKind(rawValue: kind) ?? .job
+    switch kind {
+    case .job: readJob(spec)
+    case .calendar: readCalendar(spec)
+    case .pool, .channel, .template, .policy:
+        readStored(spec) { try kind.checked($0, zones: zones, at: "#/spec") }
     }
 }
 
@@ -48,7 +48,7 @@ private func readJob(_ value: Value) {
         return checkFaults(error.faults)
     }
     let entry = ManifestEntry(name: "job", spec: spec)
-    let export = YAML.text(ManifestDocument.encode(entry), keyOrder: YAML.manifestOrder)
+    let export = YAML.text(ManifestDocument.encode(entry), keyOrder: .ofManifests)
     let documents = (try? YAML.parse(Array(export.utf8), texts: .ofManifests)) ?? []
     let applied = Result { try ManifestDocument.decode(documents, zones: SystemZones.catalog) }
     check((try? applied.get()) == [entry], "the export is another job: \(export) \(applied)")

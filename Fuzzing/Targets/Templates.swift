@@ -2,6 +2,7 @@
 // make, as every type of channel sends it.
 
 internal import Documents
+import Fields
 internal import Messages
 internal import Vocabulary
 
@@ -26,7 +27,10 @@ func fuzzTemplates(_ bytes: [UInt8]) {
         "fields": ["field": .string(text)], "people": [.string(text)],
         "links": ["link": .string("https://rota.example/" + text)],
     ]
-    guard var document = try? MessageTemplate(spec, language: "en").document(values) else {
+    guard
+        var document = try? MessageTemplate(TemplateSpec(lenient: spec), language: .english)
+            .document(values)
+    else {
         // The one thing that a value may be refused for is to lead the link elsewhere.
         let hasDot = (text + value).utf8.contains { ".%".utf8.contains($0) }
         return check(hasDot, "a template that was taken makes no message")

@@ -41,7 +41,7 @@ import Vocabulary
             ) {
                 text += "== \(file): \(job.title)\n"
                 if job.refusal == nil {
-                    text += YAML.text(job.manifest, keyOrder: YAML.manifestOrder)
+                    text += YAML.text(job.manifest, keyOrder: .ofManifests)
                     _ = try JobDocument.decodeSpec(job.spec, zones: zones)
                 }
                 text += job.fields.map { "# \($0): \($1)\n" }.sorted().joined()

@@ -1,3 +1,4 @@
+import Fields
 import Testing
 import Vocabulary
 
@@ -49,8 +50,10 @@ import Vocabulary
 
     @Test func `keep a value within its segment of a link`() throws {
         let template = MessageTemplate(
-            ["links": ["Order": "https://shop.example/orders/{{parameters.id}}"]],
-            language: "en"
+            TemplateSpec(lenient: [
+                "links": ["Order": "https://shop.example/orders/{{parameters.id}}"]
+            ]),
+            language: .english
         )
         #expect(throws: TaskTemplate.Flaw.self) { try template.document(["parameters.id": ".."]) }
         for id in ["7", ""] {

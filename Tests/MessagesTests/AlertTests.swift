@@ -1,3 +1,4 @@
+import Fields
 import Testing
 import Vocabulary
 @testable import Messages
@@ -77,8 +78,11 @@ extension AlertMachine {
         )
         func title(repeats: Int) -> String {
             let text = String(repeating: "{{reason}}", count: repeats)
-            let template = MessageTemplate(["title": "mine", "text": .string(text)], language: "")
-            return AlertWords(language: "en").document(of: incident, by: template).title
+            let template = MessageTemplate(
+                TemplateSpec(lenient: ["title": "mine", "text": .string(text)]),
+                language: nil
+            )
+            return AlertWords(language: .english).document(of: incident, by: template).title
         }
         #expect(title(repeats: 300) == "mine")
         #expect(title(repeats: 400).hasPrefix("FAILED backup: xxx"))

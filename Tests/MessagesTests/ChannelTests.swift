@@ -1,4 +1,5 @@
 import Documents
+import Fields
 import Testing
 import Vocabulary
 @testable import Messages
@@ -6,7 +7,7 @@ import Vocabulary
 let start = Instant(unixSeconds: 1_700_000_000)
 
 func channel(_ type: ChannelType, _ spec: Value = [:]) -> Channel {
-    Channel(type: type, spec: spec)
+    Channel(type: type, spec: ChannelSpec(lenient: spec.with(["type": .string(type.rawValue)])))
 }
 
 func message(_ text: String = "hello", to recipient: String = "") -> Message {

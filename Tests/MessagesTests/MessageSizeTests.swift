@@ -1,4 +1,5 @@
 import Documents
+import Fields
 import Testing
 import Vocabulary
 
@@ -55,8 +56,10 @@ import Vocabulary
 
     @Test func `adds up over the parts of a document while it is filled`() throws {
         let template = MessageTemplate(
-            ["text": text(1), "fields": ["a": text(1)], "links": ["b": text(1)]],
-            language: ""
+            TemplateSpec(lenient: [
+                "text": text(1), "fields": ["a": text(1)], "links": ["b": text(1)],
+            ]),
+            language: nil
         )
         // Three texts and two names.
         let size = 3 * 4_096 + 2

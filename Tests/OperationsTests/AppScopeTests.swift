@@ -1,3 +1,4 @@
+import Fields
 import LockLease
 import Manifests
 import Testing
@@ -245,7 +246,7 @@ import Vocabulary
         func refused(_ caller: Caller) throws -> Set<String> {
             let scope = try #require(AppScope(caller))
             return Set(
-                (JobDocument.specFields + TenantSpec.defaultFields + ["later"]).filter {
+                (JobSpec.table.names + ["later"]).filter {
                     (try? scope.demandListed([$0], of: "a")) == nil
                 }
             )

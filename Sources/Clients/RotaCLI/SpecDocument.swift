@@ -1,6 +1,7 @@
 // A job's specification as manifests and the API write it, made from options.
 
 internal import CommandTable
+internal import Manifests
 internal import Vocabulary
 
 /// Builds the `spec` of a job.

@@ -1,6 +1,6 @@
 // Reading what the scheduler's index needs: columns of all jobs, and single definitions.
 
-package import Manifests
+internal import Manifests
 internal import SQLite
 package import Vocabulary
 

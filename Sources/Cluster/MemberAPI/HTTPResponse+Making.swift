@@ -2,6 +2,7 @@
 
 internal import Documents
 package import HTTPService
+internal import Manifests
 package import Vocabulary
 
 extension HTTPResponse {
@@ -46,7 +47,7 @@ extension HTTPResponse {
             status: status,
             headers: [("Content-Type", "application/yaml"), ("Vary", "Accept")]
                 + headers.dropFirst(),
-            body: .bytes(Array(YAML.text(value, keyOrder: YAML.manifestOrder).utf8))
+            body: .bytes(Array(YAML.text(value, keyOrder: .ofManifests).utf8))
         )
     }
 }

@@ -82,7 +82,7 @@ package struct StatedLimit: Equatable, Sendable {
         Self("schedule_bytes", Limits.scheduleBytes),
         Self("where_tags", Limits.tags),
         Self("where_nodes", Limits.nodes),
-        Self("parameters", ParameterForm.limit),
+        Self("parameters", Limits.jobParameters),
         Self("parameter_bytes", JobParameter.valueBytes),
         Self("shards", Sharding.limit),
         Self("secrets", Limits.secrets),
@@ -113,7 +113,7 @@ package struct StatedLimit: Equatable, Sendable {
 
     private static let ofMessages = [
         Self("recipients", Mailing.recipientLimit),
-        Self("template_text_bytes", Limits.templateTextBytes),
+        Self("template_text_bytes", TemplateParts.textBytes),
         Self("message_text_bytes", Limits.messageTextBytes),
         Self("message_parameters", Limits.messageParameters),
         Self("message_parameter_bytes", Limits.messageParameterBytes),

@@ -2,6 +2,7 @@
 
 internal import Documents
 internal import HTTPService
+internal import Manifests
 package import Vocabulary
 
 extension Call {

@@ -33,7 +33,7 @@ extension Operations {
         try expectation.check(record)
         return try await start(
             record,
-            try ParameterForm.inputs(parameters, for: job.spec).merging(inputs) { $1 },
+            try job.spec.inputs(ofParameters: parameters).merging(inputs) { $1 },
             caller,
             id
         )

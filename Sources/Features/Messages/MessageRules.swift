@@ -1,6 +1,7 @@
 // The channels, templates and policies of the list.
 
 internal import Documents
+internal import Fields
 package import Sealing
 package import Vocabulary
 
@@ -11,7 +12,7 @@ package struct MessageRules: Sendable {
     package private(set) var channels: [ObjectKey: Channel] = [:]
     /// By tenant.
     package private(set) var policies: [String: [Policy]] = [:]
-    private var templates: [ObjectKey: Value] = [:]
+    private var templates: [ObjectKey: TemplateSpec] = [:]
     private var sealed: [ObjectKey: String] = [:]
 
     package init() {}
@@ -20,10 +21,14 @@ package struct MessageRules: Sendable {
     package mutating func add(_ key: ObjectKey, body: Value, created: Instant = .epoch) {
         guard let spec = body["spec"] else { return }
         switch key.kind {
-        case .channel: (channels[key], sealed[key]) = (Channel(spec), body["sealed"]?.string)
+        case .channel:
+            channels[key] = Channel(spec)
+            sealed[key] = body["sealed"]?.string
         case .policy:
-            policies[key.tenant, default: []].append(Policy(key.name, spec, created: created))
-        case _: templates[key] = spec
+            let policy = Policy(key.name, PolicySpec(lenient: spec), created: created)
+            policies[key.tenant, default: []].append(policy)
+        case .template: templates[key] = TemplateSpec(lenient: spec)
+        case .job, .calendar, .pool, .token, .node, .member, .keyring: break
         }
     }
 
@@ -32,11 +37,15 @@ package struct MessageRules: Sendable {
     }
 
     /// The template that `use` names, or is.
-    package func template(_ use: Value, in tenant: String, language: String) -> MessageTemplate? {
+    package func template(
+        _ use: Value,
+        in tenant: String,
+        language: MessageLanguage?
+    ) -> MessageTemplate? {
         let spec =
             if let name = use.string {
                 templates[ObjectKey(tenant: tenant, kind: .template, name: name)]
-            } else { Optional(use) }
+            } else { Optional(TemplateSpec(lenient: use)) }
         return spec.map { MessageTemplate($0, language: language) }
     }
 
@@ -46,7 +55,7 @@ package struct MessageRules: Sendable {
         guard let bytes = vault.open(text, for: key.description),
             let values = try? JSON.parse(bytes).object
         else { return nil }
-        channel.spec = channel.spec.with(values)
+        channel.reveal(values.compactMapValues(\.string))
         return channel
     }
 }

@@ -100,7 +100,7 @@ struct JSONReader {
         while let byte = current, Self.isWord(byte) { position += 1 }
         let word = String(decoding: bytes[start..<position], as: UTF8.self)
         switch word {
-        case "true", "false": return place == .text ? .string(word) : .bool(word == "true")
+        case "true", "false": return place.isText ? .string(word) : .bool(word == "true")
         case "null": return .null
         case _: throw failure(.unknownWord(word), at: start)
         }
@@ -127,7 +127,7 @@ struct JSONReader {
         }
         let text = String(decoding: bytes[start..<position], as: UTF8.self)
         guard !hasLeadingZero else { throw failure(.leadingZero(text), at: start) }
-        if place == .text { return .string(text) }
+        if place.isText { return .string(text) }
         if isWhole {
             guard let number = Int64(text) else {
                 throw failure(.numberOutOfRange(text), at: start)

@@ -51,10 +51,9 @@ package enum YAML {
 
     /// The text of `value` in block style, which ``parse(_:limit:)`` reads back as `value`.
     ///
-    /// The keys of `keyOrder` come first, in this order, in every mapping; the rest are sorted. A
-    /// number that is not finite is written as `null`.
-    package static func text(_ value: Value, keyOrder: [String] = []) -> String {
-        var writer = YAMLWriter(keyOrder: keyOrder)
-        return writer.document(value)
+    /// A number that is not finite is written as `null`.
+    package static func text(_ value: Value, keyOrder: KeyOrder = []) -> String {
+        var writer = YAMLWriter()
+        return writer.document(value, order: keyOrder)
     }
 }

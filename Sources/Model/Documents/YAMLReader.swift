@@ -54,7 +54,7 @@ struct YAMLReader: ~Copyable {
         switch event.kind {
         case .scalar(let text, isPlain: false): return .string(text)
         case .scalar(let text, isPlain: true):
-            if place == .text, !PlainScalar.isNull(text) { return .string(text) }
+            if place.isText, !PlainScalar.isNull(text) { return .string(text) }
             return try plain(text, at: event)
         case .sequenceStart: return try sequence(event, place)
         case .mappingStart: return try mapping(event, place)

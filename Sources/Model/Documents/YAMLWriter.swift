@@ -6,44 +6,35 @@ struct YAMLWriter {
     /// Beyond 1,024 characters a key needs a `?` before it (YAML 1.2.2, section 7.4.2).
     private static let longestPlainKey = 1_000
 
-    private let keyOrder: [String: Int]
     private var text = ""
 
-    init(keyOrder: [String]) {
-        self.keyOrder = Dictionary(
-            zip(keyOrder, 0...),
-            uniquingKeysWith: { first, _ in first }
-        )
-    }
-
-    mutating func document(_ value: Value) -> String {
+    mutating func document(_ value: Value, order: KeyOrder) -> String {
         switch value {
-        case .array(let items) where !items.isEmpty: write(items, indent: 0)
-        case .object(let fields) where !fields.isEmpty: write(fields, indent: 0)
+        case .array(let items) where !items.isEmpty: write(items, order, indent: 0)
+        case .object(let fields) where !fields.isEmpty: write(fields, order, indent: 0)
         case _: text += "\(scalar(value))\n"
         }
         return text
     }
 
-    private mutating func write(_ items: [Value], indent: Int) {
+    private mutating func write(_ items: [Value], _ order: KeyOrder, indent: Int) {
         for (index, item) in items.enumerated() {
             if index > 0 { text += spaces(indent) }
             text += "-"
             switch item {
             case .array(let items) where !items.isEmpty:
                 text += " "
-                write(items, indent: indent + 2)
+                write(items, order, indent: indent + 2)
             case .object(let fields) where !fields.isEmpty:
                 text += " "
-                write(fields, indent: indent + 2)
+                write(fields, order, indent: indent + 2)
             case _: writeLeaf(item, indent: indent + 2)
             }
         }
     }
 
-    private mutating func write(_ fields: [String: Value], indent: Int) {
-        let sorted = fields.sorted { rank($0.key) < rank($1.key) }
-        for (index, (key, value)) in sorted.enumerated() {
+    private mutating func write(_ fields: [String: Value], _ order: KeyOrder, indent: Int) {
+        for (index, (key, value, order)) in order.members(of: fields).enumerated() {
             if index > 0 { text += spaces(indent) }
             let written = quotedIfNeeded(key)
             let isLong = written.utf8.count > Self.longestPlainKey
@@ -51,10 +42,10 @@ struct YAMLWriter {
             switch value {
             case .array(let items) where !items.isEmpty:
                 text += "\n" + spaces(indent + 2)
-                write(items, indent: indent + 2)
+                write(items, order, indent: indent + 2)
             case .object(let fields) where !fields.isEmpty:
                 text += "\n" + spaces(indent + 2)
-                write(fields, indent: indent + 2)
+                write(fields, order, indent: indent + 2)
             case _: writeLeaf(value, indent: indent + 2)
             }
         }
@@ -71,10 +62,6 @@ struct YAMLWriter {
         } else {
             text += " \(scalar(value))\n"
         }
-    }
-
-    private func rank(_ key: String) -> (Int, String) {
-        (keyOrder[key] ?? .max, key)
     }
 
     private func spaces(_ count: Int) -> String {

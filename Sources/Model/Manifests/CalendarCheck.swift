@@ -60,7 +60,7 @@ package enum CalendarCheck {
     }
 
     private static func missing(_ name: String, known: [String]) -> String {
-        let quoted = Value.string(name).quoted
+        let quoted = Value.string(name).inMessage
         if let near = name.nearest(among: known) {
             return "there is no calendar \(quoted): did you mean \(near)?"
         }

@@ -29,6 +29,8 @@ package enum Limits {
     package static let parameterBytes = 65_536
     package static let printedRows = 0...1_000_000
     package static let secrets = 64
+    /// The parameters that one job declares.
+    package static let jobParameters = 32
     package static let reasonBytes = 1_024
     package static let tags = 64
     package static let tagBytes = 256
@@ -47,11 +49,10 @@ package enum Limits {
     /// Half a commit, since a second import replaces as much as it writes.
     package static let crontabLines = 50_000
     package static let crontabBytes = commitBytes / 2
-    /// What a caller gives for a message, and the `text` of a template.
+    /// What a caller gives for a message.
     package static let messageParameters = 50
     package static let messageParameterBytes = 4_096
     package static let messageTextBytes = 65_536
-    package static let templateTextBytes = 4_096
     /// What an application's code declares in one request.
     package static let declaredJobs = 500
     package static let declaredBytes = 256 << 10
@@ -85,5 +86,7 @@ package enum Limits {
     package static let backoff = Duration.milliseconds(1)...Duration.seconds(7 * 86_400)
     package static let startDeadline = Duration.seconds(1)...Duration.seconds(366 * 86_400)
     package static let catchUpWindow = Duration.zero...Duration.seconds(366 * 86_400)
+    /// For other jobs, and for a person's answer.
+    package static let flowWait = Duration.seconds(1)...Duration.seconds(30 * 86_400)
     package static let keptAge = Duration.seconds(60)...Duration.seconds(10 * 366 * 86_400)
 }

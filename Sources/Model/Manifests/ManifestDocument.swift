@@ -1,6 +1,7 @@
 // Manifests: many objects in one file, as `rota apply` takes them and `rota get` gives them.
 
 package import CronEval
+internal import Fields
 package import Vocabulary
 
 /// One object of a manifest.
@@ -66,19 +67,19 @@ package enum ManifestDocument {
         }
         var places: [String: Int] = [:]
         return values.enumerated().map { index, value in
-            let faults = FaultList()
-            let entry = read(value, at: "#/\(index)", zones: zones, faults: faults)
+            let reading = Reading(zones: zones)
+            let place = Place("#", in: reading)[index]
+            let entry = read(value, at: place)
             if let entry {
                 let id = "\(entry.tenant ?? "")/\(entry.name)"
                 if let earlier = places.updateValue(index, forKey: id) {
-                    faults.add(
-                        "#/\(index)/name",
+                    place["name"].fault(
                         "\(entry.name) stands at #/\(earlier) already; remove one of the two"
                     )
                 }
             }
-            guard let entry, faults.faults.isEmpty else {
-                return .failure(DocumentFaults(faults.faults))
+            guard let entry, reading.faults.isEmpty else {
+                return .failure(DocumentFaults(reading.faults))
             }
             return .success(entry)
         }
@@ -98,54 +99,34 @@ package enum ManifestDocument {
         return .object(fields)
     }
 
-    private static func read(
-        _ value: Value,
-        at pointer: String,
-        zones: ZoneCatalog,
-        faults: FaultList
-    ) -> ManifestEntry? {
-        guard
-            let fields = MappingReader(
-                value,
-                at: pointer,
-                known: ["kind", "name", "tenant", "spec"],
-                tolerated: clusterFields,
-                faults: faults
-            )
+    private static func read(_ value: Value, at place: Place) -> ManifestEntry? {
+        let own = value.object.map { Value.object($0.filter { !clusterFields.contains($0.key) }) }
+        let known = KnownNames(["kind", "name", "tenant", "spec"])
+        guard let fields = place.members(of: own ?? value, known: known)?.filter({ $1 != .null })
         else { return nil }
-        for name in clusterFields where fields[name] != nil {
-            fields.fault(name, "only the cluster writes this; remove it")
+        for name in clusterFields where value[name] ?? .null != .null {
+            place[name].fault("only the cluster writes this; remove it")
         }
         if fields["kind"] != "job" {
-            fields.fault("kind", "this is \(fields["kind"]?.inMessage ?? "missing"); write job")
+            place["kind"].fault("this is \(fields["kind"]?.inMessage ?? "missing"); write job")
         }
-        let name = readName("name", fields)
-        let tenant = fields["tenant"] == nil ? nil : readName("tenant", fields)
+        let name = readName(fields["name"], at: place["name"])
+        let tenant = fields["tenant"].flatMap { readName($0, at: place["tenant"]) }
         guard let spec = fields["spec"] else {
-            fields.fault("spec", "this is missing; write what the job does")
+            place["spec"].fault("this is missing; write what the job does")
             return nil
         }
-        let read = SpecReader.read(
-            spec,
-            at: fields.place("spec"),
-            zones: zones,
-            faults: faults
-        )
-        guard let name, let read else { return nil }
-        return ManifestEntry(name: name, tenant: tenant, spec: read)
+        guard let spec = JobSpec.format.read(spec, place["spec"]), let name else { return nil }
+        return ManifestEntry(name: name, tenant: tenant, spec: spec)
     }
 
-    private static func readName(_ field: String, _ fields: MappingReader) -> String? {
-        guard let value = fields[field] else {
-            fields.fault(field, "this is missing; write a name")
+    private static func readName(_ value: Value?, at place: Place) -> String? {
+        guard let value else {
+            place.fault("this is missing; write a name")
             return nil
         }
         guard let name = value.string, ObjectKey.isValid(name: name) else {
-            fields.wrong(
-                field,
-                value,
-                write: "up to 127 of a-z, 0-9, . _ / and -, a letter or digit first"
-            )
+            place.wrong(value, write: "up to 127 of a-z, 0-9, . _ / and -, a letter or digit first")
             return nil
         }
         return name

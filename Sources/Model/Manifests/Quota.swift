@@ -23,6 +23,18 @@ package enum Quota: String, CaseIterable, Sendable {
         self == .logBytes ? .job : ObjectKind.allCases.first { $0.quota == self }
     }
 
+    /// What it limits, for the manual and for editors.
+    var help: String {
+        switch self {
+        case .running: "How many runs may be under way at once."
+        case .starts: "How many runs may start in any hour."
+        case .logBytes: "The room for logs: `keep.log` times `keep.runs`, of all jobs together."
+        case .messages: "How many messages may be posted in any hour, alerts aside."
+        case .jobs, .tokens, .calendars, .channels, .templates, .policies, .pools, .users:
+            "How many \(rawValue) it may have."
+        }
+    }
+
     /// An amount of it, for people.
     package func words(_ amount: Int) -> String {
         self == .logBytes ? SizeText.format(amount) : "\(amount)"

@@ -1,8 +1,7 @@
 // What is committed is read again and again by everybody, so it is read once before.
 
-internal import Documents
 package import LockLease
-internal import Vocabulary
+package import Vocabulary
 
 /// Whether whoever reads the list later can read what an edit is to put there.
 package enum StoredForm {
@@ -38,12 +37,7 @@ package enum StoredForm {
     }
 
     private static func mapping(_ body: [UInt8]) throws(DocumentFaults) -> Value {
-        let value: Value
-        do throws(DocumentError) {
-            value = try JSON.parse(body, limit: Limits.storedBodyBytes)
-        } catch {
-            throw DocumentFaults([DocumentFault(pointer: "#", detail: error.description)])
-        }
+        let value = try Value(stored: body)
         guard value.object != nil else {
             throw DocumentFaults([DocumentFault(pointer: "#", detail: "this is no mapping")])
         }

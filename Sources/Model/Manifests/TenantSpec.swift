@@ -1,57 +1,26 @@
 // What is said of a tenant: its defaults and its quotas.
 
 package import CronEval
+package import Fields
+internal import Messages
 package import Vocabulary
 
 /// A tenant's settings; one that nobody has set anything for has an empty one.
 package struct TenantSpec: Equatable, Sendable {
-    /// The fields of a job that a tenant may have a default for.
-    package static let defaultFields = [
-        "time_zone", "owner", "keep", "timeout", "kill_grace", "retries", "overlap", "misfire",
-        "start_deadline", "catch_up_window", "node_loss", "store_loss", "where", "route",
-    ]
-
     private var description = ""
+    /// Fields of a job, as they were written.
     private var defaults: [String: Value] = [:]
     package private(set) var quotas: [Quota: Int] = [:]
 
+    private init() {}
+
     /// Reads the mapping under `spec`; with `zones` it checks the defaults, too.
     package init(_ value: Value, zones: ZoneCatalog? = nil) throws(Problem) {
-        try MappingReader.read(value, at: "#/spec", known: ["description", "defaults", "quotas"]) {
-            fields in
-            func part(_ name: String, _ known: [String]) -> MappingReader? {
-                MappingReader(
-                    fields[name] ?? [:],
-                    at: fields.place(name),
-                    known: known,
-                    faults: fields.faults
-                )
-            }
-            description = fields.text("description", limit: 1_000) ?? ""
-            let (limits, given) = (
-                part("quotas", Quota.allCases.map(\.rawValue)), part("defaults", Self.defaultFields)
-            )
-            for quota in Quota.allCases {
-                quotas[quota] =
-                    quota == .logBytes
-                    ? limits?.size(quota.rawValue, in: 0...(1 << 50))
-                    : limits?.integer(quota.rawValue, in: 0...1_000_000_000)
-            }
-            for name in Self.defaultFields { defaults[name] = given?[name] }
-            guard let zones else { return }
-            let sample = Value.object(defaults).with(["shell": "true", "schedule": "@daily"])
-            _ = SpecReader.read(sample, at: "#/defaults", zones: zones, faults: fields.faults)
-        }
+        try self.init(checking: value, zones: zones, at: "#/spec")
     }
 
     /// What ``init(_:zones:)`` reads back.
-    package var value: Value {
-        let limits = quotas.map { ($0.rawValue, Value.of($1)) }
-        return [
-            "description": .string(description), "defaults": .object(defaults),
-            "quotas": .object(Dictionary(uniqueKeysWithValues: limits)),
-        ]
-    }
+    package var value: Value { written }
 
     /// Puts together what ``stored`` has parted.
     package init(stored spec: Value?, laterQuotas: Value?) throws(Problem) {
@@ -68,7 +37,7 @@ package struct TenantSpec: Equatable, Sendable {
         earliest.quotas = quotas.filter { Quota.earliest.contains($0.key) }
         var later = self
         later.quotas = quotas.filter { !Quota.earliest.contains($0.key) }
-        return (earliest.value, later.quotas.isEmpty ? nil : later.value["quotas"])
+        return (earliest.value, later.quotas.isEmpty ? nil : Quotas(limits: later.quotas).written)
     }
 
     /// A job's `spec` with the defaults for what it leaves out.
@@ -79,9 +48,83 @@ package struct TenantSpec: Equatable, Sendable {
         guard !defaults.isEmpty, var fields = spec.object else { return spec }
         let old = present.flatMap { ObjectDocument.value(of: $0)["spec"] }
         for (name, value) in defaults where fields[name] ?? .null == .null {
-            let isSaidOtherwise = name == "time_zone" && spec.text("schedule").contains("TZ=")
+            let isSaidOtherwise =
+                name == JobSpec.name(of: \.timeZone)
+                && spec.text(JobSpec.scheduleField).contains("TZ=")
             if !isSaidOtherwise, old == nil || old?[name] != nil { fields[name] = value }
         }
         return .object(fields)
+    }
+}
+
+extension TenantSpec: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>(fields.map { $0.written { _ in true } })
+
+    private static let fields: [Field<Self>] = [
+        Field(
+            "description",
+            \.description,
+            .shortText,
+            help: "Whose tenant it is.",
+            example: "The web shop."
+        ),
+        Field(
+            "defaults",
+            \.defaults,
+            .jobDefaults,
+            help: "Fields of a job, which a new job gets where it leaves them out."
+        ),
+        Field("quotas", \.writtenQuotas, .document, help: "How much it may have, and use."),
+    ]
+
+    private var writtenQuotas: Quotas {
+        get { Quotas(limits: quotas) }
+        set { quotas = newValue.limits }
+    }
+}
+
+/// A tenant's quotas as a mapping.
+private struct Quotas: Document, Equatable {
+    var limits: [Quota: Int] = [:]
+
+    static let blank = Self()
+
+    static let table = FieldTable<Self>(
+        Quota.allCases.map { quota in
+            Field(
+                quota.rawValue,
+                \.limits[quota],
+                format(of: quota),
+                help: quota.help,
+                example: 100
+            )
+        }
+    )
+
+    private static func format(of quota: Quota) -> Format<Int> {
+        guard quota == .logBytes else { return .integer(in: 0...1_000_000_000) }
+        let size = Format.size(in: 0...1 << 50)
+        return Format(size.shape, read: size.read, write: { .of($0) })
+    }
+}
+
+extension Format<[String: Value]> {
+    /// The fields of a job that a tenant may give; with zones, they are checked as a job's are.
+    fileprivate static var jobDefaults: Self {
+        let fields = JobSpec.table.descriptions.filter { $0.traits.contains(.tenantDefault) }
+        let known = KnownNames(fields.map(\.name))
+        let sample = JobSpec(task: .shell(ShellTask(command: "true")), schedule: "@daily").written
+        return Self(.mapping(fields)) { value, place in
+            let defaults = place.members(of: value, known: known)?
+                .filter { known.contains($0) && $1 != .null }
+            if let defaults, place.reading.zones != nil {
+                _ = JobSpec.format.read(sample.with(defaults), place)
+            }
+            return defaults
+        } write: {
+            .object($0)
+        }
     }
 }

@@ -1,12 +1,14 @@
 // A person who may sign in.
 
 package import CronEval
+internal import Fields
+internal import Messages
 package import Vocabulary
 
 /// A person's name, preferences and roles; nothing here is secret.
 package struct User: Equatable, Sendable {
     /// The fields that people may change of themselves.
-    package static let ownFields = ["mail", "language", "zone"]
+    package static let ownFields = Patch.table.without([\.name, \.role, \.clusterRole]).names
 
     package let name: String
     package var mail: String?
@@ -24,7 +26,7 @@ package struct User: Equatable, Sendable {
         guard Self.isValid(name: name) else {
             throw .field(
                 "name",
-                "this is \(Value.string(name).quoted); write up to 100 of a-z, 0-9 and . _ @ + -"
+                "this is \(Value.string(name).inMessage); write up to 100 of a-z, 0-9 and . _ @ + -"
             )
         }
         self.name = name
@@ -65,30 +67,72 @@ package struct User: Equatable, Sendable {
         in tenant: String,
         zones: ZoneCatalog
     ) throws(Problem) -> Self {
-        try MappingReader.read(patch, known: Self.ownFields + ["name", "role", "cluster_role"]) {
-            fields in
-            var user = self
-            func read(
-                _ name: String,
-                into field: inout String?,
-                _ advice: String,
-                _ isRight: (String) -> Bool
-            ) {
-                guard patch[name] != nil else { return }
-                field = fields.text(name, limit: 254)
-                if let field, !isRight(field) { fields.wrong(name, .string(field), write: advice) }
-            }
-            read("mail", into: &user.mail, "one address, such as ada@example.org") {
+        let wanted = try Patch(checking: patch, zones: zones)
+        func says(_ path: PartialKeyPath<Patch>) -> Bool { patch[Patch.name(of: path)] != nil }
+        var user = self
+        if says(\.mail) { user.mail = wanted.mail }
+        if says(\.language) { user.language = wanted.language }
+        if says(\.zone) { user.zone = wanted.zone }
+        if says(\.role) { user.roles[tenant] = wanted.role }
+        if says(\.clusterRole) { user.clusterRole = wanted.clusterRole }
+        return user
+    }
+}
+
+/// What a request may say of a user.
+private struct Patch: Document {
+    var mail: String?
+    var language: String?
+    var zone: String?
+    var name = Value.null
+    var role: Role?
+    var clusterRole: Role?
+
+    static let blank = Self()
+
+    static let table = FieldTable<Self>([
+        Field(
+            "mail",
+            \.mail,
+            text.only("one address, such as ada@example.org") {
                 $0.split(separator: "@").count == 2 && $0 == $0.plain
                     && !$0.contains(where: \.isWhitespace)
-            }
-            read("language", into: &user.language, "en or zh") { $0 == "en" || $0 == "zh" }
-            read("zone", into: &user.zone, "a zone such as Asia/Shanghai") {
-                zones.rules(named: $0) != nil
-            }
-            if patch["role"] != nil { user.roles[tenant] = fields.role("role") }
-            if patch["cluster_role"] != nil { user.clusterRole = fields.role("cluster_role") }
-            return user
+            },
+            help: "The user's address."
+        ),
+        Field(
+            "language",
+            \.language,
+            text.only("en or zh") { MessageLanguage(rawValue: $0) != nil },
+            help: "The language of the console."
+        ),
+        Field(
+            "zone",
+            \.zone,
+            text.refined { zone, place in
+                let isKnown = place.reading.zones?.rules(named: zone) != nil
+                return place.demand(
+                    isKnown,
+                    of: .string(zone),
+                    write: "a zone such as Asia/Shanghai"
+                )
+            },
+            help: "The zone in which times are shown."
+        ),
+        Field("name", \.name, .data, help: "The user's name, which does not change."),
+        Field("role", \.role, .role(among: Role.allCases), help: "In the request's tenant."),
+        Field("cluster_role", \.clusterRole, .role(among: Role.allCases), help: "In every tenant."),
+    ])
+
+    private static let text = Format.text(bytes: 254)
+}
+
+extension Format<Role> {
+    static func role(among roles: [Role]) -> Self {
+        parsed(.word(roles.map(\.word)), advice: "reader, operator, editor or admin") { word in
+            roles.first { $0.word == word }
+        } text: {
+            $0.word
         }
     }
 }

@@ -160,7 +160,7 @@ package enum NodeLossPolicy: Hashable, Sendable {
 }
 
 /// What becomes of instants that are due while the store is away.
-package enum StoreLossPolicy: String, Hashable, Sendable {
+package enum StoreLossPolicy: String, CaseIterable, Hashable, Sendable {
     case hold
     case skip
 }

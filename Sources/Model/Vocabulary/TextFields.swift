@@ -13,48 +13,42 @@ package struct TextFields: Sendable {
         case text
         /// A list or mapping whose values are text.
         case texts
+        /// One text, or such a list.
+        case textOrTexts
         /// An application's own document: every value in it is what it looks like.
         case data
+
+        /// Whether a scalar here is text.
+        package var isText: Bool { self == .text || self == .textOrTexts }
     }
 
-    private let single: Set<String>
-    private let several: Set<String>
+    private var places: [String: Place] = [:]
 
     /// None: every value is what it looks like.
-    package static let none = Self(single: [], several: [])
+    package static let none = Self(single: [], several: [], data: [])
 
-    /// Those of jobs and calendars.
-    ///
-    /// `umask` is missing on purpose: YAML's `027` and JSON's `27` would not be the same.
-    package static let ofManifests = Self(
-        single: [
-            "name", "description", "owner", "schedule", "time_zone", "command", "directory",
-            "input", "user", "url", "method", "body", "expect_body", "connection", "password",
-            "token", "statement", "only", "default", "pattern", "pool", "title", "text", "code",
-            "secret", "channel", "template_code", "app", "handler", "param", "uuid",
-        ],
-        several: [
-            "labels", "environment", "headers", "secrets", "tags", "nodes", "argv", "parameters",
-            "except", "choices", "fields", "people", "variables",
-        ]
-    )
+    /// By the names of fields that hold a `single` text, `several` of them, or others' `data`.
+    package init(single: Set<String>, several: Set<String>, data: Set<String>) {
+        for name in single { places[name] = .text }
+        for name in several { places[name] = single.contains(name) ? .textOrTexts : .texts }
+        for name in data { places[name] = .data }
+    }
 
     /// What the field called `name` is, in a mapping that is itself `parent`.
     package func place(of name: String, in parent: Place = .other) -> Place {
         // Most documents are read without any, and should not pay for hashing each name.
-        if single.isEmpty, several.isEmpty { return .other }
+        if places.isEmpty { return .other }
         return switch parent {
-        case .texts: .text
+        case .texts, .textOrTexts: .text
         case .data: .data
-        case .other where name == "payload": .data
-        case .text, .other: single.contains(name) ? .text : several.contains(name) ? .texts : .other
+        case .text, .other: places[name] ?? .other
         }
     }
 
     /// What the elements of a list are that is itself `list`.
     package func place(ofElementsIn list: Place) -> Place {
         switch list {
-        case .texts: .text
+        case .texts, .textOrTexts: .text
         case .data: .data
         case .text, .other: .other
         }

@@ -1,6 +1,7 @@
 // JSON and YAML as this program reads and writes them.
 
 internal import Documents
+internal import Manifests
 package import Vocabulary
 
 /// Documents to and from masters and people.
@@ -27,7 +28,7 @@ package enum Wire {
     }
 
     package static func yaml(_ value: Value) -> String {
-        let text = YAML.text(value, keyOrder: YAML.manifestOrder)
+        let text = YAML.text(value, keyOrder: .ofManifests)
         return text.hasSuffix("\n") ? text : text + "\n"
     }
 

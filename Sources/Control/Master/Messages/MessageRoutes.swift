@@ -1,6 +1,7 @@
 // Sending messages, and their log.
 
 internal import Documents
+internal import Fields
 internal import HTTPService
 internal import Manifests
 internal import MemberAPI
@@ -58,7 +59,7 @@ struct MessageRoutes: Sendable {
                     terms: Self.terms
                 ),
                 takes: ["wait"],
-                body: BodyRule(MessageTaskForm.requestFields),
+                body: BodyRule(MessageRequest.table.names),
                 send
             ),
             Route(

@@ -1,12 +1,13 @@
 // What a token that is held to one app may write into a job.
 
+internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// The list of the fields that an app may change, and of what each may name.
+/// The fields that an app may change, and what each may name.
 ///
-/// A field that is not in the list is refused, so a new field of jobs stays out of an app's reach
-/// until it is added here. Only what an edit changes is judged: what an editor of the tenant has
+/// A field without one of the traits for that is refused, so a new field of jobs stays out of an
+/// app's reach until its table says otherwise. Only what an edit changes is judged: what an editor of the tenant has
 /// written into an app's job may stay, and another's job or pool in it must.
 struct AppScope {
     /// What a field may be changed to.
@@ -21,25 +22,25 @@ struct AppScope {
     }
 
     /// What an application's code may declare.
-    private static let ofCode = anything([
-        "description", "owner", "labels", "schedule", "time_zone", "jitter", "dst", "calendar",
-        "timeout", "kill_grace", "retries", "overlap", "misfire", "start_deadline",
-        "catch_up_window", "node_loss", "store_loss", "where", "route", "keep", "within", "shards",
-        "parameters",
-    ]).merging([
-        "after": .ownJobs, "pool": .inOwnPool, "priority": .inOwnPool,
-        "worker": .ownTask(members: ["app", "handler", "payload", "build", "deaf"]),
-    ]) { $1 }
+    private static let ofCode = rules(ofFieldsWith: [.declarableByCode])
+    /// What people's roles may write.
+    private static let ofPeople = rules(ofFieldsWith: [.declarableByCode, .writableInApp])
 
-    /// What people's roles may write besides; not an executor's `id`, which may be another job's.
-    private static let ofPeople =
-        ofCode
-        .merging(anything(["shell", "http", "sql", "message", "approval", "ping"])) { $1 }
-        .merging(anything(["secrets", "mailto"])) { $1 }
-        .merging(["executor": .ownTask(members: ["app", "handler", "param", "pick"])]) { $1 }
-
-    private static func anything(_ fields: [String]) -> [String: Rule] {
-        Dictionary(uniqueKeysWithValues: fields.map { ($0, Rule.anything) })
+    private static func rules(ofFieldsWith traits: Set<Trait>) -> [String: Rule] {
+        func listed(_ fields: [FieldDescription]) -> [FieldDescription] {
+            fields.filter { !$0.traits.isDisjoint(with: traits) }
+        }
+        func rule(of field: FieldDescription) -> Rule {
+            switch field.name {
+            case FlowSpec.name(of: \.after): .ownJobs
+            case FlowSpec.name(of: \.pool), FlowSpec.name(of: \.priority): .inOwnPool
+            case TaskKind.worker.rawValue, TaskKind.executor.rawValue:
+                .ownTask(members: Set(listed(field.shape.fields).map(\.name)))
+            case _: .anything
+            }
+        }
+        let fields = listed(JobSpec.table.descriptions)
+        return Dictionary(uniqueKeysWithValues: fields.map { ($0.name, rule(of: $0)) })
     }
 
     private let app: String

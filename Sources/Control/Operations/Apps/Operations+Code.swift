@@ -1,6 +1,7 @@
 // Jobs that an application's code declares.
 
 internal import Documents
+internal import Fields
 internal import LockLease
 internal import Manifests
 package import Vocabulary
@@ -118,7 +119,7 @@ extension Operations {
                 throw Problem(.notAllowed, "\(name): code declares only jobs.", hint: "rota apply")
             }
             // The commit is judged anyway; this spares "shell and worker: write one of the two".
-            let fields = JobDocument.specFields.filter { value[$0] != nil }
+            let fields = JobSpec.table.names.filter { value[$0] != nil }
             try AppScope(caller)?.demandListed(fields, of: name)
             var spec = try await editor.spec(
                 defaults.completing(value, replacing: nil),

@@ -1,6 +1,7 @@
 // Edits of jobs that are tied to others, by `after` or by a pool.
 
 internal import Documents
+internal import Fields
 internal import JobList
 internal import LockLease
 package import Manifests
@@ -159,7 +160,7 @@ extension Editor {
         }
         return pools.map { pool in
             PoolLimit.write(
-                (try? JSON.parse(pool.body ?? []))?["spec"]?["limit"]?.integer.map { Int($0) },
+                (try? JSON.parse(pool.body ?? []))?["spec"].map { PoolSpec(lenient: $0).limit },
                 for: pool.key
             )
         }

@@ -262,12 +262,8 @@ struct ManifestReader {
         try ObjectName.check(key.name, at: "\(pointer)/name")
         let place = "\(pointer)/spec"
         let checked =
-            switch key.kind {
-            case .channel: try ChannelDocument.spec(value, at: place)
-            case .template: try TemplateDocument.spec(value, at: place)
-            case .policy: try PolicyDocument.spec(value, zones: operations.editor.zones, at: place)
-            case _: try PoolDocument.spec(value, at: place)
-            }
+            try ManifestKind(rawValue: key.kind.rawValue)?
+            .checked(value, zones: operations.editor.zones, at: place) ?? value
         let secrets =
             key.kind == .channel
             ? try ChannelSecrets(

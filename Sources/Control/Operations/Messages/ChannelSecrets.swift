@@ -1,20 +1,13 @@
 // What of a channel nobody may read in the list.
 
 internal import Documents
+internal import Fields
 internal import Messages
 internal import Sealing
 internal import Vocabulary
 
 /// A channel's spec, parted into what everybody sees and what is sealed.
 struct ChannelSecrets {
-    /// The fields that have no say in where a secret is sent, or in which place of a request.
-    ///
-    /// A field that is not named here cannot change while a sealed value is kept.
-    private static let freeFields: Set = [
-        "description", "secret", "user", "from", "to", "rate", "language", "keep", "template_code",
-        "receipts", "method", "encoding", "success", "later", "id",
-    ]
-
     private(set) var spec: Value
     private(set) var sealed: String?
     /// Whether a sealed value is another than before.
@@ -31,11 +24,15 @@ struct ChannelSecrets {
         spec = written
         var rules = MessageRules()
         rules.add(key, body: (try? JSON.parse(present?.body ?? [])) ?? .null)
-        let (shown, old) = (rules.channels[key]?.spec, rules.opened(key, by: vault)?.spec)
-        let isSameWay = shown.map { Self.isSameWay(written, as: $0) } ?? false
+        let channel = Channel(written)
+        let old = rules.opened(key, by: vault)?.spec.written
+        let isSameWay = rules.channels[key].flatMap { channel?.keepsSecrets(of: $0) } ?? false
         var hidden: [String: Value] = [:]
         for name in Channel.secretFields {
-            guard let text = written[name]?.string, !text.hasPrefix("file:") else { continue }
+            guard let text = written[name]?.string, !text.hasPrefix(Channel.fileMark) else {
+                continue
+            }
+            let isURL = name == ChannelSpec.name(of: \.url)
             if text.hasPrefix(Channel.sealedMark) {
                 guard isSameWay, let kept = old?[name] else {
                     let detail =
@@ -46,14 +43,11 @@ struct ChannelSecrets {
                     throw Self.refusal(of: name, detail, at: pointer)
                 }
                 hidden[name] = kept
-            } else if name == "secret" || Channel(written)?.hasSecretURL == true {
+            } else if !isURL || channel?.hasSecretURL == true {
                 hidden[name] = .string(text)
                 isChanged = isChanged || hidden[name] != old?[name]
-                spec = spec.with([
-                    name: .string(
-                        Channel.sealedMark + (name == "url" ? Channel.origin(of: text) : "hidden")
-                    )
-                ])
+                let shown = Channel.sealedMark + (isURL ? Channel.origin(of: text) : "hidden")
+                spec = spec.with([name: .string(shown)])
             }
         }
         if let flaw = Channel(written.with(hidden))?.flawOfHost {
@@ -70,16 +64,5 @@ struct ChannelSecrets {
             "\(field): \(detail).",
             faults: [.init(pointer: "\(pointer)/\(field)", detail: detail)]
         )
-    }
-
-    /// Whether a secret would travel as it has so far, or better protected.
-    ///
-    /// Else whoever may edit could have it sent to himself, or in clear over his network.
-    private static func isSameWay(_ written: Value, as stored: Value) -> Bool {
-        func way(_ spec: Value) -> [String: Value]? {
-            spec.object?.filter { !freeFields.contains($0.key) && $0.key != "starttls" }
-        }
-        let losesTLS = Channel(stored)?.demandsTLS == true && Channel(written)?.demandsTLS != true
-        return way(written) == way(stored) && !losesTLS
     }
 }

@@ -1,6 +1,7 @@
 // Writing to people, and asking for quiet.
 
 internal import Documents
+internal import Fields
 internal import JobList
 internal import LockLease
 internal import Manifests
@@ -24,7 +25,9 @@ extension Operations {
         as caller: Caller
     ) async throws(Problem) -> [String] {
         try caller.demand(.sendMessage)
-        let (task, values) = try MessageTaskForm.request(request)
+        let request = try MessageRequest(checking: request)
+        let task = request.task
+        let values = request.values
         let rules = try await messageRules(caller)
         let mailing: Mailing
         var made: [Message]
@@ -53,7 +56,7 @@ extension Operations {
     package func preview(
         _ name: String,
         of id: RunID,
-        language: String,
+        language: MessageLanguage?,
         as caller: Caller
     ) async throws(Problem) -> MessageDocument {
         _ = try await editor.record(ObjectKey(tenant: caller.tenant, kind: .template, name: name))

@@ -247,9 +247,11 @@ package struct AlertMachine: Sendable {
         let (topic, channel) = (
             incident.topic, rules.channel(listener.address.channel, in: incident.topic.tenant)
         )
-        let policy = rules.policies[topic.tenant]?.first { $0.name == listener.policy }?.spec ?? [:]
-        let language = channel?.language ?? ""
-        let template = policy["template"].flatMap {
+        let policy =
+            rules.policies[topic.tenant]?.first { $0.name == listener.policy }?.spec
+            ?? PolicySpec()
+        let language = channel?.language
+        let template = policy.template.flatMap {
             rules.template($0, in: topic.tenant, language: language)
         }
         let words = AlertWords(language: language)
@@ -273,8 +275,8 @@ package struct AlertMachine: Sendable {
             incident.facts["run"] ?? ""
         )
         if [.chat, .mail].contains(channel?.type.medium) {
-            message.due = message.created.advanced(by: policy.duration("group") ?? .seconds(20))
-            message.showsOutput = !isRecovery && !message.run.isEmpty && policy["output"] != false
+            message.due = message.created.advanced(by: policy.grouping)
+            message.showsOutput = !isRecovery && !message.run.isEmpty && policy.showsOutput
         }
         return message
     }

@@ -9,7 +9,7 @@ package struct AlertWords {
 
     private let isChinese: Bool
 
-    package init(language: String) { isChinese = language == "zh" }
+    package init(language: MessageLanguage?) { isChinese = language == .chinese }
 
     private func say(_ english: String, _ chinese: String) -> String {
         isChinese ? chinese : english
@@ -58,16 +58,15 @@ package struct AlertWords {
 
     private func standardTemplate(for incident: Incident) -> MessageTemplate {
         MessageTemplate(
-            [
-                "title": "{{state}} {{subject}}: {{reason}}",
-                "fields": [
+            TemplateParts(
+                title: "{{state}} {{subject}}: {{reason}}",
+                fields: [
                     say("Node", "节点"): "{{node}}", say("Owner", "负责人"): "{{owner}}",
                     say("Run", "运行"): "{{run}}", say("Since", "开始于"): "{{since}}",
                     say("To acknowledge", "确认"): incident.topic.kind == .storeTrouble
                         ? "" : "rota incident ack {{incident}}",
-                ],
-            ],
-            language: ""
+                ]
+            )
         )
     }
 

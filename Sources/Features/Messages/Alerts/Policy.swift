@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// A policy's spec.
+/// A policy, and what it decides.
 package struct Policy: Sendable {
     /// The seconds by which the zone of that name is ahead of UTC.
     package typealias ZoneOffset = (String, Instant) -> Int
@@ -17,21 +17,17 @@ package struct Policy: Sendable {
     package let name: String
     package let created: Instant
     package let kinds: Set<Incident.Kind>
-    let spec: Value
+    let spec: PolicySpec
     let levels: [Level]
-    private let reminder: Duration?
 
-    init(_ name: String, _ spec: Value, created: Instant) {
-        (self.name, self.spec, self.created, reminder) = (
-            name, spec, created, spec.duration("repeat")
-        )
-        kinds = Set(spec.texts("when").compactMap(Incident.Kind.init))
-        levels = ([spec] + spec.items("escalate")).map {
-            Level(
-                wait: $0.duration("after") ?? .seconds(900),
-                channel: $0["channel"]?.string ?? spec.text("channel"),
-                recipients: $0.texts("to")
-            )
+    init(_ name: String, _ spec: PolicySpec, created: Instant) {
+        self.name = name
+        self.spec = spec
+        self.created = created
+        kinds = Set(spec.kinds)
+        let first = PolicySpec.Escalation(recipients: spec.recipients)
+        levels = ([first] + spec.escalations).map {
+            Level(wait: $0.wait, channel: $0.channel ?? spec.channel, recipients: $0.recipients)
         }
     }
 
@@ -42,14 +38,14 @@ package struct Policy: Sendable {
         guard topic.kind.isOfJob else { return true }
         let patience: Duration? =
             switch topic.kind {
-            case .tooLong: spec.duration("longer_than") ?? .seconds(3_600)
-            case .late: spec.duration("late_by") ?? .seconds(60)
+            case .tooLong: spec.longerThan
+            case .late: spec.lateBy
             case _: nil
             }
         if let patience, now < incident.since.advanced(by: patience) { return false }
-        if let owner = spec["owner"]?.string, owner != incident.facts["owner"] { return false }
-        return spec.texts("labels").allSatisfy(incident.labels.contains)
-            && (spec["jobs"] == nil || spec.texts("jobs").contains(where: topic.subject.fits))
+        if let owner = spec.owner, owner != incident.facts["owner"] { return false }
+        return spec.labels.allSatisfy(incident.labels.contains)
+            && spec.jobs?.contains(where: topic.subject.fits) != false
     }
 
     /// The levels that are to hear of `incident` now: the first, the next, or all again.
@@ -58,14 +54,14 @@ package struct Policy: Sendable {
         if let progress = incident.progress[name] {
             let isReminder = progress.levels >= levels.count
             guard incident.closed == nil,
-                let wait = isReminder ? reminder : levels[progress.levels].wait,
+                let wait = isReminder ? spec.reminder : levels[progress.levels].wait,
                 now >= progress.toldAt.advanced(by: wait)
             else { return nil }
             due = isReminder ? levels.indices : progress.levels..<progress.levels + 1
         } else {
             guard
                 ![.failed, .lost].contains(incident.topic.kind)
-                    || incident.count >= spec.count("after") ?? 1
+                    || incident.count >= spec.failuresInARow
             else { return nil }
             due = 0..<1
         }
@@ -73,20 +69,8 @@ package struct Policy: Sendable {
     }
 
     private func isQuiet(at now: Instant, _ offset: ZoneOffset) -> Bool {
-        guard let (from, until) = Self.minutes(spec.text("quiet")) else { return false }
-        let minute =
-            (Int(now.unixSeconds) + offset(spec["time_zone"]?.string ?? "UTC", now)) / 60 % 1_440
-        return from < until ? (from..<until).contains(minute) : minute >= from || minute < until
-    }
-
-    /// The minutes of the day in a text such as `22:00-07:00`.
-    package static func minutes(_ text: String) -> (Int, Int)? {
-        let ends = text.split(separator: "-").map {
-            Instant(rfc3339: "1970-01-01T\($0):00Z").map { Int($0.unixSeconds) / 60 }
-        }
-        guard ends.count == 2, let from = ends[0], let until = ends[1], from != until else {
-            return nil
-        }
-        return (from, until)
+        guard let quiet = spec.quiet else { return false }
+        let seconds = Int(now.unixSeconds) + offset(spec.timeZone, now)
+        return quiet.contains(minute: seconds / 60 % 1_440)
     }
 }

@@ -4,12 +4,6 @@ internal import Sealing
 package import Vocabulary
 
 extension Channel {
-    /// The media types of the generic form's `encoding`.
-    package static let encodings = [
-        "json": "application/json", "form": "application/x-www-form-urlencoded",
-        "xml": "application/xml", "text": "text/plain; charset=utf-8",
-    ]
-
     /// The most bytes of a filled `body`, and of a filled `url`, header or variable.
     package static let bodyBytes = TaskTemplate.byteLimit
     package static let fieldBytes = 64 << 10
@@ -65,37 +59,29 @@ extension Channel {
     }
 
     private func filledRequest(_ message: Message) -> ChannelRequest {
-        let encoding = spec["encoding"]?.string ?? "json"
-        let body = fill(spec.text("body"), message, limit: Self.bodyBytes) {
-            switch encoding {
-            case "json": $0.inJSON
-            case "form": $0.inURL
-            case "xml": $0.inXML
-            case _: $0
-            }
-        }
-        var headers = spec.pairs("headers").map {
+        let body = fill(spec.body, message, limit: Self.bodyBytes, escape: spec.encoding.escaped)
+        var headers = spec.headers.byName.map {
             (name: $0, value: fill($1, message, escape: \.oneLine))
         }
         if !headers.contains(where: { $0.name.lowercased() == "content-type" }) {
-            headers.append(("Content-Type", Self.encodings[encoding] ?? ""))
+            headers.append(("Content-Type", spec.encoding.mediaType))
         }
         let request = ChannelRequest(
-            method: spec["method"]?.string ?? "POST",
+            method: spec.method.rawValue,
             url: fill(url, message, escape: \.inURL),
             headers: headers,
             body: body.utf8Bytes
         )
-        return spec["user"] == nil ? request : request.authorized(by: self)
+        return spec.user == nil ? request : request.authorized(by: self)
     }
 
     func twilio(_ message: Message) -> ChannelRequest {
         var fields = [
-            "To": message.address.recipient, "From": spec.text("from"),
+            "To": message.address.recipient, "From": spec.sender,
             "StatusCallback": message.receiptURL,
         ]
         if type == .twilioCall {
-            let voice = language == "zh" ? " language=\"zh-CN\"" : ""
+            let voice = language == .chinese ? " language=\"zh-CN\"" : ""
             let spoken = MessageDocument(title: message.document.title, text: message.document.text)
             fields["Twiml"] = "<Response><Say\(voice)>\(text(spoken).inXML)</Say></Response>"
         } else {
@@ -103,7 +89,7 @@ extension Channel {
         }
         let path =
             """
-            /2010-04-01/Accounts/\(spec.text("user").inURL)/\
+            /2010-04-01/Accounts/\((spec.user ?? "").inURL)/\
             \(type == .twilioCall ? "Calls" : "Messages").json
             """
         return ChannelRequest(
@@ -117,7 +103,7 @@ extension Channel {
     ///
     /// - SeeAlso: Alibaba Cloud, "Request syntax and signature method V3".
     func aliyun(_ message: Message, _ now: Instant, nonce: String) -> ChannelRequest {
-        let variables = spec.pairs("variables").map {
+        let variables = spec.variables.byName.map {
             "\"\($0.inJSON)\":\"\(fill($1, message) { $0 }.inJSON)\""
         }
         let names =
@@ -125,7 +111,7 @@ extension Channel {
             ? ["CalledNumber", "CalledShowNumber", "TtsCode", "TtsParam"]
             : ["PhoneNumbers", "SignName", "TemplateCode", "TemplateParam"]
         let values = [
-            message.address.recipient, spec.text("from"), spec.text("template_code"),
+            message.address.recipient, spec.sender, spec.templateCode,
             "{\(variables.joined(separator: ","))}",
         ]
         let query = ChannelRequest.query(Dictionary(uniqueKeysWithValues: zip(names, values)))
@@ -147,7 +133,7 @@ extension Channel {
             key: secret.utf8Bytes
         )
         let words = [
-            "Credential=" + spec.text("user"), "SignedHeaders=" + signed,
+            "Credential=" + (spec.user ?? ""), "SignedHeaders=" + signed,
             "Signature=" + signature.hexadecimal,
         ]
         return ChannelRequest(
@@ -159,7 +145,30 @@ extension Channel {
     }
 }
 
+extension ChannelSpec.Encoding {
+    fileprivate var mediaType: String {
+        switch self {
+        case .form: "application/x-www-form-urlencoded"
+        case .json: "application/json"
+        case .text: "text/plain; charset=utf-8"
+        case .xml: "application/xml"
+        }
+    }
+
+    fileprivate func escaped(_ value: String) -> String {
+        switch self {
+        case .form: value.inURL
+        case .json: value.inJSON
+        case .text: value
+        case .xml: value.inXML
+        }
+    }
+}
+
 extension [String: String] {
+    /// Its entries in the order of their names.
+    var byName: [Element] { sorted { $0.key < $1.key } }
+
     /// The same with an empty text for each of `names` that has none.
     func completed(_ names: [String]) -> Self { merging(names.map { ($0, "") }) { own, _ in own } }
 }

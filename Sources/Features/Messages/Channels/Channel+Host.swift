@@ -1,5 +1,6 @@
 // Who gets a channel's secret is for its editor to say, and not for a message.
 
+internal import Fields
 internal import Vocabulary
 
 extension Channel {
@@ -12,9 +13,11 @@ extension Channel {
         let detail =
             "a message would choose the host that gets this channel's secret; "
             + "write the host out, with a channel for each host"
-        if variesByMessage(url, in: Self.server) { return ("url", detail) }
-        let hosts = spec.pairs("headers").filter { $0.0.lowercased() == "host" }
-        return hosts.contains { variesByMessage($0.1) { $0 } } ? ("headers", detail) : nil
+        if variesByMessage(url, in: Self.server) { return (ChannelSpec.name(of: \.url), detail) }
+        let varies = spec.headers.contains { name, text in
+            name.lowercased() == "host" && variesByMessage(text) { $0 }
+        }
+        return varies ? (ChannelSpec.name(of: \.headers), detail) : nil
     }
 
     /// Whether two messages can differ in that `part` of the filled `form`.

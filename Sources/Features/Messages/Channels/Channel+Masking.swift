@@ -12,12 +12,10 @@ extension Channel {
 
     /// The same without its secrets: its requests may be shown.
     package var masked: Self {
-        Self(
-            type: type,
-            spec: spec.with([
-                "url": .string(maskedURL), "secret": .string(secret.isEmpty ? "" : Self.mask),
-            ])
-        )
+        var spec = spec
+        spec.url = maskedURL
+        spec.secret = secret.isEmpty ? "" : Self.mask
+        return Self(type: type, spec: spec)
     }
 
     private var maskedURL: String {

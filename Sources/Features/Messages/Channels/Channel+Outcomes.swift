@@ -18,7 +18,7 @@ extension Channel {
             }
         }
         let paths =
-            spec["id"]?.string.map { [$0] } ?? [
+            spec.idPath.map { [$0] } ?? [
                 "sid", "BizId", "CallId", "result.message_id", "dedup_key",
             ]
         attempt.providerID = covered(paths.lazy.compactMap(body.text(at:)).first ?? "").cut(to: 100)
@@ -33,7 +33,7 @@ extension Channel {
         }
         if type == .mail { return (status < 300 ? .sent : status < 500 ? .later : .refused, nil) }
         if status == 429 || body.text("Code").hasPrefix("Throttling") { return (.later, 60) }
-        if status == 408 || status >= 500 || says("later", body) == true { return (.later, nil) }
+        if status == 408 || status >= 500 || body.fits(spec.later) == true { return (.later, nil) }
         guard (200...299).contains(status) else { return (.refused, nil) }
         switch type {
         case .dingtalk, .wecom, .feishu:
@@ -49,12 +49,14 @@ extension Channel {
         case .slack: return (body["ok"] == false ? .refused : .sent, nil)
         case .aliyunSMS, .aliyunCall:
             return (body["Code"].map { $0 == "OK" ? .sent : .refused } ?? .unknown, nil)
-        case _: return (says("success", body) == false ? .refused : .sent, nil)
+        case _: return (body.fits(spec.success) == false ? .refused : .sent, nil)
         }
     }
+}
 
-    /// Whether `body` is as the setting `name` describes; `nil` without that setting.
-    private func says(_ name: String, _ body: Value) -> Bool? {
-        spec[name] == nil ? nil : spec.pairs(name).allSatisfy { body.text(at: $0) == $1 }
+extension Value {
+    /// Whether it has the `wanted` text at each path; `nil` if nothing is wanted.
+    fileprivate func fits(_ wanted: [String: String]?) -> Bool? {
+        wanted?.allSatisfy { text(at: $0) == $1 }
     }
 }

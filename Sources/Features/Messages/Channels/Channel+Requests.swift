@@ -18,7 +18,7 @@ extension Channel {
             ChannelRequest(
                 method: "MAIL",
                 url: url,
-                body: MailText(message: message, from: spec.text("from"), now: now, sheet: sheet)
+                body: MailText(message: message, from: spec.sender, now: now, sheet: sheet)
                     .bytes
             )
         case .webhook: webhook(message, now)

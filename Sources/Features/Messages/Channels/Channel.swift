@@ -1,44 +1,66 @@
 // One way to people.
 
+internal import Fields
 package import Vocabulary
 
-/// A channel's spec.
+/// A channel of a type that this release knows.
 ///
 /// It is two pure functions: ``request(_:at:sheet:)`` and ``outcome(_:)``.
 package struct Channel: Equatable, Sendable {
     /// The fields that may name a file, or be sealed.
-    package static let secretFields = ["url", "secret"]
-    /// What stands in a spec in the place of a sealed value.
+    package static let secretFields = ChannelSpec.table.names(with: .secret)
+    /// What these begin with in the place of a sealed value, and of a file's content.
     package static let sealedMark = "sealed:"
+    package static let fileMark = "file:"
     /// The host's own mailer, for `mailto` where a tenant has no channel for mail.
-    package static let sendmail = Self(type: .sendmail, spec: ["type": "sendmail"])
+    package static let sendmail = Self(type: .sendmail, spec: ChannelSpec(type: .sendmail))
 
     package let type: ChannelType
-    package var spec: Value
+    package private(set) var spec: ChannelSpec
     /// Whether `url` was written as `file:PATH`; it stays so once ``spec`` has the file's content.
     let hasURLInFile: Bool
 
-    init(type: ChannelType, spec: Value) {
+    init(type: ChannelType, spec: ChannelSpec) {
         self.type = type
         self.spec = spec
-        hasURLInFile = spec.text("url").hasPrefix("file:")
+        hasURLInFile = spec.url?.hasPrefix(Self.fileMark) == true
     }
 
-    var url: String { spec["url"]?.string ?? type.standardURL }
-    var secret: String { spec.text("secret") }
-    var rate: Int { spec.count("rate") ?? type.standardRate }
-    package var language: String { spec["language"]?.string ?? "en" }
+    var url: String { spec.url ?? type.standardURL }
+    var secret: String { spec.secret }
+    var rate: Int { spec.rate ?? type.standardRate }
+    package var language: MessageLanguage { spec.language }
     /// Whether it is a mail server that is spoken to only over an encrypted connection.
-    package var demandsTLS: Bool {
-        type == .mail && (spec["starttls"]?.bool ?? (spec["user"]?.string != nil))
-    }
+    package var demandsTLS: Bool { type == .mail && spec.startsTLS ?? (spec.user != nil) }
     /// How long the log keeps its messages.
-    package var keep: Duration { spec.duration("keep") ?? .seconds(30 * 86_400) }
+    package var keep: Duration { spec.keep }
+
+    /// Those of the ``secretFields`` that name a file, by name.
+    package var secretFiles: [String: SecretReference] {
+        (spec.written.object ?? [:]).filter { Self.secretFields.contains($0.key) }
+            .compactMapValues { $0.string.flatMap(SecretReference.init) }
+    }
+
+    /// Puts `values` in the place of the ``secretFields`` of their names.
+    package mutating func reveal(_ values: [String: String]) {
+        spec = ChannelSpec(lenient: spec.written.with(values.mapValues(Value.string)))
+    }
+
+    /// Whether a secret of `former` would travel here as it has so far, or better protected.
+    ///
+    /// Else whoever may edit could have it sent to himself, or in clear over his network.
+    package func keepsSecrets(of former: Self) -> Bool {
+        let free = ChannelSpec.table.names(with: .keepsSealed) + [ChannelSpec.name(of: \.startsTLS)]
+        func way(of channel: Self) -> [String: Value]? {
+            channel.spec.written.object?.filter { !free.contains($0.key) }
+        }
+        return way(of: self) == way(of: former) && (demandsTLS || !former.demandsTLS)
+    }
 
     /// Who gets what is written to `wanted`; one empty name stands for a channel's only audience.
     package func recipients(_ wanted: [String]) -> [String] {
         var seen: Set<String> = []
-        let names = (wanted.isEmpty ? spec.texts("to") : wanted).map { String($0.trimmed) }.filter {
+        let names = (wanted.isEmpty ? spec.recipients : wanted).map { String($0.trimmed) }.filter {
             seen.insert($0).inserted
         }
         return names.isEmpty ? [""] : names
@@ -64,7 +86,7 @@ package struct Channel: Equatable, Sendable {
 
     /// Where its provider can tell of a delivery; empty unless it has `receipts`.
     package func receiptURL(of id: String, token: String) -> String {
-        guard let master = spec["receipts"]?.string else { return "" }
+        guard let master = spec.receipts else { return "" }
         return master + (master.hasSuffix("/") ? "" : "/") + "v1/messages/\(id)/receipts/\(token)"
     }
 
@@ -81,8 +103,13 @@ package struct Channel: Equatable, Sendable {
 
 extension Channel {
     /// `nil`: of no type that this release knows.
-    package init?(_ spec: Value) {
-        guard let type = ChannelType(rawValue: spec.text("type")) else { return nil }
+    init?(_ spec: ChannelSpec) {
+        guard let type = spec.type else { return nil }
         self.init(type: type, spec: spec)
+    }
+
+    /// Reads a spec that was checked; `nil`: of no type that this release knows.
+    package init?(_ spec: Value) {
+        self.init(ChannelSpec(lenient: spec))
     }
 }

@@ -31,7 +31,7 @@ package struct ChannelRequest: Sendable {
     func authorized(by channel: Channel) -> Self {
         guard !channel.secret.isEmpty else { return self }
         var request = self
-        let basic = channel.spec["user"]?.string.map {
+        let basic = channel.spec.user.map {
             "Basic " + Base64.text("\($0):\(channel.secret)".utf8Bytes)
         }
         request.headers.append(("Authorization", basic ?? "Bearer \(channel.secret)"))

@@ -26,19 +26,6 @@ package enum ChannelType: String, CaseIterable, Sendable {
         }
     }
 
-    /// The fields that its spec has to have.
-    package var needs: [String] {
-        switch self {
-        case .sendmail: []
-        case .mail: ["url", "from"]
-        case .webhook, .dingtalk, .wecom, .feishu, .slack, .teams, .alertmanager, .http: ["url"]
-        case .telegram, .pagerduty: ["secret"]
-        case .aliyunSMS: ["user", "secret", "from", "template_code"]
-        case .aliyunCall: ["user", "secret", "template_code"]
-        case .twilioSMS, .twilioCall: ["user", "secret", "from"]
-        }
-    }
-
     /// Whether whoever knows its address can write to it.
     package var hasSecretURL: Bool { medium == .chat || self == .webhook }
 

@@ -1,6 +1,7 @@
 // One text for one recipient, and how far it has come.
 
 internal import Documents
+internal import Fields
 internal import Sealing
 package import Vocabulary
 
@@ -165,6 +166,9 @@ package struct Delivery: Equatable, Sendable {
     }
 
     package var value: Value {
-        ["channel": channel.spec, "message": message.value, "document": message.document.value]
+        [
+            "channel": channel.spec.written, "message": message.value,
+            "document": message.document.value,
+        ]
     }
 }

@@ -1,20 +1,25 @@
 // Documents with places for values.
 
+internal import Fields
 package import Vocabulary
 
-/// The spec of a template: the parts of a document, perhaps in several `languages`.
+/// A template in one language.
 package struct MessageTemplate: Sendable {
     /// What an alert has, besides the names of ``TaskTemplate``.
     package static let alertNames = [
         "state", "kind", "subject", "reason", "since", "count", "owner", "incident",
     ]
 
-    private let spec: Value
+    private let parts: TemplateParts
 
     /// Parts that `language` has no words for are taken as they are.
-    package init(_ spec: Value, language: String) {
-        self.spec = spec.with(spec["languages"]?[language]?.object ?? [:]).with(["languages": .null]
-        )
+    package init(_ spec: TemplateSpec, language: MessageLanguage?) {
+        let translated = language.flatMap { spec.translations.parts[$0] }
+        parts = translated?.completed(by: spec.parts) ?? spec.parts
+    }
+
+    init(_ parts: TemplateParts) {
+        self.parts = parts
     }
 
     /// Reads one text of a template.
@@ -23,7 +28,9 @@ package struct MessageTemplate: Sendable {
     }
 
     /// The names of the values that it asks for.
-    package var names: [String] { spec.allTexts.flatMap { (try? Self.parse($0))?.names ?? [] } }
+    package var names: [String] {
+        parts.written.allTexts.sorted().flatMap { (try? Self.parse($0))?.names ?? [] }
+    }
 
     /// The document for `values`; a field whose text comes out empty is left out.
     ///
@@ -38,19 +45,21 @@ package struct MessageTemplate: Sendable {
             try filler.fill(text, with: values)
         }
         var document = MessageDocument(
-            title: try fill(spec.text("title")),
-            text: try fill(spec.text("text"))
+            title: try fill(parts.title ?? ""),
+            text: try fill(parts.text ?? "")
         )
-        document.code = try fill(spec.text("code"))
-        document.people = try spec.texts("people").map(fill)
-        for (name, _) in spec.pairs("fields") + spec.pairs("links") {
+        document.code = try fill(parts.code ?? "")
+        document.people = try (parts.people ?? []).map(fill)
+        let fields = parts.fields?.byName ?? []
+        let links = parts.links?.byName ?? []
+        for (name, _) in fields + links {
             try filler.spend(name.utf8.count)
         }
-        for (name, text) in spec.pairs("fields") {
+        for (name, text) in fields {
             document.fields.append(.init(name, try fill(text)))
         }
         document.fields.removeAll(where: \.value.isEmpty)
-        for (name, text) in spec.pairs("links") {
+        for (name, text) in links {
             let address = try filler.fill(text, with: values, escape: \.inURL)
             // An alert that is about no run has an empty `run`, and still its links.
             try Self.parse(text).checkSegments(of: address) { _ in true }

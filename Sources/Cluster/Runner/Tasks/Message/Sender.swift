@@ -25,14 +25,11 @@ struct Sender: Sendable {
         }
         var sheet: [UInt8]?
         do {
-            let files = Channel.secretFields.compactMap { name in
-                SecretReference(text: channel.spec.text(name)).map { (name, $0) }
-            }
+            let files = channel.secretFiles
             // What needs nothing of this host is sent whatever its rule is: it may tell of that.
             if !files.isEmpty {
-                let values = try host.serving(message.tenant).secrets
-                    .values(of: Dictionary(uniqueKeysWithValues: files)) { "the channel's \($0)" }
-                channel.spec = channel.spec.with(values.mapValues(Value.string))
+                let secrets = try host.serving(message.tenant).secrets
+                channel.reveal(try secrets.values(of: files) { "the channel's \($0)" })
             }
             if message.document.attachment.hasSuffix(".xlsx") {
                 sheet = try Spreadsheet.bytes(of: message.document.table)
@@ -67,8 +64,8 @@ struct Sender: Sendable {
         )
         call.addresses = host.addresses
         if channel.type == .mail {
-            var mail = MailEnvelope(from: channel.spec.text("from"), to: recipient)
-            mail.login = channel.spec["user"]?.string.map { ($0, channel.spec.text("secret")) }
+            var mail = MailEnvelope(from: channel.spec.sender, to: recipient)
+            mail.login = channel.spec.user.map { ($0, channel.spec.secret) }
             mail.demandsTLS = channel.demandsTLS
             call.mail = mail
         }

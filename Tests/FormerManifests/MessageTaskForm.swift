@@ -24,7 +24,7 @@ package enum MessageTaskForm {
         )
         task.query = fields["sql"].flatMap { SQLTaskForm.read($0, in: fields) }
         for name in ["attach", "key"] { inner.checkTexts(name, by: MessageTemplate.parse) }
-        let names = (task.texts + task.template.allTexts).flatMap {
+        let names = (task.texts + task.template.allTexts.sorted()).flatMap {
             (try? MessageTemplate.parse($0))?.names ?? []
         }
         if let name = names.first(where: MessageTemplate.alertNames.contains) {

@@ -12,7 +12,7 @@ package enum TemplateDocument {
     package static func spec(_ value: Value, at pointer: String) throws(Problem) -> Value {
         try MappingReader.read(value, at: pointer, known: fieldNames) { fields in
             check(fields)
-            if let result = MessageTemplate(value, language: "").names.first(where: {
+            if let result = MessageTemplate.names(in: value).first(where: {
                 $0.hasPrefix(InputName.resultPrefix)
             }) {
                 fields.faults.add(

@@ -1,4 +1,5 @@
 import Documents
+import Manifests
 import Testing
 import Vocabulary
 

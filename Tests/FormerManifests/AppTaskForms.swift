@@ -59,7 +59,7 @@ enum AppTaskForms {
             ScheduleCheck(zones: ZoneCatalog { _ in nil }, fields: fields, rules: .standard).read()
             .schedule
         task.uuid = fields.text("uuid", limit: 36)
-        if task.uuid == PingUUID.mark {
+        if task.uuid == "hidden" {
             fields.fault(
                 "uuid",
                 "this was hidden from a reader, and there is no job here whose uuid could stay; "

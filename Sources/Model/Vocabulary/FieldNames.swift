@@ -1,7 +1,5 @@
 // "Did you mean …?": the known name nearest to a mistyped one.
 
-internal import Vocabulary
-
 /// Finds what somebody probably meant.
 package enum FieldNames {
     /// What other schedulers call our fields.

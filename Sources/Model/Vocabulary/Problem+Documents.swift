@@ -1,7 +1,5 @@
 // What is wrong with a document, as a refusal.
 
-package import Vocabulary
-
 extension Problem {
     /// The refusal of a document.
     ///

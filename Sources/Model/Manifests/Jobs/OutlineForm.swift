@@ -1,6 +1,7 @@
 // A job's outline as bytes, cut out of its document without reading the rest.
 
 internal import Documents
+internal import Fields
 package import Vocabulary
 
 /// Cuts outlines out of stored jobs, and reads them.
@@ -8,11 +9,27 @@ package import Vocabulary
 /// Equal jobs have equal bytes, so nearly always equal outlines do too; where they do not, two are
 /// kept for one.
 package enum OutlineForm {
-    /// What of a spec schedulers go by: the fields of ``JobOutline``.
-    static let fieldNames: Set = [
-        "schedule", "time_zone", "jitter", "dst", "calendar", "misfire", "start_deadline",
-        "catch_up_window", "store_loss", "where", "route",
-    ]
+    /// The fields of one mapping, by whether schedulers go by them.
+    private struct Names {
+        private let scheduling: [String: Bool]
+
+        init<Owner>(_ table: FieldTable<Owner>) {
+            scheduling = Dictionary(
+                uniqueKeysWithValues: table.descriptions.map {
+                    ($0.name, $0.traits.contains(.scheduling))
+                }
+            )
+        }
+
+        /// `nil`: this release knows no such field.
+        func isKept(_ name: String) -> Bool? { scheduling[name] }
+    }
+
+    private static let ofJob = Names(Job.table)
+    private static let ofSpec = Names(JobSpec.table)
+    private static let ofWorker = Names(WorkerTask.table)
+    private static let specName = Job.name(of: \.spec)
+    private static let tenantName = "tenant"
 
     /// The outline in `body`, a job of `tenant`; `nil` if it is none, or has fields that this
     /// release does not know: of such a job not even a part is understood.
@@ -24,20 +41,16 @@ package enum OutlineForm {
         outline.reserveCapacity(256)
         var hasSpec = false
         let isSound = scanner.forEachField { key, scanner in
-            switch key {
-            case "eras", "pause":
-                guard let value = scanner.value() else { return false }
-                append(key, body[value], to: &outline)
-                return true
-            case "links": return scanner.value() != nil
-            case "spec":
+            if key == specName {
                 hasSpec = true
                 return appendSpec(&scanner, body, to: &outline)
-            case _: return false
             }
+            guard let isKept = ofJob.isKept(key), let value = scanner.value() else { return false }
+            if isKept { append(key, body[value], to: &outline) }
+            return true
         }
         guard isSound, hasSpec, scanner.isAtEnd else { return nil }
-        append("tenant", JSON.bytes(.string(tenant))[...], to: &outline)
+        append(tenantName, JSON.bytes(.string(tenant))[...], to: &outline)
         outline.append(UInt8(ascii: "}"))
         return outline
     }
@@ -50,30 +63,26 @@ package enum OutlineForm {
         var spec = Array("{".utf8)
         var worker: [UInt8] = []
         let isSound = scanner.forEachField { key, scanner in
-            if key == "worker" {
+            if key == TaskKind.worker.rawValue {
                 worker = Array("{".utf8)
                 return scanner.forEachField { key, scanner in
                     guard let value = scanner.value() else { return false }
-                    if key != "payload" { append(key, body[value], to: &worker) }
+                    if ofWorker.isKept(key) != false { append(key, body[value], to: &worker) }
                     return true
                 }
             }
-            guard let value = scanner.value() else { return false }
-            if fieldNames.contains(key) {
-                append(key, body[value], to: &spec)
-            } else if !SpecReader.fieldNames.contains(key) {
-                return false
-            }
+            guard let isKept = ofSpec.isKept(key), let value = scanner.value() else { return false }
+            if isKept { append(key, body[value], to: &spec) }
             return true
         }
         // A spec without a task would be none.
         if worker.isEmpty {
-            append("shell", Array("\":\"".utf8)[...], to: &spec)
+            append(TaskKind.shell.rawValue, Array("\":\"".utf8)[...], to: &spec)
         } else {
-            append("worker", worker[...] + "}".utf8, to: &spec)
+            append(TaskKind.worker.rawValue, worker[...] + "}".utf8, to: &spec)
         }
         spec.append(UInt8(ascii: "}"))
-        append("spec", spec[...], to: &outline)
+        append(specName, spec[...], to: &outline)
         return isSound
     }
 
@@ -94,21 +103,10 @@ package enum OutlineForm {
     ///
     /// - Throws: All faults at once.
     package static func read(_ bytes: [UInt8]) throws(DocumentFaults) -> JobOutline {
-        let value: Value
-        do throws(DocumentError) {
-            value = try JSON.parse(bytes, limit: Limits.storedBodyBytes)
-        } catch {
-            throw DocumentFaults([DocumentFault(pointer: "#", detail: error.description)])
-        }
-        let faults = FaultList()
-        let known = ["spec", "pause", "eras", "tenant"]
-        let fields = MappingReader(value, at: "#", known: known, faults: faults)
-        let job = fields.flatMap { SpecReader.job($0) }
-        try faults.throwIfAny()
-        guard let job else {
-            throw DocumentFaults([DocumentFault(pointer: "#", detail: "this is no outline")])
-        }
-        return JobOutline(of: job, in: value.object?["tenant"]?.string ?? "")
+        var members = try Value(stored: bytes).object ?? [:]
+        let tenant = members.removeValue(forKey: tenantName)?.string ?? ""
+        let job = try Reading.result(at: "#") { Job.format.read(.object(members), $0) }
+        return JobOutline(of: job, in: tenant)
     }
 }
 

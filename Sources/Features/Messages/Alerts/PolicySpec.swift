@@ -1,0 +1,220 @@
+// The fields of a policy.
+
+internal import CronEval
+package import Fields
+package import Vocabulary
+
+/// What people write about a policy.
+package struct PolicySpec: Equatable, Sendable {
+    /// Who is told next, if an incident stays open and nobody acknowledges it.
+    package struct Escalation: Equatable, Sendable {
+        /// Since the level before was told.
+        var wait = Duration.seconds(900)
+        /// `nil`: the policy's own.
+        package var channel: String?
+        package var recipients: [String] = []
+    }
+
+    var description = ""
+    var kinds: [Incident.Kind] = []
+    package var channel = ""
+    package var recipients: [String] = []
+    /// A template's name, or its spec; `nil`: the standard words.
+    package var template: Value?
+    var showsOutput = true
+    /// Patterns of names; `nil`: every job.
+    var jobs: [String]?
+    var owner: String?
+    var labels: [String] = []
+    var failuresInARow = 1
+    var longerThan = Duration.seconds(3_600)
+    var lateBy = Duration.seconds(60)
+    var quiet: QuietHours?
+    var timeZone = "UTC"
+    var grouping = Duration.seconds(20)
+    var reminder: Duration?
+    package var escalations: [Escalation] = []
+}
+
+private let waits = Duration.seconds(1)...Duration.seconds(30 * 86_400)
+
+extension PolicySpec: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>(whatAndWho, whichJobs, timing)
+        .demanding([\.kinds, \.channel])
+
+    private static let whatAndWho: [Field<Self>] = [
+        Field(
+            "description",
+            \.description,
+            .shortText,
+            help: "What the policy is for.",
+            example: "Wakes the billing team."
+        ),
+        Field(
+            "when",
+            \.kinds,
+            .incidentKinds,
+            help: "The kinds of incident that it tells of.",
+            example: ["failed", "lost"]
+        ),
+        Field(
+            "channel",
+            \.channel,
+            .shortText,
+            help: "The channel that is told first.",
+            example: "ops"
+        ),
+        Field(
+            "to",
+            \.recipients,
+            .names(),
+            help: "Who is told there, if not the channel's own `to`. `{{owner}}` is the job's.",
+            example: "{{owner}}"
+        ),
+        Field(
+            "template",
+            \.template,
+            .templateUse,
+            help: "A template's name, or a template in place of Rota's own words.",
+            example: "alert"
+        ),
+        Field(
+            "output",
+            \.showsOutput,
+            .flag,
+            help: "Whether a single alert in a chat or mail shows the end of the run's log."
+        ),
+    ]
+
+    private static let whichJobs: [Field<Self>] = [
+        Field(
+            "jobs",
+            \.jobs,
+            .names(),
+            help: "Only the jobs with one of these names, in which `*` stands for anything.",
+            example: "billing/*"
+        ),
+        Field("owner", \.owner, .shortText, help: "Only the jobs of this owner.", example: "ada"),
+        Field(
+            "labels",
+            \.labels,
+            .names(),
+            help: "Only the jobs that have all of these labels.",
+            example: ["nightly"]
+        ),
+        Field(
+            "after",
+            \.failuresInARow,
+            .integer(in: 1...1_000),
+            help: "How many runs in a row must have failed, or been lost."
+        ),
+    ]
+
+    private static let timing: [Field<Self>] = [
+        Field(
+            "longer_than",
+            \.longerThan,
+            .duration(in: waits),
+            help: "For `too-long`: how long a run may be open."
+        ),
+        Field(
+            "late_by",
+            \.lateBy,
+            .duration(in: waits),
+            help: "For `late`: how long a start may be overdue."
+        ),
+        Field(
+            "quiet",
+            \.quiet,
+            .quietHours,
+            help: "Hours in which nobody is told. What is still open afterwards is told then.",
+            example: "22:00-07:00"
+        ),
+        Field(
+            "time_zone",
+            \.timeZone,
+            .zoneName,
+            help: "The zone of `quiet`.",
+            example: "Europe/Berlin"
+        ),
+        Field(
+            "group",
+            \.grouping,
+            .duration(in: .zero ... .seconds(3_600)),
+            help: "How long chats and mail wait, to send one message for many alerts."
+        ),
+        Field(
+            "repeat",
+            \.reminder,
+            .duration(in: waits),
+            help: "How often everybody is reminded of an open incident, after the last level.",
+            example: "1d"
+        ),
+        Field(
+            "escalate",
+            \.escalations,
+            .list(of: .document, count: 8, advice: "a list of at most 8 of {after, channel, to}"),
+            help: "Who is told next, in turn, while nobody acknowledges the incident.",
+            example: [["after": "15m", "channel": "phone"]]
+        ),
+    ]
+}
+
+extension PolicySpec.Escalation: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field("after", \.wait, .duration(in: waits), help: "How long after the level before."),
+        Field(
+            "channel",
+            \.channel,
+            .text(bytes: 127),
+            help: "The channel, if not the policy's own.",
+            example: "phone"
+        ),
+        Field(
+            "to",
+            \.recipients,
+            .names(),
+            help: "Who is told there, if not the channel's own `to`.",
+            example: "+15550100"
+        ),
+    ])
+}
+
+extension Format<[Incident.Kind]> {
+    fileprivate static var incidentKinds: Self {
+        let words = Incident.Kind.allCases.map(\.rawValue)
+        let kinds = Format<[String]>.names().converted { written, place in
+            written.compactMap { word in
+                let kind = Incident.Kind(rawValue: word)
+                if kind == nil {
+                    place.wrong(.string(word), write: "some of \(words.joined(separator: ", "))")
+                }
+                return kind
+            }
+        } back: {
+            $0.map(\.rawValue)
+        }
+        return kinds.described(
+            as: .oneOf([.word(words), .list(of: .word(words), count: words.count)])
+        )
+    }
+}
+
+extension Format<String> {
+    fileprivate static var zoneName: Self {
+        Self(.text(bytes: 256)) { value, place in
+            let isKnown = place.reading.zones.map { $0.rules(named: value.string ?? "") != nil }
+            guard let name = value.string, isKnown != false else {
+                place.wrong(value, write: "a zone such as Europe/Berlin")
+                return nil
+            }
+            return name
+        } write: {
+            .string($0)
+        }
+    }
+}

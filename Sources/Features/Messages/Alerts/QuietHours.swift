@@ -1,0 +1,41 @@
+// The hours of each day in which a policy tells nobody.
+
+internal import Fields
+internal import Vocabulary
+
+/// From one minute of the day up to another, which may be of the next day.
+struct QuietHours: Equatable, Sendable {
+    /// As it was written.
+    let text: String
+    private let from: Int
+    private let until: Int
+
+    /// Reads a text such as `22:00-07:00`; its two times differ.
+    init?(_ text: String) {
+        let ends = text.split(separator: "-").map {
+            Instant(rfc3339: "1970-01-01T\($0):00Z").map { Int($0.unixSeconds) / 60 }
+        }
+        guard ends.count == 2, let from = ends[0], let until = ends[1], from != until else {
+            return nil
+        }
+        self.text = text
+        self.from = from
+        self.until = until
+    }
+
+    /// `minute`: Since midnight.
+    func contains(minute: Int) -> Bool {
+        from < until ? (from..<until).contains(minute) : minute >= from || minute < until
+    }
+}
+
+extension Format<QuietHours> {
+    static var quietHours: Self {
+        parsed(
+            .phrase(forms: ["HH:MM-HH:MM"], pattern: "^-*[0-9]{2}:[0-9]{2}-+[0-9]{2}:[0-9]{2}-*$"),
+            advice: "hours such as 22:00-07:00",
+            parse: QuietHours.init,
+            text: \.text
+        )
+    }
+}

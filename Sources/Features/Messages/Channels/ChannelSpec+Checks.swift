@@ -1,0 +1,63 @@
+// What a channel's addresses and credentials may be.
+
+internal import Fields
+internal import Vocabulary
+
+extension ChannelSpec {
+    static let webSchemes = ["https://", "http://"]
+    static let mailSchemes = ["smtp://", "smtps://"]
+
+    /// The rules between its fields.
+    static func check(_ spec: Self, _ members: Members<Self>) {
+        guard let channel = Channel(spec) else { return }
+        if channel.type.medium == .mail, let sender = members[\.sender],
+            sender.string?.isMailbox == false
+        {
+            members.place(of: \.sender)
+                .wrong(sender, write: "one address, such as rota@example.com")
+        }
+        if channel.type == .mail, members.has(\.user) != members.has(\.secret) {
+            members.fault(\.user, "write both user and secret, or neither")
+        }
+        for flaw in spec.recipients.compactMap(channel.flaw) { members.fault(\.recipients, flaw) }
+    }
+
+    /// A channel has one secret, so a second credential, for a proxy, could not be hidden.
+    static func checkHeaders(_ headers: Value, at place: Place) {
+        for (name, text) in (headers.object ?? [:]).sorted(by: { $0.key < $1.key })
+        where name.lowercased() == "authorization" && text.string?.contains("{{secret}}") == false {
+            place.fault("everybody would see \(name); write {{secret}} in it")
+        }
+    }
+}
+
+extension Format<String> {
+    /// An address with one of `schemes`, or a text that begins with one of `others`.
+    static func address(schemes: [String], or others: [String] = []) -> Self {
+        text(bytes: 4_096).checked { url, place in
+            let isAddress =
+                schemes.contains { url.hasPrefix($0) && url != $0 }
+                && url.utf8.allSatisfy { $0 > 0x20 }
+            guard !isAddress, !others.contains(where: url.hasPrefix) else { return }
+            place.fault("this is no address; write one such as \(schemes[0])HOST:PORT")
+        }
+    }
+
+    /// Where a channel sends to: an address, its file, or what stands for a sealed one.
+    static func channelURL(schemes: [String]) -> Self {
+        address(schemes: schemes, or: [Channel.fileMark, Channel.sealedMark]).orSecretFile
+            .templates(Channel.parse)
+    }
+
+    /// The same, where `file:` has to go on with a path at which a secret may be.
+    var orSecretFile: Self {
+        inspected { value, place in
+            guard let text = value.string, text.hasPrefix(Channel.fileMark),
+                SecretReference(text: text) == nil
+            else { return }
+            place.fault(
+                "this is no place for a secret; write one such as file:/etc/rota/secrets/chat"
+            )
+        }
+    }
+}

@@ -1,0 +1,273 @@
+// The fields of a channel.
+
+package import Fields
+internal import Vocabulary
+
+/// What people write about a channel.
+package struct ChannelSpec: Equatable, Sendable {
+    /// How a channel of type `http` sends.
+    enum Method: String, CaseIterable, Sendable {
+        case post = "POST"
+        case put = "PUT"
+        case get = "GET"
+    }
+
+    /// How the values in the `body` of a channel of type `http` are escaped.
+    enum Encoding: String, CaseIterable, Sendable {
+        case form, json, text, xml
+    }
+
+    /// `nil`: of none that this release knows.
+    var type: ChannelType?
+    var description = ""
+    /// `nil`: the type's own.
+    package var url: String?
+    package var secret = ""
+    package var user: String?
+    package var sender = ""
+    var recipients: [String] = []
+    /// Requests a minute; `nil`: the type's own.
+    var rate: Int?
+    var language = MessageLanguage.english
+    var keep = Duration.seconds(30 * 86_400)
+    /// `nil`: where there is a user.
+    var startsTLS: Bool?
+    var templateCode = ""
+    var variables: [String: String] = [:]
+    var method = Method.post
+    var headers: [String: String] = [:]
+    var body = ""
+    var encoding = Encoding.json
+    /// What an answer has at each path if the message is taken, or is to be tried again.
+    var success: [String: String]?
+    var later: [String: String]?
+    /// Where an answer has the provider's id of the message.
+    var idPath: String?
+    /// A master's address.
+    var receipts: String?
+}
+
+extension ChannelSpec: Document {
+    package static let blank = Self()
+
+    /// The fields of all types.
+    package static let table = FieldTable<Self>(ofEveryType, ofSomeTypes, ofHTTP).checked(check)
+
+    /// Only the fields of its type; those of every type, if it has none.
+    package static let format: Format<Self> = {
+        let key = name(of: \.type)
+        let formats = Dictionary(
+            uniqueKeysWithValues: ChannelType.allCases.map { ($0, table(of: $0).format) }
+        )
+        let untyped = table(of: nil).format
+        let variants = ChannelType.allCases.map {
+            Shape.Variant(word: $0.rawValue, fields: table(of: $0).descriptions)
+        }
+        return Format(
+            .variants(key: key, variants),
+            read: { value, place in
+                let type = value[key]?.string.flatMap(ChannelType.init)
+                return (type.flatMap { formats[$0] } ?? untyped).read(value, place)
+            },
+            write: table.format.write
+        )
+    }()
+
+    private static func table(of type: ChannelType?) -> FieldTable<Self> {
+        let foreign = ChannelType.allCases.flatMap(\.ownFields).filter {
+            type?.ownFields.contains($0) != true
+        }
+        return table.without(foreign).demanding([\Self.type] + (type?.neededFields ?? []))
+    }
+
+    private static let ofEveryType: [Field<Self>] = [
+        Field("type", \.type, .oneOfWords, help: "What is at the other end."),
+        Field(
+            "description",
+            \.description,
+            .shortText,
+            [.keepsSealed],
+            help: "What the channel is for.",
+            example: "The room of the night shift."
+        ),
+        Field(
+            "url",
+            \.url,
+            .channelURL(schemes: webSchemes),
+            [.secret],
+            help: "Where it sends to, or `file:PATH` on every node. That of a chat is sealed.",
+            example: "https://hooks.example.com/T01/B02",
+            narrowed: { .channelURL(schemes: $0.type == .mail ? mailSchemes : webSchemes) }
+        ),
+        Field(
+            "secret",
+            \.secret,
+            .shortText.orSecretFile,
+            [.secret, .keepsSealed],
+            help: "The password, token or key, which is sealed; or `file:PATH` on every node.",
+            example: "file:/etc/rota/secrets/chat"
+        ),
+        Field(
+            "user",
+            \.user,
+            .shortText,
+            [.keepsSealed],
+            help: "The user, account or key's id that goes with `secret`.",
+            example: "rota"
+        ),
+        Field(
+            "from",
+            \.sender,
+            .shortText,
+            [.keepsSealed],
+            help: "The sender: an address, a number, or Aliyun's signature.",
+            example: "rota@example.com"
+        ),
+        Field(
+            "to",
+            \.recipients,
+            .names(),
+            [.keepsSealed],
+            help: "Who gets a message that names no recipient.",
+            example: "ops@example.com"
+        ),
+        Field(
+            "rate",
+            \.rate,
+            .integer(in: 1...6_000),
+            [.keepsSealed],
+            help: """
+                Requests a minute, for the whole fleet. If not given: 20 for chats and `http`, \
+                60 for calls, else 600.
+                """,
+            example: 30
+        ),
+        Field(
+            "language",
+            \.language,
+            .oneOfWords,
+            [.keepsSealed],
+            help: "The language of Rota's own words, and of templates."
+        ),
+        Field(
+            "keep",
+            \.keep,
+            .duration(in: .seconds(4 * 86_400) ... .seconds(400 * 86_400)),
+            [.keepsSealed],
+            help: "How long the log keeps its messages."
+        ),
+    ]
+
+    private static let ofSomeTypes: [Field<Self>] = [
+        Field(
+            "starttls",
+            \.startsTLS,
+            .flag,
+            help: "Whether the connection has to be encrypted. If not given: where there is a user."
+        ),
+        Field(
+            "template_code",
+            \.templateCode,
+            .shortText,
+            [.keepsSealed],
+            help: "The template that Aliyun has approved.",
+            example: "SMS_100001"
+        ),
+        Field(
+            "variables",
+            \.variables,
+            .labelledTexts.templates(Channel.parse),
+            help: "The values for that template.",
+            example: ["job": "{{title}}"]
+        ),
+    ]
+
+    private static let ofHTTP: [Field<Self>] = [
+        Field("method", \.method, .oneOfWords, [.keepsSealed], help: "The request's method."),
+        Field(
+            "headers",
+            \.headers,
+            .labelledTexts.templates(Channel.parse).inspected(checkHeaders),
+            help: "The request's headers. `Authorization` has to have `{{secret}}` in it.",
+            example: ["Authorization": "Bearer {{secret}}"]
+        ),
+        Field(
+            "body",
+            \.body,
+            .text(bytes: 8_192).templates(Channel.parse),
+            help: """
+                The request's body, with `{{title}}`, `{{text}}`, `{{field.NAME}}`, `{{to}}`, \
+                `{{id}}`, `{{secret}}` and `{{receipt}}`.
+                """,
+            example: #"{"text": "{{text}}"}"#
+        ),
+        Field(
+            "encoding",
+            \.encoding,
+            .oneOfWords,
+            [.keepsSealed],
+            help: "How values in `body` are escaped, and its `Content-Type`."
+        ),
+        Field(
+            "success",
+            \.success,
+            .labelledTexts,
+            [.keepsSealed],
+            help: "What a JSON answer has at each path if the message was taken.",
+            example: ["result.code": "0"]
+        ),
+        Field(
+            "later",
+            \.later,
+            .labelledTexts,
+            [.keepsSealed],
+            help: "What a JSON answer has at each path if it is to be tried again.",
+            example: ["result.code": "429"]
+        ),
+        Field(
+            "id",
+            \.idPath,
+            .shortText,
+            [.keepsSealed],
+            help: "The path at which a JSON answer has the provider's id of the message.",
+            example: "messages.0.id"
+        ),
+        Field(
+            "receipts",
+            \.receipts,
+            .address(schemes: webSchemes),
+            [.keepsSealed],
+            help: "A master's address, at which the provider can tell of a delivery.",
+            example: "https://rota.example.com"
+        ),
+    ]
+}
+
+extension ChannelType {
+    /// The fields that it has beyond those of every type.
+    fileprivate var ownFields: [PartialKeyPath<ChannelSpec>] {
+        switch self {
+        case .mail: [\.startsTLS]
+        case .aliyunSMS, .aliyunCall: [\.templateCode, \.variables]
+        case .webhook, .twilioSMS, .twilioCall: [\.receipts]
+        case .http:
+            [\.method, \.headers, \.body, \.encoding, \.success, \.later, \.idPath, \.receipts]
+        case .sendmail, .dingtalk, .wecom, .feishu, .slack, .teams, .telegram, .pagerduty,
+            .alertmanager:
+            []
+        }
+    }
+
+    /// The fields that its spec has to have.
+    fileprivate var neededFields: [PartialKeyPath<ChannelSpec>] {
+        switch self {
+        case .sendmail: []
+        case .mail: [\.url, \.sender]
+        case .webhook, .dingtalk, .wecom, .feishu, .slack, .teams, .alertmanager, .http: [\.url]
+        case .telegram, .pagerduty: [\.secret]
+        case .aliyunSMS: [\.user, \.secret, \.sender, \.templateCode]
+        case .aliyunCall: [\.user, \.secret, \.templateCode]
+        case .twilioSMS, .twilioCall: [\.user, \.secret, \.sender]
+        }
+    }
+}

@@ -1,0 +1,54 @@
+// Formats that channels, templates, policies and message tasks have in common.
+
+package import Fields
+package import Vocabulary
+
+/// The languages in which Rota writes to people.
+package enum MessageLanguage: String, CaseIterable, Sendable {
+    case english = "en"
+    case chinese = "zh"
+}
+
+extension Format<String> {
+    /// A name, or a remark of some lines.
+    package static var shortText: Self { .text(bytes: 1_000) }
+}
+
+extension Format<[String]> {
+    /// One name or address, or a list of some.
+    package static func names(count: Int = Mailing.recipientLimit) -> Self {
+        .oneOrMore(count: count, bytes: 300)
+    }
+}
+
+extension Format<[String: String]> {
+    /// A few short texts by name.
+    static var labelledTexts: Self {
+        .map(of: .looseText(bytes: 500), count: 20).inspected { value, place in
+            // These are stored as they are written, where a number would stay one.
+            for (name, text) in (value.object ?? [:]).sorted(by: { $0.key < $1.key })
+            where text.integer != nil || text.bool != nil {
+                place[name].fault("write this in quotes")
+            }
+        }
+    }
+}
+
+extension Format {
+    /// The same, where every text is a template that `parse` reads, and shows no job's secret.
+    package func templates(
+        _ parse: @escaping @Sendable (String) throws(TaskTemplate.Flaw) -> TaskTemplate =
+            MessageTemplate.parse
+    ) -> Self {
+        inspected { value, place in
+            for text in value.allTexts.sorted() {
+                do throws(TaskTemplate.Flaw) {
+                    guard let secret = try parse(text).secrets.min() else { continue }
+                    place.fault("{{secret.\(secret)}} would be seen here; remove it")
+                } catch {
+                    place.fault(error.detail)
+                }
+            }
+        }
+    }
+}

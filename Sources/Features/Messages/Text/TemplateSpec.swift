@@ -1,0 +1,152 @@
+// The fields of a template.
+
+package import Fields
+package import Vocabulary
+
+/// The parts of a document, with places for values; `nil`: nothing is said of that part.
+package struct TemplateParts: Equatable, Sendable {
+    /// The most bytes of `text`, before it is filled.
+    package static let textBytes = 4_096
+
+    var title: String?
+    var text: String?
+    var code: String?
+    var fields: [String: String]?
+    var links: [String: String]?
+    var people: [String]?
+
+    /// These parts, and those of `other` where nothing is said here.
+    func completed(by other: Self) -> Self {
+        Self(
+            title: title ?? other.title,
+            text: text ?? other.text,
+            code: code ?? other.code,
+            fields: fields ?? other.fields,
+            links: links ?? other.links,
+            people: people ?? other.people
+        )
+    }
+}
+
+extension TemplateParts: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field(
+            "title",
+            \.title,
+            .text(bytes: 500).templates(),
+            help: "One line that has to stand alone. A template needs this or `text`.",
+            example: "{{state}} {{job}}: {{reason}}"
+        ),
+        Field(
+            "text",
+            \.text,
+            .text(bytes: textBytes).templates(),
+            help: "The body, as plain text.",
+            example: "It ran on {{node}}."
+        ),
+        Field(
+            "code",
+            \.code,
+            .text(bytes: 1_024).templates(),
+            help: "Text that is shown as it is, in letters of one width.",
+            example: "rota run logs {{run}}"
+        ),
+        Field(
+            "fields",
+            \.fields,
+            .labelledTexts.templates(),
+            help: "Labels with their values. One whose value comes out empty is left out.",
+            example: ["Node": "{{node}}"]
+        ),
+        Field(
+            "links",
+            \.links,
+            .labelledTexts.templates(),
+            help: "Labels with their addresses, in which values are percent-encoded.",
+            example: ["Runbook": "https://wiki.example.com/jobs/{{job}}"]
+        ),
+        Field(
+            "people",
+            \.people,
+            .names(count: 10).templates(),
+            help: "Whom a chat is to call by name.",
+            example: ["ada"]
+        ),
+    ])
+}
+
+/// What people write about a template.
+package struct TemplateSpec: Equatable, Sendable {
+    /// The parts that differ in a language.
+    struct Translations: Equatable, Sendable {
+        var parts: [MessageLanguage: TemplateParts] = [:]
+    }
+
+    var parts = TemplateParts()
+    var translations = Translations()
+}
+
+extension TemplateSpec.Translations: Document {
+    static let blank = Self()
+
+    static let table = FieldTable<Self>(
+        MessageLanguage.allCases.map { language in
+            Field(
+                language.rawValue,
+                \.parts[language],
+                .document,
+                help: "The parts for channels with `language: \(language.rawValue)`."
+            )
+        }
+    )
+}
+
+extension TemplateSpec: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>(
+        TemplateParts.table.fields.map { $0.within(\.parts) },
+        [
+            Field(
+                "languages",
+                \.translations,
+                .document,
+                help: "Other words for a language. A part that it leaves out is taken from above."
+            )
+        ]
+    )
+    .checked { _, members in
+        let parts = Members<TemplateParts>(members)
+        if !parts.has(\.title) { parts.demand([\.text]) }
+    }
+
+    /// A template that is an object of its own, and so belongs to no job.
+    package static let format = table.checked { spec, members in
+        let names = MessageTemplate(spec, language: nil).names
+        guard let result = names.first(where: { $0.hasPrefix(InputName.resultPrefix) }) else {
+            return
+        }
+        members.place.fault("for {{\(result)}}, write the template in its job")
+    }.format
+}
+
+extension Format<Value> {
+    /// The name of a template, or a template in place; either stays as it was written.
+    package static var templateUse: Format<Value> {
+        let name = Format<String>.parsed(
+            .text(bytes: 127),
+            advice: "a template's name, or {text: …}",
+            parse: { ObjectKey.isValid(name: $0) ? $0 : nil },
+            text: \.self
+        )
+        return TemplateSpec.table.format.asWritten.or(name.asWritten) {
+            $0.string != nil
+        } expand: {
+            $0
+        } shorten: { _ in
+            nil
+        }
+    }
+}

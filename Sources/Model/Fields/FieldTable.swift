@@ -1,0 +1,152 @@
+// All fields of one document: its reader, its writer and its description.
+
+package import Vocabulary
+
+/// The fields of an `Owner`, in the order in which they are read, told of and shown.
+package struct FieldTable<Owner: Document>: Sendable {
+    /// What is said where a document has not exactly one of its alternatives.
+    private struct Choice {
+        let noun: String
+        let none: @Sendable (Members<Owner>) -> Void
+    }
+
+    package private(set) var fields: [Field<Owner>]
+    package let known: KnownNames
+    private var demanded: [String] = []
+    private var choice: Choice?
+    private var rules: [Field<Owner>.Rule] = []
+
+    /// A table of the fields in all `groups`; the compiler takes long over one long list.
+    package init(_ groups: [Field<Owner>]...) {
+        fields = groups.flatMap(\.self)
+        known = KnownNames(fields.map(\.name))
+    }
+
+    // MARK: Rules of the whole
+
+    /// The same, in which these fields have to be written and not empty.
+    package func demanding(_ paths: [PartialKeyPath<Owner>]) -> Self {
+        var table = self
+        table.demanded = paths.map(name)
+        table.fields = fields.map { table.demanded.contains($0.name) ? $0.demanded : $0 }
+        return table
+    }
+
+    /// The same with words about its alternatives.
+    ///
+    /// `noun`: What the document is called where it has two. `none`: Tells that it has none.
+    package func choosing(
+        for noun: String,
+        ifNone none: @escaping @Sendable (Members<Owner>) -> Void
+    ) -> Self {
+        var table = self
+        table.choice = Choice(noun: noun, none: none)
+        return table
+    }
+
+    /// The same with a `rule` that completes the document after its last field.
+    package func then(_ rule: @escaping Field<Owner>.Rule) -> Self {
+        var table = self
+        table.rules.append(rule)
+        return table
+    }
+
+    /// The same with a `check` of the whole document.
+    package func checked(_ check: @escaping @Sendable (Owner, Members<Owner>) -> Void) -> Self {
+        then { owner, members in
+            if members.place.reading.wantsFaults { check(owner, members) }
+        }
+    }
+
+    /// The same without the fields at `paths`.
+    package func without(_ paths: [PartialKeyPath<Owner>]) -> Self {
+        let names = paths.map(name)
+        var table = Self(fields.filter { !names.contains($0.name) })
+        table.demanded = demanded
+        table.choice = choice
+        table.rules = rules
+        return table
+    }
+
+    // MARK: What follows from it
+
+    /// The names of all fields.
+    package var names: [String] { fields.map(\.name) }
+
+    /// The names of the fields that have `trait`.
+    package func names(with trait: Trait) -> [String] {
+        descriptions.filter { $0.traits.contains(trait) }.map(\.name)
+    }
+
+    /// What is said of each field.
+    package var descriptions: [FieldDescription] { fields.map(\.description) }
+
+    func name(of path: PartialKeyPath<Owner>) -> String {
+        let field = fields.first { $0.path.map { $0 == path } ?? false }
+        assert(field != nil, "\(path) is no field")
+        return field?.name ?? ""
+    }
+
+    /// Its mapping; a document that lacks a required field, or its one alternative, is none.
+    package var format: Format<Owner> {
+        Format(.mapping(descriptions)) { value, place in
+            read(value, at: place).flatMap { $0.isWhole ? $0.document : nil }
+        } write: { owner in
+            var members: [String: Value] = [:]
+            for field in fields where field.isWritten(owner) {
+                if let value = field.write(owner) { members[field.name] = value }
+            }
+            return .object(members)
+        }
+    }
+
+    /// Reads on after a fault, since all of them are wanted; `nil` if `value` is no mapping.
+    ///
+    /// - Returns: What could be read, and whether that has all that it cannot do without.
+    package func read(_ value: Value, at place: Place) -> (document: Owner, isWhole: Bool)? {
+        guard let given = place.members(of: value, known: known) else { return nil }
+        var members = Members<Owner>(given, at: Place(place.pointer, in: place.reading))
+        var owner = Owner.blank
+        members.demand(names: demanded)
+        let chosen = choice.map { choose(among: members, $0) }
+        var isWhole = chosen != .some(nil)
+        for field in fields {
+            var isWanted = true
+            var isNeeded = field.description.presence == .required
+            if case .alternative = field.description.presence {
+                isWanted = field.name == chosen
+                isNeeded = isWanted
+            }
+            if let value = members[field.name] {
+                let isRead =
+                    isWanted && field.isRead?(members) != false
+                    && field.read(value, &owner, members.place[field.name])
+                if !isRead { members.unread.append(field.name) }
+            } else if let absence = field.absence {
+                members.place[field.name].fault(absence)
+            }
+            if isNeeded, !members.isRead(field.name) { isWhole = false }
+            for rule in field.rules { rule(&owner, members) }
+        }
+        for rule in rules { rule(&owner, members) }
+        return (owner, isWhole)
+    }
+
+    /// The name of the one alternative that is written; `nil` after a fault.
+    private func choose(among members: Members<Owner>, _ choice: Choice) -> String? {
+        var chosen: String?
+        for field in fields {
+            guard case .alternative(let other) = field.description.presence,
+                members[field.name] != nil, other.flatMap({ members[$0] }) == nil
+            else { continue }
+            if let chosen {
+                members.place[field.name]
+                    .fault("the \(choice.noun) has \(chosen) as well; write one of the two")
+                return nil
+            }
+            chosen = field.name
+        }
+        if chosen == nil { choice.none(members) }
+        return chosen
+    }
+}

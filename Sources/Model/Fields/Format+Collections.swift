@@ -1,0 +1,96 @@
+// The formats of lists, and of mappings with free names.
+
+package import Vocabulary
+
+extension Format {
+    /// At most `count` entries; those that cannot be read are left out.
+    ///
+    /// `advice`: What to write instead of something that is no such list.
+    package static func list<Entry>(
+        of entry: Format<Entry>,
+        count: Int,
+        advice: String? = nil
+    ) -> Self where Content == [Entry] {
+        Self(.list(of: entry.shape, count: count)) { value, place in
+            place.items(of: value, count: count, advice: advice)?.enumerated()
+                .compactMap { entry.read($1, place[$0]) }
+        } write: {
+            .array($0.map(entry.write))
+        }
+    }
+
+    /// At most `count` entries by name; those that cannot be read are left out.
+    ///
+    /// `flaw` answers why a name, or its entry, cannot be taken.
+    package static func map<Entry>(
+        of entry: Format<Entry>,
+        count: Int,
+        flaw: @escaping @Sendable (String, Entry) -> String? = { _, _ in nil }
+    ) -> Self where Content == [String: Entry] {
+        Self(.map(of: entry.shape, count: count)) { value, place in
+            guard let members = value.object else {
+                place.wrong(value, write: "a mapping of names to texts")
+                return nil
+            }
+            guard place.admits(members.count, atMost: count) else { return nil }
+            var entries: [String: Entry] = [:]
+            for (name, member) in members.sorted(by: { $0.key < $1.key }) {
+                guard let content = entry.read(member, place[name]) else { continue }
+                let why = flaw(name, content)
+                if place[name].demand(why == nil, why ?? "") { entries[name] = content }
+            }
+            return entries
+        } write: {
+            .object($0.mapValues(entry.write))
+        }
+    }
+}
+
+extension Format<[String]> {
+    /// A list of texts, none empty and none twice.
+    package static func texts(count: Int, bytes: Int) -> Self {
+        let text = Format<String>.text(bytes: bytes)
+        return Self(.list(of: text.shape, count: count)) { value, place in
+            var seen: Set<String> = []
+            return place.items(of: value, count: count)?.enumerated().compactMap { index, item in
+                let place = place[index]
+                guard let text = text.read(item, place),
+                    place.demand(!text.isEmpty, "this is empty; remove it"),
+                    place.demand(seen.insert(text).inserted, "this stands twice")
+                else { return nil }
+                return text
+            }
+        } write: {
+            .of($0)
+        }
+    }
+
+    /// One text, or a list of some; it is written as a list.
+    package static func oneOrMore(count: Int, bytes: Int) -> Self {
+        texts(count: count, bytes: bytes).or(.text(bytes: bytes)) {
+            $0.array == nil
+        } expand: {
+            [$0]
+        } shorten: { _ in
+            nil
+        }
+    }
+}
+
+extension Place {
+    /// The entries of `value`, which has to be a list of at most `count`.
+    package func items(of value: Value, count: Int, advice: String? = nil) -> [Value]? {
+        guard let items = value.array else {
+            wrong(value, write: advice ?? "a list")
+            return nil
+        }
+        let fits =
+            advice.map { demand(items.count <= count, of: value, write: $0) }
+            ?? admits(items.count, atMost: count)
+        return fits ? items : nil
+    }
+
+    fileprivate func admits(_ count: Int, atMost limit: Int) -> Bool {
+        demand(count <= limit, "this has \(count) entries; at most \(limit) are allowed")
+    }
+}

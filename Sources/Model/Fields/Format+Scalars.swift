@@ -1,0 +1,172 @@
+// The formats of texts, words, numbers and times.
+
+package import Vocabulary
+
+extension Format<String> {
+    /// Text of at most so many bytes, without NUL.
+    package static func text(bytes limit: Int) -> Self {
+        Self(.text(bytes: limit)) { value, place in
+            guard let text = value.string else {
+                place.wrong(value, write: "text, in quotes if need be")
+                return nil
+            }
+            let bytes = text.utf8.count
+            let isTaken =
+                place.demand(
+                    bytes <= limit,
+                    "this has \(bytes) bytes; at most \(limit) are allowed"
+                )
+                && place.demand(!text.utf8.contains(0), "this contains a NUL character; remove it")
+            return isTaken ? text : nil
+        } write: {
+            .string($0)
+        }
+    }
+
+    /// The same, where `8080` and `true` are meant as the texts that they look like.
+    package static func looseText(bytes limit: Int) -> Self {
+        let text = text(bytes: limit)
+        return Self(
+            .scalar(bytes: limit),
+            read: { value, place in
+                let isLikeText = value.integer != nil || value.bool != nil
+                return text.read(isLikeText ? .of(value.scalarText) : value, place)
+            },
+            write: text.write
+        )
+    }
+}
+
+extension Format {
+    /// Text that `parse` understands; anything else is refused with "write `advice`".
+    package static func parsed(
+        _ shape: Shape,
+        advice: String,
+        parse: @escaping @Sendable (String) -> Content?,
+        text: @escaping @Sendable (Content) -> String
+    ) -> Self {
+        Self(shape) { value, place in
+            let content = value.string.flatMap(parse)
+            if content == nil { place.wrong(value, write: advice) }
+            return content
+        } write: {
+            .string(text($0))
+        }
+    }
+}
+
+extension Format where Content: CaseIterable & RawRepresentable<String> & SendableMetatype {
+    /// One of the type's words; a fault offers them as "a, b or c".
+    package static var word: Self {
+        word { "\($0.dropLast().joined(separator: ", ")) or \($0.last ?? "")" }
+    }
+
+    /// One of the type's words; a fault offers them as "one of a, b, c".
+    package static var oneOfWords: Self { word { "one of \($0.joined(separator: ", "))" } }
+
+    /// One of the type's words; a fault has the `advice` that is made of them.
+    package static func word(advice: ([String]) -> String) -> Self {
+        let words = Content.allCases.map(\.rawValue)
+        return parsed(.word(words), advice: advice(words)) {
+            Content(rawValue: $0)
+        } text: {
+            $0.rawValue
+        }
+    }
+}
+
+extension Format<Bool> {
+    /// `true` or `false`.
+    package static var flag: Self {
+        Self(.flag) { value, place in
+            if value.bool == nil { place.wrong(value, write: "true or false") }
+            return value.bool
+        } write: {
+            .bool($0)
+        }
+    }
+}
+
+extension Format<Int> {
+    /// A whole number.
+    package static func integer(in range: ClosedRange<Int>) -> Self {
+        bounded(.integer(range), in: range) {
+            $0.integer.flatMap(Int.init(exactly:))
+        } advice: { _ in
+            "a whole number from \(range.lowerBound) to \(range.upperBound)"
+        } write: {
+            .of($0)
+        }
+    }
+
+    /// Bytes, as a number or in words; `example` is what a fault offers.
+    package static func size(in range: ClosedRange<Int>, suchAs example: String = "1GB") -> Self {
+        bounded(.size(range), in: range) {
+            $0.integer.flatMap(Int.init(exactly:)) ?? $0.string.flatMap(SizeText.parse)
+        } advice: { _ in
+            let least = SizeText.format(range.lowerBound)
+            let most = SizeText.format(range.upperBound)
+            return #"a size such as "\#(example)", from \#(least) to \#(most)"#
+        } write: {
+            .string(SizeText.format($0))
+        }
+    }
+}
+
+extension Format<Duration> {
+    /// Text such as `1h30m`.
+    package static func duration(in range: ClosedRange<Duration>) -> Self {
+        bounded(.duration(range), in: range) {
+            $0.string.flatMap(DurationText.parse)
+        } advice: { duration in
+            guard duration != nil else { return #"a duration such as "90s", "15m" or "1h30m""# }
+            let least = DurationText.format(range.lowerBound)
+            return "a duration from \(least) to \(DurationText.format(range.upperBound))"
+        } write: {
+            .string(DurationText.format($0))
+        }
+    }
+}
+
+extension Format<Instant> {
+    /// Text by RFC 3339.
+    package static var instant: Format<Instant> {
+        parsed(.instant, advice: #"a time such as "2026-11-21T05:00:00Z""#) {
+            Instant(rfc3339: $0)
+        } text: {
+            $0.description
+        }
+    }
+}
+
+extension Format<Value> {
+    /// Anything, as it is.
+    package static var data: Format<Value> {
+        Self(.data) { value, _ in
+            value
+        } write: {
+            $0
+        }
+    }
+}
+
+extension Format where Content: Comparable & Sendable {
+    /// `advice` is given what `parse` has made of a wrong value.
+    private static func bounded(
+        _ shape: Shape,
+        in range: ClosedRange<Content>,
+        parse: @escaping @Sendable (Value) -> Content?,
+        advice: @escaping @Sendable (Content?) -> String,
+        write: @escaping @Sendable (Content) -> Value
+    ) -> Self {
+        Self(
+            shape,
+            read: { value, place in
+                let content = parse(value)
+                let isWithin = content.map(range.contains) ?? false
+                return place.demand(isWithin, of: value, write: advice(content)) ? content : nil
+            },
+            write: write
+        )
+    }
+}

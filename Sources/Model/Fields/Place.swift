@@ -1,0 +1,90 @@
+// Where a value stands in the document that is being read.
+
+package import Vocabulary
+
+/// A place in a document, at which faults can be told.
+package struct Place {
+    package let reading: Reading
+    private let parent: String
+    /// Kept apart from `parent`, since most places have no fault and never need their pointer.
+    private let step: String?
+
+    /// The place at a JSON pointer such as `#/spec`.
+    package init(_ pointer: String, in reading: Reading) {
+        self.init(parent: pointer, step: nil, in: reading)
+    }
+
+    private init(parent: String, step: String?, in reading: Reading) {
+        self.parent = parent
+        self.step = step
+        self.reading = reading
+    }
+
+    /// As a JSON pointer.
+    package var pointer: String { step.map { "\(parent)/\($0.pointerEscaped)" } ?? parent }
+
+    /// The place of a member.
+    package subscript(name: String) -> Self { Self(parent: pointer, step: name, in: reading) }
+
+    /// The place of an element.
+    package subscript(index: Int) -> Self { self[String(index)] }
+
+    /// Tells a fault: what is there, and what to write instead.
+    ///
+    /// `span`: Which characters of the text here are at fault.
+    package func fault(_ detail: @autoclosure () -> String, span: Range<Int>? = nil) {
+        if reading.wantsFaults { reading.add(detail(), at: pointer, span: span) }
+    }
+
+    /// Tells a fault in the usual form: "this is …; write …".
+    package func wrong(_ value: Value, write advice: @autoclosure () -> String) {
+        fault("this is \(value.inMessage); write \(advice())")
+    }
+
+    /// Tells a fault unless a bound `holds`, and answers whether the value is to be taken.
+    package func demand(_ holds: Bool, _ detail: @autoclosure () -> String) -> Bool {
+        if holds || reading.isLenient { return true }
+        fault(detail())
+        return false
+    }
+
+    /// The same with a fault in the usual form.
+    package func demand(_ holds: Bool, of value: Value, write: @autoclosure () -> String) -> Bool {
+        demand(holds, "this is \(value.inMessage); write \(write())")
+    }
+
+    /// The members of `value`, which has to be a mapping; any name but the `known` is a fault.
+    package func members(of value: Value, known: KnownNames) -> [String: Value]? {
+        guard let members = value.object else {
+            wrong(value, write: "a mapping with \(known.inWords)")
+            return nil
+        }
+        guard reading.wantsFaults else { return members }
+        for name in members.keys.filter({ !known.contains($0) }).sorted() {
+            self[name].fault(
+                "there is no field \(Value.string(name).inMessage): \(known.advice(on: name))"
+            )
+        }
+        return members
+    }
+}
+
+/// The names that a mapping may have.
+package struct KnownNames: Sendable {
+    private let ordered: [String]
+    private let all: Set<String>
+
+    package init(_ names: [String]) {
+        ordered = names
+        all = Set(names)
+    }
+
+    package func contains(_ name: String) -> Bool { all.contains(name) }
+
+    var inWords: String { ordered.joined(separator: ", ") }
+
+    func advice(on stranger: String) -> String {
+        FieldNames.nearest(to: stranger, among: ordered).map { "did you mean \($0)?" }
+            ?? (ordered.isEmpty ? "remove it" : "it may have \(inWords)")
+    }
+}

@@ -1,0 +1,140 @@
+// The fields of a calendar.
+
+package import CronEval
+package import Fields
+internal import Vocabulary
+
+extension CalendarSpec: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>(
+        [
+            Field(
+                "description",
+                \.description,
+                .text(bytes: Limits.documentDescriptionBytes),
+                help: "What the calendar is for.",
+                example: "The days on which the bank is open."
+            )
+        ],
+        DayCalendar.table.fields.map { $0.within(\.calendar) }
+    )
+}
+
+extension DayCalendar: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field(
+            "weekdays",
+            \.weekdays,
+            .weekdays,
+            help: "The days of every week that are in.",
+            example: ["mon", "tue", "wed", "thu", "fri"]
+        ),
+        entries(
+            "include",
+            \.included,
+            CalendarDays.init(parsing:),
+            help: "Days, or ranges of days, that are in whatever else names them.",
+            example: ["2026-02-14"]
+        ),
+        entries(
+            "exclude",
+            \.excluded,
+            CalendarDays.init(parsing:),
+            help: "Days that are out. `12-25` is that day of every year, and `..` makes a range.",
+            example: ["2026-02-15..2026-02-23"]
+        ),
+        entries(
+            "periods",
+            \.periods,
+            CalendarPeriod.init(parsing:),
+            help: "Stretches of time that are in: blackouts, for jobs that name it in `except`.",
+            example: ["2026-12-20T18:00..2027-01-03T06:00"]
+        ),
+    ])
+
+    /// A list that may have as many entries as those before it have left room for.
+    private static func entries<Entry: CustomStringConvertible & Equatable & Sendable>(
+        _ name: String,
+        _ path: Field<Self>.Path<[Entry]>,
+        _ parse: @escaping @Sendable (String) throws(CalendarError) -> Entry,
+        help: String,
+        example: Value
+    ) -> Field<Self> {
+        let limit = Limits.calendarEntries
+        return Field(name, path, .entries(room: limit, parse), help: help, example: example) {
+            .entries(room: limit - $0.included.count - $0.excluded.count, parse)
+        }
+    }
+}
+
+extension CalendarBody: Document {
+    package static let blank = Self(spec: CalendarSpec())
+
+    package static let table = FieldTable<Self>([
+        Field("spec", \.spec, .document, help: "What people wrote.").required(),
+        Field("eras", \.eras, .eras(count: eraLimit), help: "What it said before, oldest first."),
+    ])
+}
+
+extension DatedCalendar.Era: Document {
+    package static let blank = Self(calendar: DayCalendar(), until: .epoch)
+
+    package static let table = FieldTable<Self>(
+        DayCalendar.table.fields.map { $0.within(\.calendar) },
+        [Field("until", \.until, .instant, help: "The era's last instant.").required()]
+    )
+}
+
+extension Format<UInt8> {
+    /// The bits of ``DayCalendar/weekdays``.
+    fileprivate static var weekdays: Self {
+        // A week begins with Monday where calendars of workdays are kept.
+        let words = ["mon", "tue", "wed", "thu", "fri", "sat", "sun"]
+        let bits = words.indices.map { UInt8(1) << (($0 + 1) % 7) }
+        return Format<[String]>.texts(count: words.count, bytes: Limits.tagBytes)
+            .described(as: .list(of: .word(words), count: words.count))
+            .converted { written, place in
+                for word in written where !words.contains(word) {
+                    place.wrong(.string(word), write: "some of mon, tue, …, sun")
+                }
+                return zip(words, bits).reduce(0) { written.contains($1.0) ? $0 | $1.1 : $0 }
+            } back: { mask in
+                zip(words, bits).filter { mask & $1 != 0 }.map(\.0)
+            }
+    }
+}
+
+extension Format {
+    fileprivate static func entries<Entry: CustomStringConvertible & Sendable>(
+        room: Int,
+        _ parse: @escaping @Sendable (String) throws(CalendarError) -> Entry
+    ) -> Self where Content == [Entry] {
+        // More than there is room for is refused below, in words that say what counts.
+        let texts = Format<[String]>.texts(count: .max, bytes: Limits.calendarEntryBytes)
+        return Self(.list(of: .text(bytes: Limits.calendarEntryBytes), count: room)) {
+            value,
+            place in
+            guard let sound = texts.read(value, place).map(Set.init) else { return nil }
+            let tooMany = """
+                with this the calendar has more than \(Limits.calendarEntries) entries; write \
+                ranges such as 2026-02-15..2026-02-23, or drop years that are over
+                """
+            guard place.demand(sound.count <= room, tooMany) else { return nil }
+            // Places are those in the document: what was refused above is not among the texts.
+            return value.array?.enumerated().compactMap { index, item in
+                guard let text = item.string, sound.contains(text) else { return nil }
+                do throws(CalendarError) {
+                    return try parse(text)
+                } catch {
+                    place[index].fault(error.message)
+                    return nil
+                }
+            }
+        } write: {
+            .of($0.map(\.description))
+        }
+    }
+}

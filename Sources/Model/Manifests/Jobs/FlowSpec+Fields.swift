@@ -1,0 +1,114 @@
+// The fields by which a job follows others, has parts, stands in a pool and takes parameters.
+
+package import Fields
+package import Vocabulary
+
+extension FlowSpec: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field(
+            "after",
+            \.after,
+            .predecessors,
+            [.declarableByCode],
+            help: """
+                The jobs that must have succeeded first: a name, or a list. `{JOB: failed}` and \
+                `{JOB: ended}` wait for other ends.
+                """,
+            example: "load"
+        ),
+        Field(
+            "within",
+            \.within,
+            .duration(in: Limits.flowWait),
+            [.declarableByCode],
+            help: "How long an instant of the job's own schedule waits for the jobs in `after`."
+        ),
+        Field(
+            "shards",
+            \.shards,
+            .sharding,
+            [.declarableByCode],
+            help: """
+                Into how many parts each instant is divided: a number, one for each of the `nodes` \
+                or `executors`, or as many as a result says.
+                """,
+            example: 4
+        ),
+        Field(
+            "pool",
+            \.pool,
+            .text(bytes: Limits.tagBytes),
+            [.declarableByCode],
+            help: "The pool in which each of its runs needs a place.",
+            example: "warehouse"
+        ),
+        Field(
+            "priority",
+            \.priority,
+            .integer(in: -1_000...1_000),
+            [.declarableByCode],
+            help: "Of the runs that wait for a pool, the higher goes first."
+        ),
+        Field(
+            "parameters",
+            \.parameters,
+            .parameters,
+            [.declarableByCode],
+            help:
+                "Values that a start can give, by name. Tasks have them as `{{parameters.NAME}}`.",
+            example: ["day": ["type": "date", "default": "2026-12-01"]]
+        ),
+    ])
+}
+
+extension Format<[String: WantedEnd]> {
+    /// A name, names with their wanted ends, or a list of either.
+    fileprivate static var predecessors: Self {
+        let ends = Shape.map(of: .word(WantedEnd.allCases.map(\.rawValue)), count: .max)
+        let entry = Shape.oneOf([.text(bytes: 127), ends])
+        return Self(.oneOf([entry, .list(of: entry, count: .max)])) { value, place in
+            var after: [String: WantedEnd] = [:]
+            for item in value.array ?? [value] {
+                let wanted =
+                    item.object ?? [item.string ?? "": .string(WantedEnd.succeeded.rawValue)]
+                for (name, word) in wanted.sorted(by: { $0.key < $1.key }) {
+                    after[name] = word.string.flatMap(WantedEnd.init)
+                    if !ObjectKey.isValid(name: name) {
+                        place.wrong(item, write: "a job's name, a list, or {JOB: failed}")
+                    } else if after[name] == nil {
+                        place.wrong(word, write: "succeeded, failed or ended")
+                    }
+                }
+            }
+            return after
+        } write: { after in
+            guard after.values.allSatisfy({ $0 == .succeeded }) else {
+                return .object(after.mapValues { .string($0.rawValue) })
+            }
+            return after.count == 1 ? .of(after.keys.first) : .of(after.keys.sorted())
+        }
+    }
+}
+
+extension Format<Sharding> {
+    fileprivate static var sharding: Self {
+        let words = Shape.phrase(
+            forms: [Sharding.nodes.text, Sharding.executors.text, "{{after.JOB.NAME}}"],
+            pattern: #"^ *(nodes|executors|\+?[0-9]+|\{\{ *after\..*\}\}) *$"#
+        )
+        return Self(.oneOf([.integer(1...Sharding.limit), words])) { value, place in
+            let sharding = value.scalarText.flatMap { Sharding(text: $0.filter { $0 != " " }) }
+            if sharding == nil {
+                place.wrong(
+                    value,
+                    write: #"1 to \#(Sharding.limit), nodes, or "{{after.JOB.NAME}}""#
+                )
+            }
+            return sharding
+        } write: {
+            Int64($0.text).map(Value.integer) ?? .string($0.text)
+        }
+    }
+}

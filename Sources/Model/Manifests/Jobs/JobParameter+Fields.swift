@@ -1,0 +1,169 @@
+// The fields of a job's parameters, and the values that people give them.
+
+package import Fields
+package import Vocabulary
+
+extension JobParameter: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field("type", \.kind, .word, help: "What its values have to be.").written { _ in true },
+        Field(
+            "description",
+            \.description,
+            .text(bytes: valueBytes),
+            help: "What it means, for whoever starts the job.",
+            example: "The day to close."
+        ),
+        Field(
+            "default",
+            \.standard,
+            .anyScalar,
+            help: "Its value where a start gives none. Without it, every start has to.",
+            example: "eu"
+        ),
+        Field(
+            "choices",
+            \.choices,
+            .choices,
+            help: "The only values that it takes.",
+            example: ["eu", "us"]
+        ),
+        Field(
+            "pattern",
+            \.pattern,
+            .text(bytes: valueBytes).checked(checkPattern),
+            help: "A regular expression that the whole of a value has to match.",
+            example: "[a-z]+"
+        ),
+        Field("min", \.least, .integer(in: .min ... .max), help: "The least number.", example: 1),
+        Field(
+            "max",
+            \.most,
+            .integer(in: .min ... .max),
+            help: "The greatest number.",
+            example: 31,
+            narrowed: { .integer(in: ($0.least ?? .min) ... .max) }
+        ),
+    ])
+    .checked { parameter, members in
+        guard let value = members[\.standard], value.scalarText != nil else { return }
+        _ = parameter.values.read(value, members.place(of: \.standard))
+    }
+
+    /// The format of the values that it takes.
+    fileprivate var values: Format<String> {
+        Format.anyScalar.inspected { value, place in
+            if let advice = value.scalarText.flatMap(advice) { place.wrong(value, write: advice) }
+        }
+    }
+
+    private static func checkPattern(_ pattern: String, at place: Place) {
+        guard (try? BytePattern("^(\(pattern))$")) == nil else { return }
+        place.wrong(.string(pattern), write: "a regular expression such as [a-z]+")
+    }
+}
+
+extension JobSpec {
+    /// Checks the `parameters` of a start by hand; answers them by ``InputName``.
+    ///
+    /// - Throws: What is unknown, wrong or missing, each below `#/parameters`.
+    package func inputs(ofParameters given: Value?) throws(Problem) -> [String: String] {
+        let format = Format.parameterValues(declared: flow.parameters)
+        do throws(DocumentFaults) {
+            return try Reading.result(at: "#/parameters") { place in
+                let values = given == .null ? [:] : format.read(given ?? [:], place) ?? [:]
+                for name in flow.lacking(in: values) {
+                    place.fault("\(name) has no default; give it, as in -p \(name)=VALUE")
+                }
+                return Dictionary(
+                    uniqueKeysWithValues: values.map { (InputName.parameter($0), $1) }
+                )
+            }
+        } catch {
+            throw Problem(error, pointer: "#")
+        }
+    }
+}
+
+extension FlowSpec {
+    /// The parameters that have neither a default nor one of `values`.
+    func lacking(in values: [String: String]) -> [String] {
+        parameters.filter { $1.standard == nil && values[$0] == nil }.keys.sorted()
+    }
+}
+
+extension Format<[String: JobParameter]> {
+    /// Parameters by name; one of which nothing is said is a text.
+    static var parameters: Self {
+        let parameter = JobParameter.format
+        let limit = Limits.jobParameters
+        return Self(.map(of: .oneOf([parameter.shape, .null]), count: limit)) { value, place in
+            guard let members = place.freeMembers(of: value) else { return nil }
+            if members.count > limit { place.fault("write at most \(limit)") }
+            var parameters: [String: JobParameter] = [:]
+            for (name, member) in members.prefix(limit) {
+                if let flaw = ShellTask.flaw(ofVariable: name) { place[name].fault(flaw) }
+                let written = member == .null ? nil : parameter.read(member, place[name])
+                parameters[name] = written ?? JobParameter()
+            }
+            return parameters
+        } write: {
+            .object($0.mapValues(parameter.write))
+        }
+    }
+}
+
+extension Format<[String: String]> {
+    /// Values by the names of the `declared` parameters; `nil`: any, since they were checked.
+    static func parameterValues(declared: [String: JobParameter]?) -> Self {
+        let value = Shape.oneOf([Format<String>.anyScalar.shape, .null])
+        return Self(.map(of: value, count: Limits.jobParameters)) { value, place in
+            if let known = declared.map({ KnownNames($0.keys.sorted()) }) {
+                guard place.members(of: value, known: known) != nil else { return nil }
+            }
+            var values: [String: String] = [:]
+            for (name, member) in place.freeMembers(of: value) ?? []
+            where member != .null && place.reading.wantsFaults {
+                values[name] = (declared?[name] ?? JobParameter()).values.read(member, place[name])
+            }
+            return values
+        } write: {
+            .object($0.mapValues(Value.string))
+        }
+    }
+}
+
+extension Format<String> {
+    fileprivate static var anyScalar: Self {
+        Self(.scalar(bytes: JobParameter.valueBytes)) { value, place in
+            if value.scalarText == nil { place.wrong(value, write: "a text") }
+            return value.scalarText
+        } write: {
+            .string($0)
+        }
+    }
+}
+
+extension Format<[String]> {
+    fileprivate static var choices: Self {
+        let limit = 100
+        return Self(.list(of: .scalar(bytes: .max), count: limit)) { value, place in
+            let choices = value.array?.compactMap(\.scalarText) ?? []
+            if choices.count != value.array?.count || choices.count > limit {
+                place.wrong(value, write: "a list of at most \(limit) values")
+            }
+            return choices
+        } write: {
+            .of($0)
+        }
+    }
+}
+
+extension Place {
+    /// The members of `value`, a mapping of any names, in the order of these.
+    fileprivate func freeMembers(of value: Value) -> [(key: String, value: Value)]? {
+        if value.object == nil { wrong(value, write: "a mapping with ") }
+        return value.object?.sorted { $0.key < $1.key }
+    }
+}

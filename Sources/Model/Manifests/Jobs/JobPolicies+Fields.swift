@@ -1,0 +1,96 @@
+// The fields of a job's `retries`, `where` and `keep`.
+
+package import Fields
+package import Vocabulary
+
+extension RetryPolicy: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field("limit", \.limit, count, help: "How often a failed run is tried again, at most."),
+        Field(
+            "backoff",
+            \.backoff,
+            .duration(in: Limits.backoff),
+            help: "The first delay is up to this long. It doubles with each attempt."
+        )
+        .then { policy, _ in policy.backoffLimit = policy.standardBackoffLimit },
+        Field(
+            "backoff_limit",
+            \.backoffLimit,
+            .duration(in: Limits.backoff),
+            help: "The longest delay. If not given, it is at least `backoff`."
+        )
+        .written { $0.backoffLimit != $0.standardBackoffLimit }
+        .checked { policy, members in
+            guard policy.backoff > policy.backoffLimit else { return }
+            let least = DurationText.format(policy.backoff)
+            members.fault(\.backoffLimit, "this is less than backoff; write \(least) or more")
+        },
+    ])
+
+    /// The mapping, or `limit` alone.
+    package static let format = table.format.or(count) {
+        $0.object == nil
+    } expand: {
+        Self(limit: $0)
+    } shorten: {
+        $0 == Self(limit: $0.limit) ? $0.limit : nil
+    }
+
+    private static let count = Format.integer(in: Limits.retries)
+
+    private init(limit: Int) {
+        self.init()
+        self.limit = limit
+    }
+
+    /// A first delay beyond the default limit asks for no shrinking.
+    private var standardBackoffLimit: Duration { max(Self.blank.backoffLimit, backoff) }
+}
+
+extension NodeSelector: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field(
+            "tags",
+            \.tags,
+            .map(of: .looseText(bytes: Limits.tagBytes), count: Limits.tags) { name, _ in
+                let isName = (1...Limits.tagBytes).contains(name.utf8.count)
+                return isName ? nil : "a tag's name has 1 to \(Limits.tagBytes) bytes"
+            },
+            help: "A node has to have each of these tags, with the same value.",
+            example: ["zone": "eu"]
+        ),
+        Field(
+            "nodes",
+            \.nodes,
+            nodeNames,
+            help: "A node has to be one of these.",
+            example: ["n1", "n2"]
+        ),
+    ])
+
+    private static let nodeNames = Format.texts(count: Limits.nodes, bytes: Limits.tagBytes)
+        .converted { names, _ in
+            names.map { NodeName($0) }
+        } back: {
+            $0.map(\.text)
+        }
+}
+
+extension Retention: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field("runs", \.runs, .integer(in: Limits.keptRuns), help: "How many runs are kept."),
+        Field("age", \.age, .duration(in: Limits.keptAge), help: "How long a run is kept."),
+        Field(
+            "log",
+            \.logBytes,
+            .size(in: Limits.logBytes, suchAs: "1MB"),
+            help: "The room for one run's log. Of a longer one, the beginning and the end are kept."
+        ),
+    ])
+}

@@ -1,0 +1,234 @@
+// The fields of a job.
+
+package import Fields
+internal import Messages
+package import Vocabulary
+
+extension JobSpec: Document {
+    /// Its task stands in until one is read.
+    package static let blank = Self(task: .shell(ShellTask(command: "")))
+
+    package static let table = FieldTable<Self>(
+        notes,
+        timing.then(ScheduleCheck.complete),
+        tasks,
+        attempts,
+        lateness,
+        placing,
+        flows
+    )
+    .choosing(for: "job") {
+        $0.place.fault(
+            "the job does nothing; write shell with a command, http with a url, "
+                + "or sql with a statement"
+        )
+    }
+    .then(ScheduleList.readParameters)
+    .checked(checkFlow)
+
+    /// The traits of what decides when and where a job runs, and a tenant may say for all its jobs.
+    private static let planning: Set<Trait> = [.scheduling, .tenantDefault, .declarableByCode]
+
+    private static let notes: [Field<Self>] = [
+        Field(
+            "description",
+            \.description,
+            .text(bytes: Limits.descriptionBytes),
+            [.declarableByCode],
+            help: "What the job is for.",
+            example: "Sends the day's bills."
+        ),
+        Field(
+            "owner",
+            \.owner,
+            .text(bytes: Limits.ownerBytes),
+            [.tenantDefault, .declarableByCode],
+            help: "Who looks after it. Lists and policies can go by this.",
+            example: "ada@example.com"
+        ),
+        Field(
+            "labels",
+            \.labels,
+            .texts(count: Bounds.labels, bytes: Limits.labelBytes),
+            [.declarableByCode],
+            help: "Words to find it by, in lists and policies.",
+            example: ["billing", "nightly"]
+        ),
+    ]
+
+    private static let timing: [Field<Self>] =
+        [
+            Field(
+                "schedule",
+                \.schedules,
+                .schedules,
+                [.scheduling, .declarableByCode],
+                help: """
+                    When it is due: cron text, `@every 5m` or `@at TIME`, or a list of such. \
+                    Without it the job starts by hand, or `after` others.
+                    """,
+                example: "30 6 * * 1-5"
+            ),
+            Field(
+                "time_zone",
+                \.timeZone,
+                .text(bytes: Bounds.tagBytes),
+                planning,
+                help: "The zone in which the schedule is read, by its name in the tz database.",
+                example: "Europe/Berlin"
+            ),
+        ] + ScheduleRules.table.fields.map { $0.within(\.rules) }
+
+    private static let tasks = TaskKind.allCases.map(\.field).then { spec, members in
+        readQuery(&spec, members)
+        checkTask(spec, members)
+    }
+
+    private static let attempts: [Field<Self>] = [
+        Field(
+            "secrets",
+            \.secrets,
+            .secrets(besides: [:]),
+            [.writableInApp],
+            help: """
+                Where each node finds a secret, by its name. Shell tasks get it as a variable, \
+                other tasks as `{{secret.NAME}}`.
+                """,
+            example: ["TOKEN": "file:/etc/rota/secrets/token"],
+            narrowed: { .secrets(besides: $0.task.shellTask?.environment ?? [:]) }
+        )
+        .checked(checkSecrets),
+        Field(
+            "timeout",
+            \.timeout,
+            .duration(in: Bounds.timeout),
+            [.tenantDefault, .declarableByCode],
+            help: "How long a run may take before it is ended. Without it, as long as it likes.",
+            example: "1h"
+        ),
+        Field(
+            "kill_grace",
+            \.killGrace,
+            .duration(in: Bounds.killGrace),
+            [.tenantDefault, .declarableByCode],
+            help: "The time between TERM and KILL when a run is ended."
+        ),
+        Field(
+            "retries",
+            \.retries,
+            .document,
+            [.tenantDefault, .declarableByCode],
+            help: "How often a failed run is tried again, and after which delays.",
+            example: 3
+        ),
+        Field(
+            "overlap",
+            \.overlap,
+            .overlap,
+            [.tenantDefault, .declarableByCode],
+            help: """
+                What happens to a run that is due while another is under way. It is skipped \
+                (`forbid`), waits (`queue`), runs too (`allow`, up to N at once), or has the \
+                other killed (`replace`).
+                """,
+            example: "allow(3)"
+        ),
+    ]
+
+    private static let lateness: [Field<Self>] = [
+        Field(
+            "misfire",
+            \.misfire,
+            .misfire,
+            planning,
+            help: """
+                What becomes of instants that nobody started in time. The newest runs (`latest`), \
+                none (`skip`), or up to N, the oldest first (`all(N)`).
+                """,
+            example: "all(100)"
+        ),
+        Field(
+            "start_deadline",
+            \.startDeadline,
+            .duration(in: Bounds.startDeadline),
+            planning,
+            help: "An instant that has not started after this long counts as missed."
+        ),
+        Field(
+            "catch_up_window",
+            \.catchUpWindow,
+            .duration(in: Bounds.catchUpWindow),
+            planning,
+            help: "Missed instants that are older than this never run."
+        ),
+        Field(
+            "node_loss",
+            \.nodeLoss,
+            .nodeLoss,
+            [.tenantDefault, .declarableByCode],
+            help: """
+                What becomes of a run whose node died. It stays `lost`, or starts again elsewhere \
+                up to N times (`retry(N)`), and may then do its work twice.
+                """,
+            example: "retry(1)"
+        ),
+        Field(
+            "store_loss",
+            \.storeLoss,
+            .word(advice: { _ in #""hold" or "skip""# }),
+            planning,
+            help:
+                "Whether instants that are due while the store is away wait for it, or are skipped."
+        ),
+    ]
+
+    private static let placing: [Field<Self>] = [
+        Field("where", \.selector, .document, planning, help: "Which nodes may run it."),
+        Field(
+            "route",
+            \.route,
+            .route,
+            planning,
+            help: """
+                Which of those nodes goes first. Others cover for it, except with `node=NAME`.
+                """,
+            example: "sticky"
+        )
+        .checked(checkRoute),
+        Field(
+            "keep",
+            \.keep,
+            .document,
+            [.tenantDefault, .declarableByCode],
+            help: "How much of its history is kept."
+        ),
+        Field(
+            "mailto",
+            \.mailTo,
+            .names().checked(checkMailboxes),
+            [.writableInApp],
+            help: "Who is mailed what a run has printed, if anything, as under cron.",
+            example: "ops@example.com"
+        ),
+    ]
+
+    private static let flows: [Field<Self>] = FlowSpec.table.fields.map { $0.within(\.flow) }
+
+    /// A route to a node that the selector leaves out would never run.
+    private static func checkRoute(_ spec: Self, _ members: Members<Self>) {
+        guard case .node(let name) = spec.route, !spec.selector.nodes.isEmpty,
+            !spec.selector.nodes.contains(name)
+        else { return }
+        members.fault(
+            \.route,
+            "where.nodes leaves \(name.text) out, so nobody could run this; write one of the two"
+        )
+    }
+
+    private static func checkMailboxes(_ addresses: [String], at place: Place) {
+        for flaw in addresses.compactMap(Channel.sendmail.flaw) { place.fault(flaw) }
+    }
+}
+
+/// The module's `Limits`, which the nested ones of `JobSpec` and `ShellTask` hide.
+typealias Bounds = Limits

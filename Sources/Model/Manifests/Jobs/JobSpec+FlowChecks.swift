@@ -1,0 +1,75 @@
+// What a job's chain, pool and parameters ask of its other fields.
+
+internal import Fields
+internal import Vocabulary
+
+extension JobSpec {
+    /// Tells of fields that could never do anything, and of inputs that nothing gives.
+    static func checkFlow(_ spec: Self, _ members: Members<Self>) {
+        let flow = Members<FlowSpec>(members)
+        if spec.flow.shards == .executors, members[TaskKind.executor.rawValue] == nil {
+            flow.fault(\.shards, "only an executor task has executors; write nodes or a number")
+        }
+        // A stored spec was checked when it was written, and may be an outline now.
+        guard members.place.reading.zones != nil else { return }
+        spec.checkUse(of: flow)
+        spec.checkInputs(flow)
+    }
+
+    private func checkUse(of members: Members<FlowSpec>) {
+        if schedule == nil || flow.after.isEmpty, members.has(\.within) {
+            members.fault(\.within, "only a job with both schedule and after waits so; remove this")
+        }
+        if isFollower, rules.calendar != nil {
+            Members<ScheduleRules>(members)
+                .fault(\.calendar, "this job has the instants of its first job; write it there")
+        }
+        if flow.priority != 0, flow.pool == nil {
+            members.fault(\.priority, "this counts inside a pool; write pool as well")
+        }
+        guard schedule != nil || isFollower else { return }
+        let starts = flow.scheduleParameters.isEmpty ? [[:]] : flow.scheduleParameters
+        for name in Set(starts.flatMap(flow.lacking)).sorted() {
+            members.fault(
+                \.parameters,
+                "\(name) would have no value when the job is due; write a default"
+            )
+        }
+    }
+
+    private func checkInputs(_ members: Members<FlowSpec>) {
+        let declared = flow.parameters.keys.map(InputName.parameter)
+        for name in inputNames.subtracting(declared).sorted() where !isResultBefore(name) {
+            let isResult = name.hasPrefix(InputName.resultPrefix)
+            let field = FlowSpec.name(of: isResult ? \FlowSpec.after : \FlowSpec.parameters)
+            members.place[field].fault("{{\(name)}} is asked for and not here; add it to \(field)")
+        }
+        let place = members.place[task.kind.rawValue]
+        for (name, text) in environmentTemplates.sorted(by: { $0.key < $1.key }) {
+            place[ShellTask.name(of: \.environment)][name].checkPublicTemplate(text)
+        }
+        let hasFlow = flow != FlowSpec()
+        switch task {
+        case .shell(let task) where hasFlow && task.arguments.contains(where: \.namesInput):
+            place.fault(
+                "a result or parameter never becomes part of a command; hand it over in environment"
+            )
+        case .sql(let task)
+        where task.connection.namesInput || hasFlow && task.statement.namesInput:
+            place.fault(
+                "a result or parameter is only ever bound; write ? and put it into parameters"
+            )
+        case .shell, .sql, .http, .approval, .message, .worker, .executor, .ping: break
+        }
+    }
+
+    /// Whether the input `name` is a result of a job in `after`, whose names may have dots too.
+    private func isResultBefore(_ name: String) -> Bool {
+        guard name.hasPrefix(InputName.resultPrefix) else { return false }
+        // A job's name has at most 127 characters, and a dot follows it.
+        let start = name.dropFirst(InputName.resultPrefix.count).prefix(128)
+        return start.indices.contains {
+            start[$0] == "." && flow.after[String(start[..<$0])] != nil
+        }
+    }
+}

@@ -1,0 +1,67 @@
+// The secrets of a job: their names and where nodes find them, never their values.
+
+internal import Fields
+internal import Vocabulary
+
+extension Format<[String: SecretReference]> {
+    /// Places by names that the task's `environment` does not have.
+    static func secrets(besides environment: [String: String]) -> Self {
+        let texts = Format<[String: String]>.map(
+            of: .looseText(bytes: Limits.pathBytes),
+            count: Limits.secrets
+        ) { name, text in
+            if let flaw = ShellTask.flaw(ofVariable: name) { return flaw }
+            if environment[name] != nil {
+                return "the environment sets \(name) as well; write one of the two"
+            }
+            guard SecretReference(text: text) == nil else { return nil }
+            return #"this is no place for a secret; write one such as "file:/etc/rota/secrets/db""#
+        }
+        let path = Shape.phrase(forms: ["file:PATH"], pattern: "^file:/")
+        return texts.described(as: .map(of: path, count: Limits.secrets)).converted { texts, _ in
+            texts.compactMapValues(SecretReference.init(text:))
+        } back: {
+            $0.mapValues(\.text)
+        }
+    }
+}
+
+extension JobSpec {
+    /// Tells of secrets that the task cannot take, and of those that it asks for in vain.
+    static func checkSecrets(_ spec: Self, _ members: Members<Self>) {
+        if spec.task.app != nil, !spec.secrets.isEmpty {
+            members.fault(\.secrets, "an application has secrets of its own; remove these")
+        }
+        for name in spec.task.secrets.sorted()
+        where spec.secrets[name] == nil && members[\.secrets]?[name] == nil {
+            members.fault(
+                \.secrets,
+                "{{secret.\(name)}} is asked for and not here; write "
+                    + "\(name): file:/etc/rota/secrets/\(name.lowercased())"
+            )
+        }
+    }
+}
+
+extension TaskSpec {
+    /// The secrets that the task's templates ask for.
+    fileprivate var secrets: Set<String> {
+        let texts: [String?]
+        switch self {
+        case .shell, .approval, .worker, .executor, .ping: texts = []
+        case .message(let task): return task.query.map { Self.sql($0).secrets } ?? []
+        case .http(let task):
+            var credentials: [String] = []
+            switch task.credentials {
+            case .basic(let user, let password)?: credentials = [user, password]
+            case .bearer(let token)?: credentials = [token]
+            case nil: break
+            }
+            texts = Array(task.headers.values) + [task.body] + credentials
+        case .sql(let task): texts = [task.connection, task.password] + task.parameters
+        }
+        return texts.reduce(into: []) { names, text in
+            names.formUnion((try? TaskTemplate(text ?? ""))?.secrets ?? [])
+        }
+    }
+}

@@ -1,0 +1,111 @@
+// Whether a job's schedule and time zone say something that will ever be due.
+
+internal import CronEval
+internal import Fields
+internal import Vocabulary
+
+/// Checks a schedule's text, at the place where it stands.
+struct ScheduleCheck {
+    let zones: ZoneCatalog
+    let place: Place
+
+    /// Moves a `CRON_TZ=` prefix of the schedule into the zone, and checks both.
+    ///
+    /// A stored spec was checked when it was written.
+    static func complete(_ spec: inout JobSpec, _ members: Members<JobSpec>) {
+        let written = spec
+        if let (zone, body) = spec.schedule.flatMap(split) {
+            spec.schedule = body
+            let hasZone = members.isRead(\.timeZone)
+            if !hasZone { spec.timeZone = zone }
+            if spec.timeZone != zone {
+                members.place(of: \.schedules).fault(
+                    """
+                    the schedule's prefix says \(zone), time_zone says \(spec.timeZone). \
+                    Remove the prefix, or time_zone
+                    """,
+                    span: 0..<(written.schedule?.count ?? 0) - body.count
+                )
+            }
+        }
+        guard let zones = members.place.reading.zones else { return }
+        let isKnown =
+            !members.isRead(\.timeZone)
+            || Self(zones: zones, place: members.place(of: \.timeZone)).isZone(written.timeZone)
+        guard let text = written.schedule, let body = spec.schedule else { return }
+        Self(zones: zones, place: members.place(of: \.schedules))
+            .check(text, zone: isKnown ? written.timeZone : "UTC")
+        for text in Schedule.alternatives(in: body) {
+            check(spec.rules, of: text, Members(members))
+        }
+    }
+
+    /// Takes `CRON_TZ=zone` or `TZ=zone` off the front; `nil` if there is none.
+    static func split(_ text: String) -> (zone: String, body: String)? {
+        let trimmed = text.drop { $0 == " " || $0 == "\t" }
+        guard let prefix = ["CRON_TZ=", "TZ="].first(where: trimmed.hasPrefix) else { return nil }
+        let rest = trimmed.dropFirst(prefix.count)
+        let zone = rest.prefix { $0 != " " && $0 != "\t" }
+        let body = rest[zone.endIndex...].drop { $0 == " " || $0 == "\t" }
+        return (String(zone), String(body))
+    }
+
+    /// Whether a schedule can be read in `zone`; any schedule, lest its own faults show here.
+    private func isZone(_ zone: String) -> Bool {
+        do throws(ScheduleError) {
+            _ = try Schedule(parsing: "0 0 1 1 *", zone: zone, in: zones)
+            return true
+        } catch {
+            place.fault(error.message)
+            return false
+        }
+    }
+
+    /// A rule that could never do anything is a misunderstanding, and says so.
+    private static func check(
+        _ rules: ScheduleRules,
+        of body: String,
+        _ members: Members<ScheduleRules>
+    ) {
+        if rules.calendar?.shift != nil, body.hasPrefix("@every") {
+            members.place(of: \.calendar)[CalendarUse.name(of: \.shift)].fault(
+                """
+                @every has no day to shift from; remove shift, or write the fields of a cron \
+                expression
+                """
+            )
+        }
+        guard rules.clockChanges != .standard,
+            let word = ["@every", "@at"].first(where: body.hasPrefix)
+        else { return }
+        members.fault(
+            \.clockChanges,
+            """
+            \(word) does not go by a wall clock that skips and repeats; remove dst, or write the \
+            fields of a cron expression
+            """
+        )
+    }
+
+    /// Tells if `text` cannot be read in `zone`, or is never due.
+    func check(_ text: String, zone: String) {
+        do throws(ScheduleError) {
+            // What `H` spreads by does not matter here: any seed shows the same faults.
+            let schedule = try Schedule(parsing: text, zone: zone, in: zones, seed: "0")
+            guard schedule.neverFires else { return }
+            place.fault(
+                """
+                \(Value.string(text).inMessage) is never due; write dates that exist, or leave the \
+                schedule out to start the job by hand
+                """
+            )
+        } catch {
+            // A schedule is ASCII, so its bytes are its characters.
+            let start = max(0, error.column - 1)
+            place.fault(
+                error.description,
+                span: error.length > 0 ? start..<start + error.length : nil
+            )
+        }
+    }
+}

@@ -1,0 +1,107 @@
+// A job's `schedule`: one text, or several, each with its own parameters.
+
+internal import CronEval
+internal import Fields
+internal import Vocabulary
+
+/// What `schedule` says.
+struct ScheduleList: Sendable {
+    /// `{cron: …, parameters: {…}}`; an entry of the list may also be its text alone.
+    struct Entry: Sendable {
+        var text = ""
+        var parameters: [String: String] = [:]
+    }
+
+    fileprivate static let counts = 1...16
+
+    /// As ``Schedule`` reads them all.
+    let text: String
+    /// What each entry sets; empty for one text.
+    var parameters: [[String: String]] = []
+
+    /// Reads what the entries set, once the job's parameters are known.
+    static func readParameters(_ spec: inout JobSpec, _ members: Members<JobSpec>) {
+        guard let items = members[JobSpec.scheduleField]?.array else {
+            let texts = spec.schedule.map(Schedule.alternatives) ?? []
+            spec.flow.scheduleParameters = texts.count > 1 ? texts.map { _ in [:] } : []
+            return
+        }
+        let isStored = members.place.reading.zones == nil
+        let values = Format.parameterValues(declared: isStored ? nil : spec.flow.parameters)
+        let name = Entry.name(of: \.parameters)
+        spec.flow.scheduleParameters = items.enumerated().map { index, item in
+            let place = members.place[JobSpec.scheduleField][index]
+            guard item.object != nil,
+                let given = place.members(of: item, known: Entry.table.known)?[name], given != .null
+            else { return [:] }
+            return values.read(given, place[name]) ?? [:]
+        }
+    }
+}
+
+extension ScheduleList.Entry: Document {
+    static let blank = Self()
+
+    static let table = FieldTable<Self>([
+        Field(
+            "cron",
+            \.text,
+            .text(bytes: .max),
+            help: "One schedule, without a zone.",
+            example: "0 9 * * 1"
+        )
+        .required(),
+        Field(
+            "parameters",
+            \.parameters,
+            .parameterValues(declared: nil),
+            help: "The values that this schedule gives the job's parameters.",
+            example: ["region": "eu"]
+        ),
+    ])
+}
+
+extension Format<ScheduleList> {
+    /// Reads only the texts; ``ScheduleList/readParameters(_:_:)`` reads the rest.
+    static var schedules: Self {
+        let text = Format<String>.text(bytes: Limits.scheduleBytes)
+        let entry = ScheduleList.Entry.format
+        let list = Shape.list(
+            of: .oneOf([.text(bytes: .max), entry.shape]),
+            count: ScheduleList.counts.upperBound
+        )
+        return Self(.oneOf([text.shape, list])) { value, place in
+            let whole = value.array.map { joined($0, at: place) } ?? text.read(value, place)
+            return whole.map { ScheduleList(text: $0) }
+        } write: { list in
+            guard !list.parameters.isEmpty else { return .string(list.text) }
+            let entries = zip(Schedule.alternatives(in: list.text), list.parameters)
+            return .array(entries.map { entry.write(ScheduleList.Entry(text: $0, parameters: $1)) })
+        }
+    }
+
+    private static func joined(_ items: [Value], at place: Place) -> String {
+        let name = ScheduleList.Entry.name(of: \.text)
+        let texts = items.compactMap { ($0[name] ?? $0).string }
+        if texts.count != items.count || !ScheduleList.counts.contains(items.count) {
+            place.fault(#"write a text, or 1 to 16 entries such as {cron: "0 9 * * *"}"#)
+        } else if texts.contains(where: { $0.contains("TZ=") || $0.contains("|") }) {
+            place.fault("an entry is one schedule; write the zone of all as time_zone")
+        }
+        return texts.joined(separator: Schedule.separator)
+    }
+}
+
+extension JobSpec {
+    /// The name of ``schedules``, which every stored job is asked for.
+    static let scheduleField = name(of: \.schedules)
+
+    /// Its schedule together with what each of them sets.
+    var schedules: ScheduleList? {
+        get { schedule.map { ScheduleList(text: $0, parameters: flow.scheduleParameters) } }
+        set {
+            schedule = newValue?.text
+            flow.scheduleParameters = newValue?.parameters ?? []
+        }
+    }
+}

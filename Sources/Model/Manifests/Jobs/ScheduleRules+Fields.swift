@@ -1,0 +1,93 @@
+// The fields that a schedule is read under, in a spec and in its eras.
+
+package import Fields
+package import Vocabulary
+
+private let traits: Set<Trait> = [.scheduling, .declarableByCode]
+
+extension ScheduleRules: Document {
+    package static let blank = standard
+
+    package static let table = FieldTable<Self>([
+        Field(
+            "jitter",
+            \.jitter,
+            .duration(in: Limits.jitter),
+            traits,
+            help: "The job is due later by a part of this, which is its own and never changes.",
+            example: "5m"
+        ),
+        Field(
+            "dst",
+            \.clockChanges,
+            .document,
+            traits,
+            help: "What becomes of times that a change of the clocks skips or repeats."
+        ),
+        Field(
+            "calendar",
+            \.calendar,
+            .document,
+            traits,
+            help: "The calendars that say on which days it may be due."
+        ),
+    ])
+}
+
+extension ClockChangePolicy: Document {
+    package static let blank = standard
+
+    package static let table = FieldTable<Self>([
+        Field(
+            "gap",
+            \.gap,
+            .word,
+            help: """
+                A skipped time fires at the `next` minute, or not at all. If not given: `skip` for \
+                a schedule whose second, minute or hour begins with `*`, else `next`.
+                """
+        ),
+        Field(
+            "overlap",
+            \.overlap,
+            .word,
+            help: """
+                Which time round a repeated time fires. If not given: `both` for a schedule whose \
+                second, minute or hour begins with `*`, else `first`.
+                """
+        ),
+    ])
+}
+
+extension CalendarUse: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field(
+            "only",
+            \.only,
+            .text(bytes: Limits.tagBytes),
+            help: "It is due only on the days of this calendar.",
+            example: "workdays"
+        ),
+        Field(
+            "except",
+            \.except,
+            .texts(count: exceptLimit, bytes: Limits.tagBytes),
+            help: "It is not due on the days, or in the periods, of these calendars.",
+            example: ["freeze"]
+        ),
+        Field(
+            "shift",
+            \.shift,
+            .word,
+            help: "Moves an instant to the nearest day that is allowed, instead of leaving it out."
+        ),
+    ])
+    .checked { use, members in
+        guard use.names.isEmpty else { return }
+        members.place.fault(
+            "this names no calendar; write only with one, or except with a list of some"
+        )
+    }
+}

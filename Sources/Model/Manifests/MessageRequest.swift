@@ -1,0 +1,61 @@
+// A message that a caller asks for.
+
+package import Fields
+internal import Messages
+package import Vocabulary
+
+/// What a caller wants sent; his `title` and `text` are no templates.
+package struct MessageRequest: Sendable {
+    private var message = MessageTask.blank
+    private var hasTemplate = false
+    private var title = ""
+    private var text = ""
+    private var parameters: [String: String] = [:]
+
+    /// As a job would say it.
+    package var task: MessageTask {
+        var task = message
+        if !hasTemplate {
+            task.template = ["title": "{{parameters.title}}", "text": "{{parameters.text}}"]
+        }
+        return task
+    }
+
+    /// The values for the template of ``task``, by ``InputName``.
+    package var values: [String: String] {
+        let given = hasTemplate ? parameters : ["title": title, "text": text]
+        return Dictionary(uniqueKeysWithValues: given.map { (InputName.parameter($0), $1) })
+    }
+}
+
+extension MessageRequest: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field("channel", \.message.channel, .text(bytes: 127), help: "The channel that sends it."),
+        Field("to", \.message.recipients, .names().templates(), help: "Who gets it."),
+        Field("title", \.title, .text(bytes: 500), help: "Its first line.")
+            .read { !$0.has(\.message.template) },
+        Field("text", \.text, .text(bytes: Limits.messageTextBytes), help: "Its body.")
+            .read { !$0.has(\.message.template) },
+        Field("template", \.message.template, .templateUse, help: "In place of title and text.")
+            .then { $0.hasTemplate = $1.has(\.message.template) },
+        Field(
+            "parameters",
+            \.parameters,
+            .map(
+                of: .looseText(bytes: Limits.messageParameterBytes),
+                count: Limits.messageParameters
+            ),
+            help: "The values for the template."
+        ),
+        Field("private", \.message.isPrivate, .flag, help: "Whether the log leaves its text out."),
+    ])
+    .checked { request, members in
+        let needsText = !request.hasTemplate && !members.has(\.title)
+        members.demand(needsText ? [\.message.channel, \.text] : [\.message.channel])
+        if request.hasTemplate, members.has(\.title) || members.has(\.text) {
+            members.fault(\.message.template, "write a template, or title and text")
+        }
+    }
+}

@@ -1,0 +1,190 @@
+// The fields of the tasks that are carried out elsewhere: `worker`, `executor` and `ping`.
+
+internal import CronEval
+internal import Documents
+package import Fields
+package import Vocabulary
+
+extension WorkerTask: Document {
+    package static let blank = Self(app: "", handler: "")
+
+    package static let table = FieldTable<Self>.ofHandler(
+        app: \.app,
+        handler: \.handler,
+        traits: [.scheduling, .declarableByCode],
+        and: [
+            Field(
+                "payload",
+                \.payload,
+                .data.checked(checkPayload),
+                [.declarableByCode],
+                help: "What the handler is given. A text in it may name parameters and results.",
+                example: ["region": "eu"]
+            ),
+            Field(
+                "build",
+                \.build,
+                .integer(in: 0...1 << 53),
+                [.scheduling, .declarableByCode],
+                help: "The oldest build of the application that may run it."
+            ),
+            Field(
+                "deaf",
+                \.ifDeaf,
+                .oneOfWords,
+                [.scheduling, .declarableByCode],
+                help:
+                    "Whether the worker waits, or its process ends, if the handler ignores a kill."
+            ),
+        ]
+    )
+
+    /// What a worker does about a handler that ignores a cancellation beyond its grace.
+    private enum Deafness: String, CaseIterable {
+        case wait, exit
+    }
+
+    private var ifDeaf: Deafness {
+        get { exitsIfDeaf ? .exit : .wait }
+        set { exitsIfDeaf = newValue == .exit }
+    }
+
+    private static func checkPayload(_ payload: Value, at place: Place) {
+        let size = JSON.bytes(payload).count
+        if size > payloadBytes {
+            place.fault("this has \(size) bytes; at most \(payloadBytes) are allowed")
+        }
+        for text in payload.allTexts.sorted() where text.namesInput {
+            place.checkPublicTemplate(text)
+        }
+    }
+}
+
+extension ExecutorTask: Document {
+    package static let blank = Self(app: "", handler: "")
+
+    package static let table = FieldTable<Self>.ofHandler(
+        app: \.app,
+        handler: \.handler,
+        traits: [.writableInApp],
+        and: [
+            Field(
+                "param",
+                \.param,
+                .text(bytes: WorkerTask.payloadBytes).checked { text, place in
+                    if text.namesInput { place.checkPublicTemplate(text) }
+                },
+                [.writableInApp],
+                help: "What the handler is given. It may name parameters and results.",
+                example: "full"
+            ),
+            Field(
+                "pick",
+                \.pick,
+                .word,
+                [.writableInApp],
+                help: "Which of the application's executors is asked first."
+            ),
+            // Not for an app's token: it may be another job's.
+            Field(
+                "id",
+                \.id,
+                .integer(in: 1...Int(Int32.max)),
+                help: "The job's number for executors and scripts, if not one made from its uid.",
+                example: 42
+            ),
+        ]
+    )
+}
+
+extension FieldTable {
+    /// `app` and `handler`, and `others`, of which nothing is said before these two are right.
+    fileprivate static func ofHandler(
+        app: Field<Owner>.Path<String>,
+        handler: Field<Owner>.Path<String>,
+        traits: Set<Trait>,
+        and others: [Field<Owner>]
+    ) -> Self {
+        let appField = Field(
+            "app",
+            app,
+            .text(bytes: 127),
+            traits,
+            help: "The application that carries it out.",
+            example: "billing"
+        )
+        let handlerField = Field(
+            "handler",
+            handler,
+            .text(bytes: 255),
+            traits,
+            help: "The name under which the application has registered the function.",
+            example: "close-month"
+        )
+        let isNamed: @Sendable (Members<Owner>) -> Bool = {
+            $0.isRead(appField.name) && $0.isRead(handlerField.name)
+        }
+        let names = [appField, handlerField.read { $0.isRead(appField.name) }]
+        return Self(names, others.map { $0.read(if: isNamed) })
+            .demanding([app, handler])
+            .checked { task, members in
+                guard isNamed(members), !AppName.isValid(task[keyPath: app]) else { return }
+                members.place(of: app).wrong(.string(task[keyPath: app]), write: AppName.form)
+            }
+    }
+}
+
+extension PingTask: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field("period", \.period, waits, help: "How often a ping is expected.")
+            .written { $0.schedule == nil },
+        Field(
+            "schedule",
+            \.schedule,
+            .pingSchedule,
+            help: "When pings are expected, as cron text in the job's zone, in place of `period`.",
+            example: "0 3 * * *"
+        )
+        .checked { task, members in
+            guard task.schedule != nil, members.has(\.period) else { return }
+            members.fault(\.period, "there is a schedule as well; write one of the two")
+        },
+        Field("grace", \.grace, waits, help: "How much later a ping may come.").written { _ in true
+        },
+        Field(
+            "uuid",
+            \.uuid,
+            .text(bytes: 36).checked(checkUUID),
+            help: "What its address ends in, a secret. If not given: the job's uid, which is none.",
+            example: "0b6c1f1e-6d1a-4c53-9a0e-3f0d7c2b8a41"
+        ),
+    ])
+
+    private static let waits = Format.duration(in: .seconds(1) ... .seconds(366 * 86_400))
+
+    private static func checkUUID(_ uuid: String, at place: Place) {
+        if uuid == PingUUID.mark {
+            place.fault(
+                "this was hidden from a reader, and there is no job here whose uuid could stay; "
+                    + "export it as an operator, or write a new one, as uuidgen prints it"
+            )
+        } else if digits(of: uuid) == nil {
+            place.wrong(.string(uuid), write: "a UUID, as uuidgen prints it")
+        }
+    }
+}
+
+extension Format<String> {
+    /// Its zone is the job's, so it can name none of its own.
+    fileprivate static var pingSchedule: Self {
+        Format<ScheduleList>.schedules.converted { list, place in
+            ScheduleCheck(zones: ZoneCatalog { _ in nil }, place: place)
+                .check(list.text, zone: "UTC")
+            return ScheduleCheck.split(list.text)?.body ?? list.text
+        } back: {
+            ScheduleList(text: $0)
+        }
+    }
+}

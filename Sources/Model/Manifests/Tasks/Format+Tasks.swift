@@ -1,0 +1,51 @@
+// Formats that several kinds of task have: templates and paths.
+
+internal import Fields
+internal import Vocabulary
+
+extension Place {
+    /// Tells what is wrong with `text` as a template.
+    @discardableResult
+    func checkTemplate(_ text: String) -> TaskTemplate? {
+        do throws(TaskTemplate.Flaw) {
+            return try TaskTemplate(text)
+        } catch {
+            fault(error.detail)
+            return nil
+        }
+    }
+
+    /// The same where a secret's value would not stay out of sight.
+    func checkPublicTemplate(_ text: String) {
+        guard let secret = checkTemplate(text)?.secrets.min() else { return }
+        fault("{{secret.\(secret)}} would be seen here; write it where nobody looks")
+    }
+}
+
+extension Format<String> {
+    /// A text that each run fills in.
+    static func template(bytes: Int) -> Self {
+        text(bytes: bytes).checked { $1.checkTemplate($0) }
+    }
+
+    /// A template that keeps a secret only by its name, such as a password.
+    static func secretTemplate(bytes: Int) -> Self {
+        text(bytes: bytes).checked { text, place in
+            guard place.checkTemplate(text)?.secrets.isEmpty == true else { return }
+            place.fault(
+                "everybody who sees the list would see this; write {{secret.NAME}}, and under "
+                    + "secrets where nodes find it"
+            )
+        }
+    }
+
+    /// An absolute path on the node.
+    static var path: Self {
+        text(bytes: Limits.pathBytes).only("a path that starts with /") { $0.hasPrefix("/") }
+    }
+
+    /// The same, but for text that is all blanks, whose fault is `detail`.
+    func notBlank(_ detail: String) -> Self {
+        refined { text, place in place.demand(text.contains { !$0.isWhitespace }, detail) }
+    }
+}

@@ -1,0 +1,287 @@
+// The fields of an HTTP task.
+
+package import Fields
+package import Vocabulary
+
+extension HTTPTask: Document {
+    package static let blank = Self(url: "")
+
+    package static let table = FieldTable<Self>(request, connection, answer)
+
+    private static let request: [Field<Self>] = [
+        Field(
+            "url",
+            \.url,
+            .url,
+            help: "Whom it asks. After the host it is a template, but one without secrets.",
+            example: "https://billing.example/v1/close/{{instant}}"
+        )
+        .required("write a URL"),
+        Field("method", \.method, .method, help: "The request's method."),
+        Field(
+            "headers",
+            \.headers,
+            .map(
+                of: .looseText(bytes: Limits.headerBytes),
+                count: Limits.headers,
+                flaw: headerFlaw
+            ),
+            help: "The request's headers; their values are templates.",
+            example: ["X-Source": "rota"]
+        ),
+        Field(
+            "body",
+            \.body,
+            .template(bytes: Limits.bodyBytes),
+            help: "The request's body, a template.",
+            example: #"{"run": "{{run}}"}"#
+        ),
+        Field(
+            "credentials",
+            \.credentials,
+            .credentials,
+            help: "`user` and `password` for Basic, or a `token` for Bearer."
+        )
+        .checked { task, members in
+            guard task.credentials != nil,
+                task.headers.keys.contains(where: { $0.lowercased() == "authorization" })
+            else { return }
+            members.fault(\.credentials, "headers has Authorization as well; write one of the two")
+        },
+    ]
+
+    private static let connection: [Field<Self>] = [
+        Field("tls", \.files, .document, help: "Files on the node for an encrypted connection."),
+        Field(
+            "redirects",
+            \.redirectLimit,
+            .integer(in: Limits.redirects),
+            help: "How many redirects are followed. If not given: 5 for GET and HEAD, else none.",
+            example: 3
+        ),
+        Field(
+            "connect_timeout",
+            \.connectTimeout,
+            .duration(in: Limits.connectTimeout),
+            help: "How long connecting may take."
+        ),
+    ]
+
+    private static let answer: [Field<Self>] = [
+        Field(
+            "expect",
+            \.expectedStatus,
+            .list(of: .statuses, count: Limits.expectedStatuses),
+            help: "The statuses that count as success. If not given: 200 to 299.",
+            example: [200, "201-204"]
+        ),
+        Field(
+            "expect_body",
+            \.expectedBody,
+            .text(bytes: Limits.patternBytes).checked(checkPattern),
+            help: "A regular expression that has to be found in the first MiB of the answer.",
+            example: #""state": *"done""#
+        ),
+        Field(
+            "async",
+            \.isAsynchronous,
+            .flag,
+            help: "Whether a 202 only begins the work, which a call to `Rota-Callback` ends."
+        ),
+        Field(
+            "skip",
+            \.skipStatuses,
+            .list(of: .integer(in: Limits.expectedStatus), count: Limits.expectedStatuses),
+            help: "The statuses by which the server says that there was nothing to do.",
+            example: [304]
+        ),
+    ]
+
+    /// - SeeAlso: RFC 9110, section 5.
+    private static func headerFlaw(_ name: String, _ text: String) -> String? {
+        let isToken = name.utf8.allSatisfy {
+            "!#$%&'*+-.^_`|~".utf8.contains($0)
+                || Character(Unicode.Scalar($0)).isASCIILetterOrDigit
+        }
+        guard isToken, !name.isEmpty, name.utf8.count <= Limits.tagBytes else {
+            let shown = Value.string(name).inMessage
+            return "\(shown) cannot name a header; write one such as X-Source"
+        }
+        // A line break would smuggle in further headers.
+        let isLine = text.unicodeScalars.allSatisfy {
+            $0.value >= 0x20 && $0.value != 0x7F || $0 == "\t"
+        }
+        guard isLine else {
+            return "a header cannot contain control characters; remove them"
+        }
+        do throws(TaskTemplate.Flaw) {
+            _ = try TaskTemplate(text)
+            return nil
+        } catch {
+            return error.detail
+        }
+    }
+
+    private static func checkPattern(_ text: String, at place: Place) {
+        do throws(BytePattern.Flaw) {
+            _ = try BytePattern(text)
+        } catch {
+            place.fault(error.detail)
+        }
+    }
+}
+
+extension HTTPFiles: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field(
+            "authorities",
+            \.authorities,
+            .path,
+            help: "The authorities whose servers are trusted, as PEM, if not the system's.",
+            example: "/etc/rota/ca.pem"
+        ),
+        Field(
+            "certificate",
+            \.certificate,
+            .path,
+            help: "The certificate that the request shows, as PEM.",
+            example: "/etc/rota/me.pem"
+        ),
+        Field(
+            "key",
+            \.key,
+            .path,
+            help: "The certificate's key. It has to be where the host allows secrets.",
+            example: "/etc/rota/secrets/me.key"
+        )
+        .checked { files, members in
+            guard files.key != nil, !members.has(\.certificate) else { return }
+            members.fault(\.key, "a key goes with a certificate; write that too")
+        },
+    ])
+}
+
+/// ``HTTPCredentials`` as they are written.
+private struct WrittenCredentials: Document {
+    var user: String?
+    var password: String?
+    var token: String?
+
+    static let blank = Self()
+
+    static let table = FieldTable<Self>(fields.map { $0.read(if: isOfOneKind) })
+        .checked { _, members in
+            if !isOfOneKind(members) {
+                members.place.fault("write user and password, or token alone")
+            }
+        }
+
+    private static let fields: [Field<Self>] = [
+        Field(
+            "user",
+            \.user,
+            .template(bytes: Limits.headerBytes).checked { user, place in
+                if user.contains(":") { place.fault("a colon ends it; remove it") }
+            },
+            help: "The user's name, a template.",
+            example: "rota"
+        ),
+        Field(
+            "password",
+            \.password,
+            .secretTemplate(bytes: Limits.headerBytes),
+            help: "The user's password, by the name of a secret.",
+            example: "{{secret.TOKEN}}"
+        ),
+        Field(
+            "token",
+            \.token,
+            .secretTemplate(bytes: Limits.headerBytes),
+            help: "The token, by the name of a secret.",
+            example: "{{secret.TOKEN}}"
+        ),
+    ]
+
+    private static func isOfOneKind(_ members: Members<Self>) -> Bool {
+        members.has(\.user) == members.has(\.password)
+            && members.has(\.user) != members.has(\.token)
+    }
+}
+
+extension Format<HTTPCredentials> {
+    fileprivate static var credentials: Self {
+        WrittenCredentials.format.converted { written, _ in
+            if let token = written.token { return .bearer(token: token) }
+            guard let user = written.user, let password = written.password else { return nil }
+            return .basic(user: user, password: password)
+        } back: { credentials in
+            switch credentials {
+            case .basic(let user, let password): WrittenCredentials(user: user, password: password)
+            case .bearer(let token): WrittenCredentials(token: token)
+            }
+        }
+    }
+}
+
+extension Format<String> {
+    fileprivate static var url: Self {
+        text(bytes: Limits.urlBytes)
+            .only("a URL such as https://example.org/hook, percent-encoded") { url in
+                let tight = url.replacing(" }}", with: "}}").replacing("{{ ", with: "{{")
+                guard let first = authority(of: url)?.utf8.first else { return false }
+                return first != UInt8(ascii: ":")
+                    && tight.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F }
+            }
+            .checked { url, place in
+                let authority = authority(of: url) ?? ""
+                if authority.contains("{{") {
+                    place.fault("whom to ask may not differ from run to run; write the host out")
+                } else if authority.contains("@") {
+                    place.fault("a user or password here would be seen; write credentials instead")
+                }
+                place.checkPublicTemplate(url)
+            }
+    }
+
+    /// `nil` unless the scheme is HTTP's.
+    private static func authority(of url: String) -> Substring? {
+        let lower = url.lowercased()
+        return ["http://", "https://"].first(where: lower.hasPrefix).map { scheme in
+            lower.dropFirst(scheme.count).prefix { !"/?#".contains($0) }
+        }
+    }
+
+    fileprivate static var method: Self {
+        let words = ["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]
+        return text(bytes: 32).described(as: .word(words)).checked { method, place in
+            guard !words.contains(method) else { return }
+            place.wrong(.string(method), write: words.joined(separator: ", "))
+        }
+    }
+}
+
+extension Format<ClosedRange<Int>> {
+    /// A code, or a text such as `"200-299"`.
+    fileprivate static var statuses: Self {
+        let all = Limits.expectedStatus
+        let range = Shape.phrase(forms: ["\"NNN-NNN\""], pattern: "-")
+        return Self(.oneOf([.integer(all), range])) { value, place in
+            let ends =
+                value.integer.map { [Int($0)] }
+                ?? value.string?.split(separator: "-", omittingEmptySubsequences: false)
+                .compactMap { Int($0) } ?? []
+            guard let low = ends.first, let high = ends.last, low <= high, all.contains(low),
+                all.contains(high), value.integer != nil || ends.count == 2
+            else {
+                let codes = "a whole number from \(all.lowerBound) to \(all.upperBound)"
+                place.wrong(value, write: #"\#(codes), or a range such as "200-299""#)
+                return nil
+            }
+            return low...high
+        } write: {
+            $0.count == 1 ? .of($0.lowerBound) : .string("\($0.lowerBound)-\($0.upperBound)")
+        }
+    }
+}

@@ -1,0 +1,41 @@
+// What a task asks of the other fields of its job.
+
+internal import Fields
+internal import Messages
+internal import Vocabulary
+
+extension JobSpec {
+    /// Reads `sql` where it stands beside a message, whose rows it then gives.
+    static func readQuery(_ spec: inout Self, _ members: Members<Self>) {
+        let name = TaskKind.sql.rawValue
+        guard var task = spec.task.messageTask, let value = members[name] else { return }
+        task.query = SQLTask.format.read(value, members.place[name])
+        spec.task = .message(task)
+    }
+
+    /// Tells of fields that the task lacks, or that do not go with it.
+    static func checkTask(_ spec: Self, _ members: Members<Self>) {
+        switch spec.task {
+        case .message(let task):
+            if task.needsRows, !members.has(\.task.sqlTask) {
+                members.fault(
+                    \.task.sqlTask,
+                    "this is missing; write where the message's rows come from"
+                )
+            }
+            if task.query?.once == true {
+                members.fault(
+                    \.task.sqlTask,
+                    "with once, a retry would have no rows to send; remove it"
+                )
+            }
+        case .ping:
+            let starts = [scheduleField, FlowSpec.name(of: \.after), FlowSpec.name(of: \.shards)]
+            for name in starts where members[name] != nil {
+                members.place[name]
+                    .fault("pings start this job; write ping.period or ping.schedule instead")
+            }
+        case .shell, .http, .sql, .approval, .worker, .executor: break
+        }
+    }
+}

@@ -1,0 +1,103 @@
+// The fields of a task that writes to people, and of one that waits for a person.
+
+package import Fields
+internal import Messages
+package import Vocabulary
+
+extension MessageTask: Document {
+    package static let blank = Self(channel: "", template: [:])
+
+    package static let table = FieldTable<Self>([
+        Field(
+            "channel",
+            \.channel,
+            .text(bytes: 127),
+            help: "The channel that sends it.",
+            example: "mail"
+        ),
+        Field(
+            "template",
+            \.template,
+            .templateUse,
+            help: "A template's name, or a template in place.",
+            example: ["title": "{{job}} has run"]
+        ),
+        Field(
+            "to",
+            \.recipients,
+            .names().templates(),
+            help: "Who gets it, if not the channel's own `to`; these are templates.",
+            example: "ada@example.com"
+        ),
+        Field(
+            "attach",
+            \.attachment,
+            .text(bytes: 200).templates().checked(checkFileName),
+            help: "The name of the file that the rows of `sql` are attached as: `.xlsx` or `.csv`.",
+            example: "orders.xlsx"
+        ),
+        Field(
+            "key",
+            \.key,
+            .text(bytes: 200).templates(),
+            help: "A recipient gets one message for each text that this comes to, over all runs.",
+            example: "{{instant}}"
+        ),
+        Field(
+            "private",
+            \.isPrivate,
+            .flag,
+            help: "Whether the log of messages leaves its text out."
+        ),
+    ])
+    .demanding([\.channel, \.template])
+    .checked { task, members in
+        guard let name = task.names.first(where: MessageTemplate.alertNames.contains) else {
+            return
+        }
+        members.fault(\.template, "only alerts have {{\(name)}}; remove it")
+    }
+
+    /// Also one that lacks a field, since what its job says beside it has faults of its own.
+    package static let format = Format<Self>(
+        table.format.shape,
+        read: { table.read($0, at: $1)?.document },
+        write: table.format.write
+    )
+
+    /// Whether it cannot do without the rows of a statement.
+    var needsRows: Bool { attachment != nil || names.contains { $0.hasPrefix(Self.rowPrefix) } }
+
+    /// The names of the values that it asks for.
+    private var names: [String] {
+        (texts + template.allTexts.sorted()).flatMap {
+            (try? MessageTemplate.parse($0))?.names ?? []
+        }
+    }
+
+    private static func checkFileName(_ name: String, at place: Place) {
+        guard !name.hasSuffix(".xlsx"), !name.hasSuffix(".csv") else { return }
+        place.wrong(.string(name), write: "a name that ends in .xlsx or .csv")
+    }
+}
+
+extension ApprovalTask: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field(
+            "by",
+            \.approvers,
+            .texts(count: 100, bytes: Limits.tagBytes),
+            help: "The users who may answer. If not given: every operator.",
+            example: ["ada"]
+        ),
+        Field(
+            "deadline",
+            \.deadline,
+            .duration(in: Limits.flowWait),
+            help: "How long it waits for an answer."
+        ),
+        Field("otherwise", \.otherwise, .word, help: "What counts if nobody has answered by then."),
+    ])
+}

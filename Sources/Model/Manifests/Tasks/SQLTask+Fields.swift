@@ -1,0 +1,127 @@
+// The fields of an SQL task.
+
+package import Fields
+package import Vocabulary
+
+extension SQLTask: Document {
+    package static let blank = Self(connection: "", statement: "")
+
+    package static let table = FieldTable<Self>(whatRuns, howItRuns)
+
+    private static let connectionAdvice =
+        "write ODBC's connection string, or the name of a data source"
+    private static let statementAdvice = "write what the database is to do"
+
+    private static let whatRuns: [Field<Self>] = [
+        Field(
+            "connection",
+            \.connection,
+            .text(bytes: Limits.connectionBytes).notBlank("this is empty; \(connectionAdvice)")
+                .checked(checkConnection),
+            help: "ODBC's connection string without a password, or the name of a data source.",
+            example: "Driver=PostgreSQL Unicode;Server=db1;Database=shop"
+        )
+        .required(connectionAdvice),
+        Field(
+            "password",
+            \.password,
+            .secretTemplate(bytes: Limits.parameterBytes),
+            help: "The password, by the name of a secret.",
+            example: "{{secret.TOKEN}}"
+        ),
+        Field(
+            "statement",
+            \.statement,
+            .text(bytes: Limits.statementBytes).notBlank("this is empty; \(statementAdvice)"),
+            help: "What the database is to do. It is no template: values come by `?`.",
+            example: "CALL close_day(?)"
+        )
+        .required(statementAdvice),
+        Field(
+            "parameters",
+            \.parameters,
+            .list(
+                of: .boundValue,
+                count: Limits.parameters,
+                advice: "a list of at most \(Limits.parameters)"
+            ),
+            help: "Templates for the `?` in the statement, in order; `null` is NULL.",
+            example: ["{{instant}}"]
+        ),
+    ]
+
+    private static let howItRuns: [Field<Self>] = [
+        Field(
+            "once",
+            \.once,
+            .flag,
+            help: "Whether a row in the same transaction makes the effect happen exactly once."
+        ),
+        Field(
+            "transaction",
+            \.isTransaction,
+            .flag,
+            help: "Whether the statement takes effect completely or not at all."
+        )
+        .checked { task, members in
+            guard task.once, !task.isTransaction else { return }
+            members.fault(
+                \.once,
+                "without a transaction nothing is done once; remove one of the two"
+            )
+        },
+        Field(
+            "row_limit",
+            \.rowLimit,
+            .integer(in: Limits.printedRows),
+            help: "How many rows are printed; further ones are only counted."
+        ),
+        Field(
+            "skip",
+            \.skip,
+            .word(advice: { $0.joined() }),
+            help: "A statement that finds and changes no row had nothing to do."
+        ),
+    ]
+
+    /// When a statement had nothing to do.
+    private enum Skip: String, CaseIterable {
+        case noRows = "no-rows"
+    }
+
+    private var skip: Skip? {
+        get { skipsWithoutRows ? .noRows : nil }
+        set { skipsWithoutRows = newValue != nil }
+    }
+
+    private static func checkConnection(_ connection: String, at place: Place) {
+        place.checkTemplate(connection)
+        do throws(ConnectionString.Flaw) {
+            _ = try ConnectionString(template: connection)
+        } catch {
+            place.fault(error.detail)
+        }
+    }
+}
+
+extension Format<String?> {
+    /// Databases are given the text that somebody wrote, and make of it what they want.
+    fileprivate static var boundValue: Self {
+        let limit = Limits.parameterBytes
+        return Self(.oneOf([.scalar(bytes: limit), .null])) { value, place in
+            guard value != .null else { return .some(nil) }
+            guard let text = value.scalarText else {
+                place.wrong(value, write: "text, a number, true, false or null")
+                return nil
+            }
+            guard text.utf8.count <= limit, !text.utf8.contains(0) else {
+                place.fault("this may have \(limit) bytes and no NUL; write less")
+                return nil
+            }
+            place.checkTemplate(text)
+            return text
+        } write: {
+            .of($0)
+        }
+    }
+}

@@ -1,0 +1,268 @@
+// The fields of a shell task.
+
+package import Fields
+package import Vocabulary
+
+extension ShellTask: Document {
+    package static let blank = Self(command: "")
+
+    package static let table = FieldTable<Self>(whatRuns, surroundings, ends)
+        .choosing(for: "task") { $0.fault(\.command, "this is missing; write a command, or argv") }
+
+    /// The mapping, or the command alone where nothing else is said.
+    package static let format = table.format.or(.command) {
+        $0.string != nil
+    } expand: {
+        Self(command: $0)
+    } shorten: { task in
+        task.command.flatMap { task == Self(command: $0) ? $0 : nil }
+    }
+
+    private static let whatRuns: [Field<Self>] = [
+        Field(
+            "command",
+            \.command,
+            .command,
+            help: "A line for the shell, or several.",
+            example: "/opt/backup.sh --full"
+        )
+        .alternative(),
+        Field(
+            "argv",
+            \.program,
+            .program,
+            help: "A program's path and its arguments, which no shell takes apart.",
+            example: ["/opt/backup.sh", "--full"]
+        )
+        .alternative(),
+        Field(
+            "shell",
+            \.shell,
+            .path,
+            help: "The shell that runs `command`.",
+            example: "/bin/bash"
+        )
+        .read { !$0.has(\.program) && ($0.isRead(\.command) || !$0.has(\.command)) }
+        .written { $0.command != nil && $0.shell != blank.shell }
+        .checked { _, members in
+            guard members.has(\.program), members.has(\.shell), !members.has(\.command) else {
+                return
+            }
+            members.fault(\.shell, "no shell runs argv; remove it, or write command")
+        },
+    ]
+
+    private static let surroundings: [Field<Self>] = [
+        Field(
+            "directory",
+            \.directory,
+            .directory,
+            help: "The folder in which it starts: a path, or `~` for the home folder of its user.",
+            example: "/srv/backup"
+        ),
+        Field(
+            "environment",
+            \.environment,
+            .map(of: .looseText(bytes: Limits.variableBytes), count: Limits.variables) { name, _ in
+                flaw(ofVariable: name)
+            },
+            help: "Its variables, besides those that begin with `ROTA_`.",
+            example: ["LEVEL": "3"]
+        ),
+        Field(
+            "input",
+            \.input,
+            .text(bytes: Limits.inputBytes),
+            help: "What it reads on standard input.",
+            example: "yes"
+        ),
+        Field(
+            "user",
+            \.user,
+            .text(bytes: Limits.userBytes).only(
+                "the name of a user, such as backup",
+                where: isUser
+            ),
+            help: "As whom it runs, if the host's rule allows that user.",
+            example: "backup"
+        ),
+        Field(
+            "umask",
+            \.umask,
+            .umask,
+            help: "The bits that are taken from the modes of new files, as octal digits in quotes.",
+            example: "027"
+        ),
+        Field(
+            "nice",
+            \.niceness,
+            .integer(in: Bounds.niceness),
+            help: "How readily it gives way to other processes.",
+            example: 10
+        ),
+        Field("limits", \.limits, .document, help: "How much of its node it may take."),
+    ]
+
+    private static let ends: [Field<Self>] = [
+        Field(
+            "success",
+            \.successCodes,
+            .successCodes,
+            help: "The exit codes that count as success. If not given: 0.",
+            example: [0, 2]
+        ),
+        Field(
+            "leftovers",
+            \.leftovers,
+            .word,
+            help: """
+                What becomes of processes that are still there when the command has ended. They \
+                are ended (`end`), waited for (`wait`), or go on by themselves (`leave`).
+                """
+        ),
+        Field(
+            "skip",
+            \.skipCodes,
+            .exitCodes,
+            help: "The exit codes by which it says that there was nothing to do.",
+            example: [3]
+        ),
+    ]
+
+    private var command: String? {
+        get { if case .line(let line) = form { line } else { nil } }
+        set { form = newValue.map(Form.line) ?? form }
+    }
+
+    private var program: [String]? {
+        get { if case .program(let words) = form { words } else { nil } }
+        set { form = newValue.map(Form.program) ?? form }
+    }
+}
+
+extension TaskLimits: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field(
+            "memory",
+            \.memory,
+            .size(in: Limits.taskMemory),
+            help: "The memory of the whole run; without cgroups, of each process.",
+            example: "512MB"
+        ),
+        Field(
+            "cpu",
+            \.cpuTime,
+            .duration(in: Limits.taskCPUTime).only("whole seconds, such as 30s") {
+                $0.components.attoseconds == 0
+            },
+            help: "The processor time of each process, in whole seconds.",
+            example: "30s"
+        ),
+        Field(
+            "processes",
+            \.processes,
+            .integer(in: Limits.taskProcesses),
+            help: "How many processes the run may have; without cgroups, its user.",
+            example: 64
+        ),
+        Field(
+            "files",
+            \.files,
+            .integer(in: Limits.taskFiles),
+            help: "How many files each process may have open.",
+            example: 256
+        ),
+        Field(
+            "file_size",
+            \.fileSize,
+            .size(in: Limits.taskFileSize),
+            help: "How large a file may grow that it writes.",
+            example: "1GB"
+        ),
+    ])
+}
+
+extension Format<String> {
+    fileprivate static var command: Self {
+        text(bytes: Limits.commandBytes).notBlank("the command is empty; write what to run")
+    }
+
+    fileprivate static var directory: Self {
+        text(bytes: Limits.pathBytes)
+            .only("a path that starts with /, or ~ for the home folder of its user") {
+                $0.hasPrefix("/") || $0 == ShellTask.home
+            }
+    }
+}
+
+extension Format<[String]> {
+    /// A path and its arguments: all of them, or none.
+    fileprivate static var program: Self {
+        let limit = Limits.commandBytes
+        let list = list(of: Format<String>.text(bytes: limit), count: Limits.arguments)
+        return Self(
+            list.shape,
+            read: { value, place in
+                guard let items = value.array, !items.isEmpty else {
+                    let example = #"["/usr/bin/rsync", "-a", "/srv", "backup:"]"#
+                    place.wrong(value, write: "a list of texts such as \(example)")
+                    return nil
+                }
+                guard let words = list.read(value, place), words.count == items.count else {
+                    return nil
+                }
+                let bytes = words.reduce(0) { $0 + $1.utf8.count + 1 }
+                let isTaken =
+                    place.demand(
+                        bytes <= limit,
+                        "this has more than \(limit) bytes; put long text into input"
+                    )
+                    && place[0].demand(
+                        words[0].hasPrefix("/"),
+                        of: items[0],
+                        write: "a path that starts with /"
+                    )
+                return isTaken ? words : nil
+            },
+            write: list.write
+        )
+    }
+}
+
+extension Format<[Int]> {
+    fileprivate static var exitCodes: Self {
+        list(of: .integer(in: Limits.exitCode), count: Limits.exitCodes)
+    }
+
+    /// `[0]` is the same as saying nothing.
+    fileprivate static var successCodes: Self {
+        exitCodes.inspected { value, place in
+            if value == [] { place.fault("no exit would be a success; write [0], or remove it") }
+        }
+        .converted { codes, _ in
+            codes == [0] ? [] : codes
+        } back: {
+            $0
+        }
+    }
+}
+
+extension Format<Int> {
+    /// Text such as `022`, lest YAML and JSON read the digits to different bases.
+    fileprivate static var umask: Self {
+        parsed(
+            .phrase(forms: ["\"NNN\""], pattern: "^0?[0-7]{3}$"),
+            advice: #"octal digits in quotes, such as "027""#
+        ) { text in
+            guard (3...4).contains(text.utf8.count), text.utf8.allSatisfy({ (0x30...0x37) ~= $0 }),
+                let mask = Int(text, radix: 8), Limits.umask.contains(mask)
+            else { return nil }
+            return mask
+        } text: { mask in
+            let digits = String(mask, radix: 8)
+            return String(repeating: "0", count: max(0, 3 - digits.count)) + digits
+        }
+    }
+}

@@ -1,0 +1,104 @@
+// The kinds of task, each a field of a job.
+
+internal import Fields
+package import Vocabulary
+
+/// What a job may do; its word is the name of the field that says it.
+package enum TaskKind: String, CaseIterable, Sendable {
+    case shell, http, sql, message, approval, worker, executor, ping
+
+    var field: Field<JobSpec> {
+        switch self {
+        case .shell: field(\.task.shellTask, help: "Runs a command. A text alone is its `command`.")
+        case .http: field(\.task.httpTask, help: "Sends one HTTP request.")
+        case .sql:
+            field(
+                \.task.sqlTask,
+                unless: .message,
+                help:
+                    "Runs a statement on a database. Beside `message`, its rows fill the messages."
+            )
+        case .message: field(\.task.messageTask, help: "Writes to people through a channel.")
+        case .approval:
+            field(\.task.approvalTask, help: "Waits until a person approves or refuses.")
+        case .worker:
+            field(
+                \.task.workerTask,
+                [.declarableByCode],
+                help: "Calls a handler inside an application."
+            )
+        case .executor: field(\.task.executorTask, help: "Calls a handler of an XXL-JOB executor.")
+        case .ping:
+            field(\.task.pingTask, help: "Watches work that runs elsewhere and reports by pings.")
+        }
+    }
+
+    private func field<Task: Document>(
+        _ path: Field<JobSpec>.Path<Task?>,
+        _ traits: Set<Trait> = [.writableInApp],
+        unless other: Self? = nil,
+        help: String
+    ) -> Field<JobSpec> {
+        Field(rawValue, path, .document, traits, help: help).alternative(unless: other?.rawValue)
+    }
+}
+
+extension TaskSpec {
+    /// Which field of a job says it.
+    package var kind: TaskKind {
+        switch self {
+        case .shell: .shell
+        case .http: .http
+        case .sql: .sql
+        case .message: .message
+        case .approval: .approval
+        case .worker: .worker
+        case .executor: .executor
+        case .ping: .ping
+        }
+    }
+}
+
+// Each kind as a property, which a field needs. Setting one makes the task of that kind.
+extension TaskSpec {
+    var shellTask: ShellTask? {
+        get { if case .shell(let task) = self { task } else { nil } }
+        set { self = newValue.map(Self.shell) ?? self }
+    }
+
+    var httpTask: HTTPTask? {
+        get { if case .http(let task) = self { task } else { nil } }
+        set { self = newValue.map(Self.http) ?? self }
+    }
+
+    /// Also the statement that fills a message.
+    var sqlTask: SQLTask? {
+        get { if case .sql(let task) = self { task } else { messageTask?.query } }
+        set { self = newValue.map(Self.sql) ?? self }
+    }
+
+    var messageTask: MessageTask? {
+        get { if case .message(let task) = self { task } else { nil } }
+        set { self = newValue.map(Self.message) ?? self }
+    }
+
+    var approvalTask: ApprovalTask? {
+        get { if case .approval(let task) = self { task } else { nil } }
+        set { self = newValue.map(Self.approval) ?? self }
+    }
+
+    var workerTask: WorkerTask? {
+        get { if case .worker(let task) = self { task } else { nil } }
+        set { self = newValue.map(Self.worker) ?? self }
+    }
+
+    var executorTask: ExecutorTask? {
+        get { if case .executor(let task) = self { task } else { nil } }
+        set { self = newValue.map(Self.executor) ?? self }
+    }
+
+    var pingTask: PingTask? {
+        get { if case .ping(let task) = self { task } else { nil } }
+        set { self = newValue.map(Self.ping) ?? self }
+    }
+}

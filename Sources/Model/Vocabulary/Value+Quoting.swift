@@ -1,0 +1,36 @@
+// Values and their places as refusals name them.
+
+extension Value {
+    /// The value as a refusal shows it: shortened and quoted if it is text, by its kind if it is
+    /// no scalar.
+    package var inMessage: String {
+        switch self {
+        case .string(let text):
+            let start = String(text.unicodeScalars.prefix(40))
+            let line = start.map { $0.isNewline ? " " : String($0) }.joined()
+            return "\"\(line.showingTheInvisible)\(start == text ? "" : "…")\""
+        case .integer, .number, .bool, .null, .array, .object: return scalarText ?? kindInWords
+        }
+    }
+
+    /// A text, number or flag as text; `nil` for the other kinds.
+    package var scalarText: String? {
+        switch self {
+        case .string(let text): text
+        case .integer(let number): "\(number)"
+        case .number(let number): "\(number)"
+        case .bool(let flag): "\(flag)"
+        case .null, .array, .object: nil
+        }
+    }
+}
+
+extension String {
+    /// The name as one step of a JSON pointer.
+    ///
+    /// - SeeAlso: RFC 6901, section 3.
+    package var pointerEscaped: String {
+        guard contains("~") || contains("/") else { return self }
+        return map { $0 == "~" ? "~0" : $0 == "/" ? "~1" : String($0) }.joined()
+    }
+}

@@ -1,0 +1,162 @@
+// A table of fields as reader, writer and description.
+
+import Fields
+import Testing
+import Vocabulary
+
+private struct Engine: Document, Equatable {
+    var cylinders = 4
+    var warmUp: Duration?
+
+    static let blank = Self()
+
+    static let table = FieldTable<Self>([
+        Field("cylinders", \.cylinders, .integer(in: 1...12), help: "How many."),
+        Field("warm_up", \.warmUp, .duration(in: .seconds(1) ... .seconds(60)), help: "How long.")
+            .checked { engine, members in
+                if engine.warmUp != nil, engine.cylinders == 1 {
+                    members.fault(\.warmUp, "no need")
+                }
+            },
+    ])
+}
+
+private struct Car: Document, Equatable {
+    enum Paint: String, CaseIterable { case red, green, blue }
+
+    var name = ""
+    var paint = Paint.red
+    var engine = Engine()
+    var drivers: [String] = []
+    var seats = 2
+    var passengers = 0
+    var price: Int?
+    var rent: Int?
+
+    static let blank = Self()
+
+    static let table = FieldTable<Self>(
+        [
+            Field("name", \.name, .text(bytes: 8), [.scheduling], help: "Its name.")
+                .required("write one"),
+            Field("paint", \.paint, .word, help: "Its colour."),
+            Field("drivers", \.drivers, .oneOrMore(count: 2, bytes: 8), help: "Who drives."),
+            Field("seats", \.seats, .integer(in: 1...9), help: "How many."),
+            Field(
+                "passengers",
+                \.passengers,
+                .integer(in: 0...9),
+                help: "How many.",
+                narrowed: { .integer(in: 0...$0.seats) }
+            ),
+        ],
+        [
+            Field("price", \.price, .integer(in: 1...99), help: "To buy.").alternative(),
+            Field("rent", \.rent, .integer(in: 1...99), help: "To rent.").alternative(),
+        ],
+        Engine.table.fields.map { $0.within(\.engine) }
+    )
+    .choosing(for: "car") { $0.place.fault("it is not on offer") }
+}
+
+@Suite struct `A table of fields` {
+    private func faults(of value: Value) -> [String] {
+        do throws(Problem) {
+            _ = try Car(checking: value, at: "#/car")
+            return []
+        } catch {
+            return error.faults.map { "\($0.pointer) \($0.detail)" }
+        }
+    }
+
+    @Test func `reads what is written, and leaves the rest at its default`() throws {
+        let car = try Car(checking: [
+            "name": "a", "rent": 3, "drivers": "ada", "warm_up": "5s", "seats": .null,
+        ])
+        #expect(
+            car == Car(name: "a", engine: Engine(warmUp: .seconds(5)), drivers: ["ada"], rent: 3)
+        )
+    }
+
+    @Test func `writes what is required or differs from its default`() {
+        #expect(Car().written == ["name": ""])
+        let car = Car(name: "a", paint: .blue, engine: Engine(cylinders: 6), price: 9)
+        #expect(car.written == ["name": "a", "paint": "blue", "cylinders": 6, "price": 9])
+    }
+
+    @Test func `tells all faults at once: unknown names, and then field by field`() {
+        let value: Value = [
+            "cylinders": 1, "warm_up": "5s", "drivers": ["a", "a"], "paint": "pink", "sets": 1,
+            "a/b": 1, "rent": 1,
+        ]
+        #expect(
+            faults(of: value) == [
+                #"#/car/a~1b there is no field "a/b": it may have "#
+                    + Car.table.names.joined(separator: ", "),
+                #"#/car/sets there is no field "sets": did you mean seats?"#,
+                "#/car/name this is missing; write one",
+                #"#/car/paint this is "pink"; write red, green or blue"#,
+                "#/car/drivers/1 this stands twice",
+                "#/car/warm_up no need",
+            ]
+        )
+    }
+
+    @Test func `wants exactly one of its alternatives, and reads none of two`() {
+        #expect(faults(of: ["name": "a"]) == ["#/car it is not on offer"])
+        #expect(
+            faults(of: ["name": "a", "price": 0, "rent": 0]) == [
+                "#/car/rent the car has price as well; write one of the two"
+            ]
+        )
+    }
+
+    @Test func `holds a field to what those before it allow`() {
+        let car: Value = ["name": "a", "rent": 1, "passengers": 3]
+        #expect(faults(of: car) == ["#/car/passengers this is 3; write a whole number from 0 to 2"])
+        #expect(faults(of: car.with(["seats": 3])).isEmpty)
+    }
+
+    @Test func `gives no document that lacks what it cannot do without`() {
+        func read(_ value: Value) -> Car? { Car.format.read(value, Place("#", in: Reading())) }
+        #expect(read(["name": "a", "rent": 1, "seats": "many"]) == Car(name: "a", rent: 1))
+        #expect(read(["name": 7, "rent": 1]) == nil)
+        #expect(read(["name": "a", "rent": 0]) == nil)
+        #expect(read(["name": "a"]) == nil)
+    }
+
+    @Test func `stops looking after more faults than a refusal tells`() {
+        let names = (0..<1_000).map { ("x\($0)", Value.integer(1)) }
+        let reading = Reading()
+        _ = Car.format.read(
+            .object(Dictionary(uniqueKeysWithValues: names)),
+            Place("#", in: reading)
+        )
+        #expect(reading.faults.count == Problem.faultLimit + 1)
+    }
+
+    @Test func `takes from another release what is beyond today's bounds`() {
+        let stored: Value = [
+            "name": "longer than eight", "seats": 50, "drivers": ["a", "b", "c"], "wings": 2,
+            "paint": "gold", "cylinders": "six",
+        ]
+        let car = Car(name: "longer than eight", drivers: ["a", "b", "c"], seats: 50)
+        #expect(Car(lenient: stored) == car)
+        #expect(Car(lenient: "no mapping") == Car())
+    }
+
+    @Test func `describes each field with its default, and names it by its property`() {
+        let fields = Car.table.descriptions
+        #expect(fields.map(\.standard) == [nil, "red", nil, 2, 0, nil, nil, 4, nil])
+        #expect(fields.filter { $0.presence == .required }.map(\.name) == ["name"])
+        #expect(Car.table.names(with: .scheduling) == ["name"])
+        #expect(Engine.name(of: \.warmUp) == "warm_up")
+    }
+
+    @Test func `can do without some fields, and demand others`() {
+        let table = Engine.table.without([\.warmUp]).demanding([\.cylinders])
+        let reading = Reading()
+        _ = table.format.read(["warm_up": "5s"], Place("#", in: reading))
+        #expect(reading.faults.map(\.pointer) == ["#/warm_up", "#/cylinders"])
+    }
+}

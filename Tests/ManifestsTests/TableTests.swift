@@ -1,0 +1,118 @@
+// What holds for every table of fields, so that a new field cannot be half described.
+
+import Documents
+import Fields
+import Manifests
+import TestSupport
+import Testing
+import Vocabulary
+
+@Suite(.tags(.randomized)) struct `Every kind of manifest` {
+    /// The specs that are taken, of `count` that are drawn, as they are stored.
+    private func taken(_ kind: ManifestKind, of count: Int) -> [(seed: Int, spec: Value)] {
+        SpecGenerator.values(of: kind.shape, count: count).compactMap { seed, value in
+            (try? kind.checked(value, zones: zones, at: "#")).map { (seed, $0) }
+        }
+    }
+
+    private func names(in value: Value) -> [String] {
+        (value.array ?? []).flatMap(names) + (value.object ?? [:]).flatMap { [$0] + names(in: $1) }
+    }
+
+    @Test(arguments: ManifestKind.allCases)
+    func `explains each field, and shows what it may hold`(kind: ManifestKind) {
+        for field in kind.shape.allFields {
+            #expect(field.help.hasSuffix("."), "\(field.name)")
+            let speaksForItself =
+                switch field.shape {
+                case .word, .flag: true
+                case _: !field.shape.fields.isEmpty
+                }
+            #expect(speaksForItself || field.example ?? field.standard != nil, "\(field.name)")
+        }
+    }
+
+    @Test(arguments: ManifestKind.allCases)
+    func `is the same after it was exported as YAML and applied again`(kind: ManifestKind) throws {
+        let specs = taken(kind, of: kind == .job ? 4_000 : 600)
+        for (seed, spec) in specs {
+            let text = YAML.text(
+                ["kind": .string(kind.rawValue), "spec": spec],
+                keyOrder: .ofManifests
+            )
+            let read = try #require(
+                YAML.parse(Array(text.utf8), texts: .ofManifests).first?["spec"]
+            )
+            #expect(try kind.checked(read, zones: zones, at: "#") == spec, "seed \(seed)")
+        }
+        // Else a field that is read and never written would pass.
+        let written = Set(specs.flatMap { names(in: $0.spec) })
+        #expect(Set(kind.shape.allFields.map(\.name)).subtracting(written) == [])
+    }
+
+    @Test func `gives schedulers, of a job, just the fields that its table says`() throws {
+        let specs = taken(.job, of: 1_000)
+        try #require(specs.count > 100)
+        for (seed, spec) in specs {
+            let job = Job(spec: try JobDocument.decodeSpec(spec, zones: zones))
+            let body = JobDocument.encodeBody(job)
+            #expect(try JobDocument.decodeBody(body) == job, "seed \(seed)")
+            let outline = try OutlineForm.read(
+                try #require(OutlineForm.bytes(of: body[...], in: "t"))
+            )
+            #expect(outline == JobOutline(of: job, in: "t"), "seed \(seed)")
+        }
+    }
+
+    @Test func `is shown in the order of its table, and free names by the alphabet`() {
+        let job: Value = [
+            "spec": [
+                "retries": ["backoff": "2s", "limit": 1], "after": "load",
+                "shell": [
+                    "environment": ["user": "u", "command": "c"], "shell": "/b", "command": "x",
+                ],
+            ],
+            "name": "a",
+        ]
+        let policy: Value = [
+            "spec": ["after": 2, "channel": "c", "when": "lost"], "kind": "policy",
+        ]
+        #expect(
+            YAML.text([job, policy], keyOrder: .ofManifests) == """
+                - name: a
+                  spec:
+                    shell:
+                      command: x
+                      shell: /b
+                      environment:
+                        command: c
+                        user: u
+                    retries:
+                      limit: 1
+                      backoff: 2s
+                    after: load
+                - kind: policy
+                  spec:
+                    when: lost
+                    channel: c
+                    after: 2
+
+                """
+        )
+    }
+
+    @Test(
+        arguments: [
+            ("shell: true", ["shell": "true"]), ("to: +15550100", ["to": "+15550100"]),
+            ("to: [+15550100]", ["to": ["+15550100"]]), ("pool: 2.0", ["pool": "2.0"]),
+            ("after: 2", ["after": 2]), ("id: 7", ["id": 7]), ("success: [0]", ["success": [0]]),
+            ("payload: {name: 1}", ["payload": ["name": 1]]), ("umask: 27", ["umask": 27]),
+        ] as [(String, Value)]
+    )
+    func `keeps the letters of a number just where only text can stand`(
+        yaml: String,
+        read: Value
+    ) throws {
+        #expect(try YAML.parse(Array(yaml.utf8), texts: .ofManifests) == [read])
+    }
+}
