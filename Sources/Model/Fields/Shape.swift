@@ -102,6 +102,14 @@ package struct FieldDescription: Sendable {
     package internal(set) var presence = Presence.optional
 }
 
+extension FieldDescription {
+    /// A field that no table reads.
+    package init(_ name: String, _ shape: Shape, _ presence: Presence = .optional, help: String) {
+        self.init(name: name, shape: shape, help: help, traits: [], example: nil)
+        self.presence = presence
+    }
+}
+
 /// What other code has to know of a field, and would else keep in a list of names.
 package enum Trait: CaseIterable, Sendable {
     /// Schedulers go by it, so it is part of a job's outline.

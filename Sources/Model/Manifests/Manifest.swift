@@ -1,0 +1,91 @@
+// What stands around a spec in a manifest.
+
+package import Fields
+internal import Vocabulary
+
+/// One document of those that `rota apply` takes.
+package struct Manifest: Equatable, Sendable {
+    /// What a manifest is about, as its `kind` says.
+    package enum Subject: CaseIterable, Hashable, Sendable {
+        /// The settings of the tenant that it is applied to.
+        case tenant
+        case object(ManifestKind)
+
+        /// Each behind all that it may depend on.
+        package static let allCases = [Self.tenant] + ManifestKind.allCases.map(Self.object)
+        /// That of a manifest without a `kind`.
+        package static let standard = Self.object(.job)
+
+        package init?(word: String) {
+            guard let subject = Self.allCases.first(where: { $0.word == word }) else { return nil }
+            self = subject
+        }
+
+        /// As `kind` has it.
+        package var word: String {
+            switch self {
+            case .tenant: "tenant"
+            case .object(let kind): kind.rawValue
+            }
+        }
+    }
+
+    /// The fields that people write.
+    package enum Key: String, CaseIterable, Sendable {
+        case kind, name, pause, spec, tenant, version
+        case tenantDefaults = "tenant_defaults"
+    }
+
+    /// What a manifest may be; `kind` is required in every variant but that of a job.
+    package static let shape = Shape.variants(
+        key: Key.kind.rawValue,
+        Subject.allCases.map { Shape.Variant(word: $0.word, fields: $0.fields) }
+    )
+}
+
+extension Manifest.Subject {
+    /// All fields that its manifests may have.
+    var fields: [FieldDescription] {
+        Manifest.Key.allCases.compactMap(field)
+            + ObjectDocument.readOnlyFields.map {
+                FieldDescription($0, .data, help: "The cluster writes this; it is passed over.")
+            }
+    }
+
+    private func field(_ key: Manifest.Key) -> FieldDescription? {
+        func field(_ shape: Shape, required: Bool = false, _ help: String) -> FieldDescription {
+            FieldDescription(key.rawValue, shape, required ? .required : .optional, help: help)
+        }
+        let name = Shape.text(bytes: 127)
+        switch (key, self) {
+        case (.kind, _):
+            return field(
+                .word([word]),
+                required: self != .standard,
+                "What it is: `job` if not given."
+            )
+        case (.name, .tenant):
+            return field(name, "The only tenant that it may be applied to.")
+        case (.name, .object):
+            return field(
+                name,
+                required: true,
+                "Its name: `a-z`, `0-9`, and `._/-` behind the first."
+            )
+        case (.spec, .tenant):
+            return field(TenantSpec.format.shape, required: true, "The tenant's settings.")
+        case (.spec, .object(let kind)):
+            return field(kind.shape, required: true, "What the \(word) is to be.")
+        case (.tenant, _):
+            return field(name, "The only tenant that it may be applied to.")
+        case (.version, .object):
+            return field(.integer(0...Int.max), "It is changed only if it still has this version.")
+        case (.pause, .object(.job)):
+            return field(Pause.asked.shape, "Pauses the job, unless it is paused already.")
+        case (.tenantDefaults, .object(.job)):
+            return field(.flag, "With `false`, the tenant's defaults add nothing to `spec`.")
+        case (.version, .tenant), (.pause, _), (.tenantDefaults, _):
+            return nil
+        }
+    }
+}
