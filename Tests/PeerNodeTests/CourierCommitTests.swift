@@ -33,7 +33,9 @@ private final class NarrowStore: Sendable {
     }
 
     private func post(_ writes: [LedgerWrite]) async throws(StoreError) {
-        guard Change(tenant: "", writes: writes).size <= limit else { throw .tooLarge("narrow") }
+        guard LedgerChange(tenant: "", writes: writes).size <= limit else {
+            throw .tooLarge("narrow")
+        }
         let failure = failures.withLock { $0.isEmpty ? nil : $0.removeFirst() }
         if let failure, failure != .unknown("lost") { throw failure }
         try await store.post(writes)
@@ -44,8 +46,8 @@ private final class NarrowStore: Sendable {
     }
 }
 
-private func change(_ key: String, bytes: Int, of tenant: String = "shop") -> Change {
-    Change(tenant: tenant, writes: [.put(key, Array(repeating: 0, count: bytes))])
+private func change(_ key: String, bytes: Int, of tenant: String = "shop") -> LedgerChange {
+    LedgerChange(tenant: tenant, writes: [.put(key, Array(repeating: 0, count: bytes))])
 }
 
 private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Message {

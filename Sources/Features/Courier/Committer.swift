@@ -57,9 +57,9 @@ struct Committer {
     }
 
     /// Has `changes` stored together with the `place` of the events that have caused them.
-    mutating func move(to place: CourierRecord.Place, with changes: [Change]) {
+    mutating func move(to place: CourierRecord.Place, with changes: [LedgerChange]) {
         if pending.hasWrites || !changes.isEmpty {
-            pending.add(together: changes + [Change(tenant: "", writes: [], place: place)])
+            pending.add(together: changes + [LedgerChange(tenant: "", writes: [], place: place)])
         } else {
             record.place = place
         }
@@ -70,7 +70,7 @@ struct Committer {
         record.note(omission: what, in: tenant, at: SystemClock.wall)
     }
 
-    private mutating func setAside(_ change: Change) {
+    private mutating func setAside(_ change: LedgerChange) {
         let size = SizeText.format(change.size)
         let what =
             change.substitute == nil
@@ -82,8 +82,10 @@ struct Committer {
     }
 
     /// Makes one commit; `false` if it is too large and `canShrink`.
-    private mutating func write(_ changes: ArraySlice<Change>, canShrink: Bool) async throws -> Bool
-    {
+    private mutating func write(
+        _ changes: ArraySlice<LedgerChange>,
+        canShrink: Bool
+    ) async throws -> Bool {
         var next = record
         next.place = changes.compactMap(\.place).last ?? record.place
         next.paces = Self.smallest(of: record.paces, within: limit.bytes / 8)

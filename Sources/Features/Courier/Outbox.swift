@@ -20,7 +20,7 @@ struct Outbox {
     private static let requestShare = 50
 
     /// What has to be committed, a change for each message.
-    var changes: [Change] = []
+    var changes: [LedgerChange] = []
     /// Alerts that were given up, and have certainly not arrived.
     var unheard: [Message] = []
     /// How fast each channel was written to.
@@ -47,7 +47,7 @@ struct Outbox {
         let messages = try await MessageLog(host.store).messages(ids, withDocuments: true)
         // What the log no longer keeps would count as waiting for ever.
         changes += Set(ids).subtracting(messages.map(\.id)).map {
-            Change(tenant: "", writes: [.remove(MessageKeys.outbox + $0)])
+            LedgerChange(tenant: "", writes: [.remove(MessageKeys.outbox + $0)])
         }
         for message in messages.sorted(by: Self.isEarlier) {
             queue(message)
@@ -77,7 +77,7 @@ struct Outbox {
         )
         for message in posted.sorted(by: Self.isEarlier) {
             let writes = admit(message) + [.remove(Inbox.key(posting: message.id))]
-            changes.append(Change(tenant: message.tenant, writes: writes))
+            changes.append(LedgerChange(tenant: message.tenant, writes: writes))
         }
         let withdrawn = Set(items.filter(\.isWithdrawn).map(\.id))
         for key in queues.keys where !withdrawn.isEmpty {
@@ -85,7 +85,7 @@ struct Outbox {
         }
         let forgotten = Set(items.filter(\.isPosted).map(\.id)).subtracting(posted.map(\.id))
         let keys = forgotten.map(Inbox.key(posting:)) + withdrawn.map(Inbox.key(withdrawing:))
-        changes += keys.map { Change(tenant: "", writes: [.remove($0)]) }
+        changes += keys.map { LedgerChange(tenant: "", writes: [.remove($0)]) }
         return true
     }
 
@@ -99,7 +99,7 @@ struct Outbox {
             let isQueued = backlog.contains(message)
             let whole = MessageKeys.writes(adding: message, keep: keep) + admission
             changes.append(
-                Change(
+                LedgerChange(
                     tenant: message.tenant,
                     writes: isQueued ? whole : abridged,
                     substitute: abridged
@@ -144,7 +144,7 @@ struct Outbox {
         changes += messages.map { message in
             let state = MessageKeys.writes(changing: message)
             let tries = writeTry.map { [$0(message)] } ?? []
-            return Change(tenant: message.tenant, writes: tries + state, substitute: state)
+            return LedgerChange(tenant: message.tenant, writes: tries + state, substitute: state)
         }
         settle(messages)
     }

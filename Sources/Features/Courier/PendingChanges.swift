@@ -4,7 +4,7 @@ internal import LockLease
 internal import Operations
 
 /// Writes that are never parted: those of one message, or of one incident.
-struct Change: Equatable {
+struct LedgerChange: Equatable {
     let tenant: String
     let writes: [LedgerWrite]
     /// What is stored instead, if the store refuses `writes` even alone.
@@ -37,12 +37,12 @@ struct CommitLimit: Equatable {
 
 /// Changes in the order in which they may be stored: a successor can go on after any of them.
 struct PendingChanges {
-    private(set) var changes: ArraySlice<Change> = []
+    private(set) var changes: ArraySlice<LedgerChange> = []
 
     var hasWrites: Bool { changes.contains { !$0.writes.isEmpty } }
 
     /// Adds changes that are committed together, if any commit can hold them.
-    mutating func add(together part: [Change]) {
+    mutating func add(together part: [LedgerChange]) {
         for (index, var change) in part.enumerated() {
             change.isContinued = index < part.count - 1
             changes.append(change)
@@ -50,10 +50,10 @@ struct PendingChanges {
     }
 
     /// Adds changes that do not depend on one another.
-    mutating func add(each more: [Change]) { changes += more }
+    mutating func add(each more: [LedgerChange]) { changes += more }
 
     /// The first changes that keep within `limit`; a single one may exceed it.
-    func next(within limit: CommitLimit) -> ArraySlice<Change> {
+    func next(within limit: CommitLimit) -> ArraySlice<LedgerChange> {
         var room = limit
         let fitting = changes.prefix { change in
             room.bytes -= change.size
@@ -71,7 +71,7 @@ struct PendingChanges {
     /// Puts the first change's substitute in its place; without one its writes are left out.
     mutating func setFirstAside() {
         guard let first = changes.first else { return }
-        changes[changes.startIndex] = Change(
+        changes[changes.startIndex] = LedgerChange(
             tenant: first.tenant,
             writes: first.substitute ?? [],
             place: first.place

@@ -115,13 +115,13 @@ struct Shift {
         }
     }
 
-    private mutating func takeIncidents() -> [Change] {
-        var changes: [Change] = []
+    private mutating func takeIncidents() -> [LedgerChange] {
+        var changes: [LedgerChange] = []
         for change in alerts.takeChanges() {
             let key = MessageKeys.incidents + change.id
             let write: LedgerWrite =
                 change.incident.map { .put(key, JSON.bytes($0.value)) } ?? .remove(key)
-            changes.append(Change(tenant: change.tenant, writes: [write]))
+            changes.append(LedgerChange(tenant: change.tenant, writes: [write]))
             guard let incident = change.incident, incident.isFull else { continue }
             committer.note(
                 omission: "policies name too many recipients for \(incident.topic.subject); "
