@@ -277,8 +277,8 @@ let package = Package(
             "RotaCLI",
             in: .clients,
             on: [
-                "ClusterAccess", "CommandTable", "CronEval", "Crontab", "Documents", "HTTPClient",
-                "Imports", "Manifests", "Platform", "Vocabulary",
+                "ClusterAccess", "CommandTable", "CronEval", "Crontab", "Documents", "Fields",
+                "HTTPClient", "Imports", "Manifests", "Platform", "Vocabulary",
             ]
         ),
 
@@ -476,8 +476,8 @@ let package = Package(
         .testTarget(
             name: "ClusterTests",
             dependencies: [
-                "TestSupport", "Documents", "HTTPClient", "HTTPService", "RotaWorker", "SQLite",
-                "Vocabulary", "rota", "rota-node", "rota-master",
+                "TestSupport", "Documents", "HTTPClient", "HTTPService", "Manifests", "RotaWorker",
+                "SQLite", "Vocabulary", "rota", "rota-node", "rota-master",
             ],
             swiftSettings: settings
         ),

@@ -16,7 +16,10 @@ func fuzzManifests(_ bytes: [UInt8]) {
         // `?` alone is a mapping with a null in it.
         check(DocumentChecks.count(document) <= 2 * bytes.count, "more values than were written")
         DocumentChecks.roundTrip(document)
-        for object in document.array ?? [document] {
+        let objects = document.array ?? [document]
+        let whole = ManifestCheck(objects, for: nil, zones: SystemZones.catalog, at: .epoch)
+        check(whole.faults.allSatisfy { $0.pointer.hasPrefix("#") }, "a fault has no place")
+        for object in objects {
             readSpec(object["spec"] ?? object, kind: object.text("kind"))
         }
     }
@@ -47,11 +50,15 @@ private func readJob(_ value: Value) {
     } catch {
         return checkFaults(error.faults)
     }
-    let entry = ManifestEntry(name: "job", spec: spec)
-    let export = YAML.text(ManifestDocument.encode(entry), keyOrder: .ofManifests)
+    let manifest = Manifest(.object(.job), name: "job", spec: JobDocument.encodeSpec(spec))
+    let export = YAML.text(manifest.written, keyOrder: .ofManifests)
     let documents = (try? YAML.parse(Array(export.utf8), texts: .ofManifests)) ?? []
-    let applied = Result { try ManifestDocument.decode(documents, zones: SystemZones.catalog) }
-    check((try? applied.get()) == [entry], "the export is another job: \(export) \(applied)")
+    let read = documents.map { try? Manifest($0, for: "shop", from: .epoch, at: "#") }
+    let applied = read.map {
+        try? JobDocument.decodeSpec($0?.spec ?? .null, zones: SystemZones.catalog)
+    }
+    check(read.map { $0?.title } == [manifest.title], "the export is of something else: \(export)")
+    check(applied == [spec], "the export is another job: \(export) \(applied)")
 
     let body = JobDocument.encodeBody(Job(spec: spec))
     guard let stored = try? JobDocument.decodeBody(body) else {

@@ -264,39 +264,6 @@ func value(_ json: String) throws -> Value {
     }
 }
 
-@Suite struct ManifestDocumentTests {
-    @Test func `a manifest reads back what was written`() throws {
-        let document = try value(
-            #"[{"kind":"job","name":"a/b","spec":{"shell":"x"}},"#
-                + #"{"kind":"job","name":"c","tenant":"t","spec":{"http":{"url":"http://h"}}}]"#
-        )
-        let entries = try ManifestDocument.decode([document], zones: zones)
-        #expect(entries.map(\.name) == ["a/b", "c"])
-        #expect(ManifestDocument.encodeManifest(entries) == document)
-        let documents = try #require(document.array) + [.null]
-        let apart = try ManifestDocument.decode(documents, zones: zones)
-        #expect(apart == entries)
-    }
-
-    @Test func `every object's faults are told apart`() throws {
-        let documents = try #require(
-            value(
-                #"[{"kind":"job","name":"a","spec":{"shell":"x"}},"#
-                    + #"{"kind":"jbo","name":"A B","uid":"1","spec":{"timeout":1}},"#
-                    + #"{"kind":"job","name":"a","spec":{"shell":"y"}}, 7, {"name":"n"}]"#
-            ).array
-        )
-        let results = ManifestDocument.decodeEach(documents, zones: zones)
-        #expect(results.count == 5)
-        #expect((try? results[0].get().name) == "a")
-        let error = #expect(throws: DocumentFaults.self) {
-            try ManifestDocument.decode(documents, zones: zones)
-        }
-        try expectGolden("\(error?.description ?? "")\n", named: "manifest.txt")
-        #expect(throws: DocumentFaults.self) { try ManifestDocument.decode([], zones: zones) }
-    }
-}
-
 extension Job {
     fileprivate static let texts = [
         "", "plain", "quoted \"text\"", "line\nbreak", "ünï ☂", "/a/b~c",

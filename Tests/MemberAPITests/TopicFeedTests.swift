@@ -78,6 +78,11 @@ import Vocabulary
         }
     }
 
+    @Test(arguments: ManifestKind.allCases)
+    func `has one for each kind of object`(kind: ManifestKind) throws {
+        #expect(try FeedTopics([kind.plural]).kinds == [kind.objectKind])
+    }
+
     @Test func `tells each tenant of its own runs only`() async throws {
         let start = try await follow("runs") { !$0.isEmpty }
         try await run("theirs", tenant: "other")

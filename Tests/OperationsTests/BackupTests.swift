@@ -77,6 +77,23 @@ import Vocabulary
         #expect(second.objects.map(\.record.key.name) == ["days", "b"])
     }
 
+    @Test func `bring the channel of a job and of a policy that were made meanwhile`() async throws
+    {
+        try await old.make("a")
+        let start = try await backup.begin().revision
+        let first = try await backup.objects(after: nil, since: start)
+        let mail: Value = ["type": "sendmail", "to": "ops@example.org"]
+        let manifests: [Value] = [
+            ["kind": "channel", "name": "one", "spec": mail],
+            ["kind": "channel", "name": "two", "spec": mail],
+            ["name": "b", "spec": ["message": ["channel": "one", "template": ["title": "x"]]]],
+            ["kind": "policy", "name": "p", "spec": ["when": "failed", "channel": "two"]],
+        ]
+        _ = try await old.operations.apply(manifests, as: .editor)
+        let second = try await backup.objects(after: first.next, since: start)
+        #expect(second.objects.map(\.record.key.name) == ["one", "two", "b", "p"])
+    }
+
     @Test func `go on after an interruption, and undo nothing that was done meanwhile`()
         async throws
     {

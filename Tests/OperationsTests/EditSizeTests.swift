@@ -33,7 +33,7 @@ import Vocabulary
     }
 
     /// The refusal of `manifests`, or `nil` if they are applied.
-    private func refusal(_ manifests: [Value], pruning: Bool = false) async -> Problem? {
+    private func refusal(_ manifests: [Value], pruning: Set<ManifestKind> = []) async -> Problem? {
         do throws(Problem) {
             _ = try await operations.apply(manifests, pruning: pruning, as: .editor)
             return nil
@@ -48,13 +48,13 @@ import Vocabulary
         // This has the member's copy catch up with the store.
         _ = try await operations.jobs(in: "acme") { _ in false }
         #expect(await refusal([manifest("c"), manifest("b")])?.kind == .tooLarge)
-        #expect(await refusal([manifest("c")], pruning: true)?.kind == .tooLarge)
+        #expect(await refusal([manifest("c")], pruning: [.job])?.kind == .tooLarge)
         #expect(
             await shop.store.object(ObjectKey(tenant: "acme", kind: .job, name: "c")) == nil
         )
         // One object by itself always fits.
         #expect(await refusal([manifest("b")]) == nil)
-        #expect(await refusal([manifest("c")], pruning: true) == nil)
+        #expect(await refusal([manifest("c")], pruning: [.job]) == nil)
     }
 
     @Test func `counts manifests that are wrong, and stops reading them`() async throws {

@@ -1,4 +1,5 @@
 import LockLease
+import Manifests
 import Operations
 import Testing
 import Vocabulary
@@ -48,10 +49,10 @@ import Vocabulary
         try await workshop.make("a")
         try await workshop.make("b")
         let problem = await #expect(throws: Problem.self) {
-            try await workshop.operations.apply([calendar], pruning: true, as: .editor)
+            try await workshop.operations.apply([calendar], pruning: [.job], as: .editor)
         }
-        #expect(problem == .namesNoJob)
-        let applied = try await workshop.operations.apply([job("b")], pruning: true, as: .editor)
+        #expect(problem == .namesNo(.job))
+        let applied = try await workshop.operations.apply([job("b")], pruning: [.job], as: .editor)
         #expect(actions(applied) == ["b: update", "a: delete"])
     }
 }

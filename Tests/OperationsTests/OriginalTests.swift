@@ -1,4 +1,5 @@
 import LockLease
+import Manifests
 import Testing
 import Vocabulary
 
@@ -29,7 +30,7 @@ import Vocabulary
             _ = try await operations.removeJob("pay", expecting: .anything, as: .editor)
         } else if way == "pruning" {
             let other = edit.with(["name": "other"])
-            _ = try await operations.apply([other], pruning: true, as: .editor)
+            _ = try await operations.apply([other], pruning: [.job], as: .editor)
         } else {
             try await operations.removeAdopted(try await operations.editor.record(key), as: .editor)
         }

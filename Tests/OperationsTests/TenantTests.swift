@@ -18,7 +18,7 @@ import Vocabulary
         try await workshop.operations.setTenant(["quotas": ["jobs": 0]], as: admin)
         _ = try await workshop.operations.apply(
             [["name": "only", "spec": ["shell": "true"]]],
-            pruning: true,
+            pruning: [.job],
             as: admin
         )
     }

@@ -16,6 +16,7 @@ final class Workshop: Sendable {
     static let start = Instant(unixSeconds: 1_767_225_600)
 
     let store: InMemoryLeaseStore
+    let replica: Replica
     let operations: Operations
     let fleet = ListeningFleet()
     let clock = StandingClock()
@@ -24,7 +25,7 @@ final class Workshop: Sendable {
     init() throws {
         let folder = try ListFolder()
         let store = InMemoryLeaseStore { Self.start }
-        let replica = try Replica(ReplicaSettings(path: folder.database))
+        replica = try Replica(ReplicaSettings(path: folder.database))
         operations = Operations(
             store: store,
             replica: replica,

@@ -51,7 +51,7 @@ enum Commands {
         "cluster restore": ClusterBackup.restore,
         "apply": ManifestCommands.apply,
         "diff": ManifestCommands.diff,
-        "export": ManifestCommands.export,
+        "export": ManifestExport.run,
         "calendar list": Calendars.list,
         "calendar show": Calendars.show,
         "calendar import": CalendarImport.run,

@@ -1,13 +1,14 @@
-// Making the list what files say, and files what the list says.
+// Making the list what files say.
 
 internal import ClusterAccess
 internal import CommandTable
 internal import Platform
 internal import Vocabulary
 
-/// The commands `apply`, `diff` and `export`.
+/// The commands `apply` and `diff`.
 enum ManifestCommands {
     static func apply(_ session: Session) async throws(Failure) -> ExitCode {
+        if session.invocation.flag("check") { return try ManifestChecking.run(session) }
         guard session.invocation.flag("plan") else {
             return try await apply(try ManifestFiles.read(session), session)
         }
@@ -22,7 +23,7 @@ enum ManifestCommands {
     static func apply(_ items: [Value], _ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
         let body: Value = ["items": .array(items)]
-        let prune = given.flag("prune") ? [("prune", "1")] : []
+        let prune = pruning(by: given)
         let plan = ApplyAnswer(try await dryRun(body, prune, session))
         if given.flag("plan") { return show(plan, session) }
         if session.settings.format.isForPeople { session.print(plan.text(session.settings.paint)) }
@@ -64,49 +65,17 @@ enum ManifestCommands {
     static func diff(_ session: Session) async throws(Failure) -> ExitCode {
         do throws(Failure) {
             let body: Value = ["items": .array(try ManifestFiles.read(session))]
-            let prune = session.invocation.flag("prune") ? [("prune", "1")] : []
+            let prune = pruning(by: session.invocation)
             return show(ApplyAnswer(try await dryRun(body, prune, session)), session)
         } catch {
             throw error.asTrouble
         }
     }
 
-    static func export(_ session: Session) async throws(Failure) -> ExitCode {
-        // Calendars first: jobs name them.
-        let kinds = session.invocation.argument("KIND").map { [$0] } ?? ["calendar", "job"]
-        var manifests: [Value] = []
-        for kind in kinds {
-            let objects = try await session.api.list("/v1/\(kind.plural)").sorted {
-                $0.text("name") < $1.text("name")
-            }
-            manifests += objects.map { object -> Value in
-                var manifest: [String: Value] = [
-                    "kind": .string(kind), "name": object["name"] ?? .null,
-                    "spec": object["spec"] ?? .null,
-                ]
-                manifest["pause"] = pause(of: object)
-                return .object(manifest)
-            }
-        }
-        if kinds.count > 1, manifests.contains(where: { $0["spec"]?["pool"] != nil }) {
-            manifests =
-                try await session.api.list("/v1/pools").map {
-                    ["kind": "pool", "name": $0["name"] ?? .null, "spec": $0["spec"] ?? .null]
-                } + manifests
-        }
-        let format = session.settings.format
-        session.print(
-            (format.isForPeople ? .yaml : format).text(ofAll: manifests, as: OutputFormat.title)
-                ?? ""
-        )
-        return .done
-    }
-
-    /// The pause of a job as a manifest has it, so that nothing starts elsewhere that was stopped.
-    private static func pause(of job: Value) -> Value? {
-        guard let pause = job["status"]?["paused"], pause != .null else { return nil }
-        let texts = ["reason", "until"].map { ($0, pause[$0] ?? .null) }
-        return .object(Dictionary(uniqueKeysWithValues: texts.filter { $1 != .null && $1 != "" }))
+    /// The parameters that say what is to be pruned.
+    private static func pruning(by given: Invocation) -> [(String, String)] {
+        (given.flag("prune") ? [("prune", "1")] : [])
+            + given.texts("prune-kind").map { ("prune_kinds", $0) }
     }
 
     /// What the master answers that `body` would change.

@@ -1,6 +1,7 @@
 // The manifests that the options -f name: files, folders, standard input.
 
 internal import CommandTable
+internal import Manifests
 internal import Platform
 internal import Vocabulary
 
@@ -12,6 +13,10 @@ struct ManifestFiles {
 
     private let session: Session
     private(set) var manifests: [Value] = []
+    /// For each of ``manifests``: its file, and which of the file's it is, counted from 1.
+    private(set) var origins: [(path: String, document: Int)] = []
+    /// What could not be taken as a manifest, with its file.
+    private(set) var refusals: [(path: String, failure: Failure)] = []
     /// Files in folders that do not end as manifests do.
     private var leftOut: [String] = []
     /// Where each manifest was met first.
@@ -19,6 +24,13 @@ struct ManifestFiles {
 
     /// The manifests of all `-f`, each checked for what the API needs to find it.
     static func read(_ session: Session) throws(Failure) -> [Value] {
+        let files = try survey(session)
+        if let first = files.refusals.first { throw first.failure }
+        return files.manifests
+    }
+
+    /// The same, but reads on after a file or a manifest that is refused.
+    static func survey(_ session: Session) throws(Failure) -> Self {
         let paths = session.invocation.texts("file")
         guard !paths.isEmpty else {
             throw .usage(
@@ -27,9 +39,13 @@ struct ManifestFiles {
             )
         }
         var files = Self(session)
-        for path in paths { try files.add(path) }
-        files.tellLeftOut()
-        return files.manifests
+        for path in paths {
+            do throws(Failure) { try files.add(path) } catch {
+                files.refusals.append((path, error))
+            }
+        }
+        if files.refusals.isEmpty { files.tellLeftOut() }
+        return files
     }
 
     private init(_ session: Session) {
@@ -37,10 +53,14 @@ struct ManifestFiles {
     }
 
     private mutating func add(_ path: String) throws(Failure) {
-        let before = manifests.count
-        for file in try files(under: path) { try readManifests(in: file) }
+        let before = manifests.count + refusals.count
+        for file in try files(under: path) {
+            do throws(Failure) { try readManifests(in: file) } catch {
+                refusals.append((file, error))
+            }
+        }
         // What came to nothing on its way here must not read as a wish for an empty list.
-        guard manifests.count > before else { throw nothing(in: path) }
+        guard manifests.count + refusals.count > before else { throw nothing(in: path) }
     }
 
     private func nothing(in path: String) -> Failure {
@@ -60,22 +80,29 @@ struct ManifestFiles {
             $0["kind"] == nil && $0["spec"] != nil ? $0.with(["kind": "job"]) : $0
         }
         for (index, manifest) in found.enumerated() {
-            guard let kind = manifest["kind"]?.string, let name = manifest["name"]?.string,
-                manifest["spec"]?.object != nil
-            else {
-                throw Failure(
-                    .failed,
-                    "\(path), document \(index + 1), is no manifest",
-                    why: Self.whatIsMissing(in: manifest),
-                    next: "rota export shows what they look like"
-                )
-            }
-            let title = "\(kind)/\(name)"
-            if let earlier = sources.updateValue(path, forKey: title) {
-                throw Failure(.failed, "\(title) is in \(earlier) and again in \(path)".plain)
+            do throws(Failure) { try take(manifest, document: index + 1, of: path) } catch {
+                refusals.append((path, error))
             }
         }
-        manifests += found
+    }
+
+    private mutating func take(_ manifest: Value, document: Int, of path: String) throws(Failure) {
+        let isNamed = manifest[.name]?.string != nil || Manifest.Subject(of: manifest) == .tenant
+        guard manifest[.kind]?.string != nil, isNamed, manifest[.spec]?.object != nil else {
+            throw Failure(
+                .failed,
+                "\(path), document \(document), is no manifest",
+                why: Self.whatIsMissing(in: manifest),
+                next: "rota export shows what they look like"
+            )
+        }
+        let title = OutputFormat.title(of: manifest)
+        if let earlier = sources[title] {
+            throw Failure(.failed, "\(title) is in \(earlier) and again in \(path)".plain)
+        }
+        sources[title] = path
+        manifests.append(manifest)
+        origins.append((path, document))
     }
 
     /// A text that was indented with blanks that are none has all its members on one level.

@@ -2,7 +2,7 @@
 
 internal import JobList
 internal import LockLease
-internal import Manifests
+package import Manifests
 package import Vocabulary
 
 /// What manifests have come to.
@@ -14,49 +14,71 @@ package struct AppliedManifests: Equatable, Sendable {
 }
 
 extension Operations {
-    /// Makes jobs and calendars what manifests say: all of it as one revision, or nothing.
-    ///
-    /// A manifest is a mapping of `kind` (`job` unless told), `name` and `spec`, and if wanted the
-    /// `version` that it is based on and the `pause` that a job is to begin with.
+    /// Makes a tenant what manifests say: all of it in one commit, or nothing.
     ///
     /// - Parameters:
-    ///   - manifests: In any order; a job may go by a calendar that comes with it.
-    ///   - isPruning: Whether the tenant's jobs that no manifest names are deleted. At least one
-    ///     has to be named then.
+    ///   - manifests: In any order; each may name what comes with it.
+    ///   - pruned: The kinds whose objects are deleted where no manifest names them. At least one
+    ///     of each has to be named.
     ///   - caller: Who wants it.
     ///   - intent: Whether to do it, or only to see what it would come to.
     /// - Returns: What became of each object, or would.
-    /// - Throws: All faults at once, each where it stands below `#/items`; ``Problem/namesNoJob``
-    ///   if everything would be deleted.
+    /// - Throws: All faults at once, each where it stands below `#/items`; ``Problem/namesNo(_:)``
+    ///   if all of a kind would be deleted.
     /// - Complexity: One read of the store for each manifest and each calendar that jobs name,
-    ///   and one commit. O(jobs of the tenant) if it prunes.
+    ///   and one commit. O(objects of the tenant) if it prunes.
     package func apply(
         _ manifests: [Value],
-        pruning isPruning: Bool = false,
+        pruning pruned: Set<ManifestKind> = [],
         as caller: Caller,
         _ intent: Intent = .once
     ) async throws(Problem) -> AppliedManifests {
         try caller.demand(.applyManifests)
         guard manifests.count <= Limits.manifestEntries else { throw .noManifests }
-        let moment = await clock.moment()
-        var reader = ManifestReader(
-            self,
-            tenant: caller.tenant,
-            defaults: try await editor.tenant(caller.tenant),
-            moment: moment
-        )
-        var steps = try await reader.steps(of: manifests)
-        if isPruning {
-            let names = steps.filter { $0.kind == .job }.map(\.name)
-            guard !names.isEmpty else { throw .namesNoJob }
-            steps += try await prune(caller.tenant, keeping: Set(names))
+        func attempt() async throws(Problem) -> AppliedManifests {
+            let moment = await clock.moment()
+            let stored = try await Ledger(store).tenant(caller.tenant)
+            var reader = ManifestReader(self, for: caller, in: stored, moment: moment)
+            var steps = try await reader.steps(of: manifests)
+            for kind in ManifestKind.allCases.reversed() where pruned.contains(kind) {
+                steps += try await prune(kind, in: caller.tenant, keeping: steps)
+            }
+            let edits = steps.compactMap(\.edit)
+            let revision = try await commit(edits, reader.settings, as: caller, intent)
+            return AppliedManifests(revision: revision, steps: steps)
         }
-        let edits = steps.compactMap(\.edit)
-        var revision = await editor.replica.position().revision
-        if !edits.isEmpty {
-            revision = try await editor.change(edits, as: caller, intent).position.revision
+        // The editor looks again by itself unless it is given writes, as those of settings are.
+        let hasSettings = manifests.contains { Manifest.Subject(of: $0) == .tenant }
+        return hasSettings ? try await Ledger.retrying(attempt) : try await attempt()
+    }
+
+    private func commit(
+        _ edits: [ObjectEdit],
+        _ settings: SettingsChange,
+        as caller: Caller,
+        _ intent: Intent
+    ) async throws(Problem) -> Revision {
+        var writes: [LedgerWrite] = []
+        if !settings.isEmpty {
+            try caller.demand(.editTenant)
+            guard caller.maySetTenant else {
+                throw Problem(
+                    .notAllowed,
+                    "The token of \(caller.name) is only for one app's jobs."
+                )
+            }
+            writes = try self.writes(replacing: settings.stored, by: settings.new, as: caller)
+            // The editor admits a tenant that gets a new object.
+            let names = Set([caller.tenant]).subtracting(edits.growingTenants)
+            switch intent {
+            case .trial: try await tenancy.announce(names)
+            case .change:
+                writes += try await tenancy.admit(to: names)
+                if edits.isEmpty { try await Ledger(store).post(writes) }
+            }
         }
-        return AppliedManifests(revision: revision, steps: steps)
+        guard !edits.isEmpty else { return await editor.replica.position().revision }
+        return try await editor.change(edits, as: caller, intent, posting: writes).position.revision
     }
 
     /// Deletes a pool, channel, template or policy that nothing uses.
@@ -79,16 +101,19 @@ extension Operations {
         )
     }
 
-    /// Deletes what the manifests do not name.
+    /// Deletes the objects of a kind that none of the steps `kept` is about.
     private func prune(
-        _ tenant: String,
-        keeping names: Set<String>
+        _ kind: ManifestKind,
+        in tenant: String,
+        keeping kept: [ManifestStep]
     ) async throws(Problem) -> [ManifestStep] {
+        let names = Set(kept.filter { $0.subject == .object(kind) }.map(\.name))
+        guard !names.isEmpty else { throw .namesNo(kind) }
         var steps: [ManifestStep] = []
-        try await editor.replica.forEach(.job, in: tenant) { record in
+        try await editor.replica.forEach(kind.objectKind, in: tenant) { record in
             guard !names.contains(record.key.name) else { return }
             let edit = Editor.delete(record, expecting: .version(record.version))
-            steps.append(ManifestStep(record.key, .delete, edit: edit))
+            steps.append(ManifestStep(kind, record.key.name, .delete, edit: edit))
         }
         return steps
     }
@@ -102,11 +127,14 @@ extension Problem {
         faults: [.init(pointer: "#/items", detail: "no list of manifests")]
     )
 
-    /// The refusal to delete every job there is, for want of one that stays.
-    package static let namesNoJob = Self(
-        .fieldInvalid,
-        "No manifest names a job, so that every job would be deleted.",
-        hint: "Name the jobs that stay; to delete all the same: rota job rm",
-        faults: [.init(pointer: "#/items", detail: "no manifest of a job")]
-    )
+    /// The refusal to delete every object of a kind, for want of one that stays.
+    package static func namesNo(_ kind: ManifestKind) -> Self {
+        let word = kind.rawValue
+        return Self(
+            .fieldInvalid,
+            "No manifest names a \(word), so that every \(word) would be deleted.",
+            hint: "Name the \(kind.plural) that stay; to delete all the same: rota \(word) rm",
+            faults: [.init(pointer: "#/items", detail: "no manifest of a \(word)")]
+        )
+    }
 }

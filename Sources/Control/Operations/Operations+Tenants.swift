@@ -21,7 +21,7 @@ extension Operations {
                 }
             }
         }
-        for kind in ObjectKind.allCases where [.tenantsWork, .tenantsSetup].contains(kind.owner) {
+        for kind in ManifestKind.allCases.map(\.objectKind) {
             var after: ObjectKey?
             while let key = try await editor.replica.page(of: kind, in: nil, after: after, limit: 1)
                 .first?.key
@@ -59,33 +59,40 @@ extension Operations {
     ) async throws(Problem) {
         try await Ledger.retrying { () async throws(Problem) in
             let stored = try await Ledger(store).tenant(caller.tenant)
-            let old = stored.spec
-            let new = try change(old)
-            guard new != (stored.exists ? old : nil) else { return }
-            if new.quotas != old.quotas { try caller.demand(.governTenants) }
-            let quota = RunQuota(running: new.quotas[.running], starts: new.quotas[.starts])
-            let outdated = fleet.ignoringQuotas.map(\.text).joined(separator: ", ")
-            if quota != RunQuota(running: nil, starts: nil), !outdated.isEmpty {
-                throw Problem(
-                    .conflict,
-                    "The release of \(outdated) knows no quota of runs.",
-                    hint: "Update \(outdated) first"
-                )
-            }
-            try demandObedience(to: new.quotas.filter { old.quotas[$0.key] != $0.value })
-            let verb = stored.exists ? "update" : "create"
-            let entry = audit(
-                "tenant.\(verb)",
-                caller.tenant,
-                by: caller,
-                diff: SpecDiff.lines(from: old.value, to: new.value)
-            )
-            let guards = try await tenancy.admit(to: [caller.tenant])
-            try await Ledger(store).post(
-                stored.writes(replacingBy: new) + [quota.write(for: caller.tenant)] + entry
-                    + guards
+            let new = try change(stored.spec)
+            guard new != (stored.exists ? stored.spec : nil) else { return }
+            let writes = try writes(replacing: stored, by: new, as: caller)
+            try await Ledger(store).post(writes + tenancy.admit(to: [caller.tenant]))
+        }
+    }
+
+    /// The writes that give a tenant `new` settings, with their entry in the audit log.
+    ///
+    /// - Throws: That only the cluster's admins set quotas; that a member would not obey them.
+    func writes(
+        replacing stored: StoredTenant,
+        by new: TenantSpec,
+        as caller: Caller
+    ) throws(Problem) -> [LedgerWrite] {
+        let old = stored.spec
+        if new.quotas != old.quotas { try caller.demand(.governTenants) }
+        let quota = RunQuota(running: new.quotas[.running], starts: new.quotas[.starts])
+        let outdated = fleet.ignoringQuotas.map(\.text).joined(separator: ", ")
+        if quota != RunQuota(running: nil, starts: nil), !outdated.isEmpty {
+            throw Problem(
+                .conflict,
+                "The release of \(outdated) knows no quota of runs.",
+                hint: "Update \(outdated) first"
             )
         }
+        try demandObedience(to: new.quotas.filter { old.quotas[$0.key] != $0.value })
+        let entry = audit(
+            "tenant.\(stored.exists ? "update" : "create")",
+            caller.tenant,
+            by: caller,
+            diff: SpecDiff.lines(from: old.value, to: new.value)
+        )
+        return stored.writes(replacingBy: new) + [quota.write(for: caller.tenant)] + entry
     }
 
     /// Refuses `quotas` that a member of release 0.2.0 would pass over.

@@ -7,8 +7,6 @@ package import Vocabulary
 
 /// All that people have said about messages.
 package struct MessageRules: Sendable {
-    package static let kinds: [ObjectKind] = [.channel, .template, .policy]
-
     package private(set) var channels: [ObjectKey: Channel] = [:]
     /// By tenant.
     package private(set) var policies: [String: [Policy]] = [:]

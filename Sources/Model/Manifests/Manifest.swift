@@ -1,7 +1,7 @@
 // What stands around a spec in a manifest.
 
 package import Fields
-internal import Vocabulary
+package import Vocabulary
 
 /// One document of those that `rota apply` takes.
 package struct Manifest: Equatable, Sendable {
@@ -41,6 +41,34 @@ package struct Manifest: Equatable, Sendable {
         key: Key.kind.rawValue,
         Subject.allCases.map { Shape.Variant(word: $0.word, fields: $0.fields) }
     )
+
+    package let subject: Subject
+    /// Only that of a tenant may have none.
+    package let name: String?
+    /// As it was written; its kind checks it.
+    package let spec: Value
+    /// The version that a change is based on.
+    package internal(set) var version: Version?
+    /// The pause that a job is to have; a job is left as it is where this is `nil`.
+    package var pause: Pause?
+    package var takesTenantDefaults = true
+
+    package init(_ subject: Subject, name: String?, spec: Value) {
+        self.subject = subject
+        self.name = name
+        self.spec = spec
+    }
+
+    /// As in `job/etl`; a tenant's is `tenant`, since manifests are applied to one.
+    package var title: String {
+        subject == .tenant ? subject.word : "\(subject.word)/\(name ?? "")"
+    }
+
+    /// Its spec with those of the tenant's defaults that it takes.
+    package func spec(under settings: TenantSpec, replacing present: ObjectRecord?) -> Value {
+        guard subject == .object(.job), takesTenantDefaults else { return spec }
+        return settings.completing(spec, replacing: present)
+    }
 }
 
 extension Manifest.Subject {

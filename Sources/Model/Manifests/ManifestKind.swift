@@ -1,4 +1,4 @@
-// The kinds of object that people write manifests of.
+// The kinds of object that people write manifests of, each described once.
 
 package import CronEval
 package import Fields
@@ -9,20 +9,100 @@ package import Vocabulary
 package enum ManifestKind: String, CaseIterable, Sendable {
     case calendar, pool, channel, template, policy, job
 
-    /// The type whose table has the fields of its `spec`.
-    private var spec: any Document.Type {
+    /// All that code which treats kinds alike has to know of one.
+    struct Description {
+        let objectKind: ObjectKind
+        let plural: String
+        let spec: any ObjectSpec.Type
+        /// What its stored body is read as in full; `nil`: a mapping with a `spec`, leniently.
+        let body: (any Document.Type)?
+        let owner: ObjectKind.Owner
+        let quota: Quota
+        let referents: [ManifestKind]
+        let isMessageRule: Bool
+    }
+
+    var described: Description {
         switch self {
-        case .calendar: CalendarSpec.self
-        case .pool: PoolSpec.self
-        case .channel: ChannelSpec.self
-        case .template: TemplateSpec.self
-        case .policy: PolicySpec.self
-        case .job: JobSpec.self
+        case .calendar:
+            Description(
+                objectKind: .calendar,
+                plural: "calendars",
+                spec: CalendarSpec.self,
+                body: CalendarBody.self,
+                owner: .tenantsWork,
+                quota: .calendars,
+                referents: [],
+                isMessageRule: false
+            )
+        case .pool:
+            Description(
+                objectKind: .pool,
+                plural: "pools",
+                spec: PoolSpec.self,
+                body: nil,
+                owner: .tenantsSetup,
+                quota: .pools,
+                referents: [],
+                isMessageRule: false
+            )
+        case .channel:
+            Description(
+                objectKind: .channel,
+                plural: "channels",
+                spec: ChannelSpec.self,
+                body: nil,
+                owner: .tenantsSetup,
+                quota: .channels,
+                referents: [],
+                isMessageRule: true
+            )
+        case .template:
+            Description(
+                objectKind: .template,
+                plural: "templates",
+                spec: TemplateSpec.self,
+                body: nil,
+                owner: .tenantsSetup,
+                quota: .templates,
+                referents: [],
+                isMessageRule: true
+            )
+        case .policy:
+            Description(
+                objectKind: .policy,
+                plural: "policies",
+                spec: PolicySpec.self,
+                body: nil,
+                owner: .tenantsSetup,
+                quota: .policies,
+                referents: [.channel, .template],
+                isMessageRule: true
+            )
+        case .job:
+            Description(
+                objectKind: .job,
+                plural: "jobs",
+                spec: JobSpec.self,
+                body: Job.self,
+                owner: .tenantsWork,
+                quota: .jobs,
+                referents: [.calendar, .pool, .channel, .template, .job],
+                isMessageRule: false
+            )
         }
     }
 
+    /// What the list keeps its objects as.
+    package var objectKind: ObjectKind { described.objectKind }
+    /// As routes, topics and sentences have it.
+    package var plural: String { described.plural }
+    /// The kinds that its specs may name.
+    package var referents: [Self] { described.referents }
+    /// Whether couriers go by its objects.
+    package var isMessageRule: Bool { described.isMessageRule }
     /// What its `spec` may be.
-    package var shape: Shape { spec.shape }
+    package var shape: Shape { described.spec.shape }
 
     /// Checks a `spec` that somebody wrote, and answers it as it is stored and shown.
     ///
@@ -34,12 +114,17 @@ package enum ManifestKind: String, CaseIterable, Sendable {
         zones: ZoneCatalog,
         at pointer: String
     ) throws(Problem) -> Value {
-        let document = try spec.init(checking: value, zones: zones, at: pointer)
+        let document = try described.spec.init(checking: value, zones: zones, at: pointer)
         return switch self {
         case .calendar, .pool, .job: document.written
         // These keep their writer's own form, such as `60s` or a list of one.
         case .channel, .template, .policy: .object(value.object?.filter { $1 != .null } ?? [:])
         }
+    }
+
+    /// What a `spec` names, as far as this release can read it.
+    package func references(in spec: Value) -> [Reference] {
+        referents.isEmpty ? [] : described.spec.init(lenient: spec).references
     }
 }
 

@@ -6,7 +6,8 @@ package import Vocabulary
 extension TextFields {
     /// Those of every kind of manifest, and their names.
     package static let ofManifests = Self(
-        among: ManifestKind.allCases.flatMap(\.shape.allFields),
+        among: (ManifestKind.allCases.map(\.shape) + [TenantSpec.format.shape])
+            .flatMap(\.allFields),
         and: ["name"]
     )
 }

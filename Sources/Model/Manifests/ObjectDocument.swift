@@ -1,6 +1,7 @@
 // An object as the API and the feed show it.
 
 internal import Documents
+internal import Messages
 package import Vocabulary
 
 /// Turns records into what people and programs read.
@@ -9,6 +10,9 @@ package enum ObjectDocument {
     package static let readOnlyFields = [
         "uid", "rev", "created", "updated", "updated_by", "status",
     ]
+
+    /// In a channel's `status`: the fields that have to be written before it sends anything.
+    package static let missingSecrets = "missing_secrets"
 
     /// `{kind, tenant, name, uid, version, rev, created, updated, updated_by, spec, …}`.
     ///
@@ -30,6 +34,8 @@ package enum ObjectDocument {
             fields["deleted"] = true
         } else if let body = try? JSON.parse(record.body, limit: Limits.storedBodyBytes) {
             for name in ["spec", "pause"] { fields[name] = body[name] }
+            let missing = record.key.kind == .channel ? Channel.missingSecrets(inStored: body) : []
+            if !missing.isEmpty { fields["status"] = [missingSecrets: .of(missing)] }
         }
         return .object(fields)
     }

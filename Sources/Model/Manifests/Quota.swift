@@ -40,19 +40,3 @@ package enum Quota: String, CaseIterable, Sendable {
         self == .logBytes ? SizeText.format(amount) : "\(amount)"
     }
 }
-
-extension ObjectKind {
-    /// The quota that counts objects of this kind; `nil` for those that are the cluster's.
-    package var quota: Quota? {
-        switch self {
-        case .job: .jobs
-        case .calendar: .calendars
-        case .channel: .channels
-        case .template: .templates
-        case .policy: .policies
-        case .pool: .pools
-        case .token: .tokens
-        case .node, .member, .keyring: nil
-        }
-    }
-}

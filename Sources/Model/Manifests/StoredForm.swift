@@ -1,5 +1,6 @@
 // What is committed is read again and again by everybody, so it is read once before.
 
+internal import Fields
 package import LockLease
 package import Vocabulary
 
@@ -12,12 +13,15 @@ package enum StoredForm {
     package static func faults(of edit: ObjectEdit) -> [DocumentFault] {
         guard case .put(let body, gate: _) = edit.change else { return [] }
         do throws(DocumentFaults) {
-            switch edit.key.kind {
-            case .job: _ = try JobDocument.decodeBody(body)
-            case .calendar: _ = try CalendarDocument.decodeBody(body)
-            case .token: try checkToken(body)
-            case .node, .channel, .template, .policy, .pool, .member, .keyring:
-                _ = try mapping(body)
+            switch edit.key.kind.origin {
+            case .manifests(let kind):
+                if let type = kind.described.body {
+                    _ = try type.init(stored: body)
+                } else {
+                    _ = try mapping(body)
+                }
+            case .tokens: try checkToken(body)
+            case .members: _ = try mapping(body)
             }
             return []
         } catch {

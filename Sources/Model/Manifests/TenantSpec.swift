@@ -40,6 +40,16 @@ package struct TenantSpec: Equatable, Sendable {
         return (earliest.value, later.quotas.isEmpty ? nil : Quotas(limits: later.quotas).written)
     }
 
+    /// The name of the field that holds its quotas.
+    package static let quotasField = name(of: \.writtenQuotas)
+
+    /// The same with other quotas.
+    package func with(quotas: [Quota: Int]) -> Self {
+        var spec = self
+        spec.quotas = quotas
+        return spec
+    }
+
     /// A job's `spec` with the defaults for what it leaves out.
     ///
     /// A field that the `present` job leaves out as well stays out. So applying an export, or one

@@ -1,6 +1,7 @@
 // Channels, templates and policies.
 
 internal import CommandTable
+internal import Manifests
 internal import Vocabulary
 
 /// Commands about where messages go, and who hears what.
@@ -80,19 +81,20 @@ enum Channels {
             object: answer,
             as: titles
         )
+        ApplyAnswer(answer).noteWarnings(session)
         session.note(next)
         return .done
     }
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
-        try await list("channels", ["type", "to", "url"], next: "rota channel add --help", session)
+        try await list(.channel, ["type", "to", "url"], next: "rota channel add --help", session)
     }
     static func listTemplates(_ session: Session) async throws(Failure) -> ExitCode {
-        try await list("templates", ["title"], next: "rota apply -f FILE", session)
+        try await list(.template, ["title"], next: "rota apply -f FILE", session)
     }
     static func listPolicies(_ session: Session) async throws(Failure) -> ExitCode {
         try await list(
-            "policies",
+            .policy,
             ["channel", "jobs", "when"],
             next: "rota channel add --help",
             session
@@ -100,19 +102,27 @@ enum Channels {
     }
 
     private static func list(
-        _ plural: String,
+        _ kind: ManifestKind,
         _ fields: [String],
         next: String,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
+        let objects = try await session.api.list("/v1/\(kind.plural)")
         session.print(
-            try await session.api.list("/v1/\(plural)"),
+            objects,
             as: OutputFormat.title,
             under: ["NAME"] + fields.map { $0.uppercased() },
-            orSay: "There are no \(plural). Add one: \(next)"
+            orSay: "There are no \(kind.plural). Add one: \(next)"
         ) { object in
             [object.text("name")]
                 + fields.map { object["spec"]?[$0]?.allTexts.joined(separator: ", ") ?? "" }
+        }
+        for object in objects {
+            let missing = object["status"]?.texts(ObjectDocument.missingSecrets) ?? []
+            session.noteWarnings(
+                missing.map { "it sends nothing until its \($0) is written again" },
+                about: OutputFormat.title(of: object)
+            )
         }
         return .done
     }

@@ -51,6 +51,6 @@ package enum OutputFormat: String, CaseIterable, Sendable {
 
     /// The title of what says its kind and name itself, as manifests do.
     package static func title(of manifest: Value) -> String {
-        "\(manifest.text("kind"))/\(manifest.text("name"))"
+        manifest.text("kind") + (manifest["name"]?.string.map { "/\($0)" } ?? "")
     }
 }

@@ -1,6 +1,7 @@
 // The commands of channels, messages and incidents.
 
 internal import CommandTable
+internal import Manifests
 
 extension RotaTable {
     private static let recipients = Option.repeated("to", "WHO", "An address, a number or a chat")
@@ -115,7 +116,10 @@ extension RotaTable {
                 options: [.duration("every", "TIME", "How often (1m)")],
                 examples: [Example("rota watchdog https://watcher.example/ping/rota", "")]
             ),
-        ] + ["channel", "template", "policy", "silence"].flatMap(listAndRemove)
+        ]
+        + (ManifestKind.allCases.filter(\.isMessageRule).map(\.rawValue) + ["silence"]).flatMap(
+            listAndRemove
+        )
 
     private static func listAndRemove(_ kind: String) -> [Command] {
         [
@@ -137,5 +141,5 @@ extension RotaTable {
 
 extension String {
     /// Of a kind of object.
-    package var plural: String { self == "policy" ? "policies" : self + "s" }
+    package var plural: String { ManifestKind(rawValue: self)?.plural ?? self + "s" }
 }

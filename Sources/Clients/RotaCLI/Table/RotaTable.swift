@@ -1,6 +1,7 @@
 // The table of everything `rota` can be asked to do.
 
 package import CommandTable
+internal import Manifests
 internal import Vocabulary
 
 /// The commands of `rota`.
@@ -179,21 +180,31 @@ package enum RotaTable {
         ),
     ]
 
+    private static let prunedKinds = Option.repeated(
+        "prune-kind",
+        "KIND",
+        "Prune objects of this kind",
+        from: .choices(ManifestKind.allCases.map(\.rawValue))
+    )
+
     private static let manifests = [
         Command(
             "apply",
-            "Make jobs and calendars what manifests say",
+            "Make jobs and all they use what manifests say",
             details: "Shows what would change, asks, and changes it. What no manifest names "
                 + "stays as it is, but for jobs under --prune. A manifest is YAML or JSON: kind, "
                 + "name, spec.",
             options: [
                 manifest,
                 .flag("plan", "Only show it; exit 1 if something would change"),
+                .flag("check", "Only check the files, without a cluster; exit 1 for a fault"),
                 .flag("prune", "Delete jobs that no manifest names"),
+                prunedKinds,
                 confirmed,
             ],
             examples: [
                 Example("rota apply -f jobs/", "Apply all manifests in a folder."),
+                Example("rota apply --check -f jobs/", "Find faults before a commit."),
                 Example("rota export | rota apply -f - --plan", "What differs? Nothing."),
             ]
         ),
@@ -201,19 +212,22 @@ package enum RotaTable {
             "diff",
             "Show what apply would change",
             details: "Exits with 0 if nothing, 1 if something would change, and more for trouble.",
-            options: [manifest, .flag("prune", "Show what --prune would delete, too")],
+            options: [
+                manifest, .flag("prune", "Show what --prune would delete, too"), prunedKinds,
+            ],
             examples: [Example("rota diff -f jobs/", "Compare a folder with the cluster.")]
         ),
         Command(
             "export",
-            "Print all calendars and jobs as manifests",
-            details: "YAML unless -o json; in the order of names, so that it can be kept in git.",
+            "Print all that makes a tenant as manifests",
+            details: "YAML unless -o json; kind by kind and in the order of names, so that it can "
+                + "be kept in git. Quotas, people and the values of sealed secrets are left out.",
             arguments: [
                 Argument(
                     "KIND",
-                    "What to export",
-                    count: .optional,
-                    from: .choices(["job", "calendar", "pool", "channel", "template", "policy"])
+                    "What to export; everything unless told",
+                    count: .any,
+                    from: .choices(Manifest.Subject.allCases.map(\.word))
                 )
             ],
             examples: [Example("rota export > jobs.yaml", "Keep everything in one file.")]

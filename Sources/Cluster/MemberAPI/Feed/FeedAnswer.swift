@@ -2,12 +2,13 @@
 
 package import HTTPService
 package import JobList
+internal import Manifests
 package import Vocabulary
 
 /// Answers `?watch=1&since=REV&mode=every|latest` and `/v1/events`.
 package enum FeedAnswer {
     /// Everything people may watch; tokens and wishes about nodes are nobody's business here.
-    private static let watchable: Set<ObjectKind> = [.job, .calendar, .channel, .template, .pool]
+    private static let watchable = Set(ManifestKind.allCases.map(\.objectKind))
 
     /// A response that follows the list from `since` on, or from a full listing.
     ///

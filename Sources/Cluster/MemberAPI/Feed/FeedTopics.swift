@@ -1,6 +1,7 @@
 // What a client of `/v1/events` wants to hear of.
 
 internal import LockLease
+internal import Manifests
 internal import Vocabulary
 
 /// The topics that a client has named.
@@ -11,11 +12,7 @@ struct FeedTopics: Equatable, Sendable {
     var hasSkips = false
     var hasNodes = false
 
-    private static let listed: [(word: String, kind: ObjectKind)] = [
-        ("jobs", .job), ("calendars", .calendar), ("channels", .channel),
-        ("templates", .template), ("pools", .pool),
-    ]
-    private static let words = listed.map(\.word) + ["runs", "skips", "nodes"]
+    private static let words = ManifestKind.allCases.map(\.plural) + ["runs", "skips", "nodes"]
 
     /// - Throws: A refusal that names the word that is no topic.
     init(_ words: [String]) throws(Problem) {
@@ -25,7 +22,7 @@ struct FeedTopics: Equatable, Sendable {
             case "skips": hasSkips = true
             case "nodes": hasNodes = true
             case _:
-                guard let kind = Self.listed.first(where: { $0.word == word })?.kind else {
+                guard let kind = ManifestKind.allCases.first(where: { $0.plural == word }) else {
                     let near = word.nearest(among: Self.words).map { "Did you mean \($0)?" }
                     throw Problem(
                         .badRequest,
@@ -33,7 +30,7 @@ struct FeedTopics: Equatable, Sendable {
                         hint: near ?? "Write some of \(Self.words.joined(separator: ", "))"
                     )
                 }
-                kinds.insert(kind)
+                kinds.insert(kind.objectKind)
             }
         }
     }

@@ -105,6 +105,7 @@ extension Schema {
         "follow": .flag.saying("Go on until the run ends."),
         "since": .text.saying("The rev behind which a feed goes on."),
         "mode": .words(["every", "latest"]),
+        "prune_kinds": .text.saying("The kinds to prune, besides jobs.", as: "policy,channel"),
         "topics": .text.saying("What a feed tells of.", as: "jobs,runs,nodes"),
         "offset": .integer.saying("In bytes; below zero, from the end."),
         "stream": .words(["both", "out", "err"]), "letters": .words(["exact", "any"]),

@@ -11,6 +11,7 @@ internal import Vocabulary
 struct MessageRuleRoutes: Sendable {
     private static let object: Schema = [
         "kind": .text, "name": .text, "version": .integer, "spec": .mapping,
+        "status?": [ObjectDocument.missingSecrets: .list(.text)],
     ]
 
     let master: MasterParts
@@ -45,12 +46,13 @@ struct MessageRuleRoutes: Sendable {
                 takes: ["since"],
                 simulate
             ),
-        ] + routes(.channel, "channels") + routes(.template, "templates")
-            + routes(.policy, "policies")
+        ] + ManifestKind.allCases.filter(\.isMessageRule).flatMap(routes)
     }
 
-    private func routes(_ kind: ObjectKind, _ plural: String) -> [Route] {
-        [
+    private func routes(of described: ManifestKind) -> [Route] {
+        let kind = described.objectKind
+        let plural = described.plural
+        return [
             Route(
                 "GET",
                 "/v1/\(plural)",

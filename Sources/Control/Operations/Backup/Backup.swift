@@ -78,33 +78,33 @@ package struct Backup: Sendable {
             }
             let jobs = records.filter { $0.key.kind == .job }
             let cursors = try await store.cursors(of: jobs.map(\.uid))
-            let calendars = try await newCalendars(of: jobs, since: start).filter { calendar in
-                !records.contains { $0.key == calendar.key }
+            let named = try await newReferents(of: records, since: start).filter { referent in
+                !records.contains { $0.key == referent.key }
             }
-            let objects = (calendars + records).map {
+            let objects = (named + records).map {
                 SavedObject($0, cursor: cursors[$0.uid] ?? $0.updatedAt)
             }
             return (objects, page.last?.key)
         }
     }
 
-    /// A job that was edited during the backup may name a calendar that no earlier page has.
-    private func newCalendars(
-        of jobs: [ObjectRecord],
+    /// What was edited during the backup may name something new, whose page has gone by.
+    private func newReferents(
+        of records: [ObjectRecord],
         since start: Revision
     ) async throws(StoreError) -> [ObjectRecord] {
         var keys: Set<ObjectKey> = []
-        for record in jobs where record.revision > start {
-            for name in JobDocument.salvage(record.body)?.job.spec.rules.calendar?.names ?? [] {
-                keys.insert(ObjectKey(tenant: record.key.tenant, kind: .calendar, name: name))
-            }
+        for record in records where record.revision > start {
+            // A job would need its cursor, and in turn all that it names.
+            let named = Reference.all(in: record.body, of: record.key).filter { $0.kind != .job }
+            keys.formUnion(named.map { $0.key(in: record.key.tenant) }.filter { $0 < record.key })
         }
-        var calendars: [ObjectRecord] = []
+        var referents: [ObjectRecord] = []
         for key in keys.sorted() {
             guard let record = try await operations.store.object(key) else { continue }
-            if !record.isDeleted, record.revision > start { calendars.append(record) }
+            if !record.isDeleted, record.revision > start { referents.append(record) }
         }
-        return calendars
+        return referents
     }
 
     /// The skips from `place` on, and where to go on; `nil`: there are no more.

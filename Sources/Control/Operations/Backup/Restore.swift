@@ -31,8 +31,6 @@ extension Operations {
 package struct Restore: Sendable {
     /// Is there while a restore lasts; every release reads its kind, and no backup holds it.
     static let key = ObjectKey(tenant: "system", kind: .keyring, name: "restore")
-    /// What a cluster has before anybody has used it.
-    private static let kindsOfNewClusters: Set<ObjectKind> = [.token, .node, .member, .keyring]
 
     let operations: Operations
     let caller: Caller
@@ -72,7 +70,7 @@ package struct Restore: Sendable {
             let page = try await operations.ask { store async throws(StoreError) in
                 try await store.snapshot(after: last, limit: 200).records
             }
-            if let used = page.first(where: { !Self.kindsOfNewClusters.contains($0.key.kind) }) {
+            if let used = page.first(where: { $0.key.kind.manifestKind != nil }) {
                 let has = used.isDeleted ? "remembers the deleted" : "has the"
                 throw Problem(
                     .conflict,

@@ -145,19 +145,6 @@ extension Editor {
                 faults: [.init(pointer: "#/spec/pool", detail: "there is no such pool")]
             )
         }
-        for pool in pools where pool.body == nil {
-            var user: String?
-            try await catchUp()
-            try await replica.forEach(.job, in: tenant) {
-                if $0.member?.job.spec.flow.pool == pool.key.name { user = $0.key.name }
-            }
-            guard let user else { continue }
-            throw Problem(
-                .conflict,
-                "The job \(user) uses the pool \(pool.key.name).",
-                hint: "rota job edit \(user)"
-            )
-        }
         return pools.map { pool in
             PoolLimit.write(
                 (try? JSON.parse(pool.body ?? []))?["spec"].map { PoolSpec(lenient: $0).limit },

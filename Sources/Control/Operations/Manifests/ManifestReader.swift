@@ -1,20 +1,18 @@
 // What the manifests of one request come to, beside what there is.
 
 internal import Documents
+internal import Fields
 internal import LockLease
 internal import Manifests
 internal import Messages
 internal import Vocabulary
 
-/// Reads manifests: `kind`, `name`, `spec`, the `pause` of a job that is to be paused, and the
-/// `version` that a change is based on, if any.
+/// Works out the step of each manifest.
 struct ManifestReader {
-    private static let fields =
-        ["kind", "name", "pause", "spec", "tenant", "version"] + ObjectDocument.readOnlyFields
-
     let operations: Operations
-    let tenant: String
-    let defaults: TenantSpec
+    let caller: Caller
+    /// The tenant's settings; jobs take the defaults that come with them.
+    private(set) var settings: SettingsChange
     /// From when on what they say is in force.
     let moment: Instant
     /// The calendars that could be read, and the stored ones that jobs have named.
@@ -26,25 +24,27 @@ struct ManifestReader {
     /// The objects that they name.
     private var seen: Set<ObjectKey> = []
 
-    init(_ operations: Operations, tenant: String, defaults: TenantSpec, moment: Instant) {
+    private var tenant: String { caller.tenant }
+
+    init(_ operations: Operations, for caller: Caller, in stored: StoredTenant, moment: Instant) {
         self.operations = operations
-        self.tenant = tenant
-        self.defaults = defaults
+        self.caller = caller
+        settings = SettingsChange(of: stored)
         self.moment = moment
     }
 
-    /// Every manifest's step in their order, calendars read before the jobs that may name them.
+    /// Every manifest's step in their order; each is read after the kinds that it may depend on.
     ///
     /// - Throws: All faults at once, each where it stands in `#/items`; or that they are too large.
     mutating func steps(of items: [Value]) async throws(Problem) -> [ManifestStep] {
-        for item in items where item["kind"] == "job" || item["kind"] == nil {
-            if let name = item["name"]?.string { jobs.insert(name) }
+        let indices = Dictionary(grouping: items.indices) {
+            Manifest.Subject(of: items[$0]) ?? .standard
         }
+        jobs = Set(indices[.object(.job), default: []].compactMap { items[$0][.name]?.string })
         var steps: [Int: ManifestStep] = [:]
         var refusals: [Int: Problem] = [:]
         var faultCount = 0
-        let isCalendar = { (index: Int) in items[index]["kind"] == "calendar" }
-        for index in items.indices.filter(isCalendar) + items.indices.filter({ !isCalendar($0) }) {
+        for index in Manifest.Subject.allCases.flatMap({ indices[$0] ?? [] }) {
             do throws(Problem) {
                 steps[index] = try await step(items[index], at: "#/items/\(index)")
             } catch {
@@ -83,38 +83,34 @@ struct ManifestReader {
         _ item: Value,
         at pointer: String
     ) async throws(Problem) -> ManifestStep {
-        try item.demandMembers(Self.fields, at: pointer)
-        if let theirs = item["tenant"], theirs != .string(tenant) {
-            let detail = "it is for \(theirs.string ?? "no text"), the request for \(tenant)"
-            let sentence = "A manifest is of another tenant: \(detail)"
-            throw Self.fault(sentence, detail, "\(pointer)/tenant")
+        let manifest = try Manifest(item, for: tenant, from: moment, at: pointer)
+        guard case .object(let kind) = manifest.subject, let name = manifest.name else {
+            let zones = operations.editor.zones
+            let spec = try TenantSpec(checking: manifest.spec, zones: zones, at: "\(pointer)/spec")
+            return settings.take(spec, from: manifest, by: caller)
         }
-        guard let name = item["name"]?.string else {
-            throw Problem(.fieldInvalid, "A manifest takes kind, a name and a spec.")
-        }
-        let spec = item["spec"] ?? [:]
-        let version = try Self.version(item, at: "\(pointer)/version")
-        let key = ObjectKey(tenant: tenant, kind: try Self.kind(item, at: pointer), name: name)
-        let pause = try pause(item, at: pointer)
+        let version = manifest.version
+        let key = ObjectKey(tenant: tenant, kind: kind.objectKind, name: name)
         let present = try await operations.editor.current(key)
-        let value = key.kind == .job ? defaults.completing(spec, replacing: present) : spec
+        let value = manifest.spec(under: settings.new, replacing: present)
         let bytes = JSON.bytes(value).count
         let isRepeated = !seen.insert(key).inserted
         let found: ManifestStep
         do throws(Problem) {
-            if key.kind == .job {
+            switch kind {
+            case .job:
                 found = try await job(
                     key,
                     value,
                     present,
-                    pausing: pause,
+                    pausing: manifest.pause,
                     basedOn: version,
                     at: pointer
                 )
-            } else if key.kind == .calendar {
+            case .calendar:
                 found = try await calendar(key, value, present, basedOn: version, at: pointer)
-            } else {
-                found = try plain(key, value, present, basedOn: version, at: pointer)
+            case .pool, .channel, .template, .policy:
+                found = try plain(kind, key, value, present, basedOn: version, at: pointer)
             }
         } catch {
             try budget.add(bytes, replacing: present)
@@ -123,53 +119,6 @@ struct ManifestReader {
         // What stays as it is was read once and is not held, so a file that fitted fits again.
         try budget.add(bytes, replacing: found.edit == nil && !isRepeated ? nil : present)
         return found
-    }
-
-    /// The kind of a manifest; only that of a job may have a `pause`.
-    private static func kind(_ item: Value, at pointer: String) throws(Problem) -> ObjectKind {
-        switch item["kind"]?.string ?? "job" {
-        case "job": return .job
-        case "calendar":
-            guard item["pause"] == nil else {
-                let detail = "a calendar cannot be paused; remove this"
-                throw fault("pause is of jobs", detail, "\(pointer)/pause")
-            }
-            return .calendar
-        case let other:
-            if let kind = ObjectKind(rawValue: other),
-                kind == .pool || MessageRules.kinds.contains(kind)
-            {
-                try item.demandMembers(fields.filter { $0 != "pause" }, at: pointer)
-                return kind
-            }
-            let detail =
-                "there are no manifests of kind \(other); write job, calendar, pool, "
-                + "channel, template or policy"
-            throw fault(detail, detail, "\(pointer)/kind")
-        }
-    }
-
-    private static func version(_ item: Value, at pointer: String) throws(Problem) -> Version? {
-        guard let value = item["version"], value != .null else { return nil }
-        guard let number = value.integer else {
-            let detail = "version is the number that GET answers, or left out"
-            throw fault(detail, detail, pointer)
-        }
-        return Version(number)
-    }
-
-    /// The pause that a manifest asks for; a job is left as it is where it asks for none.
-    private func pause(_ item: Value, at pointer: String) throws(Problem) -> Pause? {
-        guard let value = item["pause"], value != .null else { return nil }
-        do {
-            return try JobDocument.decodePause(value, from: moment)
-        } catch {
-            throw Problem(error, pointer: pointer)
-        }
-    }
-
-    private static func fault(_ detail: String, _ short: String, _ pointer: String) -> Problem {
-        Problem(.fieldInvalid, "\(detail).", faults: [.init(pointer: pointer, detail: short)])
     }
 
     // MARK: Kinds
@@ -193,18 +142,21 @@ struct ManifestReader {
         let old = present.flatMap { try? JobDocument.decodeBody($0.body) }
         // Whoever has paused it since said more than a file does.
         let pause = old?.pause(at: moment) == nil ? pause : nil
-        if old?.spec == spec, pause == nil { return ManifestStep(key, .unchanged, edit: nil) }
+        if old?.spec == spec, pause == nil {
+            return ManifestStep(.job, key.name, .unchanged, edit: nil)
+        }
         try Self.check(version, key, present, at: pointer)
         guard let present else {
             let edit = Editor.put(Job(spec: spec, pause: pause), as: key, expecting: .absent)
-            return ManifestStep(key, .create, warnings: spec.warnings, edit: edit)
+            return ManifestStep(.job, key.name, .create, warnings: spec.warnings, edit: edit)
         }
         var edited = Editor.job(present, replacedBy: spec, at: moment)
         if let pause {
             edited = edited.paused(reason: pause.reason, until: pause.until, at: moment)
         }
         return ManifestStep(
-            key,
+            .job,
+            key.name,
             .update,
             diff: SpecDiff.lines(
                 from: ObjectDocument.value(of: present)["spec"] ?? [:],
@@ -231,17 +183,18 @@ struct ManifestReader {
         }
         calendars.given[key.name] = spec
         let old = present.flatMap { try? CalendarDocument.decodeBody($0.body) }
-        if old?.spec == spec { return ManifestStep(key, .unchanged, edit: nil) }
+        if old?.spec == spec { return ManifestStep(.calendar, key.name, .unchanged, edit: nil) }
         try Self.check(version, key, present, at: pointer)
         guard let present else {
             let edit = Editor.put(CalendarBody(spec: spec), as: key, expecting: .absent)
-            return ManifestStep(key, .create, edit: edit)
+            return ManifestStep(.calendar, key.name, .create, edit: edit)
         }
         let periods = "\(pointer)/spec/periods"
         try await operations.calendars.checkPeriods(of: spec, key, besides: jobs, pointer: periods)
         let body = old?.edited(with: spec, at: moment) ?? CalendarBody(spec: spec)
         return ManifestStep(
-            key,
+            .calendar,
+            key.name,
             .update,
             diff: SpecDiff.lines(
                 from: ObjectDocument.value(of: present)["spec"] ?? [:],
@@ -253,6 +206,7 @@ struct ManifestReader {
 
     /// An object that is its spec and no more.
     private func plain(
+        _ kind: ManifestKind,
         _ key: ObjectKey,
         _ value: Value,
         _ present: ObjectRecord?,
@@ -261,11 +215,9 @@ struct ManifestReader {
     ) throws(Problem) -> ManifestStep {
         try ObjectName.check(key.name, at: "\(pointer)/name")
         let place = "\(pointer)/spec"
-        let checked =
-            try ManifestKind(rawValue: key.kind.rawValue)?
-            .checked(value, zones: operations.editor.zones, at: place) ?? value
+        let checked = try kind.checked(value, zones: operations.editor.zones, at: place)
         let secrets =
-            key.kind == .channel
+            kind == .channel
             ? try ChannelSecrets(
                 checked,
                 key: key,
@@ -276,7 +228,10 @@ struct ManifestReader {
         let spec = secrets?.spec ?? checked
         let unseen = secrets?.isChanged == true ? ["a sealed value is new"] : []
         let old = present.flatMap { ObjectDocument.value(of: $0)["spec"] }
-        if old == spec, unseen.isEmpty { return ManifestStep(key, .unchanged, edit: nil) }
+        let warnings = secrets?.warnings ?? []
+        if old == spec, unseen.isEmpty {
+            return ManifestStep(kind, key.name, .unchanged, warnings: warnings, edit: nil)
+        }
         var body = ["spec": spec]
         body["sealed"] = secrets?.sealed.map(Value.string)
         try Self.check(version, key, present, at: pointer)
@@ -286,11 +241,15 @@ struct ManifestReader {
             uid: Editor.newUID(),
             change: .put(body: JSON.bytes(.object(body)), gate: nil)
         )
-        guard let old else { return ManifestStep(key, .create, edit: edit) }
+        guard let old else {
+            return ManifestStep(kind, key.name, .create, warnings: warnings, edit: edit)
+        }
         return ManifestStep(
-            key,
+            kind,
+            key.name,
             .update,
             diff: SpecDiff.lines(from: old, to: spec) + unseen,
+            warnings: warnings,
             edit: edit
         )
     }

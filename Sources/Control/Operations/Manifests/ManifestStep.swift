@@ -1,7 +1,8 @@
 // What one manifest comes to.
 
 internal import LockLease
-package import Vocabulary
+package import Manifests
+internal import Vocabulary
 
 /// One object that manifests are about, and what becomes of it.
 package struct ManifestStep: Equatable, Sendable {
@@ -13,7 +14,7 @@ package struct ManifestStep: Equatable, Sendable {
         case delete
     }
 
-    package let kind: ObjectKind
+    package let subject: Manifest.Subject
     package let name: String
     package let action: Action
     /// Field by field, for people.
@@ -23,19 +24,30 @@ package struct ManifestStep: Equatable, Sendable {
     let edit: ObjectEdit?
 
     init(
-        _ key: ObjectKey,
+        _ kind: ManifestKind,
+        _ name: String,
         _ action: Action,
         diff: [String] = [],
         warnings: [String] = [],
         edit: ObjectEdit?
     ) {
-        kind = key.kind
-        name = key.name
+        subject = .object(kind)
+        self.name = name
         self.action = action
         self.diff = diff
         self.warnings = warnings
         self.edit = edit
     }
 
-    var title: String { "\(kind.rawValue)/\(name)" }
+    /// The step of a tenant's settings, which are no object of the list.
+    init(tenant: String, _ action: Action, diff: [String], warning: String?) {
+        subject = .tenant
+        name = tenant
+        self.action = action
+        self.diff = diff
+        warnings = warning.map { [$0] } ?? []
+        edit = nil
+    }
+
+    var title: String { "\(subject.word)/\(name)" }
 }

@@ -12,8 +12,23 @@ struct ChannelSecrets {
     private(set) var sealed: String?
     /// Whether a sealed value is another than before.
     private(set) var isChanged = false
+    /// The fields that have a mark, and no value that this cluster could put in its place.
+    private var missing: [String] = []
+
+    /// What to write before the channel sends anything.
+    var warnings: [String] {
+        guard !missing.isEmpty else { return [] }
+        let fields = missing.joined(separator: " and ")
+        return [
+            "its sealed \(fields) cannot be opened here, so it sends nothing; "
+                + "write \(fields) in its manifest, or file:PATH, and apply it again"
+        ]
+    }
 
     /// `sealed:` in `written` keeps the value that `present` has.
+    ///
+    /// A channel that comes with marks alone is taken without its secrets, unless that would cost
+    /// it something that works or is still sealed.
     init(
         _ written: Value,
         key: ObjectKey,
@@ -23,10 +38,13 @@ struct ChannelSecrets {
     ) throws(Problem) {
         spec = written
         var rules = MessageRules()
-        rules.add(key, body: (try? JSON.parse(present?.body ?? [])) ?? .null)
+        let body = (try? JSON.parse(present?.body ?? [])) ?? .null
+        rules.add(key, body: body)
         let channel = Channel(written)
         let old = rules.opened(key, by: vault)?.spec.written
         let isSameWay = rules.channels[key].flatMap { channel?.keepsSecrets(of: $0) } ?? false
+        let hasNothingToLose = present == nil || !Channel.missingSecrets(inStored: body).isEmpty
+        let mayLack = hasNothingToLose || old == nil && isSameWay
         var hidden: [String: Value] = [:]
         for name in Channel.secretFields {
             guard let text = written[name]?.string, !text.hasPrefix(Channel.fileMark) else {
@@ -34,15 +52,11 @@ struct ChannelSecrets {
             }
             let isURL = name == ChannelSpec.name(of: \.url)
             if text.hasPrefix(Channel.sealedMark) {
-                guard isSameWay, let kept = old?[name] else {
-                    let detail =
-                        """
-                        a sealed value stays only in its own cluster, with its own url, headers \
-                        and body, and with no less TLS; write it again, or file:PATH
-                        """
-                    throw Self.refusal(of: name, detail, at: pointer)
+                if isSameWay, let kept = old?[name] {
+                    hidden[name] = kept
+                } else {
+                    missing.append(name)
                 }
-                hidden[name] = kept
             } else if !isURL || channel?.hasSecretURL == true {
                 hidden[name] = .string(text)
                 isChanged = isChanged || hidden[name] != old?[name]
@@ -50,11 +64,23 @@ struct ChannelSecrets {
                 spec = spec.with([name: .string(shown)])
             }
         }
+        // All of a channel's secrets are sealed as one, so they are written together.
+        if let name = missing.first, !mayLack || !hidden.isEmpty {
+            let detail =
+                """
+                a sealed value stays only in its own cluster, with its own url, headers and body, \
+                and with no less TLS; write it again, or file:PATH
+                """
+            throw Self.refusal(of: name, detail, at: pointer)
+        }
         if let flaw = Channel(written.with(hidden))?.flawOfHost {
             throw Self.refusal(of: flaw.field, flaw.detail, at: pointer)
         }
         if !hidden.isEmpty {
             sealed = vault.seal(JSON.bytes(.object(hidden)), for: key.description)
+        } else if !missing.isEmpty {
+            // What this master cannot open, one with a newer key may.
+            sealed = body["sealed"]?.string ?? Channel.lostSeal
         }
     }
 

@@ -12,11 +12,11 @@ extension Replica {
     package nonisolated func messageRules(of tenant: String?) async throws(Problem) -> MessageRules
     {
         var rules = MessageRules()
-        for kind in MessageRules.kinds {
+        for kind in ManifestKind.allCases where kind.isMessageRule {
             do throws(ReplicaError) {
                 var last: ObjectKey?
                 while case let page = try await records(
-                    kind: kind,
+                    kind: kind.objectKind,
                     tenant: tenant,
                     after: last,
                     limit: 500

@@ -62,7 +62,8 @@ extension Operations {
             case .tenantsSetup: setup += try await tenancy.objects(of: kind, ownedBy: name)
             case .tenantsWork, .namedInBody:
                 if try await !tenancy.objects(of: kind, ownedBy: name, limit: 1).isEmpty {
-                    obstacles.append(("\(kind.rawValue)s", "\(kind.rawValue) list"))
+                    let plural = kind.manifestKind?.plural ?? "\(kind.rawValue)s"
+                    obstacles.append((plural, "\(kind.rawValue) list"))
                 }
             }
         }

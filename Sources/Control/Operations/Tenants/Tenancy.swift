@@ -71,7 +71,7 @@ package struct Tenancy: Sendable {
     /// Whether the list remembers something that a tenant `name` has deleted, and was not removed.
     func hasTombstones(_ name: String) async throws(Problem) -> Bool {
         let line = try await removal(of: name)?.revision ?? .zero
-        for kind in ObjectKind.allCases where [.tenantsWork, .tenantsSetup].contains(kind.owner) {
+        for kind in ManifestKind.allCases.map(\.objectKind) {
             let found = try await ask { () async throws(StoreError) in
                 try await store.objects(of: kind, in: name, limit: 1) { $0.revision > line }
             }

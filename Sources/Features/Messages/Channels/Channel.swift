@@ -12,6 +12,10 @@ package struct Channel: Equatable, Sendable {
     /// What these begin with in the place of a sealed value, and of a file's content.
     package static let sealedMark = "sealed:"
     package static let fileMark = "file:"
+    /// What is stored as sealed for a channel that came without its secrets.
+    ///
+    /// No key opens it, so that couriers of every release send nothing, rather than the marks.
+    package static let lostSeal = "lost"
     /// The host's own mailer, for `mailto` where a tenant has no channel for mail.
     package static let sendmail = Self(type: .sendmail, spec: ChannelSpec(type: .sendmail))
 
@@ -106,6 +110,16 @@ extension Channel {
     init?(_ spec: ChannelSpec) {
         guard let type = spec.type else { return nil }
         self.init(type: type, spec: spec)
+    }
+
+    /// The fields of `spec` that have a mark in the place of a sealed value.
+    package static func sealedFields(in spec: Value) -> [String] {
+        secretFields.filter { spec[$0]?.string?.hasPrefix(sealedMark) == true }
+    }
+
+    /// The fields of a stored channel whose values it came without.
+    package static func missingSecrets(inStored body: Value) -> [String] {
+        body["sealed"]?.string == lostSeal ? sealedFields(in: body["spec"] ?? .null) : []
     }
 
     /// Reads a spec that was checked; `nil`: of no type that this release knows.

@@ -6,6 +6,12 @@ package import Vocabulary
 package struct JobGraph: Sendable {
     package typealias Member = (uid: UID, job: Job)
 
+    /// Why jobs are no graph, and at which of them that shows.
+    struct Flaw: Error {
+        let job: String
+        let problem: Problem
+    }
+
     /// The most jobs in one chain: the end of one may settle them all in one commit.
     package static let limit = 200
 
@@ -18,6 +24,10 @@ package struct JobGraph: Sendable {
 
     /// - Throws: With the path: a job is unknown, jobs form a circle, or one has two first jobs.
     package init(_ members: [String: Member]) throws(Problem) {
+        do { try self.init(checking: members) } catch { throw error.problem }
+    }
+
+    init(checking members: [String: Member]) throws(Flaw) {
         self.members = members
         for name in members.keys { self.members[name]?.job.links = JobLinks() }
         for name in members.keys.sorted() { try visit(name, from: []) }
@@ -25,10 +35,11 @@ package struct JobGraph: Sendable {
         where chain.count > Self.limit { throw Self.tooLong(first) }
     }
 
-    private mutating func visit(_ name: String, from path: [String]) throws(Problem) {
+    private mutating func visit(_ name: String, from path: [String]) throws(Flaw) {
         guard firsts[name] == nil, let (uid, job) = members[name] else { return }
         if let start = path.firstIndex(of: name) {
             throw Self.fault(
+                of: name,
                 "These jobs form a circle: \(Self.words(path[start...] + [name]))",
                 "Take one of them out of after"
             )
@@ -38,6 +49,7 @@ package struct JobGraph: Sendable {
         for other in before {
             guard let theirs = members[other]?.uid else {
                 throw Self.fault(
+                    of: name,
                     "\(name) comes after \(other), and there would be no such job",
                     "Add or keep \(other), or take it out of the after of \(name)"
                 )
@@ -51,6 +63,7 @@ package struct JobGraph: Sendable {
         if job.spec.isFollower, let odd = before.first(where: { firsts[$0] != firsts[before[0]] }) {
             let ways = [before[0], odd].map { Self.words([name] + way(from: $0)) }
             throw Self.fault(
+                of: name,
                 "\(name) does not go back to one first job: \(ways[0]), but \(ways[1])",
                 "Give \(name) a schedule: then it waits for the newest instant of each"
             )
@@ -66,8 +79,9 @@ package struct JobGraph: Sendable {
         return [name] + way(from: next)
     }
 
-    private static func tooLong(_ name: String) -> Problem {
+    private static func tooLong(_ name: String) -> Flaw {
         fault(
+            of: name,
             "The chain of \(name) would have more than \(limit) jobs",
             "For many of a kind, write shards"
         )
@@ -75,13 +89,14 @@ package struct JobGraph: Sendable {
 
     private static func words(_ path: [String]) -> String { path.joined(separator: " after ") }
 
-    private static func fault(_ detail: String, _ hint: String) -> Problem {
-        Problem(
+    private static func fault(of job: String, _ detail: String, _ hint: String) -> Flaw {
+        let problem = Problem(
             .fieldInvalid,
             detail + ".",
             hint: hint,
             faults: [.init(pointer: "#/spec/after", detail: detail)]
         )
+        return Flaw(job: job, problem: problem)
     }
 
     /// The jobs that come after `name`, however far, in order.

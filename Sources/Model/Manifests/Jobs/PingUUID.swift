@@ -40,6 +40,11 @@ package enum PingUUID {
         return setting(uuid, in: spec)
     }
 
+    /// `spec` with some UUID in the place of the mark, for checking all else of it.
+    static func withStandIn(_ spec: Value) -> Value {
+        text(in: spec) == mark ? setting("00000000-0000-4000-8000-000000000000", in: spec) : spec
+    }
+
     private static func setting(_ uuid: String, in spec: Value) -> Value {
         spec.with(["ping": (spec["ping"] ?? [:]).with(["uuid": .string(uuid)])])
     }

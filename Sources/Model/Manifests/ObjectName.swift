@@ -1,10 +1,11 @@
 // Names that new objects may have; those there are keep theirs.
 
-internal import Vocabulary
+package import Vocabulary
 
-enum ObjectName {
+/// The rule for the names of new objects.
+package enum ObjectName {
     /// `pointer`: Where the name stands in what was handed in.
-    static func check(_ name: String, at pointer: String = "#/name") throws(Problem) {
+    package static func check(_ name: String, at pointer: String = "#/name") throws(Problem) {
         guard !ObjectKey.isValid(name: name) else { return }
         throw Problem(
             .fieldInvalid,

@@ -1,0 +1,107 @@
+// `rota apply --check`: all that can be said of manifests without a cluster.
+
+internal import ClusterAccess
+internal import CommandTable
+internal import Manifests
+internal import Vocabulary
+
+/// What a check of files has found.
+struct ManifestChecking {
+    /// Something that is wrong, and where.
+    struct Finding {
+        /// `nil`: in no one file.
+        var file: String?
+        /// Which of the file's manifests, counted from 1.
+        var document: Int?
+        var title: String?
+        var pointer = "#"
+        let detail: String
+
+        var value: Value {
+            .sparse([
+                "file": .of(file), "document": document.map { .of($0) } ?? .null,
+                "object": .of(title), "pointer": .string(pointer), "detail": .string(detail),
+            ])
+        }
+
+        /// As in `jobs/etl.yaml: job/etl: spec/timeout: this is 1; write …`.
+        var line: String {
+            // A refusal of a whole file or document names the file itself.
+            let place = title == nil ? [] : [file, title, String(pointer.dropFirst(2))]
+            return (place + [detail]).compactMap(\.self)
+                .filter { !$0.isEmpty }.joined(separator: ": ").plain
+        }
+    }
+
+    private static let shownTitles = 10
+
+    private let titles: [String]
+    private let findings: [Finding]
+    /// What only a cluster can say.
+    private var unchecked: [String] = []
+
+    static func run(_ session: Session) throws(Failure) -> ExitCode {
+        guard !session.invocation.flag("plan") else {
+            throw .usage(
+                "--check asks no cluster, and --plan compares with one; give one of them",
+                next: "rota apply --check -f jobs/"
+            )
+        }
+        let checking = Self(try ManifestFiles.survey(session), session)
+        checking.print(session)
+        return checking.findings.isEmpty ? .done : .failed
+    }
+
+    private init(_ files: ManifestFiles, _ session: Session) {
+        let check = ManifestCheck(
+            files.manifests,
+            for: session.settings.isTenantNamed ? session.settings.cluster.tenant : nil,
+            zones: session.zones,
+            at: session.world.clock.now
+        )
+        let titles = files.manifests.map(OutputFormat.title)
+        self.titles = titles
+        findings =
+            files.refusals.map { file, failure in
+                let sentences = [failure.what, failure.why].filter { !$0.isEmpty }
+                return Finding(file: file, detail: sentences.joined(separator: ": "))
+            }
+            + check.faults.map { fault in
+                Finding(
+                    file: fault.index.map { files.origins[$0].path },
+                    document: fault.index.map { files.origins[$0].document },
+                    title: fault.index.map { titles[$0] },
+                    pointer: fault.pointer,
+                    detail: fault.detail
+                )
+            }
+        if !check.outside.isEmpty {
+            let named = check.outside.listed(atMost: Self.shownTitles)
+            unchecked.append("whether the cluster has \(named)")
+        }
+        if !check.withHiddenSecrets.isEmpty {
+            let named = check.withHiddenSecrets.listed(atMost: Self.shownTitles)
+            unchecked.append("whether the cluster has the secrets of \(named)")
+        }
+        unchecked.append("rights, quotas, the size of the commit, and all that is stored already")
+    }
+
+    private func print(_ session: Session) {
+        let value: Value = [
+            "valid": .bool(findings.isEmpty), "manifests": .of(titles.count),
+            "faults": .array(findings.map(\.value)), "unchecked": .of(unchecked),
+        ]
+        if let text = session.settings.format.text(of: value, as: titles) {
+            return session.print(text)
+        }
+        let count = titles.count.counted("manifest")
+        if findings.isEmpty {
+            session.report("\(count) without a fault", revision: nil, object: value, as: titles)
+        } else {
+            let sign = session.settings.paint.apply(.bad, "✕")
+            session.print(findings.map { "\(sign) \($0.line)\n" }.joined())
+            session.note("\(findings.count.counted("fault")); \(count) read.")
+        }
+        for words in unchecked { session.note("Not checked: \(words.plain).") }
+    }
+}

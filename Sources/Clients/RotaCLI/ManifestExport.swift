@@ -1,0 +1,98 @@
+// A tenant as manifests.
+
+internal import ClusterAccess
+internal import CommandTable
+internal import Fields
+internal import Manifests
+internal import Vocabulary
+
+/// The command `export`: each kind behind those that it may name, and each in the order of names.
+struct ManifestExport {
+    private let session: Session
+    private var manifests: [Manifest] = []
+    /// The tenant's settings, if they are exported.
+    private var settings = TenantSpec.blank
+
+    static func run(_ session: Session) async throws(Failure) -> ExitCode {
+        let named = session.invocation.arguments("KIND")
+        var export = Self(session: session)
+        for subject in Manifest.Subject.allCases where named.isEmpty || named.contains(subject.word)
+        {
+            do throws(Failure) {
+                try await export.add(subject)
+            } catch {
+                // The first release has no such lists, and not every token reads them.
+                guard named.isEmpty, !subject.isWork, [.notFound, .notAllowed].contains(error.code)
+                else { throw error }
+                session.note("Not exported: the kind \(subject.word). \(error.what)")
+            }
+        }
+        let format = session.settings.format.isForPeople ? .yaml : session.settings.format
+        session.print(
+            format.text(ofAll: export.manifests.map(\.written), as: OutputFormat.title) ?? ""
+        )
+        return .done
+    }
+
+    private mutating func add(_ subject: Manifest.Subject) async throws(Failure) {
+        switch subject {
+        case .tenant: try await addSettings()
+        case .object(let kind):
+            let objects = try await session.api.list("/v1/\(kind.plural)")
+            manifests += objects.sorted { $0.text("name") < $1.text("name") }
+                .map { manifest(of: $0, kind) }
+        }
+    }
+
+    /// Quotas are left out: they are what this cluster grants, and only its admins could apply
+    /// them.
+    private mutating func addSettings() async throws(Failure) {
+        var name = session.settings.cluster.tenant
+        if name == nil { name = try await session.api.get("/v1/whoami")["tenant"]?.string }
+        guard let name else { return }
+        let tenant: Value
+        do throws(Failure) {
+            tenant = try await session.api.get("/v1/tenants/\(name.percentEncoded)")
+        } catch {
+            // A tenant that is not there has nothing, as its lists say too.
+            guard error.code == .notFound else { throw error }
+            return
+        }
+        settings = TenantSpec(lenient: tenant["spec"] ?? [:])
+        if !settings.quotas.isEmpty {
+            session.note(
+                "Not exported: quotas. To see them: rota tenant show \(name.plain) -o yaml"
+            )
+        }
+        let own = (tenant["spec"]?.object ?? [:]).filter {
+            $0 != TenantSpec.quotasField && $1 != "" && $1 != [:]
+        }
+        if !own.isEmpty { manifests.append(Manifest(.tenant, name: nil, spec: .object(own))) }
+    }
+
+    private func manifest(of object: Value, _ kind: ManifestKind) -> Manifest {
+        let spec = object["spec"] ?? .null
+        var manifest = Manifest(.object(kind), name: object.text("name"), spec: spec)
+        // So that nothing starts elsewhere that was stopped.
+        if let pause = object["status"]?["paused"], pause != .null {
+            manifest.pause = Pause(lenient: pause)
+        }
+        // A job that is older than a default would get it when it is made afresh.
+        manifest.takesTenantDefaults = manifest.spec(under: settings, replacing: nil) == spec
+        if PingUUID.text(in: spec) == PingUUID.mark {
+            session.noteWarnings(
+                ["ping.uuid is hidden from readers; write it before you apply this elsewhere"],
+                about: manifest.title
+            )
+        }
+        return manifest
+    }
+}
+
+extension Manifest.Subject {
+    /// Whether it is what a team has made for its own sake, without which an export is none.
+    fileprivate var isWork: Bool {
+        guard case .object(let kind) = self else { return false }
+        return kind.objectKind.owner == .tenantsWork
+    }
+}

@@ -1,0 +1,153 @@
+// The one place that reads and writes what stands around a spec.
+
+internal import Fields
+package import Vocabulary
+
+extension Manifest {
+    /// The names that a manifest of some kind may have.
+    private static let knownNames = Key.allCases.map(\.rawValue) + ObjectDocument.readOnlyFields
+
+    /// Reads the `item` at `pointer`, but for its spec.
+    ///
+    /// - Parameters:
+    ///   - item: A mapping; what the cluster writes into one is passed over.
+    ///   - tenant: Whom it is applied to.
+    ///   - moment: When it is applied: a pause begins then, unless it has ended.
+    ///   - pointer: Where it stands in the request.
+    /// - Throws: The first thing that is wrong with it.
+    package init(
+        _ item: Value,
+        for tenant: String,
+        from moment: Instant,
+        at pointer: String
+    ) throws(Problem) {
+        let envelope = Envelope(item: item, pointer: pointer)
+        try item.demandMembers(Self.knownNames, at: pointer)
+        let subject = Subject(of: item)
+        for key in Self.keysOfTenant(in: subject) { try envelope.demand(key, isTenant: tenant) }
+        let name = item[Key.name]?.string
+        guard name != nil || subject == .tenant else {
+            throw Problem(.fieldInvalid, "A manifest takes kind, a name and a spec.")
+        }
+        let version = try envelope.version()
+        guard let subject else { throw envelope.unknownKind }
+        try envelope.demandFields(of: subject)
+        self.init(subject, name: name, spec: item[Key.spec] ?? [:])
+        self.version = version
+        pause = try envelope.pause(from: moment)
+        takesTenantDefaults = try envelope.takesTenantDefaults()
+    }
+
+    /// The tenant that `item` says it is for, if it does.
+    static func tenant(namedIn item: Value) -> String? {
+        keysOfTenant(in: Subject(of: item)).compactMap { item[$0]?.string }.first
+    }
+
+    private static func keysOfTenant(in subject: Subject?) -> [Key] {
+        subject == .tenant ? [.tenant, .name] : [.tenant]
+    }
+
+    /// As one would write it, for any tenant.
+    package var written: Value {
+        let members = Key.allCases.compactMap { key in value(of: key).map { (key.rawValue, $0) } }
+        return .object(Dictionary(uniqueKeysWithValues: members))
+    }
+
+    private func value(of key: Key) -> Value? {
+        switch key {
+        case .kind: .string(subject.word)
+        case .name: name.map(Value.string)
+        case .pause: pause.map(Pause.asked.write)
+        case .spec: spec
+        case .tenant: nil
+        case .version: version.map { .integer($0.rawValue) }
+        case .tenantDefaults: takesTenantDefaults ? nil : .bool(false)
+        }
+    }
+}
+
+extension Manifest.Subject {
+    /// What `item` says it is about; `nil` if there is no such kind.
+    package init?(of item: Value) {
+        self.init(word: item[Manifest.Key.kind]?.string ?? Self.standard.word)
+    }
+}
+
+extension Value {
+    /// A field of a manifest.
+    package subscript(key: Manifest.Key) -> Value? { self[key.rawValue] }
+}
+
+/// The fields of one manifest, and the words for what is wrong with them.
+private struct Envelope {
+    private static let names = Dictionary(
+        uniqueKeysWithValues: Manifest.Subject.allCases.map { ($0, $0.fields.map(\.name)) }
+    )
+
+    let item: Value
+    let pointer: String
+
+    var unknownKind: Problem {
+        let others = ManifestKind.allCases.map(Manifest.Subject.object).filter { $0 != .standard }
+        let words = ([.standard] + others).map(\.word)
+        return fault(
+            "there are no manifests of kind \(item[Manifest.Key.kind]?.string ?? ""); write "
+                + "\(words.joined(separator: ", ")) or \(Manifest.Subject.tenant.word)",
+            at: .kind
+        )
+    }
+
+    func demand(_ key: Manifest.Key, isTenant tenant: String) throws(Problem) {
+        guard let theirs = item[key], theirs != .string(tenant) else { return }
+        let detail = "it is for \(theirs.string ?? "no text"), the request for \(tenant)"
+        throw fault(detail, at: key, saying: "A manifest is of another tenant: \(detail)")
+    }
+
+    /// Refuses the fields that only other kinds have.
+    func demandFields(of subject: Manifest.Subject) throws(Problem) {
+        if subject == .object(.calendar), item[Manifest.Key.pause] != nil {
+            let detail = "a calendar cannot be paused; remove this"
+            throw fault(detail, at: .pause, saying: "pause is of jobs")
+        }
+        try item.demandMembers(Self.names[subject] ?? [], at: pointer)
+    }
+
+    func version() throws(Problem) -> Version? {
+        guard let value = given(.version) else { return nil }
+        guard let number = value.integer else {
+            throw fault("version is the number that GET answers, or left out", at: .version)
+        }
+        return Version(number)
+    }
+
+    func pause(from moment: Instant) throws(Problem) -> Pause? {
+        guard let value = given(.pause) else { return nil }
+        do {
+            return try JobDocument.decodePause(value, from: moment)
+        } catch {
+            throw Problem(error, pointer: pointer)
+        }
+    }
+
+    func takesTenantDefaults() throws(Problem) -> Bool {
+        guard let value = given(.tenantDefaults) else { return true }
+        guard let flag = value.bool else {
+            throw fault("this is \(value.inMessage); write true or false", at: .tenantDefaults)
+        }
+        return flag
+    }
+
+    private func given(_ key: Manifest.Key) -> Value? { item[key] == .null ? nil : item[key] }
+
+    private func fault(
+        _ detail: String,
+        at key: Manifest.Key,
+        saying sentence: String? = nil
+    ) -> Problem {
+        Problem(
+            .fieldInvalid,
+            "\(sentence ?? detail).",
+            faults: [.init(pointer: "\(pointer)/\(key.rawValue)", detail: detail)]
+        )
+    }
+}

@@ -1,0 +1,164 @@
+// What can be known of manifests without a cluster.
+
+package import CronEval
+internal import Fields
+internal import Messages
+package import Vocabulary
+
+/// Checks manifests by the code that a master uses, each by itself and against the others.
+///
+/// What they name and do not bring is no fault: the cluster may have it.
+package struct ManifestCheck {
+    /// Something that a master would refuse.
+    package struct Fault: Equatable, Sendable {
+        /// Which manifest; `nil`: all of them together.
+        package let index: Int?
+        /// Where in it, as in `#/spec/timeout`.
+        package let pointer: String
+        package let detail: String
+    }
+
+    /// In the order of the manifests.
+    package private(set) var faults: [Fault] = []
+    /// The titles of what they name and do not bring, in order.
+    package private(set) var outside: [String] = []
+    /// The titles of those that have a mark in the place of a secret which only a cluster has.
+    package private(set) var withHiddenSecrets: [String] = []
+
+    private let zones: ZoneCatalog
+    /// Where each stands, by title, whether its spec is right or not.
+    private var places: [String: Int] = [:]
+    /// The specs that are right, by title.
+    private var specs: [String: Value] = [:]
+    private var settings = TenantSpec.blank
+    private var calendars: [String: DayCalendar] = [:]
+    private var jobs: [String: JobSpec] = [:]
+
+    /// `tenant`: Whom they are for; `nil`: whom the first of them names.
+    package init(_ items: [Value], for tenant: String?, zones: ZoneCatalog, at moment: Instant) {
+        self.zones = zones
+        if items.count > Limits.manifestEntries {
+            let detail =
+                "these are \(items.count) manifests; at most \(Limits.manifestEntries) "
+                + "are applied at once"
+            faults.append(Fault(index: nil, pointer: "#", detail: detail))
+        }
+        let tenant = tenant ?? items.lazy.compactMap(Manifest.tenant).first ?? ""
+        var manifests: [(index: Int, manifest: Manifest)] = []
+        for (index, item) in items.enumerated() {
+            do throws(Problem) {
+                let manifest = try Manifest(item, for: tenant, from: moment, at: "#")
+                try notePlace(of: manifest, index)
+                manifests.append((index, manifest))
+            } catch { add(error, of: index) }
+        }
+        for subject in Manifest.Subject.allCases {
+            for (index, manifest) in manifests where manifest.subject == subject {
+                do throws(Problem) { try check(manifest) } catch { add(error, of: index) }
+            }
+        }
+        checkGraph()
+        outside = Set(outside).sorted()
+        faults.sort { $0.index ?? -1 < $1.index ?? -1 }
+    }
+
+    private mutating func add(_ problem: Problem, of index: Int?) {
+        let told = problem.faults.map {
+            Fault(index: index, pointer: $0.pointer, detail: $0.detail)
+        }
+        faults += told.isEmpty ? [Fault(index: index, pointer: "#", detail: problem.detail)] : told
+    }
+
+    private mutating func notePlace(of manifest: Manifest, _ index: Int) throws(Problem) {
+        guard places[manifest.title] == nil else {
+            throw Self.fault("\(manifest.title) named twice", at: "#/name")
+        }
+        places[manifest.title] = index
+    }
+
+    private mutating func check(_ manifest: Manifest) throws(Problem) {
+        guard case .object(let kind) = manifest.subject, let name = manifest.name else {
+            settings = try TenantSpec(manifest.spec, zones: zones)
+            return
+        }
+        do throws(Problem) { try ObjectName.check(name) } catch {
+            add(error, of: places[manifest.title])
+        }
+        var spec = manifest.spec(under: settings, replacing: nil)
+        if hasHiddenSecret(spec, of: kind) { withHiddenSecrets.append(manifest.title) }
+        if kind == .job { spec = PingUUID.withStandIn(spec) }
+        spec = try kind.checked(spec, zones: zones, at: "#/spec")
+        specs[manifest.title] = spec
+        let references = kind.references(in: spec)
+        outside += references.map(\.title).filter { places[$0] == nil }
+        switch kind {
+        case .calendar: calendars[name] = CalendarSpec(lenient: spec).calendar
+        case .job: try check(job: name, spec)
+        case .channel:
+            if let flaw = Channel(spec)?.flawOfHost {
+                throw Self.fault(flaw.detail, at: "#/spec/\(flaw.field)")
+            }
+        case .pool, .template, .policy: break
+        }
+        for reference in references where reference.kind == .channel {
+            guard let flaw = specs[reference.title].flatMap(reference.flawOfRecipients) else {
+                continue
+            }
+            throw Self.fault(flaw, at: "#/spec")
+        }
+    }
+
+    private func hasHiddenSecret(_ spec: Value, of kind: ManifestKind) -> Bool {
+        switch kind {
+        case .channel: !Channel.sealedFields(in: spec).isEmpty
+        case .job: PingUUID.text(in: spec) == PingUUID.mark
+        case .calendar, .pool, .template, .policy: false
+        }
+    }
+
+    private mutating func check(job name: String, _ value: Value) throws(Problem) {
+        let spec = try JobSpec(checking: value, zones: zones, at: "#/spec")
+        jobs[name] = spec
+        guard spec.rules.calendar?.names.allSatisfy(calendars.keys.contains) == true else { return }
+        let faults = CalendarCheck.faults(of: spec, calendars: calendars, known: [], zones: zones)
+        guard faults.isEmpty else { throw Problem(DocumentFaults(faults)) }
+    }
+
+    /// Tells of each circle, and of what else is wrong with chains that are here in full.
+    private mutating func checkGraph() {
+        for _ in 0..<Problem.faultLimit {
+            do throws(JobGraph.Flaw) {
+                _ = try JobGraph(checking: members)
+                return
+            } catch {
+                add(error.problem, of: places[Reference(.job, error.job).title])
+                guard jobs.removeValue(forKey: error.job) != nil else { return }
+            }
+        }
+    }
+
+    /// The jobs as a graph of their own.
+    ///
+    /// Where a chain begins elsewhere nothing is known of its first job, so each of its jobs counts
+    /// as one with a schedule: only a circle is wrong among those.
+    private var members: [String: JobGraph.Member] {
+        var followers: [String: [String]] = [:]
+        for (name, spec) in jobs {
+            for other in spec.flow.after.keys { followers[other, default: []].append(name) }
+        }
+        var known = jobs
+        var rest = followers.keys.filter { jobs[$0] == nil }
+        while let name = rest.popLast() {
+            for follower in followers.removeValue(forKey: name) ?? [] {
+                known[follower]?.schedule = "@daily"
+                if jobs[name] == nil { known[follower]?.flow.after[name] = nil }
+                rest.append(follower)
+            }
+        }
+        return known.mapValues { (UID(""), Job(spec: $0)) }
+    }
+
+    private static func fault(_ detail: String, at pointer: String) -> Problem {
+        Problem(.fieldInvalid, "\(detail).", faults: [.init(pointer: pointer, detail: detail)])
+    }
+}

@@ -1,0 +1,85 @@
+// What the spec of one object says of others.
+
+internal import Fields
+internal import Messages
+package import Vocabulary
+
+/// An object of the same tenant that a spec names.
+package struct Reference: Hashable, Sendable {
+    package let kind: ManifestKind
+    package let name: String
+    /// For a channel, who is to be written to; none: those of the channel itself.
+    package let recipients: [String]
+
+    package init(_ kind: ManifestKind, _ name: String, to recipients: [String] = []) {
+        self.kind = kind
+        self.name = name
+        self.recipients = recipients
+    }
+
+    /// What the object at `key` names in its stored `body`.
+    package static func all(in body: [UInt8], of key: ObjectKey) -> [Self] {
+        guard let kind = key.kind.manifestKind, let spec = (try? Value(stored: body))?["spec"]
+        else { return [] }
+        return kind.references(in: spec)
+    }
+
+    /// As in `channel/ops`.
+    package var title: String { "\(kind.rawValue)/\(name)" }
+
+    package func key(in tenant: String) -> ObjectKey {
+        ObjectKey(tenant: tenant, kind: kind.objectKind, name: name)
+    }
+
+    /// Why the channel with this `spec` cannot reach one of the recipients that are written out.
+    package func flawOfRecipients(byChannel spec: Value) -> String? {
+        guard let channel = Channel(spec) else { return nil }
+        return channel.recipients(recipients).filter { !$0.contains("{{") }
+            .compactMap(channel.flaw).first
+    }
+}
+
+/// The spec of a kind of object.
+protocol ObjectSpec: Document {
+    /// Every object that it names.
+    var references: [Reference] { get }
+}
+
+extension JobSpec: ObjectSpec {
+    var references: [Reference] {
+        var all = (rules.calendar?.names ?? []).map { Reference(.calendar, $0) }
+        if let pool = flow.pool { all.append(Reference(.pool, pool)) }
+        switch task {
+        case .message(let message):
+            all.append(Reference(.channel, message.channel, to: message.recipients))
+            if let name = message.template.string { all.append(Reference(.template, name)) }
+        case .shell, .http, .sql, .approval, .worker, .executor, .ping: break
+        }
+        return all + flow.after.keys.sorted().map { Reference(.job, $0) }
+    }
+}
+
+extension PolicySpec: ObjectSpec {
+    var references: [Reference] {
+        var all = [Reference(.channel, channel, to: recipients)]
+        all += escalations.map { Reference(.channel, $0.channel ?? channel, to: $0.recipients) }
+        if let name = template?.string { all.append(Reference(.template, name)) }
+        return all
+    }
+}
+
+extension CalendarSpec: ObjectSpec {
+    var references: [Reference] { [] }
+}
+
+extension PoolSpec: ObjectSpec {
+    var references: [Reference] { [] }
+}
+
+extension ChannelSpec: ObjectSpec {
+    var references: [Reference] { [] }
+}
+
+extension TemplateSpec: ObjectSpec {
+    var references: [Reference] { [] }
+}

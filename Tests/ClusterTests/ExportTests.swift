@@ -1,0 +1,69 @@
+import Foundation
+import Manifests
+import TestSupport
+import Testing
+
+@Suite(.cleansUp) struct `The export of a tenant` {
+    /// Manifests of each kind, which name all that the kind can.
+    private static func manifests(of kind: ManifestKind, server: String) -> String {
+        switch kind {
+        case .calendar: "- {kind: calendar, name: days, spec: {weekdays: [mon, tue]}}"
+        case .pool: "- {kind: pool, name: db, spec: {limit: 2}}"
+        case .channel:
+            """
+            - {kind: channel, name: mail, spec: {type: sendmail, to: ops@example.org}}
+            - kind: channel
+              name: ops
+              spec: {type: http, method: GET, url: '\(server)/healthz?hunter2={{id}}'}
+            """
+        case .template: "- {kind: template, name: short, spec: {title: 'From {{job}}'}}"
+        case .policy:
+            "- {kind: policy, name: all, spec: {when: failed, channel: ops, template: short}}"
+        case .job:
+            """
+            - name: load
+              pause: {reason: moving}
+              spec: {shell: 'true', schedule: '0 3 * * *', calendar: {only: days}, pool: db}
+            - {name: greet, spec: {after: load, message: {channel: ops, template: short}}}
+            """
+        }
+    }
+
+    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    func `makes the same tenant in another cluster, sealed secrets aside`() async throws {
+        let old = try await TestCluster(nodes: 1)
+        let new = try await TestCluster(nodes: 1)
+        // Any server will do that answers 200.
+        let server = try #require(new.members["m1"]?.http)
+        let all = ManifestKind.allCases.map { Self.manifests(of: $0, server: server) }
+        try await old.output(of: "apply --tenant shop -f -", input: all.joined(separator: "\n"))
+        // The jobs are older than these defaults, and must not get them elsewhere.
+        try await old.output(of: "tenant set shop description=Shop timeout=5m jobs=50")
+        let export = try await old.output(of: "export --tenant shop")
+        #expect(!export.contains("hunter2") && export.contains("reason: moving"))
+        let kinds = try await old.items(of: "export --tenant shop").map { $0["kind"] as? String }
+        for subject in Manifest.Subject.allCases { #expect(kinds.contains(subject.word)) }
+        try await new.output(of: "apply --check -f -", input: export)
+
+        let applied = try await new.rota("apply", "--tenant", "moved", "-f", "-", input: export)
+        #expect(applied.code == 0, "\(applied.err)")
+        #expect(applied.err.contains("channel/ops: its sealed url cannot be opened here"))
+        #expect(try await new.output(of: "export --tenant moved") == export)
+        try await new.output(of: "diff --tenant moved -f -", input: export)
+        let list = try await new.rota("channel", "list", "--tenant", "moved")
+        #expect(list.err.contains("channel/ops: it sends nothing until its url is written again"))
+
+        let channels = Self.manifests(of: .channel, server: server)
+        try await new.output(of: "apply --tenant moved -f -", input: channels)
+        try await new.output(of: "channel test ops --tenant moved")
+        #expect(try await new.output(of: "export --tenant moved") == export)
+
+        let other = "{kind: policy, name: other, spec: {when: lost, channel: mail}}"
+        try await new.output(
+            of: "apply --tenant moved --prune-kind policy --yes -f -",
+            input: other
+        )
+        let left = try await new.output(of: "export job policy --tenant moved -o name")
+        #expect(left == "policy/other\njob/greet\njob/load\n")
+    }
+}

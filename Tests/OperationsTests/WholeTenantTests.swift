@@ -1,0 +1,180 @@
+import JobList
+import LockLease
+import Manifests
+import Messages
+import Operations
+import Testing
+import Vocabulary
+
+private func manifest(_ kind: String, _ name: String, _ spec: Value) -> Value {
+    ["kind": .string(kind), "name": .string(name), "spec": spec]
+}
+
+extension Workshop {
+    fileprivate func shown(_ kind: ObjectKind, _ name: String) async -> Value? {
+        await store.object(ObjectKey(tenant: "acme", kind: kind, name: name))
+            .map(ObjectDocument.value)
+    }
+
+    fileprivate func problem(
+        of manifests: [Value],
+        pruning: Set<ManifestKind> = [],
+        as caller: Caller = .editor
+    ) async -> Problem? {
+        await #expect(throws: Problem.self) {
+            try await operations.apply(manifests, pruning: pruning, as: caller)
+        }
+    }
+}
+
+@Suite struct `The manifest of a tenant` {
+    private let admin = Caller(name: "ada", tenant: "acme", role: .admin)
+    private let root = Caller(name: "root", tenant: "acme", role: .admin, clusterRole: .admin)
+    private let settings: Value = ["kind": "tenant", "spec": ["defaults": ["owner": "ops"]]]
+    private let job = manifest("job", "a", ["shell": "true"])
+    private let workshop: Workshop
+
+    init() throws { workshop = try Workshop() }
+
+    private func stored() async throws -> TenantSpec {
+        try await workshop.operations.editor.tenant("acme")
+    }
+
+    @Test func `gives its defaults to the jobs beside it, unless they decline`() async throws {
+        let exact = job.with(["name": "b", "tenant_defaults": false])
+        let tried = try await workshop.operations.apply([job, settings], as: admin, .trial)
+        #expect(tried.steps.map(\.action) == [.create, .create])
+        #expect(try await stored().value["defaults"] == [:])
+        _ = try await workshop.operations.apply([job, exact, settings], as: admin)
+        #expect(try await stored().value["defaults"] == ["owner": "ops"])
+        #expect(await workshop.shown(.job, "a")?["spec"]?["owner"] == "ops")
+        #expect(await workshop.shown(.job, "b")?["spec"] == ["shell": "true"])
+        let again = try await workshop.operations.apply([job, exact, settings], as: admin)
+        #expect(again.steps.allSatisfy { $0.action == .unchanged })
+    }
+
+    @Test func `is not applied where the commit of the others is refused`() async throws {
+        let pooled = manifest("job", "a", ["shell": "true", "pool": "none"])
+        #expect(await workshop.problem(of: [settings, pooled], as: admin)?.kind == .fieldInvalid)
+        #expect(try await stored().value["defaults"] == [:])
+    }
+
+    @Test func `changes nothing for an editor, who is refused if it names the tenant`() async throws
+    {
+        let applied = try await workshop.operations.apply([settings, job], as: .editor)
+        #expect(applied.steps.map(\.action) == [.unchanged, .create])
+        #expect(applied.steps[0].warnings.first?.contains("only its admins") == true)
+        let named = settings.with(["name": "acme"])
+        #expect(await workshop.problem(of: [named])?.kind == .notAllowed)
+        var ofApp = admin
+        ofApp.app = "billing"
+        #expect(await workshop.problem(of: [named], as: ofApp)?.kind == .notAllowed)
+        #expect(try await stored().value["defaults"] == [:])
+    }
+
+    @Test func `keeps quotas unless it has some, which take an admin of the cluster`() async throws
+    {
+        let limited: Value = ["kind": "tenant", "spec": ["quotas": ["jobs": 5]]]
+        #expect(await workshop.problem(of: [limited], as: admin)?.kind == .notAllowed)
+        _ = try await workshop.operations.apply([limited], as: root)
+        let applied = try await workshop.operations.apply([settings], as: admin)
+        #expect(applied.steps.map(\.diff) == [[#"defaults.owner: (default) → "ops""#]])
+        #expect(try await stored().quotas == [.jobs: 5])
+    }
+}
+
+@Suite struct `A channel that comes without its secrets` {
+    private let key = ObjectKey(tenant: "acme", kind: .channel, name: "ops")
+    private let sealed: Value = [
+        "type": "dingtalk", "url": "sealed:https://chat.example.org", "secret": "sealed:hidden",
+    ]
+    private let plain: [String: Value] = ["url": "https://chat.example.org/t", "secret": "s3"]
+    private let workshop: Workshop
+
+    init() throws { workshop = try Workshop() }
+
+    private func opened() async throws -> Channel? {
+        try await workshop.replica.messageRules(of: "acme")
+            .opened(key, by: workshop.fleet.vault)
+    }
+
+    @Test func `keeps nothing out, and sends nothing until they are written`() async throws {
+        let manifests = [
+            manifest("channel", "ops", sealed),
+            manifest("policy", "p", ["when": "failed", "channel": "ops"]),
+        ]
+        for action in [ManifestStep.Action.create, .unchanged] {
+            let steps = try await workshop.operations.apply(manifests, as: .editor).steps
+            #expect(steps.map(\.action) == [action, action])
+            #expect(steps[0].warnings.first?.contains("write url and secret") == true)
+        }
+        #expect(try await opened() == nil)
+        let status = await workshop.shown(.channel, "ops")?["status"]
+        #expect(status == ["missing_secrets": ["url", "secret"]])
+        let whole = manifest("channel", "ops", sealed.with(plain))
+        #expect(try await workshop.operations.apply([whole], as: .editor).steps[0].warnings == [])
+        #expect(try await opened()?.spec.secret == "s3")
+        #expect(await workshop.shown(.channel, "ops")?["status"] == nil)
+    }
+
+    @Test func `is refused with only some of them`() async throws {
+        let half = manifest("channel", "ops", sealed.with(["secret": "s3"]))
+        #expect(await workshop.problem(of: [half])?.faults.map(\.pointer) == ["#/items/0/spec/url"])
+    }
+
+    @Test func `does not replace one that works`() async throws {
+        let files = sealed.with(["url": "file:/etc/rota/secrets/u", "secret": .null])
+        _ = try await workshop.operations.apply([manifest("channel", "ops", files)], as: .editor)
+        let problem = await workshop.problem(of: [manifest("channel", "ops", sealed)])
+        #expect(problem?.faults.first?.detail.contains("stays only in its own cluster") == true)
+        #expect(try await opened() != nil)
+    }
+}
+
+@Suite struct `Pruning other kinds than jobs` {
+    private static let mail: Value = ["type": "sendmail", "to": "ops@example.org"]
+    private let kept = [
+        manifest("calendar", "kept", [:]), manifest("pool", "kept", ["limit": 1]),
+        manifest("channel", "kept", mail), manifest("template", "kept", ["title": "x"]),
+        manifest("policy", "kept", ["when": "failed", "channel": "kept"]),
+        manifest("job", "kept", ["shell": "true"]),
+    ]
+    private let user = manifest(
+        "job",
+        "old",
+        [
+            "schedule": "@daily", "calendar": ["except": ["old"]], "pool": "old",
+            "message": ["channel": "old", "template": "old"],
+        ]
+    )
+    private let workshop: Workshop
+
+    init() async throws {
+        workshop = try Workshop()
+        let old = kept.dropLast().map { $0.with(["name": "old"]) } + [user]
+        _ = try await workshop.operations.apply(kept + old, as: .editor)
+    }
+
+    @Test func `deletes users and what they use together, users first`() async throws {
+        let all = ManifestKind.allCases
+        let applied = try await workshop.operations.apply(kept, pruning: Set(all), as: .editor)
+        let deleted = applied.steps.filter { $0.action == .delete }
+        #expect(deleted.map(\.subject) == all.reversed().map(Manifest.Subject.object))
+        for kind in all {
+            #expect(await workshop.shown(kind.objectKind, "old")?["deleted"] == true)
+        }
+    }
+
+    @Test(arguments: [ManifestKind.calendar, .pool, .channel, .template])
+    func `is refused for what stays in use`(kind: ManifestKind) async {
+        let changed = user.with(["spec": user["spec"]?.with(["owner": "li"]) ?? .null])
+        for manifests in [kept, kept + [changed]] {
+            let problem = await workshop.problem(of: manifests, pruning: [kind])
+            #expect(problem?.detail == "The job old uses the \(kind.rawValue) old.")
+        }
+    }
+
+    @Test func `is refused unless one of the kind is named`() async {
+        #expect(await workshop.problem(of: [user], pruning: [.policy]) == .namesNo(.policy))
+    }
+}

@@ -1,0 +1,72 @@
+import Documents
+import RotaCLI
+import Testing
+import Vocabulary
+
+@Suite struct `rota apply --check` {
+    private let fake = FakeWorld(
+        files: [
+            "/good/a.yaml": "{name: a, spec: {shell: x, pool: db}}",
+            "/good/tenant.yaml": "{kind: tenant, spec: {defaults: {owner: ops}}}",
+            "/bad/a.yaml":
+                "- {name: a, spec: {shell: x}}\n- {name: b, spec: {shell: x, shedule: y}}",
+            "/bad/b.yaml": "a: [",
+            "/bad/c.yaml": "- {name: a, spec: {shell: x}}\n- {kind: pool, name: c, spec: {}}",
+        ],
+        answer: Canned.routes([:])
+    )
+
+    @Test func `asks nobody, and says what it could not check`() async {
+        #expect(await fake.rota(line: "apply --check -f /good") == .done)
+        #expect(fake.calls.isEmpty)
+        #expect(fake.output == "✓ 2 manifests without a fault\n")
+        #expect(fake.errors.hasPrefix("Not checked: whether the cluster has pool/db.\n"))
+    }
+
+    @Test func `tells every fault of every file`() async {
+        #expect(await fake.rota(line: "apply --check -f /bad") == .failed)
+        let beginnings = [
+            "✕ /bad/b.yaml cannot be read: ", "✕ job/a is in /bad/a.yaml and again in /bad/c.yaml",
+            "✕ /bad/a.yaml: job/b: spec/shedule: there is no field",
+            "✕ /bad/c.yaml: pool/c: spec/limit: this is missing",
+        ]
+        let lines = fake.output.split(separator: "\n")
+        #expect(lines.count == beginnings.count)
+        #expect(zip(lines, beginnings).allSatisfy { $0.hasPrefix($1) }, "\(fake.output)")
+    }
+
+    @Test func `gives programs the file, the document and the place`() async throws {
+        #expect(await fake.rota(line: "apply --check -f /bad -o json") == .failed)
+        let answer = try JSON.parse(Array(fake.output.utf8))
+        let faults = answer.items("faults")
+        #expect(answer["valid"] == false)
+        #expect(faults.map { $0.text("file") } == ["b", "c", "a", "c"].map { "/bad/\($0).yaml" })
+        #expect(faults.last?["document"] == 2)
+        #expect(faults.last?["object"] == "pool/c")
+        #expect(faults.last?["pointer"] == "#/spec/limit")
+    }
+
+    @Test func `is no plan`() async {
+        #expect(await fake.rota(line: "apply --check --plan -f /good") == .usage)
+    }
+}
+
+@Suite struct `rota export` {
+    private let fake = FakeWorld(
+        answer: Canned.routes([
+            "GET /v1/jobs": Canned.json(Canned.list(Canned.job("a"))),
+            "GET /v1/calendars": Canned.json(Canned.list()),
+        ])
+    )
+
+    @Test func `names the kinds that a master does not list, and prints the rest`() async {
+        #expect(await fake.rota(line: "export -o name") == .done)
+        #expect(fake.output == "job/a\n")
+        #expect(fake.errors.contains("Not exported: the kind policy."))
+    }
+
+    @Test func `fails for such a kind if it was asked for`() async {
+        #expect(await fake.rota(line: "export job policy") == .notFound)
+        #expect(fake.output.isEmpty)
+    }
+}
