@@ -171,6 +171,7 @@ import Vocabulary
                 one
                 two
 
+
                 three
                 four
                 -- ended by a kill
