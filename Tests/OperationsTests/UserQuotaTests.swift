@@ -56,6 +56,18 @@ private func admin(of tenant: String) -> Caller {
         )
     }
 
+    @Test func `is not used up by an account that somebody no longer signs in with`() async throws {
+        for name in ["ada", "lovelace"] {
+            _ = try await operations.addUser(["name": .string(name)], as: admin(of: "bank"))
+            try await operations.accounts.change(.user(name), "user.update", by: .init(name: name))
+            {
+                $0.user?.subject = "subject of ada"
+            }
+        }
+        for _ in 1...2 { #expect(try await signIn("ada", to: "shop", "bank") != nil) }
+        #expect(try await users(of: "shop") == ["ada"])
+    }
+
     @Test func `fails the commit of a user whom another has overtaken`() async throws {
         let late = try await operations.accounts.admitUser(to: ["shop"])
         _ = try await operations.addUser(["name": "ada"], as: admin(of: "shop"))

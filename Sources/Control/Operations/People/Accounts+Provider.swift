@@ -115,12 +115,15 @@ extension Accounts {
 
     /// Brings an account up to date for which no session is opened.
     ///
-    /// One that release 0.2.0 named after an unverified address is removed: approvals go by names.
+    /// It gains no tenant, where it would take a place that the account in use may need. One that
+    /// release 0.2.0 named after an unverified address is removed: approvals go by names.
     private func update(
         _ account: User,
         to provided: ProvidedUser,
         by source: AuditSource
     ) async throws(Problem) {
+        var provided = provided
+        provided.roles = provided.roles.filter { account.roles[$0.key] != nil }
         let updated =
             account.name == provided.unverifiedAddress ? nil : provided.applied(to: account)
         guard updated != account else { return }
