@@ -99,9 +99,9 @@ export const get = (route, query) => send('GET', route, undefined, { query });
 export async function getAll(route, query) {
   const items = [];
   for (let cursor = ''; cursor !== null; ) {
-    const page = await get(route, { ...query, limit: 1000, cursor });
+    const page = await get(route, { limit: 1000, ...query, cursor });
     items.push(...page.items);
-    cursor = page.next;
+    cursor = page.next ?? null;
   }
   return items;
 }

@@ -129,8 +129,9 @@ function matrix(views) {
 
 /** @type {View} */
 export function nodes() {
-  const members = new Live(() => getAll('nodes'), ['node', 'run'], 5000);
-  const views = new Live(() => getAll('cluster/views'), [], 5000);
+  // Unlike `nodes`, these answer while the store is away. A master of release 0.2.0 refuses a limit for them.
+  const members = new Live(() => getAll('cluster/members', { limit: '' }), ['node', 'run'], 5000);
+  const views = new Live(() => getAll('cluster/views', { limit: '' }), [], 5000);
   return () => [
     heading(t`Nodes`),
     h(
