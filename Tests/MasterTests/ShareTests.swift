@@ -59,6 +59,18 @@ struct `The shares of a master` {
         try await master.yard.end()
     }
 
+    @Test func `refuse a flood of one job's pings, and take those of the next`() async throws {
+        var master = try await SmallMaster()
+        for (name, uuid) in Self.uuids {
+            try await master.yard.make(name, ["ping": ["uuid": .string(uuid)]], tenant: "lab")
+        }
+        master.useUpShare(of: .pings(job: ObjectKey(tenant: "lab", kind: .job, name: "shop")))
+        for (name, uuid) in Self.uuids {
+            #expect(await master.status("/ping/\(uuid)") == (name == "shop" ? 429 : 200))
+        }
+        try await master.yard.end()
+    }
+
     @Test func `count callers without a token by their address`() async throws {
         var master = try await SmallMaster()
         master.useUpShare(of: .anonymous(address: "a"))

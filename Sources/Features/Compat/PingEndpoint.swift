@@ -60,7 +60,7 @@ struct PingEndpoint: Endpoint {
         guard let digits = PingTask.digits(of: uuid),
             let job = try await member.operations.pingedJob(digits)
         else { throw Self.notFound }
-        try call.open.place.take(for: .pings(tenant: job.key.tenant))
+        try call.open.place.take(for: .pings(job: job.key))
         return (job, Caller(name: "ping", tenant: job.key.tenant, role: .operator), false)
     }
 

@@ -1,14 +1,14 @@
 // In whose share a connection counts.
 
 internal import HTTPService
-internal import Vocabulary
+package import Vocabulary
 
 /// Somebody who holds connections, and the group whose share he has a part of.
 package enum ShareParty: Sendable {
     /// A token or user, at work in a tenant.
     case caller(Principal, tenant: String)
-    /// All who ping a tenant's jobs by their UUIDs; they are one caller of that tenant.
-    case pings(tenant: String)
+    /// All who ping one job by its UUID; they are one caller of its tenant.
+    case pings(job: ObjectKey)
     /// Somebody without a token; all of these together count as one tenant.
     case anonymous(address: String)
     /// Somebody who asks whether the member is ready; no flood of sign-ins is to fail that.
@@ -41,7 +41,7 @@ package enum ShareParty: Sendable {
                 tenant: principal.clusterRole == nil ? own : "*",
                 caller: principal.token ?? "user \(principal.name)"
             )
-        case .pings(let tenant): return .init(tenant: tenant, caller: "pings")
+        case .pings(let job): return .init(tenant: job.tenant, caller: "pings \(job.name)")
         case .anonymous(let address): return .init(tenant: "* anonymous", caller: address)
         case .probe(let address): return .init(tenant: "* probes", caller: address)
         case .relay(let run, let tenant): return .init(tenant: tenant ?? "*", caller: run)
@@ -52,7 +52,7 @@ package enum ShareParty: Sendable {
     var name: String {
         switch self {
         case .caller(let principal, _): principal.name
-        case .pings(let tenant): "The ping endpoint of tenant \(tenant)"
+        case .pings: "The address of these pings"
         case .anonymous(let address), .probe(let address): "The address \(address.plain)"
         case .relay(let run, _): "Run \(run.plain)"
         }
