@@ -242,6 +242,14 @@ extension Workshop {
             as: admin
         )
         _ = try await operations.start("other", as: admin)
+        // Nor does an instant that has run.
+        let first = try #require(await workshop.store.waitingTriggers(of: job.uid).first)
+        try await workshop.finish(workshop.claim(first), as: .succeeded)
+        _ = try await operations.start("tick", as: admin)
+        let wish = BackfillWish(from: first.key.instant, to: first.key.instant)
+        #expect(
+            try await operations.backfill("tick", wish, as: admin).items.map(\.verdict) == [.hasRun]
+        )
     }
 
     @Test func `bound what is kept of another scheduler's document`() async throws {

@@ -51,7 +51,9 @@ extension Operations {
         try expectation.check(record)
         try await demandApprover(before: [record], caller)
         let (instants, next) = try await instants(of: record, job, wish)
-        try await demandRoomToWait(for: instants, of: record)
+        try await demandRoomToWait(of: record, for: instants.count) { () throws(Problem) in
+            try await write(instants, of: record.key, wish, caller, .trial).count(where: \.isStart)
+        }
         let verdicts = try await write(instants, of: record.key, wish, caller, intent)
         if intent != .trial, verdicts.contains(where: \.isStart) { await fleet.tellOfStarts() }
         return Backfill(

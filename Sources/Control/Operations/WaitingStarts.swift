@@ -15,18 +15,21 @@ extension Operations {
     /// Requests at the same moment do not see one another.
     ///
     /// - Parameters:
-    ///   - instants: Those of a backfill; `nil` for one start by hand.
     ///   - job: Whose starts they are.
+    ///   - most: How many are asked for.
+    ///   - count: How many of these would wait; it is asked only if not all would fit.
     /// - Throws: That there is no room.
     /// - Complexity: One read of the store, O(starts that wait for the job).
     func demandRoomToWait(
-        for instants: [Instant]? = nil,
-        of job: ObjectRecord
+        of job: ObjectRecord,
+        for most: Int = 1,
+        count: () async throws(Problem) -> Int = { 1 }
     ) async throws(Problem) {
         let waiting = try await ask { store async throws(StoreError) in
             try await store.waitingTriggers(of: job.uid)
         }
-        let more = instants.map { Set($0).subtracting(waiting.map(\.key.instant)).count } ?? 1
+        guard waiting.count + most > WaitingStarts.limit else { return }
+        let more = try await count()
         guard more > 0, waiting.count + more > WaitingStarts.limit else { return }
         throw Problem(
             .quota,
