@@ -7,8 +7,8 @@ internal import Vocabulary
 /// The fields that an app may change, and what each may name.
 ///
 /// A field without one of the traits for that is refused, so a new field of jobs stays out of an
-/// app's reach until its table says otherwise. Only what an edit changes is judged: what an editor of the tenant has
-/// written into an app's job may stay, and another's job or pool in it must.
+/// app's reach until its table says otherwise. Only what an edit changes is judged: what an editor
+/// of the tenant has written into an app's job may stay, and another's job or pool in it must.
 struct AppScope {
     /// What a field may be changed to.
     private enum Rule {
