@@ -42,7 +42,9 @@ struct SpecGenerator {
         if happens(mistakes) {
             return happens(60) ? .string(pick(Self.texts)) : pick(Self.others)
         }
-        if let example, happens(mistakes == 0 ? 80 : 50) { return example }
+        // An example would keep the fields inside from being drawn.
+        let likelihood = !shape.allFields.isEmpty ? 20 : mistakes == 0 ? 80 : 50
+        if let example, happens(likelihood) { return example }
         return fitting(shape, example: example)
     }
 
@@ -100,6 +102,12 @@ struct SpecGenerator {
                         || other != nil && other == chosen && happens(60)
                 }
             if isWritten { members[field.name] = value(of: field.shape, example: field.example) }
+        }
+        // Else hardly any task that names a secret would be right.
+        if let secrets = fields.first(where: { $0.name == "secrets" }), happens(80),
+            Value.object(members).allTexts.contains("{{secret.TOKEN}}")
+        {
+            members[secrets.name] = secrets.example
         }
         if happens(mistakes) { members[pick(["zzz", "cmd", "Schedule", "env", "limt"])] = 1 }
         return .object(members)
