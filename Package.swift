@@ -425,12 +425,6 @@ let package = Package(
             swiftSettings: settings
         ),
 
-        .target(
-            name: "FormerManifests",
-            dependencies: ["CronEval", "Documents", "Fields", "Messages", "Vocabulary"],
-            path: "Tests/FormerManifests",
-            swiftSettings: settings
-        ),
 
         // Proofs and simulators, each with a program of its own.
         .target(
@@ -537,7 +531,7 @@ let package = Package(
         tests(of: "Scheduler", on: ["Vocabulary", "CronEval", "LockLease", "Platform"]),
         tests(
             of: "Manifests",
-            on: ["CronEval", "Documents", "Fields", "FormerManifests", "Platform", "Vocabulary"],
+            on: ["CronEval", "Documents", "Fields", "Platform", "Vocabulary"],
             exclude: ["Golden"]
         ),
         tests(
