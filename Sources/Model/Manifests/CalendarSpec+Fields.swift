@@ -29,14 +29,14 @@ extension DayCalendar: Document {
             "weekdays",
             \.weekdays,
             .weekdays,
-            help: "The days of every week that are in.",
+            help: "The days of every week that are in. Without it, only those of `include` are.",
             example: ["mon", "tue", "wed", "thu", "fri"]
         ),
         entries(
             "include",
             \.included,
             CalendarDays.init(parsing:),
-            help: "Days, or ranges of days, that are in whatever else names them.",
+            help: "Days, or ranges of days, that are in, whatever the other fields say.",
             example: ["2026-02-14"]
         ),
         entries(
@@ -50,7 +50,8 @@ extension DayCalendar: Document {
             "periods",
             \.periods,
             CalendarPeriod.init(parsing:),
-            help: "Stretches of time that are in: blackouts, for jobs that name it in `except`.",
+            help:
+                "Blackouts for the jobs that name it in `except`. A calendar for `only` has none.",
             example: ["2026-12-20T18:00..2027-01-03T06:00"]
         ),
     ])

@@ -95,7 +95,10 @@ extension ChannelSpec: Document {
             \.url,
             .channelURL(schemes: webSchemes),
             [.secret],
-            help: "Where it sends to, or `file:PATH` on every node. That of a chat is sealed.",
+            help: """
+                Where it sends to, or `file:PATH` on every node. That of a chat or webhook is \
+                sealed.
+                """,
             example: "https://hooks.example.com/T01/B02",
             narrowed: { .channelURL(schemes: $0.type == .mail ? mailSchemes : webSchemes) }
         ),

@@ -56,8 +56,10 @@ extension FlowSpec: Document {
             \.parameters,
             .parameters,
             [.declarableByCode],
-            help:
-                "Values that a start can give, by name. Tasks have them as `{{parameters.NAME}}`.",
+            help: """
+                Values that a start can give, by name. Shell tasks get them as variables, and \
+                templates as `{{parameters.NAME}}`.
+                """,
             example: ["day": ["type": "date", "default": "2026-12-01"]]
         ),
     ])

@@ -92,7 +92,7 @@ extension JobSpec: Document {
             [.writableInApp],
             help: """
                 Where each node finds a secret, by its name. Shell tasks get it as a variable, \
-                other tasks as `{{secret.NAME}}`.
+                HTTP and SQL tasks as `{{secret.NAME}}`.
                 """,
             example: ["TOKEN": "file:/etc/rota/secrets/token"],
             narrowed: { .secrets(besides: $0.task.shellTask?.environment ?? [:]) }
@@ -128,8 +128,9 @@ extension JobSpec: Document {
             [.tenantDefault, .declarableByCode],
             help: """
                 What happens to a run that is due while another is under way. It is skipped \
-                (`forbid`), waits (`queue`), runs too (`allow`, up to N at once), or has the \
-                other killed (`replace`).
+                (`forbid`), waits (`queue`), runs too (`allow`), or has the other killed \
+                (`replace`). `allow(N)` lets up to N run at once, \
+                \(Bounds.overlappingRuns.upperBound) at most.
                 """,
             example: "allow(3)"
         ),
@@ -143,7 +144,8 @@ extension JobSpec: Document {
             planning,
             help: """
                 What becomes of instants that nobody started in time. The newest runs (`latest`), \
-                none (`skip`), or up to N, the oldest first (`all(N)`).
+                none (`skip`), or up to N, the oldest first (`all(N)`). N is at most \
+                \(Bounds.catchUpRuns.upperBound).
                 """,
             example: "all(100)"
         ),
@@ -168,7 +170,8 @@ extension JobSpec: Document {
             [.tenantDefault, .declarableByCode],
             help: """
                 What becomes of a run whose node died. It stays `lost`, or starts again elsewhere \
-                up to N times (`retry(N)`), and may then do its work twice.
+                up to N times (`retry(N)`), and may then do its work twice. N is at most \
+                \(Bounds.nodeLossRetries.upperBound).
                 """,
             example: "retry(1)"
         ),

@@ -19,6 +19,12 @@ struct ScheduleList: Sendable {
     /// What each entry sets; empty for one text.
     var parameters: [[String: String]] = []
 
+    /// One text, or a list of texts and of mappings such as `entry`.
+    static func shape(entry: Shape) -> Shape {
+        let list = Shape.list(of: .oneOf([.text(bytes: .max), entry]), count: counts.upperBound)
+        return .oneOf([.text(bytes: Limits.scheduleBytes), list])
+    }
+
     /// Reads what the entries set, once the job's parameters are known.
     static func readParameters(_ spec: inout JobSpec, _ members: Members<JobSpec>) {
         guard let items = members[JobSpec.scheduleField]?.array else {
@@ -66,11 +72,7 @@ extension Format<ScheduleList> {
     static var schedules: Self {
         let text = Format<String>.text(bytes: Limits.scheduleBytes)
         let entry = ScheduleList.Entry.format
-        let list = Shape.list(
-            of: .oneOf([.text(bytes: .max), entry.shape]),
-            count: ScheduleList.counts.upperBound
-        )
-        return Self(.oneOf([text.shape, list])) { value, place in
+        return Self(ScheduleList.shape(entry: entry.shape)) { value, place in
             let whole = value.array.map { joined($0, at: place) } ?? text.read(value, place)
             return whole.map { ScheduleList(text: $0) }
         } write: { list in

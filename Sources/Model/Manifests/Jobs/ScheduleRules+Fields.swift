@@ -14,7 +14,7 @@ extension ScheduleRules: Document {
             \.jitter,
             .duration(in: Limits.jitter),
             traits,
-            help: "The job is due later by a part of this, which is its own and never changes.",
+            help: "The longest delay of its instants. Each job gets its own, which never changes.",
             example: "5m"
         ),
         Field(
@@ -81,7 +81,7 @@ extension CalendarUse: Document {
             "shift",
             \.shift,
             .word,
-            help: "Moves an instant to the nearest day that is allowed, instead of leaving it out."
+            help: "Moves an instant on or back to a day that is allowed, instead of leaving it out."
         ),
     ])
     .checked { use, members in

@@ -177,9 +177,13 @@ extension PingTask: Document {
 }
 
 extension Format<String> {
-    /// Its zone is the job's, so it can name none of its own.
+    /// Its zone is the job's, so it can name none of its own; and it sets no parameters.
     fileprivate static var pingSchedule: Self {
-        Format<ScheduleList>.schedules.converted { list, place in
+        let entry = ScheduleList.Entry.table.without([\.parameters]).format.shape
+        let schedules = Format<ScheduleList>.schedules.described(
+            as: ScheduleList.shape(entry: entry)
+        )
+        return schedules.converted { list, place in
             ScheduleCheck(zones: ZoneCatalog { _ in nil }, place: place)
                 .check(list.text, zone: "UTC")
             return ScheduleCheck.split(list.text)?.body ?? list.text

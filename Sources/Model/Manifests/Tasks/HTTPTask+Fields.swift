@@ -266,7 +266,7 @@ extension Format<ClosedRange<Int>> {
     /// A code, or a text such as `"200-299"`.
     fileprivate static var statuses: Self {
         let all = Limits.expectedStatus
-        let range = Shape.phrase(forms: ["\"NNN-NNN\""], pattern: "-")
+        let range = Shape.phrase(forms: ["\"NNN-NNN\""], pattern: "[0-9]{3}-.*[0-9]{3}")
         return Self(.oneOf([.integer(all), range])) { value, place in
             let ends =
                 value.integer.map { [Int($0)] }

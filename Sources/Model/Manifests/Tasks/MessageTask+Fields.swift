@@ -89,7 +89,10 @@ extension ApprovalTask: Document {
             "by",
             \.approvers,
             .texts(count: 100, bytes: Limits.tagBytes),
-            help: "The users who may answer. If not given: every operator.",
+            help: """
+                The users and tokens that may answer, and start the jobs after it by hand. If not \
+                given: every operator.
+                """,
             example: ["ada"]
         ),
         Field(

@@ -80,7 +80,7 @@ extension SQLTask: Document {
             "skip",
             \.skip,
             .word(advice: { $0.joined() }),
-            help: "A statement that finds and changes no row had nothing to do."
+            help: "With this, a run whose statement finds and changes no row counts as skipped."
         ),
     ]
 
