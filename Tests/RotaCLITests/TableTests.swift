@@ -31,7 +31,7 @@ import Testing
     }
 
     @Test func `every command of the table is carried out`() async {
-        let own = ["version", "help", "completion", "__complete"]
+        let own = ["version", "help", "completion", "schema", "__complete"]
         let names = table.commands.map { $0.path.joined(separator: " ") }
         #expect(Set(RotaProgram.commandNames).union(own) == Set(names))
     }

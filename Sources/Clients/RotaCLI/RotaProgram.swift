@@ -2,6 +2,8 @@
 
 internal import ClusterAccess
 internal import CommandTable
+internal import Documents
+internal import Manifests
 internal import Platform
 internal import Vocabulary
 
@@ -52,6 +54,9 @@ package enum RotaProgram {
         case "completion":
             let shell = invocation.argument("SHELL").flatMap(Shell.init(rawValue:)) ?? .bash
             world.print(RotaTable.table.completionScript(shell))
+            return .done
+        case "schema":
+            world.terminal.write(JSON.bytes(Manifest.schema, pretty: true) + "\n".utf8, to: .output)
             return .done
         case "__complete":
             await CompletionAnswer.print(invocation.arguments("WORD"), in: world)

@@ -284,6 +284,22 @@ package enum RotaTable {
                 )
             ]
         ),
+        Command(
+            "schema",
+            "Print the JSON Schema of manifests",
+            details: """
+                It needs no cluster. An editor with yaml-language-server completes and checks a \
+                manifest that begins with this line:
+
+                # yaml-language-server: $schema=.rota-schema.json
+                """,
+            examples: [
+                Example(
+                    "rota schema > jobs/.rota-schema.json",
+                    "Beside the manifests; apply passes over a name that begins with a dot."
+                )
+            ]
+        ),
         Command("version", "Print the version", examples: [Example("rota version", "")]),
         Command(
             "help",

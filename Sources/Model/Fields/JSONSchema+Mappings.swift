@@ -1,0 +1,149 @@
+// What JSON Schema says of fields: which there are, which go together, and what they mean.
+
+package import Vocabulary
+
+extension JSONSchema {
+    /// The schema of one field of a whole document, with its help.
+    package func value(of field: FieldDescription) -> Value { schema(of: field, in: .other) }
+
+    func mapping(of fields: [FieldDescription], at place: TextFields.Place) -> Keywords {
+        var keywords: Keywords = ["properties": .object(properties(fields, in: place))]
+        guard use == .checking else { return keywords }
+        keywords["additionalProperties"] = false
+        keywords["required"] = Self.required(among: fields)
+        return keywords.merging(Self.exactlyOneAlternative(among: fields)) { $1 }
+    }
+
+    /// What all variants have in common, and for each word an `if` with the rest.
+    func mapping(
+        by key: String,
+        of variants: [Shape.Variant],
+        at place: TextFields.Place
+    ) -> Keywords {
+        let merged = Shape.variants(key: key, variants).mergedFields
+        guard use == .checking else { return mapping(of: merged, at: place) }
+        let all = variants.map { properties($0.fields, in: place) }
+        let chooser = merged.filter { $0.name == key }
+        let common = (all.first ?? [:]).filter { name, schema in
+            all.allSatisfy { $0[name] == schema }
+        }
+        .merging(properties(chooser, in: place)) { $1 }
+        let rules = zip(variants, all).map { variant, properties -> Value in
+            var rest = Self.exactlyOneAlternative(among: variant.fields)
+            rest["properties"] = .object(properties.filter { common[$0.key] == nil })
+            rest["propertyNames"] = ["enum": .of(variant.fields.map(\.name))]
+            rest["required"] = Self.required(among: variant.fields)
+            return ["if": Self.condition(of: variant, key: key), "then": .object(rest)]
+        }
+        var keywords: Keywords = ["properties": .object(common), "allOf": .array(rules)]
+        keywords["required"] = Self.required(among: chooser)
+        return keywords
+    }
+
+    /// A variant that does not require its word is also that of a mapping without any.
+    private static func condition(of variant: Shape.Variant, key: String) -> Value {
+        let word = Value.string(variant.word)
+        return variant.fields.contains { $0.name == key && $0.presence == .required }
+            ? ["properties": .object([key: ["const": word]]), "required": .of([key])]
+            : ["properties": .object([key: ["enum": [word, .null]]])]
+    }
+
+    // MARK: Which fields stand
+
+    private static func required(among fields: [FieldDescription]) -> Value? {
+        let names = fields.filter { $0.presence == .required }.map(\.name)
+        return names.isEmpty ? nil : .of(names)
+    }
+
+    private static func exactlyOneAlternative(among fields: [FieldDescription]) -> Keywords {
+        let alternatives = fields.filter { ![.optional, .required].contains($0.presence) }
+        guard !alternatives.isEmpty else { return [:] }
+        let rules = alternatives.enumerated().compactMap { index, field -> Value? in
+            let rivals = alternatives.dropFirst(index + 1).filter {
+                $0.presence != .alternative(unless: field.name)
+                    && field.presence != .alternative(unless: $0.name)
+            }
+            guard !rivals.isEmpty else { return nil }
+            // Checkers print the schema that a value should not have fitted.
+            let advice = Value.string("there is \(field.name) as well; write one of the two")
+            let refusal: Value = ["if": ["type": "null"], "else": ["not": ["description": advice]]]
+            let names = "^(\(rivals.map(\.name).joined(separator: "|")))$"
+            return ["if": written(field), "then": ["patternProperties": .object([names: refusal])]]
+        }
+        var keywords: Keywords = ["anyOf": .array(alternatives.map(written))]
+        keywords["allOf"] = rules.isEmpty ? nil : .array(rules)
+        return keywords
+    }
+
+    private static func written(_ field: FieldDescription) -> Value {
+        [
+            "required": .of([field.name]),
+            "properties": .object([field.name: ["not": ["type": "null"]]]),
+        ]
+    }
+
+    // MARK: What they mean
+
+    private func properties(_ fields: [FieldDescription], in parent: TextFields.Place) -> Keywords {
+        Dictionary(fields.map { ($0.name, schema(of: $0, in: parent)) }) { first, _ in first }
+    }
+
+    private func schema(of field: FieldDescription, in parent: TextFields.Place) -> Value {
+        let isNeeded = use == .checking && field.presence == .required
+        var keywords = schema(
+            of: isNeeded ? field.shape : field.shape.orNull,
+            at: texts.place(of: field.name, in: parent)
+        )
+        var sentences = [field.help] + field.shape.choices.compactMap(\.unspokenBounds)
+        switch use {
+        case .checking: keywords["default"] = field.standard
+        case .describing:
+            if let text = field.standard?.scalarText { sentences.append("Default: `\(text)`.") }
+        }
+        keywords["description"] = .string(sentences.joined(separator: " "))
+        // Editors offer these, and cannot find the words in a pattern.
+        let words = field.shape.choices.flatMap(\.plainForms).map(Value.string)
+        let examples = words + [field.example].compactMap(\.self).filter { !words.contains($0) }
+        keywords["examples"] = examples.isEmpty ? nil : .array(examples)
+        return .object(keywords)
+    }
+}
+
+extension Shape {
+    /// Its ``fields`` as one mapping for all of its variants.
+    ///
+    /// The key takes the word of any of them, and a field is required only if it is so in each.
+    package var mergedFields: [FieldDescription] {
+        guard case .variants(let key, let variants) = self else { return fields }
+        return fields.map { field in
+            let isNeeded = variants.allSatisfy { variant in
+                variant.fields.contains { $0.name == field.name && $0.presence == .required }
+            }
+            return FieldDescription(
+                name: field.name,
+                shape: field.name == key ? .word(variants.map(\.word)) : field.shape,
+                help: field.help,
+                traits: field.traits,
+                standard: field.standard,
+                example: field.example,
+                presence: isNeeded ? .required : .optional
+            )
+        }
+    }
+
+    /// The bounds of a quantity that is written as text, for which there is no keyword.
+    fileprivate var unspokenBounds: String? {
+        if case .duration(let range) = self {
+            let least = DurationText.format(range.lowerBound)
+            return "From \(least) to \(DurationText.format(range.upperBound))."
+        }
+        guard case .size(let range) = self else { return nil }
+        return "From \(SizeText.format(range.lowerBound)) to \(SizeText.format(range.upperBound))."
+    }
+
+    /// The forms of a phrase in which no capitals stand for something else.
+    fileprivate var plainForms: [String] {
+        guard case .phrase(let forms, pattern: _) = self else { return [] }
+        return forms.filter { !$0.contains(where: \.isUppercase) }
+    }
+}

@@ -1,0 +1,150 @@
+// Shapes as JSON Schema says them.
+
+package import Vocabulary
+
+/// Writes the JSON Schema of a shape.
+///
+/// A schema takes all that a reader of the shape takes, and `null` for a field that may be left
+/// out. It has no `oneOf`, whose faults name every branch: each keyword holds for one type of value
+/// anyway, so the choices of a shape stand side by side.
+///
+/// - SeeAlso: <https://json-schema.org/draft-07/json-schema-validation>
+package struct JSONSchema: Sendable {
+    /// What a schema is for.
+    package enum Use: Sendable {
+        /// Checking whole documents that people write: nothing may be unknown or missing.
+        case checking
+        /// Telling programs of fields. It also fits a merge patch, and the fields of a later
+        /// release. It has no `default`, which generated clients would put into their patches.
+        case describing
+    }
+
+    typealias Keywords = [String: Value]
+
+    /// One choice of a shape.
+    private struct Part {
+        let types: [String]
+        var keywords: Keywords = [:]
+
+        var schema: Keywords {
+            keywords.merging(["type": types.count == 1 ? .of(types.first) : .of(types)]) { $1 }
+        }
+    }
+
+    let use: Use
+    /// Where a number or a flag is read as the text that it is written as.
+    let texts: TextFields
+
+    package init(for use: Use, texts: TextFields) {
+        self.use = use
+        self.texts = texts
+    }
+
+    /// The schema of a whole document; for `describing`, it is one of draft 2020-12 as well.
+    package func value(of shape: Shape) -> Value { .object(schema(of: shape, at: .other)) }
+
+    func schema(of shape: Shape, at place: TextFields.Place) -> Keywords {
+        let parts = shape.choices.compactMap { part(of: $0, at: place) }
+        guard parts.count == shape.choices.count else { return [:] }
+        let types = parts.flatMap(\.types)
+        guard Set(types.map { $0 == "integer" ? "number" : $0 }).count == types.count else {
+            return ["anyOf": .array(parts.map { .object($0.schema) })]
+        }
+        var whole = Part(types: types)
+        for part in parts { whole.keywords.merge(part.keywords) { $1 } }
+        // Unlike the other keywords, this one would hold for values of every type.
+        if let words = whole.keywords.removeValue(forKey: "enum")?.array {
+            if Set(types).isSubset(of: ["string", "null"]) {
+                whole.keywords["enum"] = .array(words + (types.contains("null") ? [.null] : []))
+            } else {
+                whole.keywords["if"] = ["type": "string"]
+                whole.keywords["then"] = ["enum": .array(words)]
+            }
+        }
+        return whole.schema
+    }
+
+    /// `nil`: anything.
+    private func part(of shape: Shape, at place: TextFields.Place) -> Part? {
+        let scalars = ["string", "number", "boolean"]
+        let text = place.isText ? scalars : ["string"]
+        switch shape {
+        case .text(let bytes): return Part(types: text, keywords: Self.limit("maxLength", bytes))
+        case .scalar(let bytes):
+            return Part(types: scalars, keywords: Self.limit("maxLength", bytes))
+        case .word(let words): return Part(types: ["string"], keywords: ["enum": .of(words)])
+        case .phrase(let forms, let pattern):
+            let advice = forms.joined(separator: ", ")
+            return Part(types: text, keywords: matching(pattern, write: advice))
+        case .flag: return Part(types: ["boolean"])
+        case .integer(let range): return Part(types: ["integer"], keywords: Self.bounds(range))
+        case .duration:
+            let keywords = matching(Self.duration, write: "a duration such as 90s or 1h30m")
+            return Part(types: ["string"], keywords: keywords.merging(["minLength": 2]) { $1 })
+        case .size(let range):
+            let keywords = matching(Self.size, write: "a size such as 512MB")
+            return Part(
+                types: ["string", "integer"],
+                keywords: keywords.merging(Self.bounds(range)) { $1 }
+            )
+        case .instant:
+            let keywords = matching(Self.instant, write: "a time such as 2026-11-21T05:00:00Z")
+            return Part(types: ["string"], keywords: keywords)
+        case .null: return Part(types: ["null"])
+        case .list(let entry, let count):
+            var keywords = Self.limit("maxItems", count)
+            keywords["items"] = .object(schema(of: entry, at: texts.place(ofElementsIn: place)))
+            return Part(types: ["array"], keywords: keywords)
+        case .map(let entry, let count):
+            return Part(types: ["object"], keywords: map(of: entry, count: count, at: place))
+        case .mapping(let fields):
+            return Part(types: ["object"], keywords: mapping(of: fields, at: place))
+        case .variants(let key, let variants):
+            return Part(types: ["object"], keywords: mapping(by: key, of: variants, at: place))
+        // Choices are never nested.
+        case .data, .oneOf: return nil
+        }
+    }
+
+    private func map(of entry: Shape, count: Int, at place: TextFields.Place) -> Keywords {
+        let inner = texts.place(of: "", in: place)
+        switch use {
+        case .checking:
+            return Self.limit("maxProperties", count)
+                .merging(["additionalProperties": .object(schema(of: entry, at: inner))]) { $1 }
+        // A patch removes entries by `null`, however many.
+        case .describing:
+            return ["additionalProperties": .object(schema(of: entry.orNull, at: inner))]
+        }
+    }
+
+    // MARK: Keywords
+
+    private static let duration = "^([0-9]+d)?([0-9]+h)?([0-9]+m)?([0-9]+s)?([0-9]+ms)?$"
+    private static let size = "^[0-9]+([KMG]i?)?B$"
+    private static let instant = "^[0-9]{4}-[0-9]{2}-[0-9]{2}[Tt ][0-9]{2}:[0-9]{2}:[0-9]{2}.+$"
+
+    /// Editors show the `advice` in place of the pattern.
+    private func matching(_ pattern: String, write advice: String) -> Keywords {
+        switch use {
+        case .checking:
+            ["pattern": .string(pattern), "patternErrorMessage": .of("Write \(advice).")]
+        case .describing: ["pattern": .string(pattern)]
+        }
+    }
+
+    private static func limit(_ keyword: String, _ number: Int) -> Keywords {
+        number == .max || number == .min ? [:] : [keyword: .of(number)]
+    }
+
+    private static func bounds(_ range: ClosedRange<Int>) -> Keywords {
+        limit("minimum", range.lowerBound).merging(limit("maximum", range.upperBound)) { $1 }
+    }
+}
+
+extension Shape {
+    var orNull: Self {
+        choices.contains { if case .null = $0 { true } else { false } }
+            ? self : .oneOf([self, .null])
+    }
+}

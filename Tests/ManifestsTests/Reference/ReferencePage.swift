@@ -1,0 +1,224 @@
+// The pages of docs/reference, as Markdown.
+
+import Fields
+import Manifests
+import Vocabulary
+
+/// The page of one kind of manifest, or of what all have in common.
+struct ReferencePage {
+    /// The fields of one mapping below `spec`.
+    private struct Section {
+        let path: String
+        /// The field that holds it.
+        let holder: FieldDescription
+        let fields: [FieldDescription]
+
+        var address: String {
+            "#" + path.lowercased().filter { $0.isLetter || $0.isNumber || $0 == "_" }
+        }
+    }
+
+    private static let notice =
+        "<!-- Generated from the tables of fields, such as JobSpec+Fields.swift, by "
+        + "`make generated`. Do not edit. -->"
+
+    private var sections: [Section] = []
+    /// Those of a tenant's defaults are a job's, and say nothing of the tenant.
+    private var showsTraits = true
+
+    static func text(of subject: Manifest.Subject) -> String {
+        var page = Self()
+        page.showsTraits = subject != .tenant
+        page.collect(subject.spec.fields, below: "")
+        let blocks =
+            [
+                notice, "# \(subject.word.prefix(1).uppercased() + subject.word.dropFirst())",
+                subject.introduction, fenced(subject.example), "## Fields of `spec`",
+                "[manifest.md](manifest.md) has the fields around it, and "
+                    + "[README.md](README.md) says how values are written.",
+            ] + page.legend(of: subject.spec.allFields) + page.table(of: subject.spec.mergedFields)
+            + variants(of: subject.spec) + page.sections.flatMap { page.blocks(of: $0, subject) }
+        return blocks.joined(separator: "\n\n") + "\n"
+    }
+
+    /// The page of the fields around `spec`.
+    static var ofManifests: String {
+        let all = Manifest.shape.mergedFields
+        let passedOver = all.filter { if case .data = $0.shape { true } else { false } }.map(\.name)
+        let own = all.filter { !passedOver.contains($0.name) }
+        var page = Self()
+        page.collect(own.filter { $0.name != Manifest.Key.spec.rawValue }, below: "")
+        let subjects = Manifest.Subject.allCases
+        let pages = subjects.map { "[\($0.word)](\($0.word).md)" }.listed(with: "or")
+        let rows = own.flatMap { page.rows(ofEnvelope: $0, pages: pages) }
+        let blocks =
+            [
+                notice, "# Manifest", "A manifest says what one thing is to be: a \(pages).",
+                table(["field", "of", "takes", "meaning"], rows),
+                "A manifest may also have what the API's answers have, which is passed over: "
+                    + "\(passedOver.map(\.code).listed(with: "and")).",
+            ] + page.sections.flatMap { page.blocks(of: $0, nil) }
+        return blocks.joined(separator: "\n\n") + "\n"
+    }
+
+    // MARK: Sections
+
+    /// Gives each mapping a section where it is met first.
+    private mutating func collect(_ fields: [FieldDescription], below prefix: String) {
+        for field in fields { collect(field.shape, of: field, at: prefix + field.name) }
+    }
+
+    private mutating func collect(_ shape: Shape, of holder: FieldDescription, at path: String) {
+        for choice in shape.choices {
+            if case .list(let entry, count: _) = choice {
+                collect(entry, of: holder, at: "\(path)[]")
+            } else if case .map(let entry, count: _) = choice {
+                collect(entry, of: holder, at: "\(path).NAME")
+            } else if !choice.fields.isEmpty, section(of: choice.fields) == nil {
+                sections.append(Section(path: path, holder: holder, fields: choice.fields))
+                collect(choice.fields, below: "\(path).")
+            }
+        }
+    }
+
+    private func section(of fields: [FieldDescription]) -> Section? {
+        sections.first {
+            $0.fields.map { [$0.name, $0.help] } == fields.map { [$0.name, $0.help] }
+        }
+    }
+
+    private func blocks(of section: Section, _ subject: Manifest.Subject?) -> [String] {
+        let level = section.path.replacing(".NAME", with: "").contains(".") ? "###" : "##"
+        let task = subject == .object(.job) ? TaskKind(rawValue: section.path) : nil
+        let introduction = [section.holder.help, task?.furtherReading].compactMap(\.self)
+        return ["\(level) \(section.path.code)", introduction.joined(separator: " ")]
+            + (task.map { [Self.fenced($0.example)] } ?? []) + table(of: section.fields)
+    }
+
+    /// Which fields go with which word; words that have the same share a row.
+    private static func variants(of shape: Shape) -> [String] {
+        guard case .variants(let key, let variants) = shape else { return [] }
+        let common = shape.fields.map(\.name).filter { name in
+            variants.allSatisfy { $0.fields.contains { $0.name == name } }
+        }
+        let cells = variants.map { variant in
+            let fields = variant.fields.filter { $0.name != key }
+            return [
+                fields.filter { $0.presence == .required },
+                fields.filter { $0.presence != .required && !common.contains($0.name) },
+            ].map { $0.map(\.name.code).joined(separator: ", ") }
+        }
+        let rows = zip(variants, cells).grouped(by: \.1).map { group in
+            [group.map(\.0.word.code).joined(separator: ", ")] + group[0].1
+        }
+        return [
+            "## Fields by \(key.code)",
+            "Every \(key) may have \(common.filter { $0 != key }.map(\.code).listed(with: "and")).",
+            table([key.code, "requires", "may also have"], rows),
+        ]
+    }
+
+    // MARK: Tables
+
+    private func table(of fields: [FieldDescription]) -> [String] {
+        let rows = fields.map { field in
+            let standard = field.presence == .required ? "*required*" : field.standard?.inline.code
+            return [field.name.code, takes(field), standard ?? "", meaning(of: field)]
+        }
+        return Self.choice(among: fields)
+            + [Self.table(["field", "takes", "default", "meaning"], rows)]
+    }
+
+    /// One for each meaning that the field has in some kinds of manifest.
+    private func rows(ofEnvelope field: FieldDescription, pages: String) -> [[String]] {
+        guard case .variants(let key, let variants) = Manifest.shape else { return [] }
+        if field.name == key { return [[key.code, "all", takes(field), meaning(of: field)]] }
+        if field.name == Manifest.Key.spec.rawValue {
+            return [[field.name.code, "all", "a mapping", "*Required.* The fields of a \(pages)."]]
+        }
+        let uses = variants.compactMap { variant in
+            variant.fields.first { $0.name == field.name }.map { (word: variant.word, field: $0) }
+        }
+        return uses.grouped(by: \.field.help).map { group in
+            let others = variants.map(\.word).filter { !group.map(\.word).contains($0) }
+            let kinds =
+                others.count > 1
+                ? group.map(\.word).listed(with: "and")
+                : (["all"] + others).joined(separator: " but ")
+            let field = group[0].field
+            let mark = field.presence == .required ? "*Required.* " : ""
+            return [field.name.code, kinds, takes(field), mark + meaning(of: field)]
+        }
+    }
+
+    private func takes(_ field: FieldDescription) -> String {
+        field.shape.words { section(of: $0)?.address ?? "" }
+    }
+
+    private func meaning(of field: FieldDescription) -> String {
+        let example = field.example.map { "Example: \($0.inline.code)" }
+        let marks = traits(of: [field]).map(\.mark).joined(separator: ", ")
+        return [field.help, example, marks.isEmpty ? nil : "*(\(marks))*"].compactMap(\.self)
+            .joined(separator: " ")
+    }
+
+    private static func choice(among fields: [FieldDescription]) -> [String] {
+        let alternatives = fields.filter { ![.optional, .required].contains($0.presence) }
+        guard !alternatives.isEmpty else { return [] }
+        let exceptions = alternatives.compactMap { field -> String? in
+            guard case .alternative(let other?) = field.presence else { return nil }
+            return " Beside \(other.code), \(field.name.code) may stand too."
+        }
+        let names = alternatives.map(\.name.code).listed(with: "or")
+        return ["Write exactly one of \(names).\(exceptions.joined())"]
+    }
+
+    private func legend(of fields: [FieldDescription]) -> [String] {
+        let lines = traits(of: fields).map { "- *(\($0.mark))*: \($0.meaning)" }
+        return lines.isEmpty ? [] : [lines.joined(separator: "\n")]
+    }
+
+    private func traits(of fields: [FieldDescription]) -> [(mark: String, meaning: String)] {
+        Trait.allCases.filter { trait in
+            showsTraits && fields.contains { $0.traits.contains(trait) }
+        }
+        .compactMap(\.note)
+    }
+
+    private static func table(_ heads: [String], _ rows: [[String]]) -> String {
+        func line(_ cells: [String]) -> String {
+            "| \(cells.map { $0.replacing("|", with: #"\|"#) }.joined(separator: " | ")) |"
+        }
+        let rule = "|" + String(repeating: "---|", count: heads.count)
+        return ([line(heads), rule] + rows.map(line)).joined(separator: "\n")
+    }
+
+    private static func fenced(_ yaml: String) -> String { "```yaml\n\(yaml)\n```" }
+}
+
+extension Trait {
+    /// `nil`: it is nothing that writers of manifests have to know.
+    fileprivate var note: (mark: String, meaning: String)? {
+        switch self {
+        case .tenantDefault: ("tenant", "a [tenant](tenant.md#defaults) may give a default for it.")
+        case .declarableByCode:
+            ("code", "an application's [code may declare it](../workers.md#what-code-may-declare).")
+        case .secret:
+            ("secret", "it may name a file on the nodes, or be [sealed](../messages.md#channels).")
+        case .scheduling, .writableInApp, .keepsSealed: nil
+        }
+    }
+}
+
+extension Sequence {
+    /// Those with the same `key` together, in the order of the first of each.
+    fileprivate func grouped<Key: Equatable>(by key: (Element) -> Key) -> [[Element]] {
+        reduce(into: []) { groups, element in
+            if let index = groups.firstIndex(where: { key($0[0]) == key(element) }) {
+                groups[index].append(element)
+            } else {
+                groups.append([element])
+            }
+        }
+    }
+}
