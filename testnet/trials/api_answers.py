@@ -51,6 +51,9 @@ class API:
         self.faults += [f"{operation}: {answer.status_code}: {fault}" for fault in self.differences(operation, answer)]
         if answer.ok:
             self.granted.add(operation)
+        if answer.ok and isinstance(body, dict) and body.keys() & {"spec", "items"}:
+            schema = self.operations[operation]["requestBody"]["content"]["application/json"]["schema"]
+            self.faults += [f"{operation}: its request: {fault}" for fault in self.misfits(body, schema)]
         return answer
 
     def differences(self, operation: str, answer: requests.Response) -> list[str]:
@@ -68,9 +71,12 @@ class API:
         schema = described["content"][kind].get("schema")
         if not schema or not re.search("[/+]json$", kind):
             return []
+        return self.misfits(answer.json(), schema)
+
+    def misfits(self, document: object, schema: dict[str, Any]) -> list[str]:
         rooted = schema | {"components": self.description["components"]}
         validator = Draft202012Validator(rooted, format_checker=Draft202012Validator.FORMAT_CHECKER)
-        return [f"{error.json_path}: {error.message[:200]}" for error in validator.iter_errors(answer.json())]
+        return [f"{error.json_path}: {error.message[:200]}" for error in validator.iter_errors(document)]
 
     def start(self, job: str) -> str:
         return str(self("POST /v1/jobs/{name}/runs", name=job, wait="30s")["run"])
@@ -95,7 +101,7 @@ def jobs(api: API) -> None:
     api("POST /v1/jobs", {"name": "report", "spec": spec})
     api("POST /v1/manifests:convert", {"name": "report", "spec": spec})
     api("PUT /v1/jobs/{name}", {"spec": {"shell": "true", "schedule": "0 0 1 1 *"}}, name="a/yearly")
-    api("PATCH /v1/jobs/{name}", {"spec": {"owner": "ada"}}, name="report")
+    api("PATCH /v1/jobs/{name}", {"spec": {"owner": "ada", "labels": None, "keep": {"runs": 50}}}, name="report")
     api("GET /v1/jobs/{name}/versions/{version}", name="report", version=1)
     api("POST /v1/jobs/{name}/versions/{version}:restore", name="report", version=1)
     api("POST /v1/jobs", {"name": "hourly", "spec": {"shell": "true", "schedule": "@hourly"}})
@@ -159,7 +165,7 @@ def chains(api: API) -> None:
     api("POST /v1/runs/{id}/tree:retry", id=first)
     api("POST /v1/runs/{id}:approve", id=api.running("sign-off"))
     api.running("ship")
-    api("GET /v1/pools")
+    assert api("GET /v1/pools")["items"][0]["spec"]["limit"] == 2
     api("POST /v1/runs/{id}/tree:kill", id=first)
     eventually(lambda: not api("GET /v1/runs", job="ship", state="running")["items"])
 
@@ -273,6 +279,8 @@ def main() -> None:
         api = API(cluster)
         validate(api.description)
         check(f"the description is valid OpenAPI, with {len(api.operations)} operations", api.operations)
+        fields = api.description["components"]["schemas"]["JobSpec"]["properties"]
+        check("it has the fields of tasks", "memory" in fields["shell"]["properties"]["limits"]["properties"])
         try:
             jobs(api)
             messages(api, Providers())

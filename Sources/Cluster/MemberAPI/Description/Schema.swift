@@ -63,9 +63,11 @@ package struct Schema: Sendable, ExpressibleByDictionaryLiteral {
         )
     }
 
-    package func or(_ other: Self) -> Self {
-        Self(["anyOf": [value, other.value]], using: [self, other])
+    package static func any(of choices: [Self]) -> Self {
+        Self(["anyOf": .array(choices.map(\.value))], using: choices)
     }
+
+    package func or(_ other: Self) -> Self { .any(of: [self, other]) }
 
     package var orNull: Self { or(Self(["type": "null"])) }
 

@@ -93,7 +93,9 @@ extension Schema {
     )
     static let pool = named(
         "Pool",
-        Schema(fields: objectFields + [("spec", ["limit": .integer]), ("status", .map(.integer))])
+        Schema(
+            fields: objectFields + [("spec", spec(of: .object(.pool))), ("status", .map(.integer))]
+        )
     )
     static let graph = named(
         "Graph",

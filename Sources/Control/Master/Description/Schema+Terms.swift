@@ -7,58 +7,6 @@ internal import MemberAPI
 internal import Vocabulary
 
 extension Schema {
-    static let jobSpec = named(
-        "JobSpec",
-        ([
-            "description?": .text, "owner?": .text, "labels?": .list(.text),
-            "schedule?": .text.or(.list(.text.or(.mapping))),
-            "after?": .text.or(.list(.text)).or(.map(.text)), "within?": .duration,
-            "shards?": .integer.or(.text), "pool?": .text, "priority?": .integer,
-            "parameters?": .map(.mapping), "approval?": .mapping, "message?": .mapping,
-            "worker?": .mapping, "executor?": .mapping, "ping?": .mapping,
-            "mailto?": .text.or(.list(.text)),
-            "time_zone?": .text, "jitter?": .duration, "dst?": .mapping,
-            "calendar?": .text.or(.mapping),
-            "shell?": .text.or(.mapping), "http?": .text.or(.mapping), "sql?": .mapping,
-            "secrets?": .mapping, "timeout?": .duration, "kill_grace?": .duration,
-            "retries?": .integer.or(.mapping),
-            "overlap?": .text.saying("forbid, queue, replace, allow or allow(N)."),
-            "misfire?": .text.saying("latest, skip or all(N)."), "start_deadline?": .duration,
-            "catch_up_window?": .duration,
-            "node_loss?": .text, "store_loss?": .words(["hold", "skip"]), "route?": .text,
-            "where?": selector, "keep?": ["runs?": .integer, "age?": .duration, "log?": .text],
-        ] as Schema).saying(
-            "What runs, and when; it has one task, such as shell, http or worker.",
-            as: ["schedule": "0 6 * * *", "shell": "echo report"]
-        )
-    )
-    static let calendarSpec = named(
-        "CalendarSpec",
-        mapping.saying("The days on which jobs may be due.", as: ["exclude": ["2027-01-01"]])
-    )
-    static let tenantSpec = named(
-        "TenantSpec",
-        ([
-            "description?": .text, "defaults?": .mapping,
-            "quotas?": Schema(
-                fields: Quota.allCases.map { ("\($0.rawValue)?", .number(0...(1 << 50)).orNull) }
-            ),
-        ] as Schema).saying(
-            "Defaults are fields of a job.",
-            as: ["defaults": ["owner": "ops"], "quotas": ["jobs": 100, "running": 50]]
-        )
-    )
-    static let manifest = named(
-        "Manifest",
-        [
-            "kind?": .words(["job", "calendar", "pool", "channel", "template", "policy"]),
-            "name": .text,
-            "spec": jobSpec.or(calendarSpec),
-            "version?": .integer, "pause?": .mapping,
-        ]
-    )
-    private static let selector: Schema = ["nodes?": .list(.text), "tags?": .map(.text)]
-
     /// Every parameter, header and field of a request, by name.
     static let terms =
         [objects, lists, moments, people, imports].reduce([:]) { $0.merging($1) { $1 } }
@@ -145,7 +93,7 @@ extension Schema {
         "text": .text.saying("The file's text.", as: "0 6 * * * echo report"),
         "url": .text.saying("Where the file is."),
         "days_off": .flag.saying("Its events take days out of the calendar."),
-        "prefix": .text.saying("Before each name."), "where": selector,
+        "prefix": .text.saying("Before each name."), "where": ofJob(\.selector),
         "user_field": .flag.saying("Each line names its user, as in /etc/crontab."),
         "backup": .mapping, "format": .integer, "release": .text, "objects": .text, "ledger": .text,
         "past": .text, "logs": .list(.mapping), "missing": .list(.mapping),

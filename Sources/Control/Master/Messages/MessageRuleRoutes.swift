@@ -9,11 +9,6 @@ internal import Vocabulary
 
 /// The routes under `/v1/channels`, `/v1/templates` and `/v1/policies`.
 struct MessageRuleRoutes: Sendable {
-    private static let object: Schema = [
-        "kind": .text, "name": .text, "version": .integer, "spec": .mapping,
-        "status?": [ObjectDocument.missingSecrets: .list(.text)],
-    ]
-
     let master: MasterParts
 
     var routes: [Route] {
@@ -52,12 +47,17 @@ struct MessageRuleRoutes: Sendable {
     private func routes(of described: ManifestKind) -> [Route] {
         let kind = described.objectKind
         let plural = described.plural
+        let object: Schema = [
+            "kind": .text, "name": .text, "version": .integer,
+            "spec": .spec(of: .object(described)),
+            "status?": [ObjectDocument.missingSecrets: .list(.text)],
+        ]
         return [
             Route(
                 "GET",
                 "/v1/\(plural)",
                 .role(.reader),
-                .does("Lists \(plural)", .page(Self.object)),
+                .does("Lists \(plural)", .page(object)),
                 takes: ["limit", "cursor"]
             ) { call async throws(Problem) in
                 try await ReadYourWrites.wait(for: call, feed: master.feed)
@@ -74,7 +74,7 @@ struct MessageRuleRoutes: Sendable {
                 "GET",
                 "/v1/\(plural)/{name}",
                 .role(.reader),
-                .does("Shows a \(kind.rawValue)", Self.object)
+                .does("Shows a \(kind.rawValue)", object)
             ) { call async throws(Problem) in
                 .json(
                     ObjectDocument.value(
