@@ -37,11 +37,13 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case flows
     /// `{{json.NAME}}` in the templates of jobs.
     case jsonNames
+    /// The `script` and `files` of shell tasks.
+    case broughtFiles
 
     package var since: Release {
         switch self {
         case .runEvents, .runQuotas, .flows: Release(0, 2, 0)
-        case .jsonNames, .laterQuotas: Release(0, 3, 0)
+        case .jsonNames, .laterQuotas, .broughtFiles: Release(0, 3, 0)
         }
     }
 }

@@ -80,6 +80,15 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
+    @Test func `a runner of release 0.2.0 is not given a script`() async throws {
+        let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(1...2))
+        let link = await link()
+        await link.start(.order(.shell(ShellTask(script: "#!/bin/sh\n"))))
+        try await requireEventually { !reports.isEmpty }
+        #expect(reports.first?.reason.hasSuffix("is of an older release; restart it") == true)
+        await runner.end()
+    }
+
     @Test func `a runner that has unlearnt the node's words keeps its runs to itself`()
         async throws
     {

@@ -109,6 +109,8 @@ package protocol Fleet: Sendable {
     var ignoringFlows: [NodeName] { get }
     /// The members whose release cannot fill `{{json.NAME}}`.
     var ignoringJSONNames: [NodeName] { get }
+    /// The members whose release cannot read a job with a script or files.
+    var ignoringBroughtFiles: [NodeName] { get }
 
     /// What all members can open.
     var vault: Vault { get }

@@ -8,6 +8,8 @@ package struct ShellTask: Hashable, Sendable {
         case line(String)
         /// A program's path and its arguments, which no shell takes apart; never empty.
         case program([String])
+        /// A text for the program that its `#!` line names.
+        case script(TaskFile)
     }
 
     /// What becomes of processes that are still there when the command has ended.
@@ -24,9 +26,11 @@ package struct ShellTask: Hashable, Sendable {
     package static let home = "~"
 
     package var form: Form
-    /// Runs the line; of no use to a program.
+    /// What lies in the run's folder besides the script, in the order of the names.
+    package var files: [TaskFile] = []
+    /// Runs the line; of no use to a program or script.
     package var shell = "/bin/sh"
-    /// A path, or ``home``; `nil`: the node's own.
+    /// A path, or ``home``; `nil`: the run's folder if it has one, else the node's own.
     package var directory: String?
     package var environment: [String: String] = [:]
     /// Text for standard input; `nil`: `/dev/null`.
@@ -54,19 +58,39 @@ package struct ShellTask: Hashable, Sendable {
         form = .program(program)
     }
 
-    /// The path of what is started: the shell, or the program itself.
+    package init(script: String) {
+        form = .script(TaskFile(script: script))
+    }
+
+    /// Its script, if that is what is started.
+    package var script: TaskFile? {
+        get { if case .script(let file) = form { file } else { nil } }
+        set { form = newValue.map(Form.script) ?? form }
+    }
+
+    /// Its script and its files; a run has a folder of its own if there are any.
+    package var brought: [TaskFile] { script.map { [$0] + files } ?? files }
+
+    /// The path of what is started: the shell, the program itself, or a script's interpreter.
     package var executable: String {
         switch form {
         case .line: shell
         case .program(let words): words.first ?? ""
+        case .script(let file): file.interpreter.first ?? ""
         }
     }
 
-    /// Its arguments, the program's own name left out.
+    /// Its arguments, the program's own name left out, and so the path of a script.
     package var arguments: [String] {
         switch form {
         case .line(let line): ["-c", line]
         case .program(let words): Array(words.dropFirst())
+        case .script(let file): Array(file.interpreter.dropFirst())
         }
     }
+}
+
+extension JobSpec {
+    /// The script and the files of its task.
+    package var brought: [TaskFile] { if case .shell(let task) = task { task.brought } else { [] } }
 }

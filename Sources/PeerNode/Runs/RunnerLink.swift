@@ -41,6 +41,7 @@ package actor RunnerLink {
     private(set) var hasOtherWords = false
     private var knowsFlows = true
     private var knowsJSONNames = true
+    private var knowsBroughtFiles = true
     private var isClosed = false
     private var isWaitedFor = true
     private var process: DetachedProcess?
@@ -102,6 +103,7 @@ package actor RunnerLink {
         let isTooNew =
             !knowsFlows && (order.spec.needsFlows || order.spec.task.app != nil)
             || !knowsJSONNames && order.spec.hasJSONNames
+            || !knowsBroughtFiles && !order.spec.brought.isEmpty
         guard isReady, isTooNew else { return send(.start(order)) }
         let why = "not started: the runner of \(order.node) is of an older release; restart it"
         receive(.report(RunReport(order.grant, .failed, nil, why)))
@@ -323,6 +325,7 @@ package actor RunnerLink {
             hasOtherWords = spoken.common(with: runnerWords) == nil
             knowsFlows = spoken.newest >= 2
             knowsJSONNames = spoken.newest >= 3
+            knowsBroughtFiles = spoken.newest >= 3
             guard hasOtherWords else { return }
             log.error(
                 "runner.other-version",

@@ -26,6 +26,10 @@ struct GossipFleet: Fleet {
 
     var ignoringJSONNames: [NodeName] { gossip.members.lacking(.jsonNames).map(\.name).sorted() }
 
+    var ignoringBroughtFiles: [NodeName] {
+        gossip.members.lacking(.broughtFiles).map(\.name).sorted()
+    }
+
     func tell(_ batch: ChangeBatch) { gossip.publish(batch) }
 
     func tell(_ order: KillOrder, to node: NodeName) async {

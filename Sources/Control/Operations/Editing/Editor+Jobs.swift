@@ -66,15 +66,32 @@ extension Editor {
         }
     }
 
-    /// Refuses to give a job a `{{json.NAME}}` while a member is there that could not fill it.
-    func checkJSONNames(_ steps: [Replacement]) throws(Problem) {
-        let outdated = fleet.ignoringJSONNames.map(\.text).joined(separator: ", ")
-        guard !outdated.isEmpty else { return }
+    /// Refuses to give a job what a member is too old for.
+    func checkReleases(_ steps: [Replacement]) throws(Problem) {
+        try holdBack("{{json.…}}", from: fleet.ignoringJSONNames, whoCannot: "fill", in: steps) {
+            $0.hasJSONNames
+        }
+        let outdated = fleet.ignoringBroughtFiles
+        try holdBack("a script or files", from: outdated, whoCannot: "read", in: steps) {
+            !$0.brought.isEmpty
+        }
+    }
+
+    /// A job that has the `feature` already may keep it.
+    private func holdBack(
+        _ feature: String,
+        from members: [NodeName],
+        whoCannot verb: String,
+        in steps: [Replacement],
+        isUsed: (JobSpec) -> Bool
+    ) throws(Problem) {
+        guard !members.isEmpty else { return }
+        let outdated = members.map(\.text).joined(separator: ", ")
         for (edit, former) in steps
-        where edit.job?.spec.hasJSONNames == true && former?.jobSpec?.hasJSONNames != true {
+        where (edit.job?.spec).map(isUsed) == true && (former?.jobSpec).map(isUsed) != true {
             throw Problem(
                 .conflict,
-                "\(edit.key.name) has {{json.…}}, which the release of \(outdated) cannot fill.",
+                "\(edit.key.name) has \(feature), which the release of \(outdated) cannot \(verb).",
                 hint: "Update \(outdated) first"
             )
         }

@@ -38,7 +38,7 @@ package struct Editor: Sendable {
         }
         try Self.check(edits, knowing: known)
         try await checkApp(Array(zip(edits, former)), of: caller)
-        try checkJSONNames(Array(zip(edits, former)))
+        try checkReleases(Array(zip(edits, former)))
         try await checkReferences(edits)
         for (edit, old) in zip(edits, former) {
             try Self.checkCredentials(of: edit, replacing: old)

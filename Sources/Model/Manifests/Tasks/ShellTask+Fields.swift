@@ -7,7 +7,9 @@ extension ShellTask: Document {
     package static let blank = Self(command: "")
 
     package static let table = FieldTable<Self>(whatRuns, surroundings, ends)
-        .choosing(for: "task") { $0.fault(\.command, "this is missing; write a command, or argv") }
+        .choosing(for: "task") {
+            $0.fault(\.command, "this is missing; write a command, argv or a script")
+        }
 
     /// The mapping, or the command alone where nothing else is said.
     package static let format = table.format.or(.command) {
@@ -36,6 +38,25 @@ extension ShellTask: Document {
         )
         .alternative(),
         Field(
+            "script",
+            \.script,
+            .script,
+            help: "A text with its `#!` line, which names the program that runs it.",
+            example: "#!/bin/sh\necho hello\n"
+        )
+        .alternative(),
+        Field(
+            "files",
+            \.files,
+            .files,
+            help: """
+                Texts by their names, which each run finds in a fresh folder, `$ROTA_FILES`. It \
+                starts there unless it has a `directory`.
+                """,
+            example: ["conf/app.ini": "level = 3\n"]
+        )
+        .checked { task, members in task.checkBroughtSize(at: members.place(of: \.files)) },
+        Field(
             "shell",
             \.shell,
             .path,
@@ -45,10 +66,12 @@ extension ShellTask: Document {
         .read { !$0.has(\.program) && ($0.isRead(\.command) || !$0.has(\.command)) }
         .written { $0.command != nil && $0.shell != blank.shell }
         .checked { _, members in
-            guard members.has(\.program), members.has(\.shell), !members.has(\.command) else {
-                return
+            guard members.has(\.shell), !members.has(\.command) else { return }
+            if members.has(\.program) {
+                members.fault(\.shell, "no shell runs argv; remove it, or write command")
+            } else if members.has(\.script) {
+                members.fault(\.shell, "a script's #! line says what runs it; remove this")
             }
-            members.fault(\.shell, "no shell runs argv; remove it, or write command")
         },
     ]
 

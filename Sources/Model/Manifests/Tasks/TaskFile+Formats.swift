@@ -1,0 +1,78 @@
+// How the script and the files of a shell task are written.
+
+internal import Fields
+internal import Vocabulary
+
+extension Format<TaskFile> {
+    /// A text that begins with a `#!` line.
+    static var script: Self {
+        Format<String>.fileText.converted { text, _ in
+            TaskFile(script: text)
+        } back: {
+            $0.text
+        }
+        .refined { script, place in
+            let flaw = script.flawAsScript
+            return place.demand(flaw == nil, flaw ?? "")
+        }
+    }
+}
+
+extension Format<[TaskFile]> {
+    /// Texts by their paths within one folder.
+    static var files: Self {
+        Format<[String: String]>.map(of: .fileText, count: TaskFile.Limits.count) { name, _ in
+            TaskFile.flaw(ofName: name)
+        }
+        .checked { texts, place in
+            for name in texts.keys.sorted() {
+                let steps = TaskFile.steps(of: name)
+                let folders = steps.indices.map { steps[..<$0].joined(separator: "/") }
+                guard let file = folders.first(where: { texts[$0] != nil }) else { continue }
+                place[file].fault("this is also a folder of \(name.quoted); rename one of the two")
+            }
+        }
+        .converted { texts, _ in
+            texts.sorted { $0.key < $1.key }.map { TaskFile(name: $0.key, text: $0.value) }
+        } back: { files in
+            Dictionary(files.map { ($0.name, $0.text) }) { first, _ in first }
+        }
+    }
+}
+
+extension Format<String> {
+    fileprivate static var fileText: Self { text(bytes: TaskFile.Limits.bytes) }
+}
+
+extension ShellTask {
+    /// Tells if its script, its files and their names are too much together.
+    func checkBroughtSize(at place: Place) {
+        let bytes = files.reduce(script?.text.utf8.count ?? 0) {
+            $0 + $1.name.utf8.count + $1.text.utf8.count
+        }
+        guard bytes > TaskFile.Limits.bytes else { return }
+        place.fault(
+            "script, files and names have \(bytes) bytes together; at most "
+                + "\(TaskFile.Limits.bytes) are allowed. Install what is larger on the nodes"
+        )
+    }
+}
+
+extension TaskFile {
+    /// Why it could not be started, or `nil`.
+    fileprivate var flawAsScript: String? {
+        guard text.unicodeScalars.first != "\u{FEFF}" else {
+            return "a byte order mark stands before its #!; save it as UTF-8 without one"
+        }
+        guard isExecutable else {
+            return "nothing says what runs this script; begin it with a line such as #!/bin/sh"
+        }
+        guard !interpreter.contains(where: { $0.utf8.contains(UInt8(ascii: "\r")) }) else {
+            return "its #! line ends in CR LF, as on Windows; save it with LF as its line ends"
+        }
+        guard interpreter.first?.utf8.first == UInt8(ascii: "/") else {
+            return "its #! line needs a path that starts with /, as in #!/usr/bin/env python3"
+        }
+        return nil
+    }
+}

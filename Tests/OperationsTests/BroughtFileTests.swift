@@ -1,0 +1,97 @@
+// Edits of jobs that bring a script or files.
+
+import Fields
+import Manifests
+import Synchronization
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+@Suite struct `A job that brings files` {
+    private static let script: Value = "#!/bin/sh\n"
+    private let shop: Workshop
+
+    init() throws { shop = try Workshop() }
+
+    private func faults(_ task: Value, besides others: Value = [:]) async -> String {
+        do throws(Problem) {
+            _ = try JobSpec(
+                checking: others.with(["shell": task]),
+                zones: shop.operations.editor.zones
+            )
+            return ""
+        } catch {
+            return error.faults.map { "\($0.pointer): \($0.detail)" }.joined(separator: "\n")
+        }
+    }
+
+    private func bringing(_ names: [String]) -> Value {
+        let files = Dictionary(uniqueKeysWithValues: names.map { ($0, Value.string("")) })
+        return ["command": "true", "files": .object(files)]
+    }
+
+    @Test(arguments: [
+        ("echo hi", "begin it with a line such as #!/bin/sh"), ("", "#!/bin/sh"),
+        ("\n#!/bin/sh", "begin it with"), ("\u{FEFF}#!/bin/sh\n", "byte order mark"),
+        ("#!/bin/sh\r\necho\r\n", "CR LF"), ("#!python3\n", "starts with /"),
+        ("#! \n/bin/sh", "starts with /"), ("#!/bin/sh\n\0", "NUL"),
+    ])
+    func `is told what to do about a script that cannot start`(text: String, advice: String) async {
+        let found = await faults(["script": .string(text)])
+        #expect(found.hasPrefix("#/shell/script: ") && found.contains(advice), "\(found)")
+    }
+
+    @Test(arguments: [
+        "", "/etc/passwd", "..", "../x", "a/../../x", "../\u{301}x", ".", "./a", "a//b", "a/",
+        "a\0b", "a\nb", "a\u{7F}", "rota-script", "rota-script/a", "1/2/3/4/5/6/7/8/9",
+        String(repeating: "é", count: 128),
+    ])
+    func `cannot name a file so`(name: String) async {
+        #expect(await faults(bringing([name])).hasPrefix("#/shell/files/"))
+    }
+
+    @Test func `may have folders, but no file in the place of one`() async {
+        #expect(await faults(bringing(["a/b", "a/c", "ab", "..a", "1/2/3/4/5/6/7/8"])) == "")
+        #expect(
+            await faults(bringing(["a", "a.txt", "a/b/c"]))
+                == #"#/shell/files/a: this is also a folder of "a/b/c"; rename one of the two"#
+        )
+    }
+
+    @Test func `is bounded as a whole, names counted`() async {
+        func task(_ bytes: Int) -> Value {
+            let text = String(repeating: "x", count: bytes)
+            return ["script": Self.script, "files": ["name": .string(text)]]
+        }
+        #expect(await faults(task(262_144 - 10 - 4)) == "")
+        #expect(await faults(task(262_144 - 10 - 3)).contains("262145 bytes together"))
+        #expect(await faults(bringing((1...100).map(String.init))) == "")
+        #expect(await faults(bringing((0...100).map(String.init))).contains("at most 100"))
+    }
+
+    @Test func `has a script in place of a command and its shell`() async {
+        #expect(await faults(["script": Self.script, "command": "x"]).contains("one of the two"))
+        #expect(await faults(["script": Self.script, "shell": "/bin/bash"]).contains("#! line"))
+        #expect(await faults(["files": ["a": "b"]]).contains("this is missing"))
+    }
+
+    @Test func `gets no parameter into its script`() async {
+        let day: Value = ["parameters": ["day": ["default": "1"]]]
+        let text: Value = "#!/bin/sh\necho {{parameters.day}}"
+        #expect(await faults(["script": text], besides: day).contains("never becomes part"))
+        #expect(await faults(["script": Self.script, "files": ["a.j2": text]], besides: day) == "")
+    }
+
+    @Test func `waits for the last member of release 0.2.0`() async throws {
+        try await shop.make("earlier", ["shell": ["script": Self.script]])
+        shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
+        for task in [["script": Self.script], bringing(["a"])] {
+            let problem = await #expect(throws: Problem.self) {
+                try await shop.make("new", ["shell": task])
+            }
+            #expect(problem?.hint == "Update n2 first")
+        }
+        _ = try await shop.operations.pause("earlier", as: .editor)
+    }
+}
