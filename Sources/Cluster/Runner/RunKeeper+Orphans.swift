@@ -16,8 +16,8 @@ extension RunKeeper {
     }
 
     /// Takes over what a previous life left: makes its reports again, ends every process of its
-    /// runs, removes their cgroups, reports runs without a report as `lost`, and has the logs that
-    /// are open closed with a note, which may take until after the return.
+    /// runs, removes their cgroups and folders, reports runs without a report as `lost`, and has
+    /// the open logs closed with a note, which may take until after the return.
     ///
     /// A run in a worker is reported only once its handler has been cancelled.
     ///
@@ -27,6 +27,7 @@ extension RunKeeper {
     /// - Returns: How many runs, and cgroups of runs that are not noted, had processes left.
     @discardableResult
     package func adoptOrphans() async -> Int {
+        defer { folders.removeLeftovers() }
         let entries = journal.entries.filter { runs[$0.run] == nil && logs[$0.run] == nil }
         let groups = host.cgroups?.folders ?? []
         guard !entries.isEmpty || !groups.isEmpty else { return 0 }
@@ -102,10 +103,7 @@ extension RunKeeper {
         let deadline = SystemClock.monotonic.advanced(by: limit)
         while !orphans.areGone(in: takeOrphanSnapshot()) {
             guard SystemClock.monotonic < deadline else { return false }
-            await withCheckedContinuation { continuation in
-                let due = SystemClock.monotonic.advanced(by: .milliseconds(20))
-                loop.call(at: due) { continuation.resume() }
-            }
+            await pause()
         }
         return true
     }

@@ -22,6 +22,7 @@ extension RunKeeper {
                 for: order,
                 at: tenantHost,
                 secrets: secrets,
+                folders: folders,
                 on: loop,
                 receive: receive
             )

@@ -37,6 +37,7 @@ package actor RunKeeper {
     let host: TaskHost
     let sqlChildren: SQLChildren
     let journal: RunJournal
+    let folders: RunFolders
     let log: DaemonLog
     private let report: @Sendable (RunReport) -> Void
     private let reapsStrays: Bool
@@ -112,6 +113,7 @@ package actor RunKeeper {
         self.takeSnapshot = takeSnapshot
         self.takeOrphanSnapshot = takeOrphanSnapshot
         journal = try RunJournal(dataFolder: dataFolder)
+        folders = RunFolders(in: host.temporaryFolder, dataFolder: dataFolder, on: loop, log: log)
     }
 
     /// The runs that have not been reported, in no order.
@@ -226,6 +228,20 @@ package actor RunKeeper {
 
     /// Ends the processes that wait for statements, and returns when their cgroups are removed.
     package func dismissSpares() async { await sqlChildren.dismissSpares() }
+
+    /// Returns when the folders of ended runs are removed, or leaves them to the next life in 5 s.
+    package func awaitRemovals() async {
+        let deadline = SystemClock.monotonic.advanced(by: .seconds(5))
+        while folders.isRemoving, SystemClock.monotonic < deadline { await pause() }
+    }
+
+    /// Lets a moment pass, between two looks at what tells nobody of its end.
+    func pause() async {
+        await withCheckedContinuation { continuation in
+            let due = SystemClock.monotonic.advanced(by: .milliseconds(20))
+            loop.call(at: due) { continuation.resume() }
+        }
+    }
 
     /// The node is here, and serves at `host:port`, or at `https://host:port`.
     package func nodeCame(servingAt address: String) {

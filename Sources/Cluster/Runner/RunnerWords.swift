@@ -60,7 +60,7 @@ package enum RunnerNews: Equatable, Sendable {
 /// A node that is updated finds the runner of its former release, with tasks under way: version 1,
 /// that of release 0.1.0, stays among them. What a later version adds is said only where both sides
 /// speak it. Version 2 adds inputs, results, approvals, the state `skipped`, messages
-/// and workers. Version 3 adds `{{json.NAME}}` in templates.
+/// and workers. Version 3 adds `{{json.NAME}}` in templates, and scripts and files.
 package let runnerWords = SpokenVersions(1...3)
 
 extension RunnerRequest {

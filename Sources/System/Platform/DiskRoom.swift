@@ -1,5 +1,6 @@
 // How much room a disk has left for what matters more than output.
 
+internal import CLinux
 internal import Glibc
 
 /// Output of tasks gives way first: the list, the journal and the store need the last of a disk.

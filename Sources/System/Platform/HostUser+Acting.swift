@@ -1,5 +1,6 @@
 // Root's commands that work in another user's files.
 
+internal import CLinux
 internal import Glibc
 
 extension HostUser {
@@ -22,7 +23,11 @@ extension HostUser {
     package static func owner(of path: String) -> Self? {
         var facts = stat()
         guard unsafe stat(path, &facts) == 0 else { return nil }
-        return Self(
+        return Self(ownerOf: facts)
+    }
+
+    init(ownerOf facts: stat) {
+        self.init(
             name: "\(facts.st_uid)",
             userID: facts.st_uid,
             groupID: facts.st_gid,

@@ -33,6 +33,9 @@ package struct TaskHost: Sendable {
     package var taskUser: String?
     /// What is started for ``SQLProcess``: this very program, also once an upgrade has replaced it.
     package var sqlProgram = "/proc/self/exe"
+    /// Where the folders of runs are made.
+    package var temporaryFolder =
+        ProcessVariables.value(of: "TMPDIR").flatMap(FileStore.realPath) ?? "/tmp"
     private let memory = RuleMemory()
 
     package init(

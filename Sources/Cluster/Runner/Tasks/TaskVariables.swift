@@ -6,6 +6,14 @@ internal import Vocabulary
 
 /// Environment variables and headers for one run.
 enum TaskVariables {
+    /// The variable that names the folder with a run's script and files.
+    static let folder = "ROTA_FILES"
+
+    /// Where a task looks for programs unless its job says otherwise.
+    static var searchPath: String {
+        ProcessVariables.value(of: "PATH") ?? "/usr/local/bin:/usr/bin:/bin"
+    }
+
     /// The environment of a shell task: the node's minimum, the job's own, and Rota's over both.
     ///
     /// - Parameters:
@@ -21,9 +29,8 @@ enum TaskVariables {
         secrets: [String: String] = [:]
     ) -> [String: String] {
         let home = ProcessVariables.value(of: "HOME") ?? "/"
-        let path = ProcessVariables.value(of: "PATH") ?? "/usr/local/bin:/usr/bin:/bin"
         let language = ProcessVariables.value(of: "LANG") ?? "C.UTF-8"
-        var variables = ["PATH": path, "HOME": home, "LANG": language, "SHELL": task.shell]
+        var variables = ["PATH": searchPath, "HOME": home, "LANG": language, "SHELL": task.shell]
         if let user {
             variables["HOME"] = user.home.isEmpty ? "/" : user.home
             variables["USER"] = user.name

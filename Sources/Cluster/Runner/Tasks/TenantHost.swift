@@ -20,6 +20,8 @@ struct TenantHost: Sendable {
 
     /// What to start for a shell task, with the limits that it has in all.
     ///
+    /// For a script that is its interpreter, which still lacks the script's path.
+    ///
     /// - Throws: ``SpawnError`` if it may not be started here.
     func command(
         for spec: ShellTask,
@@ -32,6 +34,10 @@ struct TenantHost: Sendable {
             // Where that is only this host knows; its rule judges what it is.
             let home = (try task.user.map(Self.lookUp) ?? .own).home
             task.directory = home.isEmpty ? "/" : home
+        }
+        if let script = spec.script {
+            let searchPath = spec.environment["PATH"] ?? TaskVariables.searchPath
+            task.form = .program(rule.interpreter(of: script, searching: searchPath))
         }
         let permit = try SpawnError.forbidding { () throws(HostRefusal) in
             try rule.permit(task, secrets: Array(secrets.keys), own: taskUser ?? HostUser.own.name)

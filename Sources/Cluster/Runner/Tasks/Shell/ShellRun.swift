@@ -11,6 +11,9 @@ final class ShellRun: RunningTask {
     private let child: ChildProcess
     private let cgroup: CgroupFolder?
     private let cgroups: CgroupRoot?
+    private let folders: RunFolders
+    /// `nil`: it brings no files.
+    private let folder: RunFolders.Folder?
 
     /// Starts `task`; its events come after this has returned.
     ///
@@ -20,14 +23,42 @@ final class ShellRun: RunningTask {
         for order: RunOrder,
         at host: TenantHost,
         secrets: [String: String],
+        folders: RunFolders,
         on loop: EventLoop,
         receive: @escaping TaskReceiver
     ) throws(SpawnError) {
-        let command = try host.command(for: task, of: order, secrets: secrets)
+        var command = try host.command(for: task, of: order, secrets: secrets)
+        var folder: RunFolders.Folder?
+        if !task.brought.isEmpty {
+            let made = try folders.make(with: task.brought, for: command.identity ?? .own)
+            folder = made
+            command.environment[TaskVariables.folder] = made.path
+            if task.directory == nil { command.directory = made.path }
+            if let script = task.script { command.arguments.append("\(made.path)/\(script.name)") }
+        }
+        do throws(SpawnError) {
+            let name = order.grant.run.text
+            let spawned = try Self.spawn(command, named: name, at: host, on: loop, receive)
+            child = spawned.child
+            cgroup = spawned.cgroup
+        } catch {
+            if let folder { folders.remove(folder) }
+            throw error
+        }
+        cgroups = host.cgroups
+        self.folders = folders
+        self.folder = folder
+    }
+
+    private static func spawn(
+        _ command: ChildCommand,
+        named name: String,
+        at host: TenantHost,
+        on loop: EventLoop,
+        _ receive: @escaping TaskReceiver
+    ) throws(SpawnError) -> (child: ChildProcess, cgroup: CgroupFolder?) {
         let open = Mutex(ChildStream.allCases.count)
-        let spawned = try host.spawn(command, named: order.grant.run.text, on: loop) {
-            event,
-            cgroup in
+        return try host.spawn(command, named: name, on: loop) { event, cgroup in
             switch event {
             case .output(.out, let bytes): receive(.output(.out, bytes))
             case .output(.err, let bytes): receive(.output(.err, bytes))
@@ -41,9 +72,6 @@ final class ShellRun: RunningTask {
                 receive(.ended(Self.ending(exit, in: cgroup, memoryLimit: command.limits.memory)))
             }
         }
-        child = spawned.child
-        cgroup = spawned.cgroup
-        cgroups = host.cgroups
     }
 
     private static func ending(
@@ -83,5 +111,6 @@ final class ShellRun: RunningTask {
     func release() {
         child.release()
         cgroup?.remove()
+        if let folder { folders.remove(folder) }
     }
 }

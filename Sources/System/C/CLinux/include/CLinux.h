@@ -3,6 +3,7 @@
 // signalfd are absent from the Glibc module map, and variadic calls are never imported.
 #include <fcntl.h>
 #include <signal.h>
+#include <stdbool.h>
 #include <sys/epoll.h>
 #include <sys/eventfd.h>
 #include <sys/file.h>
@@ -44,6 +45,18 @@ static inline int clinux_set_nonblocking(int descriptor) {
 /// `open(2)` is variadic.
 static inline int clinux_open(const char *path, int flags, mode_t mode) {
   return open(path, flags | O_CLOEXEC, mode);
+}
+
+/// So is `openat(2)`.
+static inline int clinux_open_at(int folder, const char *name, int flags, mode_t mode) {
+  return openat(folder, name, flags | O_CLOEXEC, mode);
+}
+
+/// `setfsuid(2)` and `setfsgid(2)`, for this thread. They tell no failure, so they are asked again.
+static inline bool clinux_use_files_as(uid_t user, gid_t group) {
+  syscall(SYS_setfsgid, group);
+  syscall(SYS_setfsuid, user);
+  return (gid_t)syscall(SYS_setfsgid, -1) == group && (uid_t)syscall(SYS_setfsuid, -1) == user;
 }
 
 /// `accept4(2)` needs `_GNU_SOURCE`. The descriptor must not be inherited even for an instant.

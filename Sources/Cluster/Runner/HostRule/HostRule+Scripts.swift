@@ -1,0 +1,23 @@
+// Which program the host's rule is asked about for a script.
+
+internal import Platform
+internal import Vocabulary
+
+extension HostRule {
+    private static let finders = ["/usr/bin/env", "/bin/env"]
+
+    /// The command that runs `script`, but for the script's path.
+    ///
+    /// To allow `env` is to allow every program. So where the rule does not, `#!/usr/bin/env NAME`
+    /// comes to the first NAME in the folders of `searchPath`, which is judged and started itself.
+    func interpreter(of script: TaskFile, searching searchPath: String) -> [String] {
+        let words = script.interpreter
+        guard words.count == 2, Self.finders.contains(words[0]),
+            (try? check(program: words[0])) == nil, !words[1].utf8.contains(UInt8(ascii: "/"))
+        else { return words }
+        let found = searchPath.split(separator: ":").map { "\($0)/\(words[1])" }.first { path in
+            FileStore.mode(of: path).map { $0 & 0o111 != 0 } ?? false
+        }
+        return found.map { [$0] } ?? words
+    }
+}

@@ -1,0 +1,100 @@
+// Removes what a task has left, whatever it has made of it.
+
+internal import CLinux
+internal import Glibc
+
+extension OpenFolder {
+    /// A folder that is being emptied.
+    private struct Level {
+        /// In the folder above.
+        let name: Name
+        /// Of the folder above, by which the way back is checked.
+        let parent: stat?
+        var remaining: [Name]
+    }
+
+    /// Removes `name` with all that is in it, by the rights of its owner; nothing is fine.
+    ///
+    /// It follows no link, enters no mount, opens folders that their owner has closed, and holds
+    /// three descriptors at any depth. It takes as long as the disk does.
+    ///
+    /// - Throws: ``SystemError`` for the first thing that stays; the rest is removed all the same.
+    package func remove(_ name: String) throws(SystemError) {
+        var facts = stat()
+        guard unsafe fstatat(descriptor, name, &facts, AT_SYMLINK_NOFOLLOW) == 0 else {
+            if errno == ENOENT { return }
+            throw .last(while: "look at \(path)/\(name)")
+        }
+        try HostUser(ownerOf: facts).withFileRights { () throws(SystemError) in
+            try removeTree(Name(name.utf8CString), shownAs: "\(path)/\(name)")
+        }
+    }
+
+    private func removeTree(_ top: Name, shownAs shown: String) throws(SystemError) {
+        var here = self
+        var levels = [Level(name: [], parent: nil, remaining: [top])]
+        var failure: Int32?
+        while let last = levels.indices.last {
+            if let name = levels[last].remaining.popLast() {
+                let code = here.unlink(name)
+                if code == ENOTEMPTY, let inner = here.forceOpen(name, shownAs: shown) {
+                    levels.append(Level(name: name, parent: here.facts, remaining: inner.names))
+                    here = inner
+                } else {
+                    failure = failure ?? code
+                }
+            } else {
+                let emptied = levels.removeLast()
+                if levels.isEmpty { break }
+                // The topmost may be one that this user cannot open.
+                here = levels.count == 1 ? self : try here.parent(expecting: emptied.parent)
+                let code = here.unlink(emptied.name)
+                failure = failure ?? code
+            }
+        }
+        if let failure { throw SystemError(code: failure, while: "remove all of \(shown)") }
+    }
+
+    /// Removes anything but a folder with entries; answers `errno`, or `nil` if it is gone.
+    ///
+    /// A mount answers `EBUSY`, whatever is in it.
+    private func unlink(_ name: Name) -> Int32? {
+        if unsafe unlinkat(descriptor, name, 0) == 0 { return nil }
+        if errno == EISDIR, unsafe unlinkat(descriptor, name, AT_REMOVEDIR) == 0 { return nil }
+        return errno == ENOENT ? nil : errno
+    }
+
+    private func forceOpen(_ name: Name, shownAs shown: String) -> OpenFolder? {
+        unsafe fchmodat(descriptor, name, 0o700, AT_SYMLINK_NOFOLLOW)
+        return try? OpenFolder(name, in: descriptor, shownAs: shown)
+    }
+
+    /// If this folder was moved meanwhile, `..` is one that is not to be touched.
+    private func parent(expecting expected: stat?) throws(SystemError) -> OpenFolder {
+        let parent = try OpenFolder(Name("..".utf8CString), in: descriptor, shownAs: path)
+        guard let found = parent.facts, found.st_ino == expected?.st_ino,
+            found.st_dev == expected?.st_dev
+        else { throw SystemError(code: ESTALE, while: "remove \(path), in which things move") }
+        return parent
+    }
+
+    private var names: [Name] {
+        let copy = dup(descriptor)
+        guard let listing = unsafe fdopendir(copy) else {
+            close(copy)
+            return []
+        }
+        defer { unsafe closedir(listing) }
+        var names: [Name] = []
+        while let entry = unsafe readdir(listing) {
+            // An entry is only as long as its name, so the field must not be copied as a whole.
+            let offset = MemoryLayout<dirent>.offset(of: \.d_name) ?? 0
+            let start = unsafe (UnsafeRawPointer(entry) + offset).assumingMemoryBound(
+                to: CChar.self
+            )
+            unsafe names.append(Name(UnsafeBufferPointer(start: start, count: strlen(start) + 1)))
+        }
+        let dots = [".", ".."].map { Name($0.utf8CString) }
+        return names.filter { !dots.contains($0) }
+    }
+}

@@ -1,0 +1,193 @@
+// Scripts and files on the real system: where they lie, whose they are, and that they go.
+
+import Foundation
+import LockLease
+import LogSink
+import Platform
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Runner
+@testable import RunnerFixtures
+
+private let isRoot = geteuid() == 0
+
+@Suite(.cleansUp, .tags(.integration), .timeLimit(.minutes(2))) struct `The folder of a run` {
+    private let folder: TestFolder
+    private let place: String
+
+    init() throws {
+        folder = try TestFolder()
+        place = try folder.make("place")
+    }
+
+    /// Tasks run as another user where the tests may do that.
+    private func world(_ change: (inout HostRule) -> Void = { _ in }) throws -> RunFixture {
+        var rule = HostRule()
+        change(&rule)
+        var host = TaskHost(rules: .fixed(rule))
+        host.temporaryFolder = place
+        host.taskUser = isRoot ? "nobody" : nil
+        return try RunFixture(host: host, folder: folder.path("data"))
+    }
+
+    private func order(
+        _ lines: String,
+        by interpreter: String = "/bin/sh -e",
+        files: [String: String] = [:],
+        _ change: (inout ShellTask) -> Void = { _ in }
+    ) -> RunOrder {
+        var task = ShellTask(script: "#!\(interpreter)\n\(lines)")
+        task.files = files.map { TaskFile(name: $0.key, text: $0.value) }
+        change(&task)
+        return .order(.shell(task))
+    }
+
+    private func printed(by order: RunOrder, in world: RunFixture) async throws -> [String] {
+        let report = try await world.run(order)
+        let log = try await world.log(of: order)
+        #expect(report.state == .succeeded, "\(report.reason) \(log)")
+        return log.filter { $0.hasPrefix("out ") }.map { String($0.dropFirst(4)) }
+    }
+
+    private func requireNothingLeft(by world: RunFixture) async throws {
+        try await requireEventually { FileStore.names(in: place) == [] }
+        withExtendedLifetime(world) {}
+    }
+
+    /// The folder of a run that has printed it and goes on.
+    private func started(_ order: RunOrder, in world: RunFixture) async throws -> String {
+        await world.keeper.start(order)
+        var line: [UInt8]?
+        try await requireEventually {
+            line = try? await world.sink.read(order.grant.run, from: 0, limit: 999).lines.first?
+                .line.text
+            return line != nil
+        }
+        return String(decoding: line ?? [], as: UTF8.self)
+    }
+
+    @Test func `has the texts byte for byte, and those with a first line can be run`() async throws
+    {
+        let world = try world()
+        let files = ["a/b/text": "e\u{301}\r\n{{job}}", "a/tool": "#!/bin/sh\necho ran"]
+        let lines = """
+            test "$(pwd -P)" = "$(cd "$ROTA_FILES"; pwd -P)"
+            od -An -tx1 a/b/text; a/tool; stat -c %a . a a/b/text a/tool; find . ! -user "$(id -u)"
+            """
+        #expect(
+            try await printed(by: order(lines, files: files), in: world) == [
+                " 65 cc 81 0d 0a 7b 7b 6a 6f 62 7d 7d", "ran", "700", "700", "600", "700",
+            ]
+        )
+        try await requireNothingLeft(by: world)
+    }
+
+    @Test func `is found by its variable from another directory, and by a command`() async throws {
+        let elsewhere = order("", files: ["a": "text\n"]) {
+            $0.form = .line(#"pwd; cat "$ROTA_FILES/a""#)
+            $0.directory = "/usr"
+        }
+        #expect(try await printed(by: elsewhere, in: world()) == ["/usr", "text"])
+    }
+
+    @Test func `is fresh for each run`() async throws {
+        let world = try world()
+        for _ in 1...2 {
+            let lines = try await printed(by: order("ls; echo >more"), in: world)
+            #expect(lines == ["rota-script"])
+        }
+    }
+
+    @Test(.enabled(if: isRoot)) func `is closed to other users`() async throws {
+        let world = try world { $0.users = ["nobody", "daemon"] }
+        let owner = order("pwd; exec sleep 60")
+        let path = try await started(owner, in: world)
+        let lines = "for f in \(path) \(path)/rota-script ..; do ls $f || echo closed; done"
+        let other = order(lines) { $0.user = "daemon" }
+        #expect(try await printed(by: other, in: world) == ["closed", "closed", "closed"])
+        await world.keeper.kill(owner.kill())
+        #expect(try await world.report(of: owner).state == .killed)
+        try await requireNothingLeft(by: world)
+    }
+
+    @Test func `goes after a timeout, a failed start, and with processes left`() async throws {
+        let world = try world()
+        var slow = order("exec sleep 60")
+        slow.spec.timeout = .milliseconds(50)
+        #expect(try await world.run(slow).state == .timedOut)
+        let missing = try await world.run(order("", by: "/no/such"))
+        #expect(missing.reason.hasPrefix("there is no program `/no/such`"))
+        let leaving = order("while test -e rota-script; do sleep 0.1; done &") {
+            $0.leftovers = .leave
+        }
+        #expect(try await world.run(leaving).state == .succeeded)
+        try await requireNothingLeft(by: world)
+    }
+
+    @Test func `goes with closed and deep folders, and no link is followed`() async throws {
+        let world = try world()
+        let outside = try folder.make("outside", mode: 0o777)
+        try FileStore.rewrite(outside + "/kept", with: [])
+        let lines = """
+            ln -s \(outside) link; mkfifo pipe; mkdir -p shut/in "$(printf '\\377')/x"
+            mkdir -p "$(printf 'deep/%.0s' $(seq 3000))"; chmod 0 shut/in shut .
+            """
+        _ = try await printed(by: order(lines), in: world)
+        let swap = #"rm -r "$ROTA_FILES"; ln -s \#(outside) "$ROTA_FILES""#
+        _ = try await printed(by: order(swap), in: world)
+        try await requireNothingLeft(by: world)
+        #expect(FileStore.names(in: outside) == ["kept"] && FileStore.mode(of: outside) == 0o777)
+    }
+
+    @Test func `of a previous life is removed by the next`() async throws {
+        let world = try world()
+        let former = RunFolders(
+            in: place,
+            dataFolder: world.folder,
+            on: world.loop,
+            log: DaemonLog(name: "test", lowest: .error)
+        )
+        let left = try former.make(with: [TaskFile(name: "a/b", text: "")], for: .own)
+        #expect(FileStore.exists(left.path + "/a/b"))
+        await world.keeper.adoptOrphans()
+        try await requireNothingLeft(by: world)
+    }
+
+    @Test func `is not made behind a link that has taken the name of its shelf`() async throws {
+        let world = try world()
+        let shelf = try #require(
+            try await printed(by: order("dirname $ROTA_FILES"), in: world).first
+        )
+        try await requireNothingLeft(by: world)
+        try FileManager.default.createSymbolicLink(atPath: shelf, withDestinationPath: place)
+        #expect(try await printed(by: order("dirname $ROTA_FILES"), in: world) != [shelf])
+    }
+
+    @Test func `that cannot be written fails the run with a sentence`() async throws {
+        let world = try world()
+        try FileManager.default.removeItem(atPath: place)
+        let reason = try await world.run(order("true")).reason
+        #expect(reason.hasPrefix("its files could not be written: cannot make folder \(place)/"))
+    }
+
+    @Test func `does not lead round the host's rule`() async throws {
+        let world = try world { $0.programs = ["/usr/bin/sh"] }
+        func finding(_ name: String) -> RunOrder {
+            order("echo ran", by: "/usr/bin/env \(name)") { $0.environment["PATH"] = "/usr/bin" }
+        }
+        #expect(try await printed(by: finding("sh"), in: world) == ["ran"])
+        for (refused, program) in [
+            (finding("cat"), "/usr/bin/cat"), (finding("-S sh"), "/usr/bin/env"),
+            (order("", by: "/bin/cat"), "/bin/cat"),
+        ] {
+            #expect(try await world.run(refused).reason.contains("allow the program \(program):"))
+        }
+        let fenced = try self.world { $0.directories = ["/usr"] }
+        #expect(try await fenced.run(order("")).reason.contains("a task without a directory"))
+        #expect(
+            try await printed(by: order("pwd") { $0.directory = "/usr" }, in: fenced) == ["/usr"]
+        )
+    }
+}
