@@ -53,7 +53,8 @@ import Vocabulary
         // A template in place is kept as it is written.
         let fields = Set(ManifestKind.job.shape.allFields.map(\.name))
             .subtracting(ManifestKind.template.shape.allFields.map(\.name))
-        #expect(fields.subtracting(written) == [])
+        // The command line puts a text in the place of a reference.
+        #expect(fields.subtracting(written) == Set(FileReference.table.names))
     }
 
     @Test func `gives schedulers, of a job, just the fields that its table says`() throws {

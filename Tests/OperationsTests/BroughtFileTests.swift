@@ -76,6 +76,13 @@ import Vocabulary
         #expect(await faults(["files": ["a": "b"]]).contains("this is missing"))
     }
 
+    @Test func `is sent to the command line with a file's name in the place of its text`() async {
+        let named: Value = ["file": "deploy.sh"]
+        let found = await faults(["script": named, "files": ["a": named]])
+        #expect(found.contains("#/shell/script: only rota apply"))
+        #expect(found.contains("#/shell/files/a: only rota apply"))
+    }
+
     @Test func `gets no parameter into its script`() async {
         let day: Value = ["parameters": ["day": ["default": "1"]]]
         let text: Value = "#!/bin/sh\necho {{parameters.day}}"

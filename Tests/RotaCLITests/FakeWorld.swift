@@ -145,6 +145,11 @@ extension FakeWorld: CommandFiles {
         return file.bytes
     }
 
+    func readRegular(_ path: String, limit: Int) throws(SystemError) -> [UInt8]? {
+        let bytes = try read(path)
+        return bytes.count <= limit ? bytes : nil
+    }
+
     func write(_ path: String, _ bytes: [UInt8], mode: UInt32) throws(SystemError) {
         state.withLock { $0.files[path] = (bytes, mode) }
     }

@@ -27,9 +27,10 @@ enum JobEditing {
                 )
             }
             name = name ?? manifest["name"]?.string
-            spec = manifest["spec"] ?? .null
+            var beside = BroughtFiles(beside: path, in: session.world)
+            spec = try beside.filling(manifest["spec"] ?? .null)
         } else {
-            spec = try SpecDocument.make(given)
+            spec = try SpecDocument.make(given, in: session.world)
         }
         guard let name else {
             throw .usage(

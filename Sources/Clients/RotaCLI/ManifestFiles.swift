@@ -19,6 +19,8 @@ struct ManifestFiles {
     private(set) var refusals: [(path: String, failure: Failure)] = []
     /// Files in folders that do not end as manifests do.
     private var leftOut: [String] = []
+    /// Files that jobs bring.
+    private var brought: Set<String> = []
     /// Where each manifest was met first.
     private var sources: [String: String] = [:]
 
@@ -44,6 +46,7 @@ struct ManifestFiles {
                 files.refusals.append((path, error))
             }
         }
+        files.excuseBrought()
         if files.refusals.isEmpty { files.tellLeftOut() }
         return files
     }
@@ -101,8 +104,18 @@ struct ManifestFiles {
             throw Failure(.failed, "\(title) is in \(earlier) and again in \(path)".plain)
         }
         sources[title] = path
-        manifests.append(manifest)
+        var beside = BroughtFiles(beside: path, in: session.world)
+        defer { brought.formUnion(beside.paths) }
+        let spec = try beside.filling(manifest[.spec] ?? .null)
+        manifests.append(manifest.with([Manifest.Key.spec.rawValue: spec]))
         origins.append((path, document))
+    }
+
+    /// What a job brings may lie among the manifests and end as they do, without being one.
+    private mutating func excuseBrought() {
+        let excused = brought.subtracting(sources.values)
+        refusals.removeAll { excused.contains($0.path) }
+        leftOut.removeAll(where: excused.contains)
     }
 
     /// A text that was indented with blanks that are none has all its members on one level.

@@ -1,6 +1,8 @@
 // The options of a command to run, as the member `shell` of a spec.
 
 internal import CommandTable
+internal import Fields
+internal import Manifests
 internal import Vocabulary
 
 /// Builds shell tasks from `job add`'s options.
@@ -11,15 +13,22 @@ enum ShellOptions {
         "leftovers",
     ]
 
-    /// What is to run: a line, or a program with its arguments.
+    /// What is to run: a line, a program with its arguments, or the text of a script.
     enum Command {
         case line(String)
         case program([String])
+        case script(String)
     }
 
-    /// `nil` if neither is given.
-    static func command(_ given: Invocation) throws(Failure) -> Command? {
+    /// `nil` if none is given.
+    static func command(_ given: Invocation, in world: World) throws(Failure) -> Command? {
         let words = given.texts("argv")
+        if let path = given.text("script") {
+            if let odd = ["shell", "shell-program", "argv"].first(where: given.flag) {
+                throw .usage("--script and --\(odd) exclude each other. Give one of them")
+            }
+            return .script(try BroughtFiles.text(world.input(path), of: path))
+        }
         switch given.text("shell") {
         case let line? where words.isEmpty: return .line(line)
         case _?: throw .usage("--shell and --argv exclude each other. Give one of them")
@@ -31,6 +40,7 @@ enum ShellOptions {
     static func task(_ command: Command, _ given: Invocation) throws(Failure) -> Value {
         var task: [String: Value] = [:]
         switch command {
+        case .script(let text): task[ShellTask.name(of: \.script)] = .string(text)
         case .line(let line):
             task["command"] = .string(line)
             task["shell"] = given.text("shell-program").map { .string($0) }

@@ -7,13 +7,13 @@ internal import Vocabulary
 /// Builds the `spec` of a job.
 enum SpecDocument {
     /// The spec that `job add`'s options describe.
-    static func make(_ given: Invocation) throws(Failure) -> Value {
+    static func make(_ given: Invocation, in world: World) throws(Failure) -> Value {
         var spec: [String: Value] = [:]
         spec["schedule"] = try schedule(given).map { .string($0) }
         spec["time_zone"] = given.text("tz").map { .string($0) }
         spec["jitter"] = given.duration("jitter").map { .string(DurationText.format($0)) }
         spec["dst"] = dst(given)
-        let (kind, task) = try task(given)
+        let (kind, task) = try task(given, in: world)
         spec[kind] = task
         let secrets = try pairs(given, "secret")
         if !secrets.isEmpty { spec["secrets"] = .object(secrets) }
@@ -85,10 +85,13 @@ enum SpecDocument {
     }
 
     /// What the job does: the member of the spec and its value.
-    private static func task(_ given: Invocation) throws(Failure) -> (String, Value) {
+    private static func task(
+        _ given: Invocation,
+        in world: World
+    ) throws(Failure) -> (String, Value) {
         let forHTTP = ["method", "header", "body", "expect"].filter { given.flag($0) }
         let forShell = ShellOptions.all.filter { given.flag($0) }
-        let command = try ShellOptions.command(given)
+        let command = try ShellOptions.command(given, in: world)
         if let statement = given.text("sql") {
             guard command == nil, given.text("http") == nil else {
                 throw .usage("--shell, --http and --sql exclude each other. Give one of them")

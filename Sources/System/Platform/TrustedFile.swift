@@ -11,6 +11,18 @@ package struct TrustedFile: Equatable, Sendable {
     /// Permission bits, as in `0o644`.
     package let mode: UInt32
 
+    /// The bytes of a regular file that has to be there; `nil` if there are more than `limit`.
+    package static func bytes(of path: String, ifAtMost limit: Int) throws(SystemError) -> [UInt8]?
+    {
+        do throws(SystemError) {
+            if let file = try read(path, limit: limit) { return file.bytes }
+        } catch {
+            guard error.code == EFBIG else { throw error }
+            return nil
+        }
+        throw SystemError(code: ENOENT, while: "open \(path)")
+    }
+
     /// Reads the regular file at `path`; `nil` if there is none.
     ///
     /// Owner, mode and bytes are those of one file, whatever is put in its place meanwhile.

@@ -48,6 +48,10 @@ private struct ProcessTerminal: CommandTerminal {
 private struct DiskFiles: CommandFiles {
     func read(_ path: String) throws(SystemError) -> [UInt8] { try FileStore.read(path) }
 
+    func readRegular(_ path: String, limit: Int) throws(SystemError) -> [UInt8]? {
+        try TrustedFile.bytes(of: path, ifAtMost: limit)
+    }
+
     func write(_ path: String, _ bytes: [UInt8], mode: UInt32) throws(SystemError) {
         if let slash = path.lastIndex(of: "/") {
             try FileStore.makeFolder(String(path[..<slash]), mode: 0o700)

@@ -54,6 +54,8 @@ package protocol CommandTerminal: Sendable {
 /// Small files.
 package protocol CommandFiles: Sendable {
     func read(_ path: String) throws(SystemError) -> [UInt8]
+    /// The bytes of a file that is no device or pipe; `nil` if there are more than `limit`.
+    func readRegular(_ path: String, limit: Int) throws(SystemError) -> [UInt8]?
     /// Replaces the file, making the folders above it.
     func write(_ path: String, _ bytes: [UInt8], mode: UInt32) throws(SystemError)
     func remove(_ path: String) throws(SystemError)

@@ -381,6 +381,7 @@ extension RotaTable {
         .text("shell", "COMMAND", "The command line to run"),
         .text("shell-program", "PATH", "The shell that runs it; /bin/sh if not given"),
         .repeated("argv", "WORD", "A program and its arguments instead, without a shell"),
+        .text("script", "FILE", "Or a script with its #! line, to bring along", from: .files),
         .text("dir", "PATH", "Its working folder; '~' in quotes: the home of its user"),
         .repeated("env", "KEY=VALUE", "A variable of its environment"),
         .text("input", "TEXT", "The command's standard input"),

@@ -41,7 +41,7 @@ extension Format<[TaskFile]> {
 }
 
 extension Format<String> {
-    fileprivate static var fileText: Self { text(bytes: TaskFile.Limits.bytes) }
+    fileprivate static var fileText: Self { text(bytes: TaskFile.Limits.bytes).orFileReference }
 }
 
 extension ShellTask {

@@ -1,0 +1,86 @@
+// Scripts and files that a manifest names by `{file: PATH}`.
+
+internal import Manifests
+internal import Platform
+internal import Vocabulary
+
+/// Reads the files beside one manifest.
+///
+/// Whoever wrote the manifest may not be who applies it, and every reader of the job sees what it
+/// brings. So no path leads out of the manifest's folder, through a link, or to what is hidden.
+struct BroughtFiles {
+    private let manifest: String
+    private let files: any CommandFiles
+    /// Those that were read, spelt as the manifest's own path is.
+    private(set) var paths: Set<String> = []
+
+    /// `manifest`: Its path, or `-`.
+    init(beside manifest: String, in world: World) {
+        self.manifest = manifest
+        files = world.files
+    }
+
+    /// The spec of a job with the texts of the files that it names.
+    mutating func filling(_ spec: Value) throws(Failure) -> Value {
+        var room = TaskFile.Limits.bytes
+        return try FileReference.resolving(in: spec) { reference throws(Failure) in
+            let path = try path(of: reference)
+            let bytes = try read(path, limit: room)
+            room -= bytes.count
+            paths.insert(path)
+            return try Self.text(bytes, of: path)
+        }
+    }
+
+    /// The `bytes` of the file at `path` as they are, with their line ends and any mark.
+    static func text(_ bytes: [UInt8], of path: String) throws(Failure) -> String {
+        guard let text = String(validating: bytes, as: UTF8.self), !bytes.contains(0) else {
+            throw Failure(
+                .failed,
+                "\(path.plain) is not text in UTF-8",
+                why: "A job brings only such text. Save it so, or install it on the nodes."
+            )
+        }
+        return text
+    }
+
+    private func path(of reference: FileReference) throws(Failure) -> String {
+        func refusal(_ why: String) -> Failure {
+            let source = manifest == "-" ? "standard input" : manifest.plain
+            return Failure(.failed, "\(source) cannot bring \(reference.path.quoted)", why: why)
+        }
+        guard manifest != "-" else {
+            throw refusal("It has no folder to look in. Give the manifest by its path: -f FILE.")
+        }
+        let steps = TaskFile.steps(of: reference.path).filter { $0 != "." }
+        guard !steps.isEmpty, !steps.contains(""), !steps.contains("..") else {
+            throw refusal("Write the path of a file in the manifest's folder or below it.")
+        }
+        guard !steps.contains(where: { $0.utf8.first == UInt8(ascii: ".") }) else {
+            throw refusal("Hidden files often hold secrets. Give it a name without the dot.")
+        }
+        var walked = Array(TaskFile.steps(of: manifest).dropLast())
+        for step in steps {
+            walked.append(step)
+            guard files.link(at: walked.joined(separator: "/")) == nil else {
+                throw refusal("\(step.plain) is a link, which may lead anywhere. Copy it there.")
+            }
+        }
+        return walked.joined(separator: "/")
+    }
+
+    private func read(_ path: String, limit: Int) throws(Failure) -> [UInt8] {
+        let bytes = try Failure.reading { () throws(SystemError) in
+            try files.readRegular(path, limit: limit)
+        }
+        guard let bytes else {
+            throw Failure(
+                .failed,
+                "\(path.plain) is too large",
+                why: "A job's script and files have at most \(TaskFile.Limits.bytes) bytes "
+                    + "together. Install what is larger on the nodes."
+            )
+        }
+        return bytes
+    }
+}

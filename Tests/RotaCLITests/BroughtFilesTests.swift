@@ -1,0 +1,84 @@
+// Scripts and files that the command line reads for a job.
+
+import Documents
+import RotaCLI
+import Synchronization
+import Testing
+import Vocabulary
+
+@Suite struct `Files beside a manifest` {
+    private static let script = "#!/bin/sh\necho hi"
+
+    private func fake(_ task: String, files: [String: String] = [:]) -> FakeWorld {
+        let manifest = "{name: a, spec: {shell: \(task)}}"
+        let all = ["/jobs/a.yaml": manifest, "/jobs/run.sh": Self.script, "/key": "secret"]
+        return FakeWorld(
+            input: manifest,
+            files: all.merging(files) { $1 },
+            answer: Canned.routes([
+                "POST /v1/apply": Canned.json(#"{"results":[]}"#),
+                "POST /v1/jobs": Canned.json(Canned.job("a")),
+            ])
+        )
+    }
+
+    private func sentTask(_ fake: FakeWorld) throws -> Value? {
+        let body = try JSON.parse(try #require(fake.calls.first).body)
+        return (body["items"]?.array?.first ?? body)["spec"]?["shell"]
+    }
+
+    @Test(arguments: ["apply -f /jobs/a.yaml", "apply -f /jobs/", "job add -f /jobs/a.yaml"])
+    func `are sent as they are, and are not taken for manifests`(line: String) async throws {
+        let text = "\u{FEFF}level: 3\r\n"
+        let fake = fake(
+            "{script: {file: ./run.sh}, files: {a/b: {file: conf/app.yaml}, c: 1.0}}",
+            files: ["/jobs/conf/app.yaml": text]
+        )
+        #expect(await fake.rota(line: line) == .done, "\(fake.errors)")
+        let files: Value = ["a/b": .string(text), "c": "1.0"]
+        #expect(try sentTask(fake) == ["script": .string(Self.script), "files": files])
+        #expect(!fake.errors.contains("Not read"))
+    }
+
+    @Test func `do not hide a broken manifest`() async {
+        let fake = fake("{script: {file: run.sh}}", files: ["/jobs/b.yaml": "name: b"])
+        #expect(await fake.rota("apply", "-f", "/jobs") == .failed)
+        #expect(fake.calls.isEmpty && fake.errors.contains("/jobs/b.yaml"))
+    }
+
+    @Test(arguments: [
+        ("/key", "or below it"), ("../key", "or below it"), ("a/../../key", "or below it"),
+        (".git/config", "Hidden"), ("link", "is a link"), ("link/key", "is a link"),
+        ("missing", "No such file"), ("latin", "not text in UTF-8"), ("half", "too large"),
+    ])
+    func `are refused before anything is sent`(path: String, why: String) async {
+        let fake = fake(
+            "{command: x, files: {a: {file: '\(path)'}, b: {file: '\(path)'}}}",
+            files: [
+                "/jobs/.git/config": "x", "/jobs/link": "x", "/jobs/link/key": "x",
+                "/jobs/half": String(repeating: "x", count: 131_073),
+            ]
+        )
+        fake.state.withLock {
+            $0.links["/jobs/link"] = "/"
+            $0.files["/jobs/latin"] = ([0x63, 0xE9], 0o600)
+        }
+        #expect(await fake.rota("apply", "-f", "/jobs/a.yaml") == .failed)
+        #expect(fake.calls.isEmpty && fake.errors.contains(why), "\(fake.errors)")
+    }
+
+    @Test func `do not exist for standard input`() async {
+        let fake = fake("{script: {file: run.sh}}", files: ["run.sh": Self.script])
+        #expect(await fake.rota("apply", "-f", "-") == .failed)
+        #expect(fake.calls.isEmpty && fake.errors.contains("no folder to look in"))
+    }
+
+    @Test func `need no manifest for a script alone`() async throws {
+        let fake = fake("x")
+        #expect(await fake.rota(line: "job add a --script /jobs/run.sh") == .done)
+        #expect(try sentTask(fake) == ["script": .string(Self.script)])
+        for other in ["--shell x", "--argv /x", "--shell-program /x", "--http http://a/"] {
+            #expect(await fake.rota(line: "job add a --script /jobs/run.sh \(other)") == .usage)
+        }
+    }
+}
