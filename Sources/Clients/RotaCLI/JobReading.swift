@@ -137,8 +137,8 @@ enum JobReading {
     }
 
     private static func indented(_ spec: Value) -> String {
-        Wire.yaml(spec).split(separator: "\n", omittingEmptySubsequences: true)
-            .map { "  \(String($0).plain)\n" }.joined()
+        Wire.yaml(spec).split(separator: "\n", omittingEmptySubsequences: false).dropLast()
+            .map { $0.isEmpty ? "\n" : "  \(String($0).plain)\n" }.joined()
     }
 }
 

@@ -163,7 +163,8 @@ struct DkronEndpoint: Endpoint {
 
     private static func isShown(_ spec: JobSpec) -> Bool {
         switch spec.task {
-        case .shell, .http: true
+        case .shell(let task): task.brought.isEmpty
+        case .http: true
         case .sql, .approval, .message, .worker, .executor, .ping: false
         }
     }

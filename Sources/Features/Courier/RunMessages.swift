@@ -78,11 +78,12 @@ package struct RunMessages: Sendable {
                 if output == nil { output = await host.output(of: run, limit: 128 << 10) }
                 guard let output, !output.isEmpty else { return }
                 let shell: ShellTask? = if case .shell(let task) = job.task { task } else { nil }
+                let command = shell?.script == nil ? shell?.arguments.last : nil
                 var document = MessageDocument(
                     title:
                         """
                         Cron <\(shell?.user ?? "rota")@\(run.node)> \
-                        \((shell?.arguments.last ?? run.name.name).cut(to: 150))\
+                        \((command ?? run.name.name).cut(to: 150))\
                         \(hasFailed ? " (failed)" : "")
                         """
                 )

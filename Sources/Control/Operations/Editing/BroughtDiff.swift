@@ -1,0 +1,98 @@
+// What an edit changes in the script and the files of a job, line by line.
+
+internal import Fields
+internal import Manifests
+internal import Vocabulary
+
+/// Compares what two specs bring, by their bytes.
+struct BroughtDiff {
+    private typealias Line = ArraySlice<UInt8>
+
+    /// So many changed lines are shown of one job, and so far ahead the same line is looked for.
+    private static let shownLines = 40
+    private static let lineBytes = 200
+    private static let task = TaskKind.shell.rawValue
+    private static let script = ShellTask.name(of: \.script)
+    private static let files = ShellTask.name(of: \.files)
+
+    /// For each text that differs its sizes, then lines such as `shell.script:12: + exit 1`.
+    private(set) var lines: [String] = []
+    private var room = shownLines
+
+    init(from old: Value, to new: Value) {
+        let before = Self.texts(in: old)
+        let after = Self.texts(in: new)
+        let paths = Set(before.keys).union(after.keys).sorted { $0.lexicographicallyPrecedes($1) }
+        for path in paths where before[path] != after[path] {
+            let shown = String(decoding: path, as: UTF8.self)
+            lines.append("\(shown): \(Self.size(before[path])) → \(Self.size(after[path]))")
+            guard let left = before[path], let right = after[path] else { continue }
+            compare(Self.split(left), Self.split(right), at: shown)
+        }
+    }
+
+    /// `spec` without the texts that are compared here.
+    static func rest(of spec: Value) -> Value {
+        guard let fields = spec[task]?.object else { return spec }
+        return spec.with([task: .object(fields.filter { $0.key != script && $0.key != files })])
+    }
+
+    private static func texts(in spec: Value) -> [[UInt8]: [UInt8]] {
+        var texts: [[UInt8]: [UInt8]] = [:]
+        func add(_ value: Value?, at path: String) {
+            texts[Array("\(task).\(path)".utf8)] = value?.string.map { Array($0.utf8) }
+        }
+        add(spec[task]?[script], at: script)
+        for (name, text) in spec[task]?[files]?.object ?? [:] { add(text, at: "\(files).\(name)") }
+        return texts
+    }
+
+    private static func size(_ text: [UInt8]?) -> String {
+        text.map { $0.count == 1 ? "1 byte" : "\($0.count) bytes" } ?? "(none)"
+    }
+
+    private static func split(_ text: [UInt8]) -> ArraySlice<Line> {
+        text.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)[...]
+    }
+
+    /// - Complexity: O(bytes of both), since it stops when there is no room to show more.
+    private mutating func compare(_ old: ArraySlice<Line>, _ new: ArraySlice<Line>, at path: String)
+    {
+        var old = old
+        var new = new
+        while !old.isEmpty || !new.isEmpty {
+            if old.first == new.first {
+                old.removeFirst()
+                new.removeFirst()
+                continue
+            }
+            let change = Self.shortestChange(from: old, to: new)
+            for (sign, part) in [
+                ("-", old.prefix(change.removed)), ("+", new.prefix(change.added)),
+            ] {
+                for index in part.indices {
+                    guard room > 0 else { return lines.append("\(path): and more") }
+                    room -= 1
+                    let text = String(decoding: part[index], as: UTF8.self).cut(to: Self.lineBytes)
+                    lines.append("\(path):\(index + 1): \(sign) \(text)")
+                }
+            }
+            old = old.dropFirst(change.removed)
+            new = new.dropFirst(change.added)
+        }
+    }
+
+    /// After how many lines of each both go on alike, or end.
+    private static func shortestChange(
+        from old: ArraySlice<Line>,
+        to new: ArraySlice<Line>
+    ) -> (removed: Int, added: Int) {
+        for total in 1...shownLines {
+            for removed in 0...total
+            where old.dropFirst(removed).first == new.dropFirst(total - removed).first {
+                return (removed, total - removed)
+            }
+        }
+        return (shownLines / 2, shownLines / 2)
+    }
+}

@@ -1,0 +1,53 @@
+// What plans, histories and the audit log say of a changed script.
+
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+@Suite struct `The diff of a script` {
+    private let long = ["#!/bin/sh"] + (2...9_000).map { "echo \($0)" }
+
+    private func spec(_ lines: [String]) -> Value {
+        ["shell": ["script": .string(lines.joined(separator: "\n"))]]
+    }
+
+    @Test func `has the changed lines, however far apart`() {
+        var edited = long
+        edited[8_999] = "exit 1"
+        edited.remove(at: 4_999)
+        edited.insert("set -e", at: 1)
+        #expect(
+            SpecDiff.lines(from: spec(long), to: spec(edited)) == [
+                "shell.script: 88895 bytes → 88889 bytes", "shell.script:2: + set -e",
+                "shell.script:5000: - echo 5000", "shell.script:9000: - echo 9000",
+                "shell.script:9000: + exit 1",
+            ]
+        )
+    }
+
+    @Test func `stays short if all is new`() {
+        let other = long.map { $0 + String(repeating: "x", count: 1_000) }
+        let lines = SpecDiff.lines(from: spec(long), to: spec(Array(other.prefix(200))))
+        #expect(lines.count == 42 && lines.last == "shell.script: and more")
+        #expect(lines.allSatisfy { $0.utf8.count < 250 })
+        #expect(
+            SpecDiff.lines(from: ["shell": "true"], to: spec(long))
+                == [#"shell: "true" → {}"#, "shell.script: (none) → 88895 bytes"]
+        )
+    }
+
+    @Test func `tells files apart by their bytes`() {
+        let lines = SpecDiff.lines(
+            from: ["shell": ["command": "a", "files": ["gone": "x", "text": "\u{E9}"]]],
+            to: ["shell": ["command": "b", "files": ["text": "e\u{301}"]]]
+        )
+        #expect(
+            lines == [
+                #"shell.command: "a" → "b""#, "shell.files.gone: 1 byte → (none)",
+                "shell.files.text: 2 bytes → 3 bytes", "shell.files.text:1: - é",
+                "shell.files.text:1: + é",
+            ]
+        )
+    }
+}
