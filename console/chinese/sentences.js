@@ -138,6 +138,7 @@ export default {
   'There is no run {0}.': '运行 {0} 不存在。',
   'There is no calendar {0}.': '日历 {0} 不存在。',
   'Did you mean {0}?': '是否指 {0}？',
+  'the job does nothing; write shell with a command, or one of {0}': '任务没有要做的事；请写 shell 及其命令，或以下之一：{0}',
   'The filter has {0}; write {1}.': '筛选条件 {0} 无效；可用：{1}。',
   'This master is still reading the list.': '主控仍在读取任务列表。',
   'this is missing': '缺少此项',

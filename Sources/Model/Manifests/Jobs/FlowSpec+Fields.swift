@@ -69,12 +69,14 @@ extension Format<[String: WantedEnd]> {
     /// A name, names with their wanted ends, or a list of either.
     fileprivate static var predecessors: Self {
         let ends = Shape.map(of: .word(WantedEnd.allCases.map(\.rawValue)), count: .max)
-        let entry = Shape.oneOf([.text(bytes: 127), ends])
+        let entry = Shape.oneOf([.scalar(bytes: 127), ends])
         return Self(.oneOf([entry, .list(of: entry, count: .max)])) { value, place in
             var after: [String: WantedEnd] = [:]
             for item in value.array ?? [value] {
-                let wanted =
-                    item.object ?? [item.string ?? "": .string(WantedEnd.succeeded.rawValue)]
+                // `2024` is a name, too. Of a fraction the digits are lost by now.
+                let text =
+                    item.string ?? item.integer.map(String.init) ?? item.bool.map(String.init)
+                let wanted = item.object ?? [text ?? "": .string(WantedEnd.succeeded.rawValue)]
                 for (name, word) in wanted.sorted(by: { $0.key < $1.key }) {
                     after[name] = word.string.flatMap(WantedEnd.init)
                     if !ObjectKey.isValid(name: name) {

@@ -17,10 +17,11 @@ extension JobSpec: Document {
         placing,
         flows
     )
-    .choosing(for: "job") {
-        $0.place.fault(
-            "the job does nothing; write shell with a command, http with a url, "
-                + "or sql with a statement"
+    .choosing(for: "job") { members in
+        let others = TaskKind.allCases.filter { $0 != .shell }.map(\.rawValue)
+        members.place.fault(
+            "the job does nothing; write shell with a command, or one of "
+                + others.joined(separator: ", ")
         )
     }
     .then(ScheduleList.readParameters)
