@@ -131,7 +131,6 @@ let package = Package(
             on: ["HTTPClient", "LockLease", "Platform", "Sealing", "Vocabulary"]
         ),
         module("Scheduler", in: .cluster, on: ["Vocabulary", "CronEval", "LockLease"]),
-        module("Crontab", in: .features, on: ["Vocabulary", "CronEval"]),
 
         // Floor 5: opening a store, and the rules of messages.
         module(
@@ -153,9 +152,14 @@ let package = Package(
             in: .model,
             on: ["CronEval", "Documents", "Fields", "LockLease", "Messages", "Vocabulary"]
         ),
-        module("Imports", in: .features, on: ["CronEval", "Documents", "Vocabulary"]),
 
-        // Floor 7: the list's copy, and the process that runs tasks.
+        // Floor 7: the list's copy, the process that runs tasks, and other schedulers' jobs.
+        module("Crontab", in: .features, on: ["CronEval", "Fields", "Manifests", "Vocabulary"]),
+        module(
+            "Imports",
+            in: .features,
+            on: ["CronEval", "Documents", "Fields", "Manifests", "Vocabulary"]
+        ),
         module(
             "JobList",
             in: .cluster,
@@ -425,7 +429,6 @@ let package = Package(
             swiftSettings: settings
         ),
 
-
         // Proofs and simulators, each with a program of its own.
         .target(
             name: "CronProof",
@@ -596,7 +599,7 @@ let package = Package(
         ),
         tests(
             of: "RotaCLI",
-            on: ["CommandTable", "Documents", "Platform", "Vocabulary"],
+            on: ["CommandTable", "Documents", "Fields", "Manifests", "Platform", "Vocabulary"],
             exclude: ["Golden"]
         ),
     ]

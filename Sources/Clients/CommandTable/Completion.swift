@@ -65,6 +65,7 @@ extension CommandTable {
                         COMPREPLY+=("${line%%$'\\t'*}")
                     fi
                 done < <(\(program) __complete -- "${COMP_WORDS[@]:1:COMP_CWORD}" 2>/dev/null)
+                if [[ ${COMPREPLY[0]-} == *= ]]; then compopt -o nospace; fi
             }
             complete -F \(function) \(program)
 
@@ -74,7 +75,7 @@ extension CommandTable {
             #compdef \(program)
             # zsh completion for \(program); it asks \(program) itself.
             \(function)() {
-                local -a lines found
+                local -a lines found suffix
                 lines=("${(@f)$(\(program) __complete -- "${(@)words[2,CURRENT]}" 2>/dev/null)}")
                 if [[ $lines[1] == :files ]]; then
                     _files
@@ -83,7 +84,8 @@ extension CommandTable {
                 for line in $lines; do
                     found+=("${${line%%$'\\t'*}//:/\\\\:}:${line#*$'\\t'}")
                 done
-                _describe '\(program)' found
+                if [[ $lines[1] == *=$'\\t'* ]]; then suffix=(-S ''); fi
+                _describe '\(program)' found $suffix
             }
             compdef \(function) \(program)
 

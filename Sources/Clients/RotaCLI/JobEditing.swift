@@ -67,12 +67,12 @@ enum JobEditing {
 
     static func set(_ session: Session) async throws(Failure) -> ExitCode {
         let name = session.invocation.argument("JOB") ?? ""
-        let patch = try SpecPatch.make(session.invocation.arguments("KEY=VALUE"))
+        let patch = try SpecPatch.ofJobs.make(session.invocation.arguments("KEY=VALUE"))
         let job = try await session.job(name)
         let (changed, revision) = try await session.api.change(
             "PATCH",
             path(name),
-            body: ["spec": patch],
+            body: ["spec": SpecPatch.keepingShortForms(of: job["spec"], in: patch)],
             ifVersion: job["version"]?.integer
         )
         session.report(

@@ -73,7 +73,7 @@ enum JobReading {
             ]
             if isWide {
                 row += [
-                    Cell(spec["schedule"]?.string ?? "-"), Cell(spec["time_zone"]?.string ?? "UTC"),
+                    Cell(spec["schedule"]?.string ?? "-"), Cell(JobSpec.timeZone(in: spec)),
                     Cell(job["version"]?.integer.map { "\($0)" } ?? "-"), Cell(job.text("rev")),
                     Cell(spec.text("owner")),
                 ]

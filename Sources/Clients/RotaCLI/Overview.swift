@@ -149,7 +149,7 @@ enum Overview {
         }
         let found = (answer["items"]?.array ?? []).compactMap(\.instant)
         if found.isEmpty { session.note("Nothing is due.") }
-        let times = session.times(in: job["spec"]?["time_zone"]?.string ?? "UTC")
+        let times = session.times(in: JobSpec.timeZone(in: job["spec"]))
         var table = TextTable([.fixed("NEXT"), .fixed("LEFT")])
         table.rows = found.map { next in
             [

@@ -122,6 +122,10 @@ extension World {
 
 /// Answers a shell that asks what may come next.
 enum CompletionAnswer {
+    /// The kinds of names that the tables of fields know, without a master.
+    static let jobKeys = "job key"
+    static let tenantKeys = "tenant key"
+
     private static let limit = 200
 
     static func print(_ words: [String], in world: World) async {
@@ -133,7 +137,12 @@ enum CompletionAnswer {
             wanted.insert(kind)
             return []
         }
-        for kind in wanted {
+        // Bash parts `KEY=VALUE` at the sign, and what follows that is no key.
+        if words.dropLast().last != "=" {
+            found[jobKeys] = SpecPatch.ofJobs.keys
+            found[tenantKeys] = SpecPatch.ofTenants.keys
+        }
+        for kind in wanted.subtracting([jobKeys, tenantKeys]) {
             found[kind] = (try? await names(of: kind, beginning: typed, world)) ?? []
         }
         let completion = RotaTable.table.complete(words) { found[$0] ?? [] }

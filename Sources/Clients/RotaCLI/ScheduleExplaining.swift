@@ -2,6 +2,8 @@
 
 internal import CommandTable
 internal import CronEval
+internal import Fields
+internal import Manifests
 internal import Vocabulary
 
 /// The command `job explain`.
@@ -46,7 +48,9 @@ enum ScheduleExplaining {
         var question: [String: Value] = [
             "schedule": schedule, "n": .integer(Int64(count)), "seed": job["uid"] ?? "",
         ]
-        for member in ["time_zone", "jitter", "dst", "calendar"] { question[member] = spec[member] }
+        for name in [JobSpec.name(of: \.timeZone)] + ScheduleRules.table.names {
+            question[name] = spec[name]
+        }
         var answer =
             try await session.api.change(
                 "POST",

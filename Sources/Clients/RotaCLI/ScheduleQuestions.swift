@@ -144,7 +144,7 @@ enum ScheduleQuestions {
         let found = (answer["items"]?.array ?? []).compactMap(\.instant)
         if found.isEmpty { session.note("Nothing is due.") }
         let job = try await session.job(name)
-        let zone = session.invocation.text("tz") ?? job["spec"]?["time_zone"]?.string ?? "UTC"
+        let zone = session.invocation.text("tz") ?? JobSpec.timeZone(in: job["spec"])
         print(found, session.times(in: zone), session)
     }
 

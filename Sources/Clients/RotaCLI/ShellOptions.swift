@@ -1,7 +1,6 @@
 // The options of a command to run, as the member `shell` of a spec.
 
 internal import CommandTable
-internal import Fields
 internal import Manifests
 internal import Vocabulary
 
@@ -38,29 +37,28 @@ enum ShellOptions {
     }
 
     static func task(_ command: Command, _ given: Invocation) throws(Failure) -> Value {
-        var task: [String: Value] = [:]
+        var task = WrittenFields<ShellTask>()
         switch command {
-        case .script(let text): task[ShellTask.name(of: \.script)] = .string(text)
+        case .script(let text): task[\.script] = .string(text)
         case .line(let line):
-            task["command"] = .string(line)
-            task["shell"] = given.text("shell-program").map { .string($0) }
+            task[\.command] = .string(line)
+            task[\.shell] = given.textValue("shell-program")
         case .program(let words):
             guard !given.flag("shell-program") else {
                 throw .usage("--shell-program goes with --shell, not with --argv")
             }
-            task["argv"] = .array(words.map { .string($0) })
+            task[\.program] = .of(words)
         }
-        for (option, member) in [
-            ("dir", "directory"), ("input", "input"), ("user", "user"), ("umask", "umask"),
-            ("leftovers", "leftovers"),
-        ] {
-            task[member] = given.text(option).map { .string($0) }
+        task[\.directory] = given.textValue("dir")
+        task[\.input] = given.textValue("input")
+        task[\.user] = given.textValue("user")
+        task[\.umask] = given.textValue("umask")
+        task[\.leftovers] = given.textValue("leftovers")
+        task[\.environment] = try given.mappingValue("env")
+        task[\.niceness] = given.numberValue("nice")
+        task[\.limits] = try given.mappingValue("limit")?.object.map {
+            .object($0.mapValues(\.asCount))
         }
-        let environment = try SpecDocument.pairs(given, "env")
-        if !environment.isEmpty { task["environment"] = .object(environment) }
-        task["nice"] = given.number("nice").map { .integer(Int64($0)) }
-        let limits = try SpecDocument.pairs(given, "limit").mapValues(\.asCount)
-        if !limits.isEmpty { task["limits"] = .object(limits) }
         var codes: [Value] = []
         for text in given.texts("success") {
             guard let code = Int64(text) else {
@@ -68,8 +66,8 @@ enum ShellOptions {
             }
             codes.append(.integer(code))
         }
-        if !codes.isEmpty { task["success"] = .array(codes) }
-        return .object(task)
+        if !codes.isEmpty { task[\.successCodes] = .array(codes) }
+        return .object(task.members)
     }
 }
 

@@ -1,6 +1,7 @@
 // A job's specification as manifests and the API write it, made from options.
 
 internal import CommandTable
+internal import Fields
 internal import Manifests
 internal import Vocabulary
 
@@ -8,62 +9,53 @@ internal import Vocabulary
 enum SpecDocument {
     /// The spec that `job add`'s options describe.
     static func make(_ given: Invocation, in world: World) throws(Failure) -> Value {
-        var spec: [String: Value] = [:]
-        spec["schedule"] = try schedule(given).map { .string($0) }
-        spec["time_zone"] = given.text("tz").map { .string($0) }
-        spec["jitter"] = given.duration("jitter").map { .string(DurationText.format($0)) }
-        spec["dst"] = dst(given)
+        var spec = WrittenFields<JobSpec>()
+        spec.members[JobSpec.scheduleField] = try schedule(given).map(Value.string)
+        spec[\.timeZone] = given.textValue("tz")
         let (kind, task) = try task(given, in: world)
-        spec[kind] = task
-        let secrets = try pairs(given, "secret")
-        if !secrets.isEmpty { spec["secrets"] = .object(secrets) }
-        for name in ["description", "owner", "shards", "pool"] {
-            spec[name] = given.text(name).map { .string($0) }
+        spec.members[kind.rawValue] = task
+        spec[\.secrets] = try given.mappingValue("secret")
+        spec[\.description] = given.textValue("description")
+        spec[\.owner] = given.textValue("owner")
+        spec[\.labels] = given.listValue("label")
+        spec[\.timeout] = given.durationValue("timeout")
+        spec[\.killGrace] = given.durationValue("kill-grace")
+        spec[\.startDeadline] = given.durationValue("start-deadline")
+        spec[\.catchUpWindow] = given.durationValue("catch-up")
+        spec[\.retries] = retries(given)
+        spec[\.storeLoss] = given.textValue("store-loss")
+        spec[\.route] = given.textValue("route")
+        for members in [rules(given), flow(given), try policies(given)] {
+            spec.members.merge(members) { $1 }
         }
-        if given.flag("after") { spec["after"] = .array(given.texts("after").map { .string($0) }) }
-        let labels = given.texts("label")
-        if !labels.isEmpty { spec["labels"] = .array(labels.map { .string($0) }) }
-        for (option, member) in [
-            ("timeout", "timeout"), ("kill-grace", "kill_grace"),
-            ("start-deadline", "start_deadline"), ("catch-up", "catch_up_window"),
-        ] {
-            spec[member] = given.duration(option).map { .string(DurationText.format($0)) }
-        }
-        var retries: [String: Value] = [:]
-        retries["limit"] = given.number("retries").map { .integer(Int64($0)) }
-        retries["backoff"] = given.duration("backoff").map { .string(DurationText.format($0)) }
-        if !retries.isEmpty { spec["retries"] = .object(retries) }
-        spec.merge(try policies(given)) { $1 }
-        for (option, member) in [("store-loss", "store_loss"), ("route", "route")] {
-            spec[member] = given.text(option).map { .string($0) }
-        }
-        spec["where"] = try selector(given)
-        return .object(spec)
+        spec[\.selector] = try selector(given)
+        return .object(spec.members)
     }
 
     /// What becomes of runs that overlap, were missed, or lost their node.
     static func policies(_ given: Invocation) throws(Failure) -> [String: Value] {
-        var members: [String: Value] = [:]
-        for (option, member, words) in [
-            ("overlap", "overlap", ["forbid", "queue", "allow", "allow(N)", "replace"]),
-            ("misfire", "misfire", ["latest", "skip", "all(N)"]),
-            ("node-loss", "node_loss", ["lost", "retry(N)"]),
-        ] {
-            members[member] = try given.text(option).map { text throws(Failure) in
-                .string(try policy(text, option: option, words: words))
+        let options: KeyValuePairs<String, PartialKeyPath<JobSpec>> = [
+            "overlap": \.overlap, "misfire": \.misfire, "node-loss": \.nodeLoss,
+        ]
+        var policies = WrittenFields<JobSpec>()
+        for (option, path) in options {
+            guard let text = given.text(option) else { continue }
+            guard let word = JobSpec.field(path)?.shape.word(typedAs: text) else {
+                throw .usage(
+                    "--\(option) is \(text.quoted). Write one of \(JobSpec.listedWords(of: path))"
+                )
             }
+            policies[path] = .string(word)
         }
-        return members
+        return policies.members
     }
 
     /// The member `where`, by `--on-tag` and `--on-node`.
     static func selector(_ given: Invocation) throws(Failure) -> Value? {
-        var selector: [String: Value] = [:]
-        let tags = try pairs(given, "on-tag")
-        if !tags.isEmpty { selector["tags"] = .object(tags) }
-        let nodes = given.texts("on-node")
-        if !nodes.isEmpty { selector["nodes"] = .array(nodes.map { .string($0) }) }
-        return selector.isEmpty ? nil : .object(selector)
+        var selector = WrittenFields<NodeSelector>()
+        selector[\.tags] = try given.mappingValue("on-tag")
+        selector[\.nodes] = given.listValue("on-node")
+        return selector.value
     }
 
     private static func schedule(_ given: Invocation) throws(Failure) -> String? {
@@ -77,18 +69,36 @@ enum SpecDocument {
         return texts.first
     }
 
-    private static func dst(_ given: Invocation) -> Value? {
-        var policy: [String: Value] = [:]
-        policy["gap"] = given.text("dst-gap").map { .string($0) }
-        policy["overlap"] = given.text("dst-overlap").map { .string($0) }
-        return policy.isEmpty ? nil : .object(policy)
+    private static func rules(_ given: Invocation) -> [String: Value] {
+        var clockChanges = WrittenFields<ClockChangePolicy>()
+        clockChanges[\.gap] = given.textValue("dst-gap")
+        clockChanges[\.overlap] = given.textValue("dst-overlap")
+        var rules = WrittenFields<ScheduleRules>()
+        rules[\.jitter] = given.durationValue("jitter")
+        rules[\.clockChanges] = clockChanges.value
+        return rules.members
     }
 
-    /// What the job does: the member of the spec and its value.
+    private static func flow(_ given: Invocation) -> [String: Value] {
+        var flow = WrittenFields<FlowSpec>()
+        flow[\.after] = given.listValue("after")
+        flow[\.shards] = given.textValue("shards")
+        flow[\.pool] = given.textValue("pool")
+        return flow.members
+    }
+
+    private static func retries(_ given: Invocation) -> Value? {
+        var retries = WrittenFields<RetryPolicy>()
+        retries[\.limit] = given.numberValue("retries")
+        retries[\.backoff] = given.durationValue("backoff")
+        return retries.value
+    }
+
+    /// What the job does: the kind of its task, and that mapping.
     private static func task(
         _ given: Invocation,
         in world: World
-    ) throws(Failure) -> (String, Value) {
+    ) throws(Failure) -> (TaskKind, Value) {
         let forHTTP = ["method", "header", "body", "expect"].filter { given.flag($0) }
         let forShell = ShellOptions.all.filter { given.flag($0) }
         let command = try ShellOptions.command(given, in: world)
@@ -99,7 +109,7 @@ enum SpecDocument {
             if let odd = (forHTTP + forShell).first {
                 throw .usage("--\(odd) does not go with --sql")
             }
-            return ("sql", try sqlTask(statement, given))
+            return (.sql, try sqlTask(statement, given))
         }
         if let odd = sqlOptions.first(where: { given.flag($0) }) {
             throw .usage("--\(odd) goes with --sql")
@@ -109,25 +119,12 @@ enum SpecDocument {
             if let odd = forHTTP.first {
                 throw .usage("--\(odd) goes with --http, not with --shell")
             }
-            return ("shell", try ShellOptions.task(command, given))
+            return (.shell, try ShellOptions.task(command, given))
         case (nil, let url?):
             if let odd = forShell.first {
                 throw .usage("--\(odd) goes with --shell, not with --http")
             }
-            var task: [String: Value] = ["url": .string(url)]
-            task["method"] = given.text("method").map { .string($0) }
-            task["body"] = given.text("body").map { .string($0) }
-            let headers = try pairs(given, "header")
-            if !headers.isEmpty { task["headers"] = .object(headers) }
-            let codes = try given.texts("expect").map { text throws(Failure) -> Value in
-                if let code = Int64(text) { return .integer(code) }
-                guard text.split(separator: "-").compactMap({ Int($0) }).count == 2 else {
-                    throw .usage("--expect is a status such as 204, or 200-299; repeat it for more")
-                }
-                return .string(text)
-            }
-            if !codes.isEmpty { task["expect"] = .array(codes) }
-            return ("http", .object(task))
+            return (.http, try httpTask(url, given))
         case (nil, nil):
             throw .usage(
                 "what should the job do? Give --shell COMMAND, --http URL, --sql STATEMENT "
@@ -137,6 +134,23 @@ enum SpecDocument {
         case (_?, _?):
             throw .usage("--shell and --http exclude each other. Give one of them")
         }
+    }
+
+    private static func httpTask(_ url: String, _ given: Invocation) throws(Failure) -> Value {
+        var task = WrittenFields<HTTPTask>()
+        task[\.url] = .string(url)
+        task[\.method] = given.textValue("method")
+        task[\.body] = given.textValue("body")
+        task[\.headers] = try given.mappingValue("header")
+        let codes = try given.texts("expect").map { text throws(Failure) -> Value in
+            if let code = Int64(text) { return .integer(code) }
+            guard text.split(separator: "-").compactMap({ Int($0) }).count == 2 else {
+                throw .usage("--expect is a status such as 204, or 200-299; repeat it for more")
+            }
+            return .string(text)
+        }
+        if !codes.isEmpty { task[\.expectedStatus] = .array(codes) }
+        return .object(task.members)
     }
 
     private static let sqlOptions = ["connection", "password", "parameter", "once"]
@@ -151,93 +165,40 @@ enum SpecDocument {
                 next: "rota job add tidy --every 1h --sql 'DELETE FROM old' --connection warehouse"
             )
         }
-        var task: [String: Value] = [
-            "connection": .string(connection), "statement": .string(statement),
-        ]
-        task["password"] = given.text("password").map { .string($0) }
-        let parameters = given.texts("parameter")
-        if !parameters.isEmpty { task["parameters"] = .array(parameters.map { .string($0) }) }
-        if given.flag("once") { task["once"] = true }
-        return .object(task)
+        var task = WrittenFields<SQLTask>()
+        task[\.connection] = .string(connection)
+        task[\.statement] = .string(statement)
+        task[\.password] = given.textValue("password")
+        task[\.parameters] = given.listValue("parameter")
+        if given.flag("once") { task[\.once] = true }
+        return .object(task.members)
+    }
+}
+
+extension Invocation {
+    /// An option's text as a member's value; `nil` if it is not given.
+    func textValue(_ option: String) -> Value? { text(option).map(Value.string) }
+
+    /// The same of a duration.
+    func durationValue(_ option: String) -> Value? {
+        duration(option).map { .string(DurationText.format($0)) }
     }
 
-    /// The `KEY=VALUE` texts of a repeated option.
-    static func pairs(
-        _ given: Invocation,
-        _ option: String
-    ) throws(Failure) -> [String: Value] {
+    /// The same of a whole number.
+    func numberValue(_ option: String) -> Value? { number(option).map { .of($0) } }
+
+    /// The same of a repeated option, as a list.
+    func listValue(_ option: String) -> Value? { flag(option) ? .of(texts(option)) : nil }
+
+    /// The same of a repeated `KEY=VALUE`, as a mapping.
+    func mappingValue(_ option: String) throws(Failure) -> Value? {
         var found: [String: Value] = [:]
-        for text in given.texts(option) {
+        for text in texts(option) {
             guard let equals = text.firstIndex(of: "="), equals != text.startIndex else {
                 throw .usage("--\(option) is \(text.quoted). Write KEY=VALUE")
             }
             found[String(text[..<equals])] = .string(String(text[text.index(after: equals)...]))
         }
-        return found
-    }
-
-    /// `allow(3)`; `allow:3` and `allow=3` too, which no shell takes apart.
-    private static func policy(
-        _ text: String,
-        option: String,
-        words: [String]
-    ) throws(Failure) -> String {
-        if words.contains(text), !text.hasSuffix("(N)") { return text }
-        var parts = text.split(omittingEmptySubsequences: false) { ":=(".contains($0) }
-        if parts.count == 2, parts[1].hasSuffix(")") { parts[1].removeLast() }
-        if parts.count == 2, words.contains("\(parts[0])(N)"), let limit = Int(parts[1]), limit > 0
-        {
-            return "\(parts[0])(\(limit))"
-        }
-        let choices = words.map { $0.replacing("(N)", with: ":N") }.joined(separator: ", ")
-        throw .usage("--\(option) is \(text.quoted). Write one of \(choices)")
-    }
-}
-
-/// `K=V` edits of `job set` as a merge patch (RFC 7396).
-enum SpecPatch {
-    /// Dotted keys go into mappings; an empty value removes the member.
-    ///
-    /// Values that read as JSON are taken as such, but where only text can stand.
-    static func make(_ edits: [String]) throws(Failure) -> Value {
-        var patch = Value.object([:])
-        for edit in edits {
-            guard let equals = edit.firstIndex(of: "="), equals != edit.startIndex else {
-                throw .usage(
-                    "\(edit.quoted) sets nothing. Write KEY=VALUE",
-                    next: "rota job set etl timeout=20m retries.limit=3"
-                )
-            }
-            let keys = edit[..<equals].split(separator: ".", omittingEmptySubsequences: false)
-            let text = String(edit[edit.index(after: equals)...])
-            guard keys.count <= 8, !keys.contains(where: \.isEmpty) else {
-                throw .usage("\"\(edit[..<equals])\" is no key. Write one like retries.limit")
-            }
-            patch = patch.setting(keys.map(String.init)[...], to: value(text, of: keys))
-        }
-        return patch
-    }
-
-    private static func value(_ text: String, of keys: [Substring]) -> Value {
-        if text.isEmpty { return .null }
-        let place = keys.reduce(TextFields.Place.other) { place, key in
-            TextFields.ofManifests.place(of: String(key), in: place)
-        }
-        if case .text = place { return .string(text) }
-        // Octal digits, which manifests have in quotes and a shell takes out of them.
-        if keys.last == "umask" { return .string(text) }
-        // Digits with a leading zero and the like are text to JSON as well.
-        return Wire.value(text, as: place) ?? .string(text)
-    }
-}
-
-extension Value {
-    /// This mapping with the member at `path` set, mappings on the way made.
-    fileprivate func setting(_ path: ArraySlice<String>, to value: Value) -> Value {
-        guard let first = path.first else { return value }
-        var members = object ?? [:]
-        let below = members[first] ?? .object([:])
-        members[first] = below.setting(path.dropFirst(), to: value)
-        return .object(members)
+        return found.isEmpty ? nil : .object(found)
     }
 }

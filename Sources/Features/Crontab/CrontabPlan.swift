@@ -1,6 +1,8 @@
 // What becomes of each line of a crontab: a job, a note, or the reason why not.
 
 package import CronEval
+internal import Fields
+internal import Manifests
 package import Vocabulary
 
 /// What is asked of an import besides the crontab itself.
@@ -185,7 +187,7 @@ private struct CrontabSpecWriter {
         spec["schedule"] = .string(entry.schedule)
         spec["shell"] = .object(task)
         spec["labels"] = [.string(wishes.label)]
-        spec["time_zone"] = (settings.zone ?? wishes.zone).map { .string($0) }
+        spec[JobSpec.name(of: \.timeZone)] = (settings.zone ?? wishes.zone).map { .string($0) }
         spec["owner"] = settings.mailTo.map { .string($0) }
         if !settings.mailboxes.isEmpty { spec["mailto"] = .of(settings.mailboxes) }
         spec["jitter"] = settings.jitter.map { .string(DurationText.format($0)) }

@@ -56,7 +56,7 @@ enum CronicleEvent {
         it.pause(if: it["enabled"]?.isOn == false, by: "enabled")
         if source["timing"] == [:] { it.set("schedule", "* * * * *") }
         it.take("timing", as: "schedule", schedule)
-        it.take("timezone", as: "time_zone")
+        it.take("timezone", as: SpecPath.timeZone)
         it.take(seconds: "timeout", as: "timeout")
         it.take(retries: "retries")
         it.take(seconds: "retry_delay", as: "retries.backoff")
@@ -168,6 +168,6 @@ enum CronicleEvent {
         }
         it.take(seconds: "params.timeout", as: "timeout")
         it.take("params.follow", as: "http.redirects") { $0.isOn ? 20 : 0 }
-        it.take("params.success_match", as: "http.expect_body")
+        it.take("params.success_match", as: SpecPath.expectedBody)
     }
 }

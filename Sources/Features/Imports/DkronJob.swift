@@ -1,6 +1,8 @@
 // Jobs of Dkron.
 
 internal import Documents
+internal import Fields
+internal import Manifests
 package import Vocabulary
 
 /// Translates Dkron's jobs, for imports and for its API.
@@ -9,7 +11,8 @@ package import Vocabulary
 package enum DkronJob {
     /// The fields of a spec that a Dkron job decides.
     package static let specFields: Set = [
-        "description", "owner", "labels", "schedule", "time_zone", "after", "overlap", "retries",
+        "description", "owner", "labels", "schedule", SpecPath.timeZone, "after", "overlap",
+        "retries",
         "where", "shards", "shell", "http", "timeout",
     ]
 
@@ -22,7 +25,7 @@ package enum DkronJob {
         it.take("displayname", as: "description")
         it.take("owner", as: "owner")
         it.take(labels: "metadata")
-        it.take("timezone", as: "time_zone")
+        it.take("timezone", as: SpecPath.timeZone)
         it.take("parent_job", as: "after") { .string(ImportedJob.name(like: $0.scalar ?? "")) }
         if it["parent_job"] == nil {
             it.take("schedule", as: "schedule") { schedule($0.scalar ?? "") }
@@ -122,7 +125,7 @@ package enum DkronJob {
         it.take(config + "expectCode", as: "http.expect") { codes in
             .array((codes.scalar ?? "").split(separator: ",").map { .of(Int($0.trimmed) ?? 0) })
         }
-        it.take(config + "expectBody", as: "http.expect_body")
+        it.take(config + "expectBody", as: SpecPath.expectedBody)
     }
 
     /// A job with a shell or HTTP task, as Dkron would write it; `spec` as the list writes it.
@@ -133,7 +136,7 @@ package enum DkronJob {
         let labels = spec.texts("labels").filter { $0.contains("=") }
         return [
             "name": .string(name), "displayname": .string(spec.text("description")),
-            "owner": .string(spec.text("owner")), "timezone": .string(spec.text("time_zone")),
+            "owner": .string(spec.text("owner")), "timezone": .string(spec.text(SpecPath.timeZone)),
             "schedule": .string(
                 fields.isEmpty ? "@manually" : (isCrontab ? "0 " : "") + spec.text("schedule")
             ),
@@ -177,7 +180,7 @@ package enum DkronJob {
             "headers": .string(String(decoding: JSON.bytes(.of(headers)), as: UTF8.self)),
             "timeout": .of(spec.duration("timeout").map { "\($0.components.seconds)" }),
             "expectCode": .string(task.items("expect").compactMap(\.scalar).joined(separator: ",")),
-            "expectBody": .string(task.text("expect_body")),
+            "expectBody": .string(task.text(HTTPTask.name(of: \.expectedBody))),
         ]
     }
 }

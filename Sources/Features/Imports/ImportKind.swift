@@ -2,6 +2,8 @@
 
 package import CronEval
 internal import Documents
+internal import Fields
+internal import Manifests
 package import Vocabulary
 
 /// Reads what a scheduler exports; `docs/imports.md` says how each file is made.
@@ -121,7 +123,7 @@ extension ImportedJob {
                 spec["after"]?[parent].map { .object([prefixed: $0]) } ?? .string(prefixed)
         }
         if members["schedule"] != nil, !spec.text("schedule").contains("TZ=") {
-            members["time_zone"] = members["time_zone"] ?? wishes.zone.map(Value.string)
+            members[SpecPath.timeZone] = members[SpecPath.timeZone] ?? wishes.zone.map(Value.string)
         }
         members["where"] = members["where"] ?? wishes.selector
         members["labels"] = .of(spec.texts("labels") + [label])
@@ -145,7 +147,7 @@ extension ImportedJob {
             do throws(ScheduleError) {
                 _ = try Schedule(
                     parsing: text,
-                    zone: spec["time_zone"]?.string ?? "UTC",
+                    zone: spec[SpecPath.timeZone]?.string ?? JobSpec.blank.timeZone,
                     in: zones,
                     seed: "0"
                 )

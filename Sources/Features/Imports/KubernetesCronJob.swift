@@ -28,14 +28,14 @@ enum KubernetesCronJob {
         ]
         it.leave(records.map { "metadata." + $0 } + ["status"], Translation.state)
         it.take("spec.schedule", as: "schedule")
-        it.take("spec.timeZone", as: "time_zone")
+        it.take("spec.timeZone", as: SpecPath.timeZone)
         it.set("overlap", "allow")
         it.take(
             "spec.concurrencyPolicy",
             as: "overlap",
             from: ["Allow": "allow", "Forbid": "forbid", "Replace": "replace"]
         )
-        it.take(seconds: "spec.startingDeadlineSeconds", as: "start_deadline")
+        it.take(seconds: "spec.startingDeadlineSeconds", as: SpecPath.startDeadline)
         it.pause(if: it["spec.suspend"] == true, by: "spec.suspend")
         it.leave(
             ["spec.successfulJobsHistoryLimit", "spec.failedJobsHistoryLimit"],
@@ -56,7 +56,7 @@ enum KubernetesCronJob {
         }
         it.leave([job + "parallelism"], "all parts start at once; a pool limits them")
         it.credit(pod + "restartPolicy", to: "retries.limit")
-        it.take(seconds: pod + "terminationGracePeriodSeconds", as: "kill_grace")
+        it.take(seconds: pod + "terminationGracePeriodSeconds", as: SpecPath.killGrace)
         it.take(pod + "nodeSelector", as: "where.tags")
         it.leave(
             [pod + "volumes", container + "volumeMounts"],

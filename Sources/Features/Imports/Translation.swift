@@ -6,7 +6,7 @@ package import Vocabulary
 struct Translation {
     static let unknown = "Rota has nothing like it"
     static let state = "it is state or history, not a setting"
-    static let alerts = "alerts go by policies: rota policy add"
+    static let alerts = "alerts go by policies; write one for rota apply"
 
     private let source: Value
     private(set) var job: ImportedJob

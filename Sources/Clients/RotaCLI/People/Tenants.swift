@@ -1,16 +1,13 @@
 // Tenants, with their defaults and quotas.
 
 internal import CommandTable
+internal import Fields
+internal import Manifests
 internal import Vocabulary
 
 /// Commands about tenants.
 enum Tenants {
-    /// These always have a column, and the others once a tenant has them.
-    private static let usualQuotas = ["jobs", "running", "starts", "log_bytes", "tokens"]
-    private static let quotas =
-        usualQuotas + [
-            "calendars", "channels", "templates", "policies", "pools", "users", "messages",
-        ]
+    private static let quotas = Quota.allCases.map(\.rawValue)
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         print(try await session.api.list("/v1/tenants"), session)
@@ -35,8 +32,11 @@ enum Tenants {
 
     static func set(_ session: Session) async throws(Failure) -> ExitCode {
         let name = session.invocation.argument("TENANT") ?? ""
-        var fields = try SpecPatch.make(session.invocation.arguments("KEY=VALUE")).object ?? [:]
-        if let zone = fields.removeValue(forKey: "zone") { fields["time_zone"] = zone }
+        let edits = session.invocation.arguments("KEY=VALUE")
+        var fields = try SpecPatch.ofTenants.make(edits).object ?? [:]
+        if let zone = fields.removeValue(forKey: "zone") {
+            fields[JobSpec.name(of: \.timeZone)] = zone
+        }
         // A slip such as `runing` is the quota's to be told of.
         let limits = fields.filter {
             quotas.contains($0.key) || $0.key.nearest(among: quotas) != nil
@@ -65,22 +65,22 @@ enum Tenants {
     private static func path(_ name: String) -> String { "/v1/tenants/\(name.percentEncoded)" }
 
     private static func print(_ tenants: [Value], _ session: Session) {
-        let shown = quotas.filter { quota in
-            usualQuotas.contains(quota) || tenants.contains { $0["spec"]?["quotas"]?[quota] != nil }
+        // The earliest always have a column, and the others once a tenant has them.
+        let shown = Quota.allCases.filter { quota in
+            Quota.earliest.contains(quota)
+                || tenants.contains { $0["spec"]?["quotas"]?[quota.rawValue] != nil }
         }
         session.print(
             tenants,
             as: OutputFormat.title,
-            under: ["NAME"] + shown.map { $0.uppercased() } + ["DESCRIPTION"],
+            under: ["NAME"] + shown.map { $0.rawValue.uppercased() } + ["DESCRIPTION"],
             orSay: "You belong to no tenant."
         ) { tenant in
             let uses = shown.map { quota in
                 [tenant["status"]?["used"], tenant["spec"]?["quotas"]].compactMap {
-                    $0?[quota]?.integer
+                    $0?[quota.rawValue]?.integer
                 }
-                .map { quota == "log_bytes" ? SizeText.format(Int($0)) : "\($0)" }.joined(
-                    separator: " of "
-                )
+                .map { quota.words(Int($0)) }.joined(separator: " of ")
             }
             return [tenant.text("name")] + uses + [tenant["spec"]?.text("description") ?? ""]
         }

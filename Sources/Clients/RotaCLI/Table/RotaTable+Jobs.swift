@@ -1,6 +1,8 @@
 // The commands about jobs and runs.
 
 internal import CommandTable
+internal import Fields
+internal import Manifests
 internal import Vocabulary
 
 extension RotaTable {
@@ -85,8 +87,17 @@ extension RotaTable {
         Command(
             "job set",
             "Change single fields of a job's spec",
-            details: "Write KEY=VALUE, with dots for nested fields. KEY= removes a field.",
-            arguments: [jobName, Argument("KEY=VALUE", "What to change", count: .several)],
+            details: "Write KEY=VALUE, with dots for nested fields. KEY= removes a field. A value "
+                + "is written as for job add; a list or mapping is written as JSON.",
+            arguments: [
+                jobName,
+                Argument(
+                    "KEY=VALUE",
+                    "What to change",
+                    count: .several,
+                    from: .names(of: CompletionAnswer.jobKeys)
+                ),
+            ],
             examples: [
                 Example(
                     "rota job set etl/orders timeout=20m retries.limit=3",
@@ -358,7 +369,7 @@ extension RotaTable {
         .text("schedule", "CRON", "Five to seven fields, or @daily and the like"),
         .text("every", "TIME", "Instead: every 5m, on a grid that never moves"),
         .text("at", "TIME", "Instead: once, as in 2026-11-21T03:00:00Z"),
-        .text("tz", "ZONE", "The schedule's time zone; UTC if not given"),
+        .text("tz", "ZONE", "The schedule's time zone; \(JobSpec.ifNotGiven(\.timeZone))"),
     ]
 
     private static let ruleOptions: [Option] = [
@@ -367,19 +378,21 @@ extension RotaTable {
             "dst-gap",
             "POLICY",
             "If clocks skip a time: run at the next minute, or not at all",
-            from: .choices(ClockChangePolicy.Gap.allCases.map(\.rawValue))
+            from: .choices(ClockChangePolicy.words(of: \.gap))
         ),
         .text(
             "dst-overlap",
             "POLICY",
             "If clocks repeat a time: when to run",
-            from: .choices(ClockChangePolicy.Overlap.allCases.map(\.rawValue))
+            from: .choices(ClockChangePolicy.words(of: \.overlap))
         ),
     ]
 
+    private static let niceness = ShellTask.range(of: \.niceness)
+
     private static let shellOptions: [Option] = [
         .text("shell", "COMMAND", "The command line to run"),
-        .text("shell-program", "PATH", "The shell that runs it; /bin/sh if not given"),
+        .text("shell-program", "PATH", "The shell that runs it; \(ShellTask.ifNotGiven(\.shell))"),
         .repeated("argv", "WORD", "A program and its arguments instead, without a shell"),
         .text("script", "FILE", "Or a script with its #! line, to bring along", from: .files),
         .text("dir", "PATH", "Its working folder; '~' in quotes: the home of its user"),
@@ -387,20 +400,30 @@ extension RotaTable {
         .text("input", "TEXT", "The command's standard input"),
         .text("user", "NAME", "The user to run as; the node's task-user if not given"),
         .text("umask", "MODE", "Octal bits that new files lack, such as 027"),
-        .number("nice", "N", "From -20 to 19; higher means lower priority", in: -20...19),
-        .repeated("limit", "KEY=VALUE", "At most: memory, cpu, processes, files, file_size"),
+        .number(
+            "nice",
+            "N",
+            "From \(niceness.lowerBound) to \(niceness.upperBound); higher means lower priority",
+            in: niceness
+        ),
+        .repeated(
+            "limit",
+            "KEY=VALUE",
+            "At most: \(TaskLimits.table.names.joined(separator: ", "))"
+        ),
         .repeated("success", "CODE", "An exit code that is a success; 0 if not given"),
         .text(
             "leftovers",
             "POLICY",
-            "What to do with processes that outlive the command; end if not given",
-            from: .choices(ShellTask.Leftovers.allCases.map(\.rawValue))
+            "What to do with processes that outlive the command; "
+                + ShellTask.ifNotGiven(\.leftovers),
+            from: .choices(ShellTask.words(of: \.leftovers))
         ),
     ]
 
     private static let httpOptions: [Option] = [
         .text("http", "URL", "The request to make instead"),
-        .text("method", "METHOD", "GET if not given"),
+        .text("method", "METHOD", HTTPTask.ifNotGiven(\.method)),
         .repeated("header", "KEY=VALUE", "A header of the request"),
         .text("body", "TEXT", "Its body"),
         .repeated("expect", "STATUS", "A successful status, as in 204; 200-299 if not given"),
@@ -418,12 +441,12 @@ extension RotaTable {
     private static let overlapOption = Option.text(
         "overlap",
         "POLICY",
-        "If a run is still under way: forbid, queue, allow, allow:N, replace"
+        "If a run is still under way: \(JobSpec.listedWords(of: \.overlap))"
     )
     private static let misfireOption = Option.text(
         "misfire",
         "POLICY",
-        "Starts that were missed: latest, skip, all:N"
+        "Starts that were missed: \(JobSpec.listedWords(of: \.misfire))"
     )
     static let onTag = Option.repeated(
         "on-tag",
@@ -439,16 +462,20 @@ extension RotaTable {
 
     private static let policyOptions: [Option] = [
         .duration("timeout", "TIME", "End a run that takes longer"),
-        .duration("kill-grace", "TIME", "Between TERM and KILL; 10s if not given"),
+        .duration(
+            "kill-grace",
+            "TIME",
+            "Between TERM and KILL; \(JobSpec.ifNotGiven(\.killGrace))"
+        ),
         .number("retries", "N", "Retry a failed run up to N times", in: 0...1_000),
         .duration("backoff", "TIME", "The wait before the first retry; doubles each time"),
         overlapOption, misfireOption,
-        .text("node-loss", "POLICY", "When its node dies: lost, retry:N"),
+        .text("node-loss", "POLICY", "When its node dies: \(JobSpec.listedWords(of: \.nodeLoss))"),
         .text(
             "store-loss",
             "POLICY",
             "What to do with starts that are due while the store is away",
-            from: .choices(["hold", "skip"])
+            from: .choices(JobSpec.words(of: \.storeLoss))
         ),
         .duration("start-deadline", "TIME", "A start later than this counts as missed"),
         .duration("catch-up", "TIME", "Missed starts older than this are never made up"),
@@ -456,7 +483,7 @@ extension RotaTable {
         .text(
             "route",
             "POLICY",
-            "Which node goes first: spread, least-loaded, sticky, round-robin, node=NAME"
+            "Which node goes first: \(JobSpec.listedWords(of: \.route))"
         ),
         .text("description", "TEXT", "What the job is for"),
         .repeated("after", "JOB", "Run when this job has succeeded", from: .names(of: "job")),

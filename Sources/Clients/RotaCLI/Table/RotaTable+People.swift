@@ -75,7 +75,15 @@ extension RotaTable {
                 Other keys are description, and defaults for jobs: time_zone, owner, \
                 keep.runs, timeout and the policies. KEY= without a value removes one.
                 """,
-            arguments: [tenant, Argument("KEY=VALUE", "What to set", count: .any)],
+            arguments: [
+                tenant,
+                Argument(
+                    "KEY=VALUE",
+                    "What to set",
+                    count: .any,
+                    from: .names(of: CompletionAnswer.tenantKeys)
+                ),
+            ],
             examples: [
                 Example("rota tenant set shop jobs=100 running=50", "Two quotas."),
                 Example("rota tenant set shop time_zone=Asia/Shanghai", "For its new jobs."),

@@ -92,7 +92,9 @@ enum SystemdTimer {
         } else if it.job.refusal == nil {
             it.refuse("Timer.OnCalendar", "this is missing; a fleet has no boot to count from")
         }
-        if zones.count == 1, case let zone?? = zones.first { it.set("time_zone", .string(zone)) }
+        if zones.count == 1, case let zone?? = zones.first {
+            it.set(SpecPath.timeZone, .string(zone))
+        }
         it.leave(
             ["Timer.OnBootSec", "Timer.OnStartupSec", "Timer.OnActiveSec"],
             "a fleet has no boot to count from"
@@ -126,7 +128,7 @@ enum SystemdTimer {
         for key in ["TimeoutSec", "TimeoutStartSec", "RuntimeMaxSec"] {
             it.take(service + key, as: "timeout", SystemdTime.span)
         }
-        it.take(service + "TimeoutStopSec", as: "kill_grace", SystemdTime.span)
+        it.take(service + "TimeoutStopSec", as: SpecPath.killGrace, SystemdTime.span)
         it.take(service + "Environment", as: "shell.environment") { lines throws(Untranslatable) in
             let entries = try CommandWords.split(
                 filled(lines.allTexts.joined(separator: " "), for: unit)

@@ -96,7 +96,7 @@ extension Format<ScheduleList> {
 
 extension JobSpec {
     /// The name of ``schedules``, which every stored job is asked for.
-    static let scheduleField = name(of: \.schedules)
+    package static let scheduleField = name(of: \.schedules)
 
     /// Its schedule together with what each of them sets.
     var schedules: ScheduleList? {

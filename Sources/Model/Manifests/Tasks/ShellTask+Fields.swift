@@ -152,12 +152,14 @@ extension ShellTask: Document {
         ),
     ]
 
-    private var command: String? {
+    /// The line for the shell, if that is what runs.
+    package var command: String? {
         get { if case .line(let line) = form { line } else { nil } }
         set { form = newValue.map(Form.line) ?? form }
     }
 
-    private var program: [String]? {
+    /// The program and its arguments, if that is what runs.
+    package var program: [String]? {
         get { if case .program(let words) = form { words } else { nil } }
         set { form = newValue.map(Form.program) ?? form }
     }

@@ -1,0 +1,152 @@
+// The `KEY=VALUE` edits of `job set` and `tenant set`.
+
+internal import CommandTable
+internal import Fields
+internal import Manifests
+internal import Vocabulary
+
+/// Makes merge patches (RFC 7396) of documents that have these `fields`.
+///
+/// It refuses no name and no value: a newer master may know more, and says what was meant.
+struct SpecPatch {
+    static let ofJobs = Self(fields: JobSpec.table.descriptions)
+
+    /// Quotas and defaults stand beside a tenant's other fields.
+    static let ofTenants = Self(
+        fields: TenantSpec.table.descriptions.flatMap {
+            $0.shape.fields.isEmpty ? [$0] : $0.shape.fields
+        }
+    )
+
+    private static let depthLimit = 8
+
+    let fields: [FieldDescription]
+
+    /// Dotted keys go into mappings; an empty value removes the member.
+    func make(_ edits: [String]) throws(Failure) -> Value {
+        var patch = Value.object([:])
+        for edit in edits {
+            guard let equals = edit.firstIndex(of: "="), equals != edit.startIndex else {
+                throw .usage(
+                    "\(edit.quoted) sets nothing. Write KEY=VALUE",
+                    next: "rota job set etl timeout=20m retries.limit=3"
+                )
+            }
+            let (path, shape) = Shape.mapping(fields).member(at: edit[..<equals])
+            guard path.count <= Self.depthLimit, !path.contains(where: \.isEmpty) else {
+                throw .usage("\"\(edit[..<equals])\" is no key. Write one like retries.limit")
+            }
+            let text = String(edit[edit.index(after: equals)...])
+            patch = patch.setting(path[...], to: text.isEmpty ? .null : shape.value(typedAs: text))
+        }
+        return patch
+    }
+
+    /// `patch` with what the job's `present` spec has in a short form, and a merge would drop.
+    ///
+    /// So `retries.backoff=5s` keeps the limit of a job with `retries: 3`.
+    static func keepingShortForms(of present: Value?, in patch: Value) -> Value {
+        var patch = patch
+        for field in ofJobs.fields {
+            guard let inner = JobSpec.shortForms[field.name],
+                let changes = patch[field.name]?.object, changes[inner] == nil,
+                let short = present?[field.name], short.object == nil
+            else { continue }
+            // `argv` takes the place of `command`.
+            let isReplaced = field.shape.fields.contains {
+                guard case .alternative = $0.presence else { return false }
+                return changes[$0.name] ?? .null != .null
+            }
+            if !isReplaced { patch = patch.setting([field.name, inner], to: short) }
+        }
+        return patch
+    }
+
+    /// Every key as far as the tables know it, for a shell to offer.
+    var keys: [CompletionWord] {
+        fields.flatMap { field in
+            let inner = Self(fields: field.shape.fields).keys
+            let isMapping = field.shape.choices.count == 1 && !inner.isEmpty
+            let own = CompletionWord("\(field.name)=", field.help.filter { $0 != "`" })
+            return (isMapping ? [] : [own])
+                + inner.map { CompletionWord("\(field.name).\($0.word)", $0.summary) }
+        }
+    }
+}
+
+extension Shape {
+    /// The names in a dotted `key`, and the shape there: anything, where no table knows it.
+    fileprivate func member(at key: Substring) -> (path: [String], shape: Shape) {
+        let entry = choices.lazy.compactMap(\.mapEntry).first
+        // Nothing can stand below a text, so the dots are part of its name: `files.run.sh`.
+        if let entry, entry.fields.isEmpty { return ([String(key)], entry) }
+        let name = String(key.prefix { $0 != "." })
+        let shape = entry ?? fields.first { $0.name == name }?.shape ?? .data
+        guard let dot = key.firstIndex(of: ".") else { return ([name], shape) }
+        let rest = shape.member(at: key[key.index(after: dot)...])
+        return ([name] + rest.path, rest.shape)
+    }
+
+    /// What somebody means by `text` here: JSON where it reads as such, but text stays text.
+    fileprivate func value(typedAs text: String) -> Value {
+        if choices.allSatisfy({ $0.typing == .freeText || $0.typing == .null }) {
+            return .string(text)
+        }
+        if let word = word(typedAs: text) { return .string(word) }
+        let literal = Wire.value(text, as: placeOfLiterals)
+        if let literal, literal == .null || literal.array != nil || literal.object != nil {
+            return literal
+        }
+        // What begins like a list is a mistyped one, which the master will refuse.
+        if case .list(let entry, count: _) = self, !text.hasPrefix("[") {
+            return [entry.value(typedAs: text)]
+        }
+        let takesNumbers = choices.contains { $0.typing == .literal }
+        guard let literal, takesNumbers || literal.string != nil else { return .string(text) }
+        return literal
+    }
+
+    /// How a scalar of a shape is typed.
+    private enum Typing {
+        /// As it is, quotes and all.
+        case freeText
+        /// As text, even if it is all digits.
+        case phrase
+        /// As in JSON.
+        case literal
+        case null
+        /// It has no scalars.
+        case collection
+    }
+
+    private var typing: Typing {
+        switch self {
+        case .text, .scalar: .freeText
+        case .word, .phrase, .duration, .instant: .phrase
+        case .flag, .integer, .size, .data: .literal
+        case .null: .null
+        case .list, .map, .mapping, .variants, .oneOf: .collection
+        }
+    }
+
+    /// Tells the reader of JSON where `2.0` has to keep its letters.
+    private var placeOfLiterals: TextFields.Place {
+        if case .data = self { return .data }
+        return entries.contains { $0.typing == .freeText } ? .texts : .other
+    }
+
+    private var mapEntry: Shape? {
+        if case .map(let entry, count: _) = self { entry } else { nil }
+    }
+}
+
+extension Value {
+    /// This mapping with the member at `path` set, mappings on the way made.
+    fileprivate func setting(_ path: ArraySlice<String>, to value: Value) -> Value {
+        guard let first = path.first else { return value }
+        var members = object ?? [:]
+        let below = members[first] ?? .object([:])
+        members[first] = below.setting(path.dropFirst(), to: value)
+        return .object(members)
+    }
+}

@@ -1,0 +1,13 @@
+// Where in a job's spec the fields of other schedulers go.
+
+internal import Fields
+internal import Manifests
+internal import Vocabulary
+
+/// Dotted paths of a job's fields, as their tables spell them.
+enum SpecPath {
+    static let timeZone = JobSpec.name(of: \.timeZone)
+    static let killGrace = JobSpec.name(of: \.killGrace)
+    static let startDeadline = JobSpec.name(of: \.startDeadline)
+    static let expectedBody = "\(TaskKind.http.rawValue).\(HTTPTask.name(of: \.expectedBody))"
+}

@@ -1,0 +1,90 @@
+import Documents
+import RotaCLI
+import Testing
+import Vocabulary
+
+/// The `spec` that a command line sends last, to a master whose job `etl` has the spec `present`.
+private func sent(by words: [String], present: String = "{}") async throws -> Value {
+    let job = Canned.json(#"{"name":"etl","version":1,"spec":\#(present)}"#)
+    let fake = FakeWorld(answer: { _ in job })
+    let line = words.map { "'\($0)'" }.joined(separator: " ")
+    try #require(await fake.rota(line: line) == .done, "\(fake.errors)")
+    return try #require(JSON.parse(fake.calls.last { !$0.body.isEmpty }?.body ?? [])["spec"])
+}
+
+private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.utf8)) }
+
+@Suite struct `Setting a field` {
+    @Test(arguments: [
+        ("owner=007", #"{"owner":"007"}"#),
+        ("description=[1]", #"{"description":"[1]"}"#),
+        ("shell.umask=277", #"{"shell":{"umask":"277"}}"#),
+        ("shell=true", #"{"shell":"true"}"#),
+        ("shell=[ -f x ]", #"{"shell":"[ -f x ]"}"#),
+        (#"shell={"user":7}"#, #"{"shell":{"user":"7"}}"#),
+        ("after=2024", #"{"after":"2024"}"#),
+        ("after.load.eu=failed", #"{"after":{"load.eu":"failed"}}"#),
+        ("where.tags.example.com/gpu=2.0", #"{"where":{"tags":{"example.com/gpu":"2.0"}}}"#),
+        (#"shell.environment={"V":2.0}"#, #"{"shell":{"environment":{"V":"2.0"}}}"#),
+        ("parameters.day.max=31", #"{"parameters":{"day":{"max":31}}}"#),
+        ("worker.payload.user=7", #"{"worker":{"payload":{"user":7}}}"#),
+        ("sql.once=true", #"{"sql":{"once":true}}"#),
+        ("retries=3", #"{"retries":3}"#),
+        (#"timeout="20m""#, #"{"timeout":"20m"}"#),
+        ("timeout=null", #"{"timeout":null}"#),
+        ("labels=[a,b]", #"{"labels":"[a,b]"}"#),
+        ("overlap=allow:0", #"{"overlap":"allow:0"}"#),
+        ("timout.of.later=3", #"{"timout":{"of":{"later":3}}}"#),
+    ])
+    func `goes by the shape at its path`(edit: String, patch: String) async throws {
+        #expect(try await sent(by: ["job", "set", "etl", edit]) == json(patch))
+    }
+
+    @Test(arguments: [
+        ("overlap", "overlap", "allow:3"), ("overlap", "overlap", "allow=3"),
+        ("misfire", "misfire", "all:100"), ("node-loss", "node_loss", "retry:2"),
+        ("route", "route", "node=n1"), ("label", "labels", "2024"),
+        ("on-node", "where.nodes", "n1"), ("success", "shell.success", "2"),
+        ("umask", "shell.umask", "027"), ("nice", "shell.nice", "5"),
+    ])
+    func `takes what job add takes`(option: String, key: String, text: String) async throws {
+        let added = try await sent(by: ["job", "add", "etl", "--shell=date", "--\(option)=\(text)"])
+        let set = try await sent(by: ["job", "set", "etl", "shell.command=date", "\(key)=\(text)"])
+        #expect(set == added)
+    }
+
+    @Test(arguments: [
+        ("retries.backoff=5s", #"{"retries":{"limit":3,"backoff":"5s"}}"#),
+        ("retries.limit=", #"{"retries":{"limit":null}}"#),
+        ("shell.user=backup", #"{"shell":{"command":"date","user":"backup"}}"#),
+        ("shell.argv=/bin/true", #"{"shell":{"argv":["/bin/true"]}}"#),
+        ("owner=ada", #"{"owner":"ada"}"#),
+    ])
+    func `keeps what the job has in a short form`(edit: String, patch: String) async throws {
+        let present = #"{"shell":"date","retries":3}"#
+        #expect(try await sent(by: ["job", "set", "etl", edit], present: present) == json(patch))
+    }
+
+    @Test func `of a tenant goes by the same shapes`() async throws {
+        let edits = ["overlap=allow:3", "owner=7", "jobs=5", "zone=UTC", "description=1"]
+        let expected: Value = [
+            "description": "1", "quotas": ["jobs": 5],
+            "defaults": ["overlap": "allow(3)", "owner": "7", "time_zone": "UTC"],
+        ]
+        #expect(try await sent(by: ["tenant", "set", "shop"] + edits) == expected)
+    }
+
+    @Test(arguments: [
+        ("job set etl retr", "retries= retries.limit= retries.backoff= retries.backoff_limit="),
+        ("job set etl owner=x where", "where.tags= where.nodes="),
+        ("job set etl owner = t", ""),
+        ("tenant set shop t", "time_zone= timeout= tokens= templates="),
+    ])
+    func `is completed without a master`(line: String, keys: String) async {
+        let fake = FakeWorld()
+        await fake.rota(line: "__complete -- \(line)")
+        let offered = fake.output.split(separator: "\n").map { $0.prefix { $0 != "\t" } }
+        #expect(offered.joined(separator: " ") == keys)
+        #expect(fake.calls.isEmpty)
+    }
+}
