@@ -16,6 +16,21 @@ interface Props {
 /** Sets a view up, and returns what draws it. */
 type View = (name: string) => () => Child;
 
+/** What the master's tables say of a field of a job. */
+interface Described {
+  /** The control that `editor/form.js` draws; a `group` has none but those of its fields. */
+  form: string;
+  /** The field that a group is, where it is written as one value. */
+  short?: string;
+  isTask?: boolean;
+  isTenantDefault?: boolean;
+  words?: string[];
+  /** What leaving it out comes to. */
+  standard?: unknown;
+  example?: unknown;
+  help: string;
+}
+
 interface Page<Item> {
   items: Item[];
   next: string | null;

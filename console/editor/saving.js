@@ -6,8 +6,9 @@ import { go } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { checkbox } from '../parts/elements.js';
 import { ask, notify } from '../parts/overlays.js';
-import { difference, valueText } from './form.js';
+import { difference } from './form.js';
 import { changes, expanded, merge, withValue } from './spec.js';
+import { valueText } from './typing.js';
 
 /** @typedef {import('./draft.js').Draft} Draft */
 

@@ -1,5 +1,7 @@
 // Specs as values: reading and changing them by path, comparing and merging them; pure.
 
+import described from './described.js';
+
 /** @typedef {{ path: string[], before: unknown, after: unknown }} Change */
 
 /**
@@ -11,12 +13,14 @@ export const isMapping = value => typeof value === 'object' && value !== null &&
 /**
  * The spec with its short forms written out, so that each field has one path.
  * @param {Mapping} spec
+ * @returns {Mapping}
  */
 export function expanded(spec) {
-  const shortForms = Object.entries({ shell: 'command', http: 'url', retries: 'limit' }).filter(
-    ([name]) => name in spec && !isMapping(spec[name]),
-  );
-  return { ...spec, ...Object.fromEntries(shortForms.map(([name, inner]) => [name, { [inner]: spec[name] }])) };
+  const long = Object.entries(spec).map(([name, value]) => {
+    const inner = described[name]?.short;
+    return [name, inner && !isMapping(value) ? { [inner]: value } : value];
+  });
+  return Object.fromEntries(long);
 }
 
 /**

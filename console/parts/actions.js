@@ -6,7 +6,8 @@ import { refresh } from '../core/feed.js';
 import { go, may, tenant } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { fromWall } from '../core/time.js';
-import { button, input, link, listOf, sentence } from './elements.js';
+import { listOf } from '../editor/typing.js';
+import { button, input, link, sentence } from './elements.js';
 import { ask, notify } from './overlays.js';
 
 /**

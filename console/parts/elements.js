@@ -213,16 +213,6 @@ export function pager(list) {
 }
 
 /**
- * Words between commas.
- * @param {string} text
- */
-export const listOf = text =>
-  text
-    .split(/[,，]/)
-    .map(word => word.trim())
-    .filter(Boolean);
-
-/**
  * What the master warns of in a job.
  * @param {string[]} [texts]
  */

@@ -1,12 +1,10 @@
 // What of the console needs no browser.
 
 import { deepEqual, equal, match, notEqual } from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import chinese from '../chinese/texts.js';
 import { itemsUntil } from '../core/pages.js';
 import { clock, fromWall } from '../core/time.js';
-import { allFields } from '../editor/fields.js';
 import { cronOf } from '../editor/sentence.js';
 import { merge, randomUUID, withPingUUID } from '../editor/spec.js';
 import { pieces } from '../parts/log-text.js';
@@ -22,24 +20,6 @@ test('every text has its translation, with the same places', () => {
     [],
   );
   for (const text of texts) deepEqual(chinese[text].match(/\{\d\}/g)?.sort(), text.match(/\{\d\}/g)?.sort(), text);
-});
-
-test('the form has every field that a master reads', () => {
-  const paths = allFields().map(([path]) => `${path}.`);
-  for (const [file, prefix] of [
-    ['SpecReader', ''],
-    ['Flows/FlowForm', ''],
-    ['ShellTaskReader', 'shell.'],
-    ['HTTPTaskForm', 'http.'],
-    ['SQLTaskForm', 'sql.'],
-  ]) {
-    const source = readFileSync(new URL(`../../Sources/Model/Manifests/${file}.swift`, import.meta.url), 'utf8');
-    const names = /fieldNames =\s+\[(.*?)\]/s.exec(source)[1].match(/\w+/g);
-    deepEqual(
-      names.filter(name => !paths.some(path => path.startsWith(`${prefix}${name}.`))),
-      [],
-    );
-  }
 });
 
 test('a sentence becomes cron text', () => {

@@ -7,11 +7,11 @@ import { go, tenant } from '../core/place.js';
 import { said, t } from '../core/texts.js';
 import { clock } from '../core/time.js';
 import { Draft } from '../editor/draft.js';
-import { sections, tasks, timing } from '../editor/fields.js';
-import { controls } from '../editor/form.js';
+import { jobForm } from '../editor/fields.js';
+import { controls, valueOf } from '../editor/form.js';
 import { loadPreview, showPreview } from '../editor/preview.js';
 import { review } from '../editor/saving.js';
-import { valueAt, withValue } from '../editor/spec.js';
+import { withValue } from '../editor/spec.js';
 import { button, card, heading, input, link, loaded, switcher, warnings } from '../parts/elements.js';
 import { Log } from '../parts/log.js';
 import { icon, outcomeText } from '../parts/states.js';
@@ -52,6 +52,7 @@ function form(draft, change, check) {
    * @type {Mapping}
    */
   const aside = { approval: {}, ping: { uuid: draft.uuid } };
+  const { tasks, timing, sections } = jobForm();
   let kind = 'shell';
   const pick = (/** @type {string} */ other) => {
     aside[kind] = draft.spec[kind];
@@ -62,12 +63,12 @@ function form(draft, change, check) {
   const show = fields => controls(fields, draft.spec, spec => change({ spec }), check.problem);
   /** @param {[string, import('../editor/fields.js').Field[]]} section */
   const fold = ([title, fields]) => {
-    const count = fields.filter(([name]) => valueAt(draft.spec, name.split('.')) !== undefined).length;
+    const count = fields.filter(field => valueOf(field, draft.spec) !== undefined).length;
     return fields.length > 0 && h('details', h('summary', title, count > 0 && h('span.chip', count)), show(fields));
   };
   return () => {
-    kind = Object.keys(tasks()).find(name => name in draft.spec) ?? kind;
-    const { fields, main } = tasks()[kind];
+    kind = Object.keys(tasks).find(name => name in draft.spec) ?? kind;
+    const { fields, main } = tasks[kind];
     return [
       !draft.base &&
         input(t`Name`, 'name', {
@@ -77,13 +78,13 @@ function form(draft, change, check) {
           oninput: e => change({ name: e.target.value }),
         }),
       switcher(
-        Object.entries(tasks()).map(([name, task]) => [name, task.label]),
+        Object.entries(tasks).map(([name, task]) => [name, task.label]),
         kind,
         pick,
       ),
       show(fields.slice(0, main)),
-      show(timing()),
-      h('div', fold([t`More about the task`, fields.slice(main)]), sections().map(fold)),
+      show(timing),
+      h('div', fold([t`More about the task`, fields.slice(main)]), sections.map(fold)),
     ];
   };
 }
@@ -101,7 +102,7 @@ function editor(draft) {
   const preview = new Live(() => draft.read().then(() => loadPreview(draft.spec, draft.base)));
   const check = new Live(async () => {
     await draft.read();
-    const isBegun = draft.yaml !== undefined || Object.keys(tasks()).some(kind => kind in draft.spec);
+    const isBegun = draft.yaml !== undefined || Object.keys(jobForm().tasks).some(kind => kind in draft.spec);
     const items = [{ name: draft.name || 'unnamed', spec: draft.complete }];
     return isBegun && send('POST', 'apply', { items }, { query: { dry_run: 1 } });
   });

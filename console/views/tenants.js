@@ -5,7 +5,7 @@ import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
 import { mayOnCluster, place } from '../core/place.js';
 import { t } from '../core/texts.js';
-import { allFields } from '../editor/fields.js';
+import { tenantDefaults } from '../editor/fields.js';
 import { controls, specFacts } from '../editor/form.js';
 import { expanded } from '../editor/spec.js';
 import { button, card, heading, input, link, loaded } from '../parts/elements.js';
@@ -26,10 +26,6 @@ const quotas = () =>
     pools: t`Pools`,
     messages: t`Messages an hour`,
   });
-const defaults = () =>
-  allFields().filter(([name]) =>
-    /^(time|owner|keep|kill|retries|overlap|misfire|start|catch|node|store|where|route)/.test(name),
-  );
 
 /**
  * @param {string} name
@@ -50,7 +46,7 @@ function edit(name, spec) {
       h(
         'details',
         h('summary', t`Defaults for new jobs`),
-        controls(defaults(), expanded(spec.defaults), defaults => change({ ...spec, defaults })),
+        controls(tenantDefaults(), expanded(spec.defaults), defaults => change({ ...spec, defaults })),
       ),
     ],
     t`Save`,
@@ -81,7 +77,7 @@ const tenantCard = ({ name, spec, status: { used } }) =>
             ),
         ),
       ),
-      specFacts(defaults(), spec.defaults),
+      specFacts(tenantDefaults(), spec.defaults),
     ],
     (mayOnCluster('admin') || place.me.roles[name] === 'admin') && button(t`Edit`, () => edit(name, spec)),
     mayOnCluster('admin') &&

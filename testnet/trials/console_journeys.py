@@ -81,6 +81,25 @@ def edit_yaml_while_somebody_else_is_faster(tab, cluster):
 
 
 @journey
+def change_one_field_and_leave_the_others(tab: Tab, cluster: Cluster) -> None:
+    shell = {"command": "cat\r\n\n\techo 'a' \n", "input": " \n", "environment": {"TEXT": "one\ntwo ", "V": "2.0"}}
+    cluster.add({"odd": {"shell": shell, "labels": ["a,b"], "retries": 2, "parameters": {"day": {"default": "1"}}}})
+    before = spec_of(cluster, "odd")
+    tab.open("edit/odd")
+    tab.page.locator("summary", has_text="Other jobs").click()
+    tab.press("Add", within=tab.page.get_by_role("group", name="Parameters", exact=True))
+    tab.type("Name", "region", "Enter")
+    tab.page.locator("[name='parameters.region.default']").fill("eu")
+    tab.examine("editor-entries")
+    tab.press("Save")
+    tab.sees("parameters.region.default", "dialog")
+    tab.press("Save")
+    tab.sees("History")
+    before["parameters"]["region"] = before["parameters"]["day"] | {"default": "eu"}
+    assert spec_of(cluster, "odd") == before
+
+
+@journey
 def give_a_ping_its_uuid_and_mind_a_warning(tab: Tab, cluster: Cluster) -> None:
     tab.press("Jobs", "link")
     tab.press("New job", "link")

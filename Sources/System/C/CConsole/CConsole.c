@@ -40,6 +40,9 @@ static const struct {
     {"core/time.js", (text){
 #embed "../../../../console/core/time.js" suffix(, 0)
     }},
+    {"editor/described.js", (text){
+#embed "../../../../console/editor/described.js" suffix(, 0)
+    }},
     {"editor/draft.js", (text){
 #embed "../../../../console/editor/draft.js" suffix(, 0)
     }},
@@ -48,6 +51,9 @@ static const struct {
     }},
     {"editor/form.js", (text){
 #embed "../../../../console/editor/form.js" suffix(, 0)
+    }},
+    {"editor/layout.js", (text){
+#embed "../../../../console/editor/layout.js" suffix(, 0)
     }},
     {"editor/preview.js", (text){
 #embed "../../../../console/editor/preview.js" suffix(, 0)
@@ -60,6 +66,9 @@ static const struct {
     }},
     {"editor/spec.js", (text){
 #embed "../../../../console/editor/spec.js" suffix(, 0)
+    }},
+    {"editor/typing.js", (text){
+#embed "../../../../console/editor/typing.js" suffix(, 0)
     }},
     {"parts/actions.js", (text){
 #embed "../../../../console/parts/actions.js" suffix(, 0)

@@ -1,0 +1,121 @@
+import Documents
+import Fields
+import Manifests
+import TestSupport
+import Testing
+import Vocabulary
+
+@Suite struct `The console's list of fields` {
+    @Test func `is what the tables of a job say`() throws {
+        let fields = ConsoleField.all(of: JobSpec.table.descriptions)
+        let text = """
+            // Generated from the tables of a job's fields; do not edit. To renew it:
+            // RECORD_GOLDEN=1 testnet/test --filter ConsoleFieldsTests
+
+            /** @type {Record<string, Described>} */
+            // prettier-ignore
+            export default {
+            \(fields.map(\.line).joined(separator: "\n"))
+            };
+
+            """
+        try expectGolden(text, named: "../../../console/editor/described.js")
+    }
+
+    @Test func `knows what each short form stands for`() throws {
+        let shortened = JobSpec.table.descriptions.filter {
+            $0.shape.choices.count > 1 && !$0.shape.fields.isEmpty
+        }
+        #expect(Set(shortened.map(\.name)) == Set(JobSpec.shortForms.keys))
+        let short: Value = ["shell": "date", "retries": 3]
+        let long = JobSpec.shortForms.reduce(short) { spec, form in
+            spec.with([form.key: .object([form.value: spec[form.key] ?? .null])])
+        }
+        #expect(try JobSpec(checking: long).written == short)
+    }
+}
+
+/// A field as `Described` in `console/types.d.ts` has it.
+private struct ConsoleField {
+    /// Texts that may be this long get a box of several lines.
+    private static let longTextBytes = 16_384
+    /// Entries that may be this long stand one a line, since they may have commas.
+    private static let longEntryBytes = 1_024
+
+    /// With dots, and `*` for any entry of a list or map.
+    let path: String
+    let field: FieldDescription
+
+    /// These fields and all that stand in them, each before those that it holds.
+    static func all(of fields: [FieldDescription], below prefix: String = "") -> [Self] {
+        fields.flatMap { field in
+            let path = prefix + field.name
+            return [Self(path: path, field: field)]
+                + all(of: field.shape.fields, below: "\(path).")
+                + all(of: Shape.oneOf(field.shape.entries).fields, below: "\(path).*.")
+        }
+    }
+
+    var line: String {
+        let short = JobSpec.shortForms[path]
+        let members: KeyValuePairs<String, Value?> = [
+            "form": .string(short == nil ? Self.form(of: field.shape) : "group"),
+            "short": short.map(Value.string),
+            "isTask": TaskKind(rawValue: path).map { _ in true },
+            "isTenantDefault": field.traits.contains(.tenantDefault) ? true : nil,
+            "words": words.isEmpty ? nil : .of(words),
+            "standard": field.standard,
+            "example": field.example,
+            "help": .string(field.help.filter { $0 != "`" }),
+        ]
+        let written = members.compactMap { name, value in
+            value.map { "\(name): \(JSON.printable($0))" }
+        }
+        return "  '\(path)': { \(written.joined(separator: ", ")) },"
+    }
+
+    /// What can be offered as it is: no form such as `allow(N)`, but an example of one.
+    private var words: [String] {
+        field.shape.choices.flatMap { choice -> [String] in
+            if case .word(let words) = choice { return words }
+            guard case .phrase(let forms, pattern: _) = choice else { return [] }
+            let words = forms.filter { !$0.contains(where: \.isUppercase) }
+            guard let example = field.example?.string, !words.isEmpty, !words.contains(example)
+            else { return words }
+            return words + [example]
+        }
+    }
+
+    /// The control for a shape, as `console/editor/form.js` calls it.
+    private static func form(of shape: Shape) -> String {
+        switch shape {
+        case .text(let bytes), .scalar(let bytes): bytes < longTextBytes ? "text" : "code"
+        case .word, .phrase, .duration, .size, .instant: "text"
+        case .flag: "flag"
+        case .integer: "number"
+        case .null, .data: "yaml"
+        case .mapping, .variants: "group"
+        case .list(let entry, count: _): form(ofListOf: entry)
+        case .map(let entry, count: _): form(ofMapOf: entry)
+        case .oneOf(let choices):
+            // One text or a list of them is typed as the list.
+            choices.map(form(of:)).first { $0 == "list" } ?? form(of: choices.first ?? .null)
+        }
+    }
+
+    private static func form(ofListOf entry: Shape) -> String {
+        guard entry.fields.isEmpty, entry.entries.isEmpty else { return "yaml" }
+        switch entry.choices.first {
+        case .integer: return "numbers"
+        case .text(let bytes), .scalar(let bytes): return bytes < longEntryBytes ? "list" : "lines"
+        default: return "list"
+        }
+    }
+
+    private static func form(ofMapOf entry: Shape) -> String {
+        if !entry.fields.isEmpty { return "entries" }
+        // Free text may have several lines, which `NAME=VALUE` could not hold.
+        if case .text = entry.choices.first { return "texts" }
+        return "map"
+    }
+}

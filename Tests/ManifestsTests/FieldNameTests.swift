@@ -1,0 +1,55 @@
+import Fields
+import Manifests
+import TestSupport
+import Testing
+
+@Suite struct `A field's name` {
+    /// The files in which a name is not that field of a manifest, by the ends of their paths.
+    private let otherUses = [
+        "connect_timeout": [
+            // A setting of libpq.
+            "Postgres/Connection.swift", "Postgres/ServerAddress.swift",
+        ],
+        "file_size": [
+            // A limit of the kernel, and a key of the host's rule.
+            "Platform/ChildLimits.swift", "HostRule/HostRule.swift",
+            "HostRule/HostRuleReader.swift",
+        ],
+        "row_limit": [
+            // The runner's words with its own child.
+            "SQL/SQLRequest.swift"
+        ],
+        "time_zone": [
+            // Parameters and answers of the API about schedules and crontabs.
+            "API/ScheduleRoutes.swift", "API/ImportRoutes.swift", "Next/NextRoutes.swift",
+            "Jobs/JobRoutes.swift", "Why/WhyView.swift", "Description/Schema+Terms.swift",
+            "Description/Schema+Answers.swift", "RotaCLI/ScheduleExplaining.swift",
+            "console/views/import.js",
+            // A slip for `tz` in a line of `job next --batch`.
+            "RotaCLI/BatchQuestion.swift",
+            // Fields of other tables: of a stored era, and of a policy's quiet hours.
+            "Jobs/Job+Fields.swift", "Alerts/PolicySpec.swift",
+            // The library for applications sees nothing of the server.
+            "RotaWorker/Handler.swift",
+        ],
+    ]
+
+    /// It guesses what was meant among any names, the API's parameters too, from below all tables.
+    private let synonyms = "Vocabulary/FieldNames.swift"
+
+    /// Only names with an underscore are specific enough to search for.
+    @Test func `stands as a string in at most two files that people write`() throws {
+        let shapes = ManifestKind.allCases.map(\.shape) + [TenantSpec.format.shape]
+        let names = Set(shapes.flatMap(\.allFields).map(\.name)).filter { $0.contains("_") }
+        let files = try ProductText.all()
+        for name in names.sorted() {
+            // Alone, or at the end of a dotted path.
+            let literal = try Regex(#"["'](\w+\.)*\#(name)["']"#)
+            let excused = otherUses[name, default: []] + [synonyms]
+            let paths = files.filter { $0.lines(with: name).contains { $0.contains(literal) } }
+                .map(\.path).filter { !excused.contains(where: $0.hasSuffix) }
+            #expect((1...2).contains(paths.count), "\(name) stands in \(paths)")
+        }
+        #expect(names.contains("catch_up_window"))
+    }
+}

@@ -1,0 +1,82 @@
+// Between a field's value and the text of its control; pure.
+
+import { cronOf } from './sentence.js';
+import { isMapping } from './spec.js';
+
+/**
+ * Words between commas.
+ * @param {string} text
+ */
+export const listOf = text =>
+  text
+    .split(/[,，]/)
+    .map(word => word.trim())
+    .filter(Boolean);
+/** @param {string} text */
+const numberOf = text => (/^ *-?\d+ *$/.test(text) ? Number(text) : text);
+/** @param {string} text */
+const linesOf = text => text.trimEnd().split('\n');
+/**
+ * What is typed, as a value. What makes none goes to the master, which says why.
+ * @type {Record<string, (text: string) => unknown>}
+ */
+const READERS = {
+  number: numberOf,
+  schedule: cronOf,
+  list: listOf,
+  after: text =>
+    Object.fromEntries(
+      listOf(text)
+        .map(word => word.split('='))
+        .map(([job, end = 'succeeded']) => [job, end]),
+    ),
+  lines: linesOf,
+  flag: text => text === 'true',
+  numbers: text => listOf(text).map(numberOf),
+  map: text =>
+    Object.fromEntries(
+      linesOf(text)
+        .filter(Boolean)
+        .map(line => line.split(/=(.*)/))
+        .map(([name, value = '']) => [name.trim(), value]),
+    ),
+};
+
+/**
+ * @param {unknown} value
+ * @param {string | string[]} [form]
+ */
+export function valueText(value, form) {
+  const text = (/** @type {unknown} */ item) => (typeof item === 'string' ? item : (JSON.stringify(item) ?? ''));
+  if (Array.isArray(value)) return value.map(text).join(form === 'lines' ? '\n' : ', ');
+  return isMapping(value)
+    ? Object.entries(value)
+        .map(([name, item]) => `${name}=${text(item)}`)
+        .join(form === 'after' ? ', ' : '\n')
+    : text(value);
+}
+
+/**
+ * The value of what is typed; nothing but blanks is none.
+ * @param {string} text
+ * @param {string} form
+ */
+export const typedValue = (text, form) => (text.trim() ? (READERS[form] ?? String)(text) : undefined);
+
+/**
+ * Whether a control could not give the value back as it is, so that typing in it would change more than is typed.
+ * @param {unknown} value
+ * @param {string} form
+ * @returns {boolean}
+ */
+export function needsYAML(value, form) {
+  if (form === 'yaml') return true;
+  // A browser makes every line of a box end alike.
+  if (typeof value === 'string') return value.includes('\r');
+  if (typeof value !== 'object' || value === null) return false;
+  const items = Object.values(value);
+  if (items.some(item => typeof item === 'object' || /[\r\n]/.test(item))) return true;
+  if (form === 'after' || !items.length) return false;
+  const plain = (/** @type {any} */ whole) => JSON.stringify(Object.entries(whole ?? {}).flat().map(String));
+  return plain(typedValue(valueText(value, form), form)) !== plain(value);
+}
