@@ -50,16 +50,19 @@ private struct ConsoleField {
     static func all(of fields: [FieldDescription], below prefix: String = "") -> [Self] {
         fields.flatMap { field in
             let path = prefix + field.name
+            let shape = field.shape.withoutFileReferences
             return [Self(path: path, field: field)]
-                + all(of: field.shape.fields, below: "\(path).")
-                + all(of: Shape.oneOf(field.shape.entries).fields, below: "\(path).*.")
+                + all(of: shape.fields, below: "\(path).")
+                + all(of: Shape.oneOf(shape.entries).fields, below: "\(path).*.")
         }
     }
 
     var line: String {
         let short = JobSpec.shortForms[path]
         let members: KeyValuePairs<String, Value?> = [
-            "form": .string(short == nil ? Self.form(of: field.shape) : "group"),
+            "form": .string(
+                short == nil ? Self.form(of: field.shape.withoutFileReferences) : "group"
+            ),
             "short": short.map(Value.string),
             "isTask": TaskKind(rawValue: path).map { _ in true },
             "isTenantDefault": field.traits.contains(.tenantDefault) ? true : nil,

@@ -22,6 +22,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         ("shell=true", #"{"shell":"true"}"#),
         ("shell=[ -f x ]", #"{"shell":"[ -f x ]"}"#),
         (#"shell={"user":7}"#, #"{"shell":{"user":"7"}}"#),
+        (#"shell.files.conf/a.json={"a":1}"#, #"{"shell":{"files":{"conf/a.json":"{\"a\":1}"}}}"#),
         ("after=2024", #"{"after":"2024"}"#),
         ("after.load.eu=failed", #"{"after":{"load.eu":"failed"}}"#),
         ("where.tags.example.com/gpu=2.0", #"{"where":{"tags":{"example.com/gpu":"2.0"}}}"#),

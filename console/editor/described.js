@@ -22,6 +22,8 @@ export default {
   'shell': { form: "group", short: "command", isTask: true, help: "Runs a command. A text alone is its command." },
   'shell.command': { form: "code", example: "/opt/backup.sh --full", help: "A line for the shell, or several." },
   'shell.argv': { form: "lines", example: ["/opt/backup.sh","--full"], help: "A program's path and its arguments, which no shell takes apart." },
+  'shell.script': { form: "code", example: "#!/bin/sh\necho hello\n", help: "A text with its #! line, which names the program that runs it." },
+  'shell.files': { form: "texts", example: {"conf/app.ini":"level = 3\n"}, help: "Texts by their names, which each run finds in a fresh folder, $ROTA_FILES. It starts there unless it has a directory." },
   'shell.shell': { form: "text", standard: "/bin/sh", example: "/bin/bash", help: "The shell that runs command." },
   'shell.directory': { form: "text", example: "/srv/backup", help: "The folder in which it starts: a path, or ~ for the home folder of its user." },
   'shell.environment': { form: "map", example: {"LEVEL":"3"}, help: "Its variables, besides those that begin with ROTA_." },

@@ -30,6 +30,8 @@ export const tasks = () => ({
     main: 1,
     fields: [
       ['shell.command', t`Command`],
+      ['shell.script', t`Or a script, with its #! line`],
+      ['shell.files', t`Files that it brings`],
       ['shell.user', t`User`],
       ['shell.directory', t`Folder`],
       ['shell.environment', t`Environment`],

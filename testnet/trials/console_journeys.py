@@ -83,6 +83,7 @@ def edit_yaml_while_somebody_else_is_faster(tab, cluster):
 @journey
 def change_one_field_and_leave_the_others(tab: Tab, cluster: Cluster) -> None:
     shell = {"command": "cat\r\n\n\techo 'a' \n", "input": " \n", "environment": {"TEXT": "one\ntwo ", "V": "2.0"}}
+    shell["files"] = {"conf/a.ini": "\n\ta = 1 \n\n", "dos.txt": "a\r\nb", "empty": ""}
     cluster.add({"odd": {"shell": shell, "labels": ["a,b"], "retries": 2, "parameters": {"day": {"default": "1"}}}})
     before = spec_of(cluster, "odd")
     tab.open("edit/odd")

@@ -65,7 +65,7 @@ struct SpecPatch {
     /// Every key as far as the tables know it, for a shell to offer.
     var keys: [CompletionWord] {
         fields.flatMap { field in
-            let inner = Self(fields: field.shape.fields).keys
+            let inner = Self(fields: field.shape.withoutFileReferences.fields).keys
             let isMapping = field.shape.choices.count == 1 && !inner.isEmpty
             let own = CompletionWord("\(field.name)=", field.help.filter { $0 != "`" })
             return (isMapping ? [] : [own])
@@ -81,7 +81,7 @@ extension Shape {
         // Nothing can stand below a text, so the dots are part of its name: `files.run.sh`.
         if let entry, entry.fields.isEmpty { return ([String(key)], entry) }
         let name = String(key.prefix { $0 != "." })
-        let shape = entry ?? fields.first { $0.name == name }?.shape ?? .data
+        let shape = entry ?? fields.first { $0.name == name }?.shape.withoutFileReferences ?? .data
         guard let dot = key.firstIndex(of: ".") else { return ([name], shape) }
         let rest = shape.member(at: key[key.index(after: dot)...])
         return ([name] + rest.path, rest.shape)

@@ -71,3 +71,16 @@ extension Format<String> {
         )
     }
 }
+
+extension Shape {
+    /// What a master takes of it, and of its entries: texts, but no ``FileReference``.
+    package var withoutFileReferences: Shape {
+        if case .map(let entry, let count) = self {
+            return .map(of: entry.withoutFileReferences, count: count)
+        }
+        guard case .oneOf(let choices) = self, let text = choices.first,
+            fields.map(\.name) == FileReference.table.names
+        else { return self }
+        return text
+    }
+}
