@@ -39,11 +39,13 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case jsonNames
     /// The `script` and `files` of shell tasks.
     case broughtFiles
+    /// A tenant is shown nothing of a removed one of its name.
+    case remadeTenants
 
     package var since: Release {
         switch self {
         case .runEvents, .runQuotas, .flows: Release(0, 2, 0)
-        case .jsonNames, .laterQuotas, .broughtFiles: Release(0, 3, 0)
+        case .jsonNames, .laterQuotas, .broughtFiles, .remadeTenants: Release(0, 3, 0)
         }
     }
 }

@@ -148,6 +148,7 @@ final class ListeningFleet: Fleet {
     let ignoringFlows: [NodeName] = []
     var ignoringBroughtFiles: [NodeName] { outdated.withLock { $0 } }
     var ignoringJSONNames: [NodeName] { outdated.withLock { $0 } }
+    var ignoringRemovals: [NodeName] { outdated.withLock { $0 } }
     let nodes = [NodeName("n1"), NodeName("n2")]
     var words: [String] { heard.withLock { $0 } }
 

@@ -52,7 +52,7 @@ package struct Operations: Sendable {
     var clock: any EditTime { editor.clock }
 
     /// Who may sign in, and by what.
-    package var accounts: Accounts { Accounts(store: store) { clock.now } }
+    package var accounts: Accounts { Accounts(store: store, fleet: fleet) { clock.now } }
 
     /// The audit log's entry for what `caller` does now, in his tenant.
     func audit(
@@ -111,6 +111,8 @@ package protocol Fleet: Sendable {
     var ignoringJSONNames: [NodeName] { get }
     /// The members whose release cannot read a job with a script or files.
     var ignoringBroughtFiles: [NodeName] { get }
+    /// The members whose release shows a tenant the past of a removed one of its name.
+    var ignoringRemovals: [NodeName] { get }
 
     /// What all members can open.
     var vault: Vault { get }

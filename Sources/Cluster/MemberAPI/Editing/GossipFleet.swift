@@ -30,6 +30,10 @@ struct GossipFleet: Fleet {
         gossip.members.lacking(.broughtFiles).map(\.name).sorted()
     }
 
+    var ignoringRemovals: [NodeName] {
+        gossip.members.lacking(.remadeTenants).map(\.name).sorted()
+    }
+
     func tell(_ batch: ChangeBatch) { gossip.publish(batch) }
 
     func tell(_ order: KillOrder, to node: NodeName) async {

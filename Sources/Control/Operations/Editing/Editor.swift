@@ -16,6 +16,8 @@ package struct Editor: Sendable {
     package let clock: any EditTime
     let fleet: any Fleet
 
+    var tenancy: Tenancy { Tenancy(store, fleet: fleet) }
+
     /// Commits `edits` as `caller` wants it, or works out what they would come to.
     ///
     /// It refuses what cannot be read back, is too large, reaches beyond the caller's app or
@@ -65,16 +67,16 @@ package struct Editor: Sendable {
     ) async throws(Problem) -> ChangeBatch {
         let edits = steps.map(\.0)
         guard case .change(let id) = intent else {
-            try await Tenancy(store).announce(edits.growingTenants)
+            try await tenancy.announce(edits.growingTenants)
             _ = try await admit(edits)
             return try await plan(edits, author: caller.name)
         }
         let trail = EditTrail(by: caller.source, at: clock.now)
         let writes = steps.flatMap(trail.writes)
         func attempt() async throws(Problem) -> ChangeBatch {
-            let tenancy = try await Tenancy(store).admit(to: edits.growingTenants)
+            let additions = try await tenancy.admit(to: edits.growingTenants)
             let removals = try await originalRemovals(for: steps, besides: ownGuards)
-            let guards = try await admit(edits) + ownGuards + tenancy + removals
+            let guards = try await admit(edits) + ownGuards + additions + removals
             do throws(Problem) {
                 return try await commit(
                     edits,

@@ -42,11 +42,11 @@ extension Accounts {
     /// The account is found by its subject and keeps its name. A new one whose name somebody else
     /// has gets a number behind it. `source` is recorded under the account's name.
     ///
-    /// A new role in a tenant that has all its users is left out, with an entry in that tenant's
-    /// audit log: one tenant's quota keeps nobody from another.
+    /// A new role in a tenant that has all its users, or cannot be made anew yet, is left out, with
+    /// an entry in that tenant's audit log: one tenant's refusal keeps nobody from another.
     ///
     /// - Returns: `nil` if he has no role. Then no account is made.
-    /// - Throws: The quota, if it has left him without a role.
+    /// - Throws: That refusal, if it has left him without a role.
     /// - Complexity: O(users), since masters of older releases would keep no index up to date.
     package func signIn(
         _ source: AuditSource,
@@ -61,7 +61,8 @@ extension Accounts {
                 secret = try await signIn(source, withAllRolesOf: provided, browser: browser)
                 break
             } catch {
-                guard error.kind == .quota, let tenant = error.extra["tenant"]?.string,
+                guard [.quota, .conflict].contains(error.kind),
+                    let tenant = error.extra["tenant"]?.string,
                     provided.roles.removeValue(forKey: tenant) != nil
                 else { throw error }
                 refusals.append((tenant, error))

@@ -31,9 +31,14 @@ package struct Accounts: Sendable {
     private let tenancy: Tenancy
     let now: @Sendable () -> Instant
 
-    package init(store: any LeaseStore, now: @escaping @Sendable () -> Instant) {
+    /// `fleet`: As for ``Tenancy/init(_:fleet:)``.
+    package init(
+        store: any LeaseStore,
+        fleet: (any Fleet)? = nil,
+        now: @escaping @Sendable () -> Instant
+    ) {
         ledger = Ledger(store)
-        tenancy = Tenancy(store)
+        tenancy = Tenancy(store, fleet: fleet)
         self.now = now
     }
 

@@ -6,7 +6,7 @@ package import Vocabulary
 
 extension Operations {
     /// Which tenants there are, and what is theirs.
-    package var tenancy: Tenancy { Tenancy(store) }
+    package var tenancy: Tenancy { editor.tenancy }
 
     /// Removes the caller's tenant with all that it owns; the next one of its name begins empty.
     ///

@@ -15,9 +15,14 @@ package struct Tenancy: Sendable {
     static let standard = "default"
 
     let store: any LeaseStore
+    private let fleet: (any Fleet)?
     var ledger: Ledger { Ledger(store) }
 
-    package init(_ store: any LeaseStore) { self.store = store }
+    /// `fleet`: `nil` for whoever only reads, or is no member and so knows of no others.
+    package init(_ store: any LeaseStore, fleet: (any Fleet)? = nil) {
+        self.store = store
+        self.fleet = fleet
+    }
 
     // MARK: Adding
 
@@ -43,8 +48,25 @@ package struct Tenancy: Sendable {
     }
 
     /// Tells ``NewTenants`` of those of `names` that are not there yet.
+    ///
+    /// - Throws: That a member would show one of them the past of a removed namesake.
     func announce(_ names: Set<String>) async throws(Problem) {
-        for name in names.sorted() where try await !exists(name) { try NewTenants.announce(name) }
+        for name in names.sorted() where try await !exists(name) {
+            try await demandHiddenPast(of: name)
+            try NewTenants.announce(name)
+        }
+    }
+
+    private func demandHiddenPast(of name: String) async throws(Problem) {
+        let outdated = (fleet?.ignoringRemovals ?? []).map(\.text).joined(separator: ", ")
+        guard !outdated.isEmpty, try await removal(of: name) != nil else { return }
+        throw Problem(
+            .conflict,
+            "A tenant \(name) was removed, and the release of \(outdated) would show its runs, "
+                + "logs and audit log to a new one of that name.",
+            hint: "Update \(outdated) first, or choose another name",
+            extra: ["tenant": .string(name)]
+        )
     }
 
     // MARK: What there is
