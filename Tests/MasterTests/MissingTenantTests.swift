@@ -31,6 +31,33 @@ struct `A tenant that is not there` {
         try await yard.end()
     }
 
+    @Test func `is named beside an edit that changes nothing or is refused`() async throws {
+        let yard = try await ClusterYard()
+        _ = try await yard.ask("POST", "/v1/users?tenant=shop", ["name": "dee"])
+        let revocation: Value = ["role": .null]
+        let mistyped = try await yard.send("PATCH", "/v1/users/dee?tenant=shpo", revocation)
+        #expect(mistyped.status == 200 && mistyped.header("Rota-Near-Tenant") == "shop")
+        let message: Value = ["channel": "mail", "text": "hi"]
+        let refused = try await yard.send("POST", "/v1/messages?tenant=shpo", message)
+        #expect(refused.status == 422 && refused.header("Rota-No-Tenant") == "shpo")
+        let idle = try await yard.ask("PATCH", "/v1/users/dee?tenant=shpo", revocation)
+        #expect(idle.document["unchanged"] == true)
+        let meant = try await yard.ask("PATCH", "/v1/users/dee?tenant=shop", revocation)
+        #expect(meant.status == 200 && meant.document["unchanged"] == nil)
+        try await yard.end()
+    }
+
+    @Test func `is not named by the edit that removes it, or would make it`() async throws {
+        let yard = try await ClusterYard()
+        _ = try await yard.ask("PATCH", "/v1/tenants/shop", ["spec": [:]])
+        let removal = try await yard.send("DELETE", "/v1/tenants/shop")
+        #expect(removal.status == 200 && removal.header("Rota-No-Tenant") == nil)
+        let job: Value = ["name": "a", "spec": ["shell": "true"]]
+        let trial = try await yard.send("POST", "/v1/jobs?tenant=shop&dry_run=1", job)
+        #expect(trial.status < 300 && trial.header("Rota-No-Tenant") == nil)
+        try await yard.end()
+    }
+
     @Test func `leads a tenant's people to their own only`() async throws {
         let yard = try await ClusterYard()
         try await yard.make("pay", tenant: "bank")

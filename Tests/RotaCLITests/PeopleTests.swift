@@ -67,6 +67,15 @@ import Testing
         #expect(fake.errors.contains("cy is no longer editor in shop either."))
     }
 
+    @Test func `reports no success if nothing has changed`() async {
+        let fake = FakeWorld(answer: { _ in
+            Canned.json(#"{"roles": {"shop": "reader"}, "unchanged": true}"#)
+        })
+        #expect(await fake.rota(line: "user set dee --role none --tenant shpo") == .done)
+        #expect(fake.output.isEmpty)
+        #expect(fake.errors == "user/dee is unchanged, and still reader in shop\n")
+    }
+
     @Test func `says what wider rights have ended, and prints the new link`() async {
         let fake = FakeWorld(answer: { _ in
             Canned.json(#"{"ended": ["password", "sessions"], "link": "http://m1/welcome"}"#)

@@ -12,7 +12,7 @@ extension Router {
     private static let noTenantHeader = "Rota-No-Tenant"
     private static let nearTenantHeader = "Rota-Near-Tenant"
 
-    /// Adds to a read, or to a 404, that the tenant of `call` is not there.
+    /// Adds to an answer or a refusal that the tenant of `call` is not there.
     ///
     /// Status and body stay as they are: scripts read an empty list before they make a tenant.
     func notingMissingTenant(
@@ -23,11 +23,10 @@ extension Router {
         var response: HTTPResponse
         do throws(Problem) {
             response = try await answer()
-            guard route.method == "GET" else { return response }
         } catch {
-            guard error.kind == .notFound else { throw error }
             response = error.response
         }
+        guard Self.mayLackTenant(response, to: call, route) else { return response }
         // A role in a tenant makes it exist, and only a role for the cluster may hear of others.
         guard call.principal.clusterRole != nil, call.principal.roles[call.tenant] == nil,
             route.access != .cluster, ObjectKey.isValid(name: call.tenant),
@@ -38,6 +37,17 @@ extension Router {
             response.headers.append((name: Self.nearTenantHeader, value: nearest))
         }
         return response
+    }
+
+    /// False where the tenant was just made or removed, or the store is not to be asked once more.
+    private static func mayLackTenant(
+        _ response: HTTPResponse,
+        to call: Call,
+        _ route: Route
+    ) -> Bool {
+        guard response.status < 300 else { return response.status < 500 && response.status != 429 }
+        let isRemoval = route.method == "DELETE" && call.captures["tenant"] != nil
+        return !isRemoval && !response.headers.contains { $0.name == newTenantHeader }
     }
 
     /// What `route` answers to `call`, saying so if that has made a tenant, or would.

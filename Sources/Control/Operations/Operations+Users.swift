@@ -7,6 +7,8 @@ package import Vocabulary
 /// A user after a change of his roles.
 package struct ChangedUser: Sendable {
     package let user: User
+    /// Whether he was like this already.
+    package let isUnchanged: Bool
     /// Which of `password`, `link` and `sessions` have ended, since their issuer has fewer rights.
     package let ended: [String]
     /// Of the link that takes the place of a password or link that has ended.
@@ -88,7 +90,12 @@ extension Operations {
             if isLockedOut, hasRole, caller.governs(changed) {
                 code = try accounts.addLink(to: &state, of: .user(name), by: caller.issuer)
             }
-            return ChangedUser(user: caller.view(changed), ended: state.ended, code: code)
+            return ChangedUser(
+                user: caller.view(changed),
+                isUnchanged: changed.value == user.value,
+                ended: state.ended,
+                code: code
+            )
         }
     }
 

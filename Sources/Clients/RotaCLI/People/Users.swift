@@ -82,6 +82,10 @@ enum Users {
             )
         }
         let (user, _) = try await session.api.change("PATCH", path(session), body: fields(session))
+        if user["unchanged"]?.bool == true, session.settings.format.isForPeople {
+            session.note("\(title(session)) is unchanged, and still \(roles(of: user))".plain)
+            return .done
+        }
         session.report(
             "\(title(session)) is \(roles(of: user))",
             revision: nil,

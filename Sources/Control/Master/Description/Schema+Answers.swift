@@ -180,6 +180,7 @@ extension Schema {
             "name": .text, "mail": .text.orNull, "language": .text.orNull, "zone": .text.orNull,
             "roles": .map(.role), "cluster_role": .role.orNull, "subject": .text.orNull,
             "link?": .text, "sessions?": .list(.session), "ended?": .list(.text),
+            "unchanged?": .flag,
         ]
     )
     static let deletedUser: Schema = ["name": .text, "deleted": .flag, "tokens": .list(.token)]

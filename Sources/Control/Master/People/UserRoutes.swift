@@ -107,6 +107,7 @@ struct UserRoutes: Sendable {
             try call.document(),
             as: master.caller(call)
         )
+        if changed.isUnchanged { return .json(changed.user.value.with(["unchanged": true])) }
         let user = changed.user.value.with(changed.code.map { link($0, call) } ?? [:])
         return .json(changed.ended.isEmpty ? user : user.with(["ended": .of(changed.ended)]))
     }
