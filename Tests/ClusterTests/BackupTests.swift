@@ -24,6 +24,24 @@ import Testing
         try? FileManager.default.removeItem(atPath: folder)
     }
 
+    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    func `on etcd names the jobs that are too large, and stays empty`() async throws {
+        let old = try await TestCluster(nodes: 1)
+        for (name, bytes) in [("big", 1 << 20), ("fits", 700_000), ("large", 900_000)] {
+            let shell = #"{"command":"cat","input":"\#(String(repeating: "x", count: bytes))"}"#
+            let manifest = #"{"name":"\#(name)","spec":{"shell":\#(shell)}}"#
+            try await old.output(of: "apply -f - --yes", input: manifest)
+        }
+        try await old.output(of: "cluster backup \(file)")
+        let new = try await TestCluster(nodes: 1, store: .etcd)
+        let refused = try await new.rota("cluster", "restore", file)
+        #expect(refused.code == 1 && refused.err.contains("--max-request-bytes="), "\(refused.err)")
+        let named = ["big", "fits", "large"].filter { refused.err.contains("job \($0) of tenant") }
+        #expect(named == ["big", "large"], "\(refused.err)")
+        #expect(try await new.items(of: "job list").isEmpty)
+        try await new.output(of: "cluster backup \(file) --yes")
+    }
+
     @Test(.tags(.integration), .timeLimit(.minutes(5)), arguments: ways)
     func `has all that the old one kept, and runs nothing twice`(_ way: [ClusterStore]) async throws
     {

@@ -1,5 +1,6 @@
 import Membership
 import LockLease
+import Operations
 import TestSupport
 import Testing
 import Vocabulary
@@ -13,6 +14,21 @@ struct `What a master says needs somebody` {
         let cluster = try await yard.ask("GET", "/v1/cluster").document
         let items = cluster["attention"]?.array ?? []
         return Dictionary(items.map { ($0["job"]?.string ?? "", $0) }) { first, _ in first }
+    }
+
+    @Test func `is a restore, until it is finished`() async throws {
+        let yard = try await ClusterYard()
+        let admin = Caller(name: "root", tenant: "default", role: .admin, clusterRole: .admin)
+        let operations = yard.master.parts.operations
+        let mark = try await operations.backup(as: admin).begin()
+        try await operations.restore(as: admin).begin(mark)
+        let item = try #require(try await items(yard)[""])
+        #expect(item["kind"] == "restore" && item.text("what").contains(mark.id))
+        let findings = try await yard.ask("GET", "/v1/cluster/checks").document.items("items")
+        #expect(findings.contains { $0.object?.values.contains(item["what"] ?? .null) == true })
+        _ = try await operations.restore(as: admin).finish(mark.id)
+        #expect(try await items(yard).isEmpty)
+        try await yard.end()
     }
 
     @Test func `is each job whose last run failed, whatever else has run since`() async throws {

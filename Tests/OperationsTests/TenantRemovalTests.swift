@@ -78,7 +78,8 @@ private struct Furnisher {
         case .message, .messageLog, .flowStep, .pingUUID, .poolLimit, .poolUse, .workerSets,
             .settings, .addition, .runQuota, .starts, .editTurn, .graphTurn:
             break
-        case .removal, .removalTurn, .user, .login, .tokenUse, .welcome, .audit, .auditCounter,
+        case .sizeProbe, .removal, .removalTurn, .user, .login, .tokenUse, .welcome, .audit,
+            .auditCounter,
             .totalsMark, .courier, .request, .expiry, .userTurn:
             #expect(kind.owner == .cluster)
         }

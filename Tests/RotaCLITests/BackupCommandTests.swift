@@ -80,6 +80,26 @@ import Testing
         )
     }
 
+    @Test func `is checked for size first, unless the master cannot do that`() async {
+        var routes = Self.pages
+        let list = String(repeating: "L", count: 600_000)
+        routes["GET /v1/cluster/backup?cursor=a"] = Canned.json(
+            #"{"page":{"objects":"\#(list)"},"next":null}"#
+        )
+        let saving = FakeWorld(answer: Canned.routes(routes))
+        #expect(await saving.rota("cluster", "backup", path, "--yes") == .done)
+        routes["POST /v1/cluster/restores:check"] = Canned.json(
+            #"{"too_large":[{"name":"job big of tenant shop","bytes":9}],"hint":"raise it"}"#
+        )
+        let refusing = FakeWorld(answer: Canned.routes(routes))
+        #expect(await refusing.rota("cluster", "restore", path) == .failed)
+        #expect(refusing.errors.contains("job big of tenant shop (9 bytes).\n  Try: raise it"))
+        #expect(refusing.calls.count == 1)
+        routes["POST /v1/cluster/restores:check"] = Canned.problem(404, "Not found")
+        let old = FakeWorld(answer: Canned.routes(routes))
+        #expect(await old.rota("cluster", "restore", path) == .done)
+    }
+
     @Test func `is asked for again after an interruption`() async {
         let fake = fake(failing: "POST /v1/cluster/restores/b1/pages")
         #expect(await fake.rota("cluster", "restore", path) == .unreachable)

@@ -243,6 +243,7 @@ def restore(api: API) -> None:
     bodies = [page["page"] for page in pages]
     with Cluster() as fresh:
         there = API(fresh)
+        there("POST /v1/cluster/restores:check", bodies[1])
         backup = there("POST /v1/cluster/restores", bodies[0])["id"]
         for body in bodies[1:]:
             there("POST /v1/cluster/restores/{id}/pages", body, id=backup)

@@ -9,6 +9,8 @@ private enum BackupFile {
     static let firstLine = Array("\(title)1\n".utf8)
     /// Longer than any page that a master answers.
     static let lineLimit = 8 << 20
+    /// A longer page of the list or the ledger is there for one large object or entry.
+    static let usualLineLimit = 512 << 10
 }
 
 /// FNV-1a of 64 bits over all lines but the last; it shows damage, not forgery.
@@ -70,6 +72,8 @@ struct BackupReader {
     ///
     /// The list comes last, since a job starts as soon as it is there.
     private(set) var offsets: [Int] = []
+    /// Where those of them begin that a store may refuse for their size.
+    private(set) var largeOffsets: [Int] = []
     private let path: String
     private let file: LineFile
 
@@ -129,6 +133,9 @@ struct BackupReader {
             }
             checksum.add(line)
             summary.add(page)
+            if line.count > BackupFile.usualLineLimit, (page["objects"] ?? page["ledger"]) != nil {
+                largeOffsets.append(offset)
+            }
             if head == .null {
                 head = page
             } else if page["objects"] != nil {

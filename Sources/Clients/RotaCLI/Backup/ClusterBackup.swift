@@ -10,6 +10,8 @@ enum ClusterBackup {
     /// How often a page is tried while masters, store or nodes are away, and the pause between.
     private static let attemptLimit = 4
     private static let pause = Duration.seconds(1)
+    /// So many of the objects that are too large are named.
+    private static let namedLimit = 20
 
     static func backUp(_ session: Session) async throws(Failure) -> ExitCode {
         let path = try path(session)
@@ -63,6 +65,7 @@ enum ClusterBackup {
         session.showProgress("Checking \(path.plain)")
         let file = try BackupReader(path: path)
         let summary = file.summary
+        try await checkSizes(in: file, session)
         _ = try await post(file.head, to: restores, session)
         let (taken, revision) = try await send(file, at: path, session)
         session.showProgress("")
@@ -81,6 +84,35 @@ enum ClusterBackup {
             session.warn("\(name.plain) is not restored: this cluster has its own of that name.")
         }
         return .done
+    }
+
+    /// Refuses a backup with objects that the cluster's store does not take, by their names.
+    private static func checkSizes(in file: BackupReader, _ session: Session) async throws(Failure)
+    {
+        var names: [String] = []
+        var hint = ""
+        for offset in file.largeOffsets {
+            let answer: Value
+            do throws(Failure) {
+                answer = try await post(try file.page(at: offset), to: restores + ":check", session)
+            } catch {
+                // A master of release 0.2.0 cannot check.
+                guard error.code == .notFound else { throw error }
+                return
+            }
+            for piece in answer.items("too_large") {
+                names.append("\(piece.text("name")) (\(piece["bytes"]?.integer ?? 0) bytes)")
+                hint = answer.text("hint")
+            }
+        }
+        guard !names.isEmpty else { return }
+        let more = names.count > namedLimit ? ", and \(names.count - namedLimit) more" : ""
+        throw Failure(
+            .failed,
+            "The backup has more than this store takes at once, so nothing was changed",
+            why: "Too large: \(names.prefix(namedLimit).joined(separator: ", "))\(more).".plain,
+            next: "\(hint.plain), or restore into a cluster on SQLite or PostgreSQL"
+        )
     }
 
     /// Sends every page and ends the restore; answers the names that the cluster had given away.
@@ -103,11 +135,14 @@ enum ClusterBackup {
             }
             return (taken, try await post([:], to: restore + ":finish", session).text("rev"))
         } catch {
+            // After such a refusal the same command alone would fail alike.
+            let remedy = error.code == .failed && !error.next.isEmpty ? "\(error.next); then " : ""
             throw Failure(
                 error.code,
                 "The restore is not finished",
                 why: "\(error.what). \(error.why)",
-                next: "rota cluster restore \(path.plain) once more; it keeps what is back already"
+                next: remedy
+                    + "rota cluster restore \(path.plain) once more; it keeps what is back already"
             )
         }
     }

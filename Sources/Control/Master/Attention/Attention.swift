@@ -13,7 +13,7 @@ internal import Vocabulary
 /// The list behind `rota status`, but for failures: those are ``item(of:)``.
 struct Attention: Sendable {
     enum Kind: String, CaseIterable {
-        case failing, homeless, blocking, unreadable, member, messages
+        case failing, homeless, blocking, unreadable, member, messages, restore
     }
 
     /// How long the index may take to find jobs that cannot be read; it goes on with the next ask.
@@ -27,6 +27,9 @@ struct Attention: Sendable {
         tenant: String,
         running: [RunRecord]
     ) async throws(Problem) {
+        if let restore = await master.operations.restoreTrouble() {
+            items.append(Self.item(.restore, "", restore.detail, restore.hint))
+        }
         items += Self.clocks(master) + Self.disks(master)
         items += await Self.unreadable(master, tenant)
         items += await Self.zones(master, tenant)

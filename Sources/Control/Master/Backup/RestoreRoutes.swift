@@ -8,7 +8,7 @@ internal import Operations
 internal import Platform
 internal import Vocabulary
 
-/// The three steps of a restore; a client may repeat each of them.
+/// The steps of a restore; a client may repeat each of them.
 struct RestoreRoutes: Sendable {
     private static let path = "/v1/cluster/restores"
     private static let unreadable = Problem(
@@ -23,7 +23,19 @@ struct RestoreRoutes: Sendable {
         let access = Access.to(.restoreCluster)
         let head: BodyRule = ["backup", "format", "release"]
         let page: BodyRule = ["objects", "ledger", "past", "logs", "missing", "counts"]
+        let piece: Schema = ["name": .text, "bytes": .integer]
         return [
+            Route(
+                "POST",
+                Self.path + ":check",
+                access,
+                .does(
+                    "Names what of a backup's page is too large for the store",
+                    ["too_large": .list(piece), "hint": .text]
+                ),
+                body: page,
+                check
+            ),
             Route(
                 "POST",
                 Self.path,
@@ -50,6 +62,16 @@ struct RestoreRoutes: Sendable {
         ]
     }
 
+    private func check(_ call: Call) async throws(Problem) -> HTTPResponse {
+        let restore = try master.operations.restore(as: master.caller(call))
+        let page = try call.document()
+        let pieces = try await restore.oversized(Self.objects(in: page), Self.ledger(in: page))
+        return .json([
+            "too_large": .array(pieces.map { ["name": .string($0.name), "bytes": .of($0.bytes)] }),
+            "hint": .string(pieces.isEmpty ? "" : Restore.sizeHint),
+        ])
+    }
+
     private func begin(_ call: Call) async throws(Problem) -> HTTPResponse {
         let restore = try master.operations.restore(as: master.caller(call))
         let head = try call.document()
@@ -69,13 +91,21 @@ struct RestoreRoutes: Sendable {
         let page = try call.document()
         let past = try Self.read(page["past"]) { $0.string.flatMap(BackupForm.past) }
         let logs = try Self.read(page["logs"], by: SavedLog.all)
-        let objects = try Self.read(page["objects"]) { $0.string.flatMap(BackupForm.objects) }
-        let ledger = try Self.read(page["ledger"]) { $0.string.flatMap(BackupForm.ledger) }
+        let objects = try Self.objects(in: page)
+        let ledger = try Self.ledger(in: page)
         if !ledger.isEmpty { try await restore.add(ledger) }
         if !logs.isEmpty { try await LogRestore(master.logs).send(logs) }
         if !past.isEmpty { try await restore.add(past) }
         let taken = try await restore.add(objects, from: mark)
         return .json(["taken": .array(taken.map { .string($0.description) })])
+    }
+
+    private static func objects(in page: Value) throws(Problem) -> [SavedObject] {
+        try read(page["objects"]) { $0.string.flatMap(BackupForm.objects) }
+    }
+
+    private static func ledger(in page: Value) throws(Problem) -> [LedgerEntry] {
+        try read(page["ledger"]) { $0.string.flatMap(BackupForm.ledger) }
     }
 
     private static func read<Item>(

@@ -46,6 +46,9 @@ struct DoctorRoutes: Sendable {
             (FleetFindings.of(members, racing: sessions.filter(\.isLive).map(\.node.name))
             + (await store())).values(of: "")
         items += await master.operations.courierTroubles(of: nil).map(Finding.of).values(of: "")
+        if let restore = await master.operations.restoreTrouble() {
+            items += [Finding.warn(.store, restore.detail, mend: restore.hint)].values(of: "")
+        }
         let replies = await asked
         for member in members {
             var seen = FleetFindings.of(

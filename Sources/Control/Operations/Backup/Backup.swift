@@ -34,7 +34,7 @@ package struct Backup: Sendable {
     private static let entryLimit = 500
     private static let skipLimit = 1_000
     /// A page is restored in one commit, which holds each body twice; etcd takes 1.5 MiB.
-    private static let pageBytes = 256 << 10
+    static let pageBytes = 256 << 10
     /// Each job's skips are a call of their own, and a client does not wait for ever.
     private static let timeLimit = Duration.seconds(3)
     private static let endOfTime = Instant(unixSeconds: 253_402_300_799)

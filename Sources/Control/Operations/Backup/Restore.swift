@@ -22,6 +22,14 @@ extension Operations {
         else { return nil }
         return (mark, record)
     }
+
+    /// The refusal that an unfinished restore causes, by this member's copy of the list.
+    package func restoreTrouble() async -> Problem? {
+        guard let record = try? await editor.replica.record(Restore.key), !record.isDeleted,
+            let body = try? JSON.parse(record.body)
+        else { return nil }
+        return BackupMark(body).map { .unfinished($0) }
+    }
 }
 
 /// The store's part of a restore; every step may be made again, through any master.
@@ -64,7 +72,7 @@ package struct Restore: Sendable {
         _ = await operations.tailer.catchUp()
     }
 
-    private func demandEmptiness() async throws(Problem) {
+    func demandEmptiness() async throws(Problem) {
         var last: ObjectKey?
         repeat {
             let page = try await operations.ask { store async throws(StoreError) in
@@ -109,7 +117,11 @@ package struct Restore: Sendable {
 
     /// Writes tenants, users, the audit log and all else of the ledger over what is there.
     package func add(_ entries: [LedgerEntry]) async throws(Problem) {
-        try await Ledger(operations.store).post(entries.map { .put($0.key, $0.value) })
+        do throws(Problem) {
+            try await Ledger(operations.store).post(entries.map { .put($0.key, $0.value) })
+        } catch {
+            throw error.naming(largestOf: entries.map { Piece($0) })
+        }
     }
 
     private func audit(_ action: String, _ id: String) -> [LedgerWrite] {
@@ -137,7 +149,11 @@ package struct Restore: Sendable {
         }
         guard !edits.isEmpty else { return taken }
         // Unchecked: a job that nobody could read in the old cluster must not keep the others out.
-        _ = try await operations.editor.commit(edits, id: .random, author: caller.name)
+        do throws(Problem) {
+            _ = try await operations.editor.commit(edits, id: .random, author: caller.name)
+        } catch {
+            throw error.naming(largestOf: objects.map { Piece($0) })
+        }
         return taken
     }
 

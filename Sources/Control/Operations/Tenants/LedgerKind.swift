@@ -55,6 +55,8 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case courier = "local/courier"
     case request = "local/request/"
     case expiry = "expiry/"
+    /// Is there for a moment, while a restore tries how much the store takes.
+    case sizeProbe = "local/size-probe"
 
     /// How the entries of one tenant are found, by what follows the kind's prefix.
     package enum Owner: Equatable, Sendable {
@@ -98,7 +100,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         // A tenant that has users or tokens is not removed.
         case .user, .login, .tokenUse: .cluster
         case .removal, .removalTurn, .welcome, .audit, .auditCounter, .totalsMark, .courier,
-            .request, .expiry, .userTurn:
+            .request, .expiry, .userTurn, .sizeProbe:
             .cluster
         }
     }
