@@ -52,19 +52,55 @@ const remove = (name, route) =>
   );
 
 /**
- * @param {string} name
+ * @param {string} role
+ * @param {string} where A tenant, or `*` for the cluster.
+ */
+const rightText = (role, where) =>
+  where === '*' ? t`${roleText(role)} of the cluster` : t`${roleText(role)} in ${where}`;
+
+/**
+ * @param {string} title
+ * @param {string[]} lines
+ */
+const listing = (title, lines) =>
+  lines.length > 0 && [
+    h('p', title),
+    h(
+      'ul',
+      lines.map(line => h('li', line)),
+    ),
+  ];
+
+/**
+ * @param {Mapping} user
  * @param {string} route
  */
-const removeUser = (name, route) =>
+function removeUser({ name, roles, cluster_role }, route) {
+  const rights = Object.entries({ '*': cluster_role, ...roles }).filter(([, role]) => role);
   ask(
     t`Delete ${name}`,
     () => [
+      listing(
+        t`These roles end:`,
+        rights.map(([where, role]) => rightText(role, where)),
+      ),
       h('p', t`This cannot be undone.`),
       checkbox(t`Also take back the tokens that this user has made`, { name: 'revoke', value: '1' }),
     ],
     t`Delete`,
-    ({ revoke }) => send('DELETE', route, undefined, { query: revoke ? { revoke_tokens: 1 } : {} }),
+    async ({ revoke }) => {
+      /** @type {{ tokens: Mapping[] }} */
+      const { tokens } = await send('DELETE', route, undefined, { query: revoke ? { revoke_tokens: 1 } : {} });
+      if (!tokens?.length) return;
+      ask(t`Deleted ${name}`, () =>
+        listing(
+          revoke ? t`These tokens that ${name} has made are taken back:` : t`These tokens that ${name} has made still work:`,
+          tokens.map(token => `${token.name} · ${token.id} · ${rightText(token.role, token.tenant)}`),
+        ),
+      );
+    },
   );
+}
 
 /** @param {Mapping} [user] */
 const roleFields = user => [
@@ -97,7 +133,7 @@ function editUser(user) {
           reveal(t`Send this link to ${user.name}`, (await send('POST', `${route}:link`)).link),
         ),
         button(t`Sign out everywhere`, () => send('DELETE', `${route}/sessions`).then(dismiss)),
-        button(t`Delete`, () => removeUser(user.name, route), '.bad'),
+        button(t`Delete`, () => removeUser(user, route), '.bad'),
       ),
     ],
     t`Save`,

@@ -33,6 +33,12 @@ import { bars, icon, jobState, runTable, stateText } from '../parts/states.js';
 const shownVersions = 10;
 
 /**
+ * The spec with the master's mark for an address that this reader may not see in the reader's language.
+ * @param {Mapping} spec
+ */
+const shown = spec => (spec.ping?.uuid === 'hidden' ? { ...spec, ping: { ...spec.ping, uuid: t`hidden` } } : spec);
+
+/**
  * @param {Job} job
  * @param {Mapping[]} versions
  */
@@ -132,7 +138,7 @@ export function job(name) {
               link(t`All runs`, 'runs', '', { job: name }),
             ),
             waitingStarts(triggers.items),
-            card(t`Definition`, specFacts(allFields(), job.spec)),
+            card(t`Definition`, specFacts(allFields(), shown(job.spec))),
           ),
           h(
             '.stack',

@@ -42,7 +42,7 @@ function verdict({ members, troubles: { total = 0, items }, jobs, running }, isC
     ? ['new', t`Nothing is known just now`]
     : !able
       ? ['lost', t`No node takes runs`]
-      : members.some(member => member.troubles.length) || items.some(item => item.kind === 'messages')
+      : members.some(member => member.troubles.length) || items.some(({ kind }) => ['messages', 'restore'].includes(kind))
         ? ['lost', t`The cluster needs you`]
         : total
           ? [
@@ -88,7 +88,9 @@ function troubleRow({ kind, job, name, what, run, last, count = 0, said }) {
     ),
     h(
       '.row',
-      run ? linkButton(t`Log`, 'run', run) : job ? linkButton(t`Why?`, 'why', job) : linkButton(t`Nodes`, 'nodes'),
+      kind === 'restore' && h('code', 'rota cluster restore FILE'),
+      kind !== 'restore' &&
+        (run ? linkButton(t`Log`, 'run', run) : job ? linkButton(t`Why?`, 'why', job) : linkButton(t`Nodes`, 'nodes')),
       last && may('operator') && button(t`Start again`, () => startAgain(last)),
     ),
   );

@@ -54,6 +54,12 @@ function edit(name, spec) {
   );
 }
 
+/** @param {string} name */
+const removalText = name =>
+  name === 'default'
+    ? t`This tenant is always there. Only its description, defaults and quotas go.`
+    : t`Its channels, policies, pools, messages and runs go with it.`;
+
 /** @param {Mapping} tenant */
 const tenantCard = ({ name, spec, status: { used } }) =>
   card(
@@ -85,7 +91,7 @@ const tenantCard = ({ name, spec, status: { used } }) =>
       button(t`Delete`, () =>
         ask(
           t`Delete ${name}`,
-          () => [h('p', t`Its channels, policies, pools, messages and runs go with it.`), h('p', t`This cannot be undone.`)],
+          () => [h('p', removalText(name)), h('p', t`This cannot be undone.`)],
           t`Delete`,
           () => send('DELETE', path`tenants/${name}`),
         ),

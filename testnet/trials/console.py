@@ -22,6 +22,10 @@ def name_of(address):
 
 
 def empty_views(tab, cluster):
+    tab.open("tenants")
+    tab.press("Delete")
+    tab.sees("This tenant is always there", "dialog")
+    tab.press("Cancel")
     for address in LISTS[:4] + ["edit", "nowhere"]:
         tab.open(address)
         tab.examine(f"{name_of(address)}-empty")

@@ -298,6 +298,42 @@ def invite_a_reader_who_is_offered_nothing_else(tab, cluster):
 
 
 @journey
+def hear_what_a_deletion_takes_and_leaves(tab: Tab, cluster: Cluster) -> None:
+    cluster.ask("POST", "users", {"name": "dee", "role": "admin"})
+    cluster.ask("PATCH", "users/dee", {"role": "editor"}, tenant="bank")
+    link = cluster.ask("POST", "users/dee:link")["link"]
+    with Tab(tab.page.context.browser, cluster) as hers:
+        hers.page.goto(link)
+        hers.type("Choose a password", "correct horse battery", "Enter")
+        hers.settle()
+        hers.open("access")
+        hers.press("New token")
+        hers.type("Name", "of-dee", "Enter")
+        hers.sees("rota_", "dialog pre")
+    tab.open("access")
+    tab.press("Edit", within=tab.page.locator("tr", has=tab.page.get_by_text("dee", exact=True)))
+    tab.press("Delete")
+    tab.sees("Editor in bank", "dialog")
+    tab.press("Delete")
+    tab.sees("that dee has made still work", "dialog")
+    tab.sees("of-dee", "dialog")
+    tab.examine("deleted-user")
+    tab.press("Close")
+    cluster.ask("DELETE", "tenants/bank")
+
+
+@journey
+def read_of_a_ping_in_chinese(tab: Tab, cluster: Cluster) -> None:
+    cluster.add({"pulse": {"ping": {"period": "1d", "uuid": "5f0c1c1e-7a52-4c58-9d0b-3b1f6f1d2a10"}}})
+    reader = cluster.ask("POST", "tokens", {"name": "looks", "role": "reader"})["token"]
+    with Tab(tab.page.context.browser, cluster, token=reader, locale="zh-CN") as hers:
+        hers.open("job/pulse")
+        hers.sees("等待心跳：每 1d 一次")
+        hers.sees("已隐藏")
+    cluster.ask("DELETE", "jobs/pulse")
+
+
+@journey
 def eight_tabs_share_one_feed(tab, cluster):
     feeds = []
     tab.context.on("request", lambda request: "/v1/events" in request.url and request.frame.page != tab.page and feeds.append(request))
