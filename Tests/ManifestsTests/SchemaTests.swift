@@ -73,7 +73,7 @@ import Vocabulary
         ("{shell: x, timeout: 30m1h}", "/spec/timeout pattern"),
         ("{shell: x, keep: {log: 1TB}}", "/spec/keep/log pattern"),
         ("{shell: x, retries: 101}", "/spec/retries maximum"),
-        ("{shell: x, after: 2024}", "/spec/after type"),
+        ("{shell: x, after: [[a]]}", "/spec/after/0 type"),
         ("{shell: null}", "/spec anyOf"),
         ("{shell: x, ping: {}}", "/spec/ping not"),
         ("{shell: {command: x, argv: [/x]}}", "/spec/shell/argv not"),
