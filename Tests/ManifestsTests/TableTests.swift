@@ -57,6 +57,19 @@ import Vocabulary
         #expect(fields.subtracting(written) == Set(FileReference.table.names))
     }
 
+    @Test(.timeLimit(.minutes(1)))
+    func `stops at so many faults, however long the way to them is`() {
+        let strangers = Dictionary(
+            uniqueKeysWithValues: (0..<200_000).map { ("x\($0)", Value.null) }
+        )
+        let name = String(repeating: "p", count: 10_000)
+        let spec: Value = ["shell": "true", "parameters": .object([name: .object(strangers)])]
+        let refusal = #expect(throws: DocumentFaults.self) {
+            try JobDocument.decodeSpec(spec, zones: zones)
+        }
+        #expect(refusal?.faults.count == Problem.faultLimit + 1)
+    }
+
     @Test func `gives schedulers, of a job, just the fields that its table says`() throws {
         let specs = taken(.job, of: 1_000)
         try #require(specs.count > 100)
@@ -112,7 +125,8 @@ import Vocabulary
         arguments: [
             ("shell: true", ["shell": "true"]), ("to: +15550100", ["to": "+15550100"]),
             ("to: [+15550100]", ["to": ["+15550100"]]), ("pool: 2.0", ["pool": "2.0"]),
-            ("after: 2", ["after": 2]), ("id: 7", ["id": 7]), ("success: [0]", ["success": [0]]),
+            ("after: 2", ["after": 2]), ("quotas: {jobs: 100}", ["quotas": ["jobs": 100]]),
+            ("id: 7", ["id": 7]), ("success: [0]", ["success": [0]]),
             ("payload: {name: 1}", ["payload": ["name": 1]]), ("umask: 27", ["umask": 27]),
         ] as [(String, Value)]
     )

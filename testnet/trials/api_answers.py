@@ -115,7 +115,7 @@ def jobs(api: API) -> None:
 
 def messages(api: API, world: Providers) -> None:
     phone = world.channel("twilio-sms", "phone", user="u", receipts=api.cluster.url, url=f"{world.url}/twilio", **{"from": "+1"})
-    template = {"kind": "template", "name": "short", "spec": {"text": "{{job}}"}}
+    template = {"kind": "template", "name": "short", "spec": {"text": "{{job}}", "languages": {"en": {"title": "in English"}}}}
     policy = {"kind": "policy", "name": "all", "spec": {"when": "failed", "channel": "webhook", "template": "short"}}
     api("POST /v1/apply", {"items": [world.channel("webhook"), phone, template, policy]})
     api("GET /v1/channels/{name}", name="webhook")
@@ -126,7 +126,8 @@ def messages(api: API, world: Providers) -> None:
     *_, message, _, token = world.wait("twilio")[0].form["StatusCallback"].split("?")[0].split("/")
     api("POST /v1/messages/{id}/receipts/{token}", {"status": "delivered"}, id=message, token=token)
     api("GET /v1/messages/{id}", id=message)
-    api("GET /v1/templates/{name}/preview", name="short", run=api.ended(api.start("report")))
+    preview = api("GET /v1/templates/{name}/preview", name="short", run=api.ended(api.start("report")))
+    assert "in English" in json.dumps(preview), preview
     incident = eventually(lambda: api("GET /v1/incidents")["items"])[0]
     api("POST /v1/incidents/{id}:acknowledge", {"reason": "seen"}, id=incident["id"])
     api("POST /v1/silences", {"subject": "quiet*", "for": "1h"})

@@ -108,8 +108,8 @@ package struct FieldTable<Owner: Document>: Sendable {
         var members = Members<Owner>(given, at: Place(place.pointer, in: place.reading))
         var owner = Owner.blank
         members.demand(names: demanded)
-        let chosen = choice.map { choose(among: members, $0) }
-        var isWhole = chosen != .some(nil)
+        let chosen = choice.flatMap { choose(among: members, $0) }
+        var isWhole = choice == nil || chosen != nil
         for field in fields {
             var isWanted = true
             var isNeeded = field.description.presence == .required

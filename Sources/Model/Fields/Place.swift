@@ -60,7 +60,8 @@ package struct Place {
             return nil
         }
         guard reading.wantsFaults else { return members }
-        for name in members.keys.filter({ !known.contains($0) }).sorted() {
+        let strangers = members.keys.filter { !known.contains($0) }
+        for name in strangers.sorted() where reading.wantsFaults {
             self[name].fault(
                 "there is no field \(Value.string(name).inMessage): \(known.advice(on: name))"
             )

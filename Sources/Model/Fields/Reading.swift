@@ -23,6 +23,9 @@ package final class Reading {
 
     static var lenient: Reading { Reading(lenient: ()) }
 
+    /// Whether the document was checked when it was written: what needs zones is not done again.
+    package var isStored: Bool { zones == nil }
+
     /// Whether looking for further faults is of use: a refusal tells only so many.
     package var wantsFaults: Bool { !isLenient && faults.count <= Problem.faultLimit }
 

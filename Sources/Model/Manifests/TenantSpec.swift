@@ -129,7 +129,7 @@ extension Format<[String: Value]> {
         return Self(.mapping(fields)) { value, place in
             let defaults = place.members(of: value, known: known)?
                 .filter { known.contains($0) && $1 != .null }
-            if let defaults, place.reading.zones != nil {
+            if let defaults, !place.reading.isStored {
                 _ = JobSpec.format.read(sample.with(defaults), place)
             }
             return defaults

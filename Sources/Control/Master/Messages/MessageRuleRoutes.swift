@@ -110,7 +110,7 @@ struct MessageRuleRoutes: Sendable {
         let document = try await master.operations.preview(
             call.capture("name"),
             of: RunID(run.uppercased()),
-            language: call.request.parameter("language").flatMap(MessageLanguage.init),
+            language: call.request.parameter("language").map(MessageLanguage.init) ?? .english,
             as: master.caller(call)
         )
         return .json(["text": .string(document.plainText), "document": document.value])

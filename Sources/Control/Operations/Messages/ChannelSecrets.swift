@@ -42,7 +42,7 @@ struct ChannelSecrets {
         rules.add(key, body: body)
         let channel = Channel(written)
         let old = rules.opened(key, by: vault)?.spec.written
-        let isSameWay = rules.channels[key].flatMap { channel?.keepsSecrets(of: $0) } ?? false
+        let isSameWay = body["spec"].map { Channel.keepsSecrets(written, of: $0) } ?? false
         let hasNothingToLose = present == nil || !Channel.missingSecrets(inStored: body).isEmpty
         let mayLack = hasNothingToLose || old == nil && isSameWay
         var hidden: [String: Value] = [:]

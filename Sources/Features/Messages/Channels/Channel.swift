@@ -31,7 +31,7 @@ package struct Channel: Equatable, Sendable {
     }
 
     var url: String { spec.url ?? type.standardURL }
-    var secret: String { spec.secret }
+    package var secret: String { spec.secret ?? "" }
     var rate: Int { spec.rate ?? type.standardRate }
     package var language: MessageLanguage { spec.language }
     /// Whether it is a mail server that is spoken to only over an encrypted connection.
@@ -50,15 +50,17 @@ package struct Channel: Equatable, Sendable {
         spec = ChannelSpec(lenient: spec.written.with(values.mapValues(Value.string)))
     }
 
-    /// Whether a secret of `former` would travel here as it has so far, or better protected.
+    /// Whether a secret of the spec `former` would travel by `spec` as it has, or better protected.
     ///
-    /// Else whoever may edit could have it sent to himself, or in clear over his network.
-    package func keepsSecrets(of former: Self) -> Bool {
+    /// Else whoever may edit could have it sent to himself, or in clear over his network. A field
+    /// of a later release may have a say in that, so the specs are compared as they are written.
+    package static func keepsSecrets(_ spec: Value, of former: Value) -> Bool {
         let free = ChannelSpec.table.names(with: .keepsSealed) + [ChannelSpec.name(of: \.startsTLS)]
-        func way(of channel: Self) -> [String: Value]? {
-            channel.spec.written.object?.filter { !free.contains($0.key) }
+        func way(of spec: Value) -> [String: Value]? {
+            spec.object?.filter { !free.contains($0.key) }
         }
-        return way(of: self) == way(of: former) && (demandsTLS || !former.demandsTLS)
+        let losesTLS = Self(former)?.demandsTLS == true && Self(spec)?.demandsTLS != true
+        return way(of: spec) == way(of: former) && !losesTLS
     }
 
     /// Who gets what is written to `wanted`; one empty name stands for a channel's only audience.

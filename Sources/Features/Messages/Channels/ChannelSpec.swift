@@ -22,7 +22,7 @@ package struct ChannelSpec: Equatable, Sendable {
     var description = ""
     /// `nil`: the type's own.
     package var url: String?
-    package var secret = ""
+    var secret: String?
     package var user: String?
     package var sender = ""
     var recipients: [String] = []

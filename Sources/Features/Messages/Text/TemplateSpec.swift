@@ -77,6 +77,20 @@ extension TemplateParts: Document {
     ])
 }
 
+extension TemplateParts {
+    /// The parts of a language, in which `null` leaves out what the template has.
+    fileprivate static let translation = Format<Self>(
+        format.shape,
+        read: { value, place in
+            let nulls = (value.object ?? [:]).filter { $1 == .null }
+            let empty = Self(title: "", text: "", code: "", fields: [:], links: [:], people: [])
+            let blanks = (empty.written.object ?? [:]).filter { nulls[$0.key] != nil }
+            return format.read(blanks.isEmpty ? value : value.with(blanks), place)
+        },
+        write: format.write
+    )
+}
+
 /// What people write about a template.
 package struct TemplateSpec: Equatable, Sendable {
     /// The parts that differ in a language.
@@ -96,7 +110,7 @@ extension TemplateSpec.Translations: Document {
             Field(
                 language.rawValue,
                 \.parts[language],
-                .document,
+                TemplateParts.translation,
                 help: "The parts for channels with `language: \(language.rawValue)`."
             )
         }

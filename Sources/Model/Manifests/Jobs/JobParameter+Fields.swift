@@ -163,7 +163,7 @@ extension Format<[String]> {
 extension Place {
     /// The members of `value`, a mapping of any names, in the order of these.
     fileprivate func freeMembers(of value: Value) -> [(key: String, value: Value)]? {
-        if value.object == nil { wrong(value, write: "a mapping with ") }
+        if value.object == nil { wrong(value, write: "a mapping by the names of parameters") }
         return value.object?.sorted { $0.key < $1.key }
     }
 }

@@ -11,7 +11,7 @@ extension JobSpec {
             flow.fault(\.shards, "only an executor task has executors; write nodes or a number")
         }
         // A stored spec was checked when it was written, and may be an outline now.
-        guard members.place.reading.zones != nil else { return }
+        guard !members.place.reading.isStored else { return }
         spec.checkUse(of: flow)
         spec.checkInputs(flow)
     }

@@ -32,7 +32,7 @@ struct ScheduleList: Sendable {
             spec.flow.scheduleParameters = texts.count > 1 ? texts.map { _ in [:] } : []
             return
         }
-        let isStored = members.place.reading.zones == nil
+        let isStored = members.place.reading.isStored
         let values = Format.parameterValues(declared: isStored ? nil : spec.flow.parameters)
         let name = Entry.name(of: \.parameters)
         spec.flow.scheduleParameters = items.enumerated().map { index, item in

@@ -65,7 +65,7 @@ struct Sender: Sendable {
         call.addresses = host.addresses
         if channel.type == .mail {
             var mail = MailEnvelope(from: channel.spec.sender, to: recipient)
-            mail.login = channel.spec.user.map { ($0, channel.spec.secret) }
+            mail.login = channel.spec.user.map { ($0, channel.secret) }
             mail.demandsTLS = channel.demandsTLS
             call.mail = mail
         }
