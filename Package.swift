@@ -566,8 +566,8 @@ let package = Package(
         tests(
             of: "Operations",
             on: [
-                "CronEval", "Fields", "JobList", "ListFixtures", "LockLease", "Manifests",
-                "Messages", "Platform", "Sealing", "Vocabulary",
+                "CronEval", "Documents", "Fields", "JobList", "ListFixtures", "LockLease",
+                "Manifests", "Messages", "Platform", "Sealing", "Vocabulary",
             ]
         ),
         tests(

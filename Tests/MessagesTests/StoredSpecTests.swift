@@ -17,6 +17,16 @@ import Vocabulary
         #expect(try MessageTemplate(spec, language: .english).document([:]).code == "c")
     }
 
+    @Test func `of a channel that came without its secrets takes no job's mail`() {
+        let mail: Value = ["type": "mail", "url": "smtp://a.example:25", "from": "r@a.example"]
+        var rules = MessageRules()
+        let lost: Value = ["spec": mail, "sealed": .string(Channel.lostSeal)]
+        rules.add(ObjectKey(tenant: "t", kind: .channel, name: "a"), body: lost)
+        #expect(rules.mailChannel == nil)
+        rules.add(ObjectKey(tenant: "t", kind: .channel, name: "b"), body: ["spec": mail])
+        #expect(rules.mailChannel?.key.name == "b")
+    }
+
     @Test func `of a channel is written back with an empty secret`() {
         let spec: Value = ["type": "webhook", "url": "https://a.example/x", "secret": ""]
         #expect(ChannelSpec(lenient: spec).written == spec)

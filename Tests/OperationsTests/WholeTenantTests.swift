@@ -80,6 +80,9 @@ extension Workshop {
         let applied = try await workshop.operations.apply([settings], as: admin)
         #expect(applied.steps.map(\.diff) == [[#"defaults.owner: (default) → "ops""#]])
         #expect(try await stored().quotas == [.jobs: 5])
+        let bare: Value = ["kind": "tenant", "spec": ["quotas": .null]]
+        _ = try await workshop.operations.apply([bare], as: root)
+        #expect(try await stored().quotas == [.jobs: 5])
     }
 }
 
@@ -113,7 +116,7 @@ extension Workshop {
         #expect(status == ["missing_secrets": ["url", "secret"]])
         let whole = manifest("channel", "ops", sealed.with(plain))
         #expect(try await workshop.operations.apply([whole], as: .editor).steps[0].warnings == [])
-        #expect(try await opened()?.spec.secret == "s3")
+        #expect(try await opened()?.secret == "s3")
         #expect(await workshop.shown(.channel, "ops")?["status"] == nil)
     }
 

@@ -105,9 +105,8 @@ package struct RunMessages: Sendable {
         to recipient: String
     ) async throws {
         // A name without a domain means something on this host alone.
-        let channel = try await host.replica.messageRules(of: run.name.tenant).channels.filter {
-            $1.type == .mail && recipient.contains("@")
-        }.min { $0.key < $1.key }
+        let rules = try await host.replica.messageRules(of: run.name.tenant)
+        let channel = recipient.contains("@") ? rules.mailChannel : nil
         var message = Message(
             key: [run.id.text],
             tenant: run.name.tenant,

@@ -34,6 +34,12 @@ package struct MessageRules: Sendable {
         channels[ObjectKey(tenant: tenant, kind: .channel, name: name)]
     }
 
+    /// The channel that sends what jobs print: the first for mail that has not lost its secrets.
+    package var mailChannel: (key: ObjectKey, value: Channel)? {
+        channels.filter { $1.type == .mail && sealed[$0] != Channel.lostSeal }
+            .min { $0.key < $1.key }
+    }
+
     /// The template that `use` names, or is.
     package func template(
         _ use: Value,

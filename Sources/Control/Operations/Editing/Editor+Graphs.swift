@@ -36,6 +36,8 @@ extension Editor {
         let key = LedgerKind.graphTurn.key(tenant)
         return try await Ledger.retrying { () async throws(Problem) in
             let turn = try await Ledger(store).value(key)
+            // After the turn is read: a job that joins a pool meanwhile moves it.
+            try await demandUnused(after: edits)
             let linked = try await link(edits, in: tenant)
             let writes =
                 try await poolWrites(for: edits, in: tenant)

@@ -7,9 +7,7 @@ internal import Manifests
 internal import Vocabulary
 
 extension Editor {
-    /// Refuses `edits` if they would leave a name that leads nowhere.
-    ///
-    /// - Complexity: If they delete something but jobs, O(the tenant's objects that could name it).
+    /// Refuses `edits` that name a channel or template which is not there.
     func checkReferences(_ edits: [ObjectEdit]) async throws(Problem) {
         let byKey = Dictionary(edits.map { ($0.key, $0) }) { first, _ in first }
         for edit in edits {
@@ -20,12 +18,10 @@ extension Editor {
                 try demandUpdatedFleet()
             }
             // A job's calendars, pool and neighbours are looked up where more is asked of them.
-            let references = kind.references(in: spec).filter {
-                kind != .job || $0.kind.isMessageRule
-            }
+            guard kind != .job || spec[TaskKind.message.rawValue] != nil else { continue }
+            let references = kind.references(in: spec).filter(\.kind.isMessageRule)
             try await check(references, of: edit.key, among: byKey)
         }
-        try await demandUnused(among: byKey)
     }
 
     private func check(
@@ -58,13 +54,18 @@ extension Editor {
     }
 
     /// Refuses to delete what something would still name after `edits`, which are of one tenant.
-    private func demandUnused(among edits: [ObjectKey: ObjectEdit]) async throws(Problem) {
+    ///
+    /// - Complexity: If they delete something but jobs, O(the tenant's objects that could name it).
+    func demandUnused(after edits: [ObjectEdit]) async throws(Problem) {
+        let edits = Dictionary(edits.map { ($0.key, $0) }) { first, _ in first }
         // A job knows its followers, so its graph refuses for it.
         let deleted = Set(edits.filter { $1.body == nil && $0.kind != .job }.keys)
         let kinds = Set(deleted.compactMap(\.kind.manifestKind))
         guard let tenant = deleted.first?.tenant, !kinds.isEmpty else { return }
         var found: (user: ObjectKey, used: Reference)?
         func search(_ body: [UInt8], of user: ObjectKey) {
+            // Looking for one name in the bytes is much cheaper than reading the spec.
+            if deleted.count == 1, let key = deleted.first, !body.contains(key.name.utf8) { return }
             let used = Reference.all(in: body, of: user).first {
                 deleted.contains($0.key(in: tenant))
             }

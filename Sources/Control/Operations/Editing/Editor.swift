@@ -46,6 +46,7 @@ package struct Editor: Sendable {
             try Self.checkCredentials(of: edit, replacing: old)
         }
         guard zip(edits, former).contains(where: Self.touchesFlows) else {
+            try await demandUnused(after: edits)
             return try await change(Array(zip(edits, former)), guarded: writes, as: caller, intent)
         }
         try await checkHandovers(Array(zip(edits, former)))

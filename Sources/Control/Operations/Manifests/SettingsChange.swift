@@ -26,7 +26,7 @@ struct SettingsChange {
         by caller: Caller
     ) -> ManifestStep {
         let wanted =
-            manifest.spec[TenantSpec.quotasField] == nil
+            manifest.spec[TenantSpec.quotasField] ?? .null == .null
             ? written.with(quotas: stored.spec.quotas) : written
         func step(_ action: ManifestStep.Action, warning: String? = nil) -> ManifestStep {
             let diff = SpecDiff.lines(from: stored.spec.value, to: new.value)

@@ -14,10 +14,12 @@ struct ChannelSecrets {
     private(set) var isChanged = false
     /// The fields that have a mark, and no value that this cluster could put in its place.
     private var missing: [String] = []
+    /// Why the channel, as an earlier release has stored it, sends nothing.
+    private var storedFlaw: String?
 
     /// What to write before the channel sends anything.
     var warnings: [String] {
-        guard !missing.isEmpty else { return [] }
+        guard !missing.isEmpty else { return storedFlaw.map { [$0] } ?? [] }
         let fields = missing.joined(separator: " and ")
         return [
             "its sealed \(fields) cannot be opened here, so it sends nothing; "
@@ -74,7 +76,11 @@ struct ChannelSecrets {
             throw Self.refusal(of: name, detail, at: pointer)
         }
         if let flaw = Channel(written.with(hidden))?.flawOfHost {
-            throw Self.refusal(of: flaw.field, flaw.detail, at: pointer)
+            // One that stays as it is must not keep the rest of an export out.
+            guard spec == body["spec"], !isChanged else {
+                throw Self.refusal(of: flaw.field, flaw.detail, at: pointer)
+            }
+            storedFlaw = "\(flaw.field): \(flaw.detail)"
         }
         if !hidden.isEmpty {
             sealed = vault.seal(JSON.bytes(.object(hidden)), for: key.description)

@@ -1,0 +1,62 @@
+import Documents
+import LockLease
+import Manifests
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+@Suite struct `An object that others may name` {
+    private let workshop: Workshop
+    private var operations: Operations { workshop.operations }
+
+    init() throws { workshop = try Workshop() }
+
+    @Test func `is not deleted if a job joins it, a pool, while the deletion is under way`()
+        async throws
+    {
+        _ = try await operations.apply(
+            [["kind": "pool", "name": "db", "spec": ["limit": 1]]],
+            as: .editor
+        )
+        let pool = try await operations.editor.record(
+            ObjectKey(tenant: "acme", kind: .pool, name: "db")
+        )
+        let deletion = Editor.delete(pool, expecting: .version(pool.version))
+        let job: Value = ["name": "late", "spec": ["shell": "true", "pool": "db"]]
+        let problem = await #expect(throws: Problem.self) {
+            try await operations.editor.linking([deletion], in: "acme") {
+                _,
+                _ async throws(Problem) in
+                _ = try await operations.apply([job], as: .editor)
+                throw .overtaken
+            }
+        }
+        #expect(problem?.detail == "The job late uses the pool db.")
+    }
+
+    @Test func `is only warned of if today's rules refuse it, and it stays as it is`() async throws
+    {
+        let spec: Value = [
+            "type": "http", "url": "file:/etc/rota/secrets/u", "headers": ["Host": "{{to}}"],
+        ]
+        let key = ObjectKey(tenant: "acme", kind: .channel, name: "old")
+        let edit = ObjectEdit(
+            key: key,
+            expecting: .absent,
+            uid: Editor.newUID(),
+            change: .put(body: JSON.bytes(["spec": spec]), gate: nil)
+        )
+        _ = try await operations.editor.change([edit], as: .editor, .once)
+        let manifest: Value = ["kind": "channel", "name": "old", "spec": spec]
+        let step = try #require(await operations.apply([manifest], as: .editor).steps.first)
+        #expect(step.action == .unchanged)
+        #expect(step.warnings.first?.hasPrefix("headers: a message would choose") == true)
+        await #expect(throws: Problem.self) {
+            try await operations.apply(
+                [manifest.with(["spec": spec.with(["rate": 5])])],
+                as: .editor
+            )
+        }
+    }
+}
