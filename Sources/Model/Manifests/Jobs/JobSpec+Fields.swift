@@ -50,7 +50,7 @@ extension JobSpec: Document {
         Field(
             "labels",
             \.labels,
-            .texts(count: Bounds.labels, bytes: Limits.labelBytes),
+            .texts(count: Manifests.Limits.labels, bytes: Limits.labelBytes),
             [.declarableByCode],
             help: "Words to find it by, in lists and policies.",
             example: ["billing", "nightly"]
@@ -73,7 +73,7 @@ extension JobSpec: Document {
             Field(
                 "time_zone",
                 \.timeZone,
-                .text(bytes: Bounds.tagBytes),
+                .text(bytes: Manifests.Limits.tagBytes),
                 planning,
                 help: "The zone in which the schedule is read, by its name in the tz database.",
                 example: "Europe/Berlin"
@@ -102,7 +102,7 @@ extension JobSpec: Document {
         Field(
             "timeout",
             \.timeout,
-            .duration(in: Bounds.timeout),
+            .duration(in: Manifests.Limits.timeout),
             [.tenantDefault, .declarableByCode],
             help: "How long a run may take before it is ended. Without it, as long as it likes.",
             example: "1h"
@@ -110,7 +110,7 @@ extension JobSpec: Document {
         Field(
             "kill_grace",
             \.killGrace,
-            .duration(in: Bounds.killGrace),
+            .duration(in: Manifests.Limits.killGrace),
             [.tenantDefault, .declarableByCode],
             help: "The time between TERM and KILL when a run is ended."
         ),
@@ -131,7 +131,7 @@ extension JobSpec: Document {
                 What happens to a run that is due while another is under way. It is skipped \
                 (`forbid`), waits (`queue`), runs too (`allow`), or has the other killed \
                 (`replace`). `allow(N)` lets up to N run at once, \
-                \(Bounds.overlappingRuns.upperBound) at most.
+                \(Manifests.Limits.overlappingRuns.upperBound) at most.
                 """,
             example: "allow(3)"
         ),
@@ -146,21 +146,21 @@ extension JobSpec: Document {
             help: """
                 What becomes of instants that nobody started in time. The newest runs (`latest`), \
                 none (`skip`), or up to N, the oldest first (`all(N)`). N is at most \
-                \(Bounds.catchUpRuns.upperBound).
+                \(Manifests.Limits.catchUpRuns.upperBound).
                 """,
             example: "all(100)"
         ),
         Field(
             "start_deadline",
             \.startDeadline,
-            .duration(in: Bounds.startDeadline),
+            .duration(in: Manifests.Limits.startDeadline),
             planning,
             help: "An instant that has not started after this long counts as missed."
         ),
         Field(
             "catch_up_window",
             \.catchUpWindow,
-            .duration(in: Bounds.catchUpWindow),
+            .duration(in: Manifests.Limits.catchUpWindow),
             planning,
             help: "Missed instants that are older than this never run."
         ),
@@ -172,7 +172,7 @@ extension JobSpec: Document {
             help: """
                 What becomes of a run whose node died. It stays `lost`, or starts again elsewhere \
                 up to N times (`retry(N)`), and may then do its work twice. N is at most \
-                \(Bounds.nodeLossRetries.upperBound).
+                \(Manifests.Limits.nodeLossRetries.upperBound).
                 """,
             example: "retry(1)"
         ),
@@ -233,6 +233,3 @@ extension JobSpec: Document {
         for flaw in addresses.compactMap(Channel.sendmail.flaw) { place.fault(flaw) }
     }
 }
-
-/// The module's `Limits`, which the nested ones of `JobSpec` and `ShellTask` hide.
-typealias Bounds = Limits

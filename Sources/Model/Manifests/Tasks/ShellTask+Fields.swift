@@ -119,7 +119,7 @@ extension ShellTask: Document {
         Field(
             "nice",
             \.niceness,
-            .integer(in: Bounds.niceness),
+            .integer(in: Manifests.Limits.niceness),
             help: "How readily it gives way to other processes.",
             example: 10
         ),
