@@ -32,6 +32,12 @@ private let isRoot = geteuid() == 0
         return try RunFixture(host: host, folder: folder.path("data"))
     }
 
+    /// Those of another life of `world`'s runner.
+    private func folders(of world: RunFixture) -> RunFolders {
+        let log = DaemonLog(name: "test", lowest: .error)
+        return RunFolders(in: place, dataFolder: world.folder, on: world.loop, log: log)
+    }
+
     private func order(
         _ lines: String,
         by interpreter: String = "/bin/sh -e",
@@ -72,9 +78,11 @@ private let isRoot = geteuid() == 0
     {
         let world = try world()
         let files = ["a/b/text": "e\u{301}\r\n{{job}}", "a/tool": "#!/bin/sh\necho ran"]
+        // The tool is busy while a child that another test has just begun has it open for writing.
         let lines = """
             test "$(pwd -P)" = "$(cd "$ROTA_FILES"; pwd -P)"
-            od -An -tx1 a/b/text; a/tool; stat -c %a . a a/b/text a/tool; find . ! -user "$(id -u)"
+            od -An -tx1 a/b/text; until a/tool; do sleep 0.1; done
+            stat -c %a . a a/b/text a/tool; find . ! -user "$(id -u)"
             """
         #expect(
             try await printed(by: order(lines, files: files), in: world) == [
@@ -89,7 +97,9 @@ private let isRoot = geteuid() == 0
             $0.form = .line(#"pwd; cat "$ROTA_FILES/a""#)
             $0.directory = "/usr"
         }
-        #expect(try await printed(by: elsewhere, in: world()) == ["/usr", "text"])
+        let world = try world()
+        #expect(try await printed(by: elsewhere, in: world) == ["/usr", "text"])
+        try await requireNothingLeft(by: world)
     }
 
     @Test func `is fresh for each run`() async throws {
@@ -98,6 +108,32 @@ private let isRoot = geteuid() == 0
             let lines = try await printed(by: order("ls; echo >more"), in: world)
             #expect(lines == ["rota-script"])
         }
+        try await requireNothingLeft(by: world)
+    }
+
+    @Test func `is fresh for a retry`() async throws {
+        let world = try world()
+        let first = order("pwd; echo >>kept; echo >more; exit 1", files: ["kept": ""])
+        #expect(try await world.run(first).state == .failed)
+        var retry = order("pwd; ls; wc -c <kept", files: ["kept": ""])
+        let key = first.grant.key
+        retry.grant = Grant(
+            run: retry.grant.run,
+            key: RunKey(
+                job: key.job,
+                instant: key.instant,
+                shard: key.shard,
+                attempt: key.attempt + 1
+            ),
+            cause: first.grant.cause,
+            fence: first.grant.fence,
+            digest: first.grant.digest
+        )
+        let lines = try await printed(by: retry, in: world)
+        #expect(Array(lines.dropFirst()) == ["kept", "rota-script", "0"])
+        let path = try #require(lines.first)
+        #expect(try await !world.log(of: first).contains("out \(path)"))
+        try await requireNothingLeft(by: world)
     }
 
     @Test(.enabled(if: isRoot)) func `is closed to other users`() async throws {
@@ -135,6 +171,7 @@ private let isRoot = geteuid() == 0
             mkdir -p "$(printf 'deep/%.0s' $(seq 3000))"; chmod 0 shut/in shut .
             """
         _ = try await printed(by: order(lines), in: world)
+        try await requireNothingLeft(by: world)
         let swap = #"rm -r "$ROTA_FILES"; ln -s \#(outside) "$ROTA_FILES""#
         _ = try await printed(by: order(swap), in: world)
         try await requireNothingLeft(by: world)
@@ -143,16 +180,40 @@ private let isRoot = geteuid() == 0
 
     @Test func `of a previous life is removed by the next`() async throws {
         let world = try world()
-        let former = RunFolders(
-            in: place,
-            dataFolder: world.folder,
-            on: world.loop,
-            log: DaemonLog(name: "test", lowest: .error)
-        )
-        let left = try former.make(with: [TaskFile(name: "a/b", text: "")], for: .own)
-        #expect(FileStore.exists(left.path + "/a/b"))
+        let former = folders(of: world)
+        for _ in 1...3 {
+            let left = try former.make(with: [TaskFile(name: "a/b", text: "")], for: .own)
+            #expect(FileStore.exists(left.path + "/a/b"))
+        }
         await world.keeper.adoptOrphans()
         try await requireNothingLeft(by: world)
+        #expect(FileStore.names(in: world.folder + "/run-folders") == [])
+    }
+
+    @Test func `is all that the next life removes from the shelf`() async throws {
+        let world = try world()
+        let left = try folders(of: world).make(with: [], for: .own)
+        let shelf = URL(filePath: left.path).deletingLastPathComponent().path
+        try FileStore.makeFolder(shelf + "/other")
+        let next = folders(of: world)
+        next.removeLeftovers()
+        try await requireEventually { !next.isRemoving }
+        #expect(FileStore.names(in: shelf) == ["other"])
+        withExtendedLifetime(world) {}
+    }
+
+    @Test(.enabled(if: isRoot), arguments: [false, true])
+    func `is not removed once it is another user's`(isLeftover: Bool) async throws {
+        let world = try world()
+        let folders = folders(of: world)
+        let nobody = try #require(try HostUser.named("nobody"))
+        let made = try folders.make(with: [TaskFile(name: "kept", text: "")], for: nobody)
+        try FileStore.give(made.path, to: 0, group: 0, mode: 0o777)
+        if isLeftover { folders.removeLeftovers() } else { folders.remove(made) }
+        try await requireEventually { !folders.isRemoving }
+        #expect(FileStore.names(in: made.path) == ["kept"])
+        #expect(FileStore.mode(of: made.path) == 0o777)
+        withExtendedLifetime(world) {}
     }
 
     @Test func `is not made behind a link that has taken the name of its shelf`() async throws {
@@ -163,6 +224,8 @@ private let isRoot = geteuid() == 0
         try await requireNothingLeft(by: world)
         try FileManager.default.createSymbolicLink(atPath: shelf, withDestinationPath: place)
         #expect(try await printed(by: order("dirname $ROTA_FILES"), in: world) != [shelf])
+        try await requireEventually { FileStore.names(in: place)?.count == 1 }
+        withExtendedLifetime(world) {}
     }
 
     @Test func `that cannot be written fails the run with a sentence`() async throws {
@@ -170,6 +233,7 @@ private let isRoot = geteuid() == 0
         try FileManager.default.removeItem(atPath: place)
         let reason = try await world.run(order("true")).reason
         #expect(reason.hasPrefix("its files could not be written: cannot make folder \(place)/"))
+        #expect(!FileStore.exists(world.folder + "/run-folders"), "nothing is noted in vain")
     }
 
     @Test func `does not lead round the host's rule`() async throws {
@@ -184,10 +248,29 @@ private let isRoot = geteuid() == 0
         ] {
             #expect(try await world.run(refused).reason.contains("allow the program \(program):"))
         }
+        let bringing = order("true", by: "/usr/bin/sh", files: [".profile": ""])
+        #expect(try await world.run(bringing).reason.contains("allow a job's own files"))
+        try await requireNothingLeft(by: world)
         let fenced = try self.world { $0.directories = ["/usr"] }
         #expect(try await fenced.run(order("")).reason.contains("a task without a directory"))
         #expect(
             try await printed(by: order("pwd") { $0.directory = "/usr" }, in: fenced) == ["/usr"]
         )
+        try await requireNothingLeft(by: fenced)
+    }
+
+    @Test func `does not tell by its refusal what lies on a job's PATH`() async throws {
+        let world = try world { $0.programs = ["/usr/bin/sh"] }
+        try folder.write("", to: "there/sh", mode: 0o700)
+        var reasons: Set<String> = []
+        for name in ["there", "missing"] {
+            let asking = order("", by: "/usr/bin/env sh") {
+                $0.environment["PATH"] = folder.path(name)
+            }
+            let report = try await world.run(asking)
+            #expect(report.reason.contains("does not allow"))
+            reasons.insert(report.reason)
+        }
+        #expect(reasons.count == 1)
     }
 }

@@ -23,14 +23,15 @@ extension HostUser {
     package static func owner(of path: String) -> Self? {
         var facts = stat()
         guard unsafe stat(path, &facts) == 0 else { return nil }
-        return Self(ownerOf: facts)
+        return Self(userID: facts.st_uid, groupID: facts.st_gid)
     }
 
-    init(ownerOf facts: stat) {
+    /// A user by numbers alone, which is enough for work in files.
+    package init(userID: UInt32, groupID: UInt32) {
         self.init(
-            name: "\(facts.st_uid)",
-            userID: facts.st_uid,
-            groupID: facts.st_gid,
+            name: "\(userID)",
+            userID: userID,
+            groupID: groupID,
             groups: [],
             home: "",
             shell: ""

@@ -13,19 +13,23 @@ extension OpenFolder {
         var remaining: [Name]
     }
 
-    /// Removes `name` with all that is in it, by the rights of its owner; nothing is fine.
+    /// Removes `name` with all that is in it, by the rights of `owner`; nothing is fine.
     ///
     /// It follows no link, enters no mount, opens folders that their owner has closed, and holds
     /// three descriptors at any depth. It takes as long as the disk does.
     ///
     /// - Throws: ``SystemError`` for the first thing that stays; the rest is removed all the same.
-    package func remove(_ name: String) throws(SystemError) {
+    ///   What is another user's at `name` is not touched.
+    package func remove(_ name: String, of owner: HostUser) throws(SystemError) {
         var facts = stat()
         guard unsafe fstatat(descriptor, name, &facts, AT_SYMLINK_NOFOLLOW) == 0 else {
             if errno == ENOENT { return }
             throw .last(while: "look at \(path)/\(name)")
         }
-        try HostUser(ownerOf: facts).withFileRights { () throws(SystemError) in
+        guard facts.st_uid == owner.userID else {
+            throw SystemError(code: EPERM, while: "remove \(path)/\(name), which is another's")
+        }
+        try owner.withFileRights { () throws(SystemError) in
             try removeTree(Name(name.utf8CString), shownAs: "\(path)/\(name)")
         }
     }

@@ -165,6 +165,19 @@ import Vocabulary
         #expect(refusal(HostRule()) { $0.niceness = -1 } != nil, "greed is not for every list")
     }
 
+    @Test(arguments: [
+        ("", true), ("program /bin/sh", false), ("program /bin/sh\njob-files yes", true),
+        ("job-files no", false),
+    ])
+    func `a job's files need a line where programs are named`(text: String, isAllowed: Bool) throws
+    {
+        let rule = try rule(text)
+        let said = refusal(rule) { $0.files = [TaskFile(name: ".gitconfig", text: "")] }
+        #expect((said == nil) == isAllowed)
+        #expect(said?.contains("write `job-files yes`") != false)
+        #expect(refusal(rule) { $0 = ShellTask(script: "#!/bin/sh\n") } == nil)
+    }
+
     @Test func `privileges are as the rule says`() throws {
         #expect(try rule("").allowsNewPrivileges)
         #expect(try !rule("new-privileges no").allowsNewPrivileges)
@@ -179,7 +192,7 @@ import Vocabulary
             (
                 "allow all",
                 ", line 1: there is no rule \"allow\": write user, program, directory, database, "
-                    + "limit, nice, new-privileges, serve, tenant"
+                    + "limit, nice, new-privileges, job-files, serve, tenant"
             ),
             (
                 "user # nobody",

@@ -9,15 +9,23 @@ extension HostRule {
     /// The command that runs `script`, but for the script's path.
     ///
     /// To allow `env` is to allow every program. So where the rule does not, `#!/usr/bin/env NAME`
-    /// comes to the first NAME in the folders of `searchPath`, which is judged and started itself.
-    func interpreter(of script: TaskFile, searching searchPath: String) -> [String] {
+    /// comes to the first NAME on the task's `PATH`, which is judged and started itself.
+    func interpreter(of script: TaskFile, in environment: [String: String]) -> [String] {
         let words = script.interpreter
         guard words.count == 2, Self.finders.contains(words[0]),
             (try? check(program: words[0])) == nil, !words[1].utf8.contains(UInt8(ascii: "/"))
         else { return words }
-        let found = searchPath.split(separator: ":").map { "\($0)/\(words[1])" }.first { path in
+        let folders = Self.searchPath(in: environment).split(separator: ":")
+        let found = folders.map { "\($0)/\(words[1])" }.first { path in
             FileStore.mode(of: path).map { $0 & 0o111 != 0 } ?? false
         }
         return found.map { [$0] } ?? words
+    }
+
+    /// A `PATH` that will be refused is not searched: the refusal would tell what the runner sees.
+    private static func searchPath(in environment: [String: String]) -> String {
+        guard let path = environment["PATH"], VariableCaution.isHarmless("PATH", saying: path)
+        else { return TaskVariables.searchPath }
+        return path
     }
 }

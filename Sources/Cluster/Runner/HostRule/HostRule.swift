@@ -13,6 +13,8 @@ package struct HostRule: Equatable, Sendable {
     package var users: [String]?
     /// Paths of programs, or of folders of such, which end with `/`; `nil`: any program.
     package var programs: [String]?
+    /// Whether tasks may bring files besides a script; `nil`: only if any program may run.
+    package var allowsJobFiles: Bool?
     /// Where tasks may work, and everything below; `nil`: anywhere.
     package var directories: [String]?
     /// Data sources that SQL tasks may use; `nil`: any, and any driver of the host's.
@@ -92,6 +94,7 @@ extension HostRule {
         let user = task.user ?? own
         try check(user: user, own: own)
         try check(program: task.executable)
+        try check(files: task.files)
         let variables = task.environment.filter { !VariableCaution.isHarmless($0, saying: $1) }
         try check(variables: variables.keys.sorted() + secrets.sorted())
         try check(directory: task.directory)
@@ -132,6 +135,16 @@ extension HostRule {
         throw refusal(
             "the program \(program)",
             mend ?? "write one of \(all), as argv if it is no shell"
+        )
+    }
+
+    /// Programs load code from their working folder and their home, which a job can choose.
+    private func check(files: [TaskFile]) throws(HostRefusal) {
+        let isAllowed = allowsJobFiles ?? (programs == nil)
+        guard !isAllowed, !files.isEmpty else { return }
+        throw refusal(
+            "a job's own files, which can bring code into a program",
+            "leave files out, or let the host's owner write `job-files yes` into it"
         )
     }
 

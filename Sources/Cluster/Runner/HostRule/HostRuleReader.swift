@@ -28,6 +28,7 @@ package struct HostRuleReader {
     private enum Word: String, CaseIterable {
         case user, program, directory, database, limit, nice
         case newPrivileges = "new-privileges"
+        case jobFiles = "job-files"
         case serve, tenant
 
         /// What to write behind it.
@@ -43,6 +44,7 @@ package struct HostRuleReader {
                 "write names of data sources in /etc/odbc.ini, such as database warehouse"
             case .nice: "write the lowest niceness a task may have, such as nice -5"
             case .newPrivileges: "write new-privileges no"
+            case .jobFiles: "write job-files yes"
             case .serve: "write names of tenants, such as serve shop bank"
             case .tenant:
                 "write tenant shop user rota-shop, or tenant shop secrets /etc/rota/secrets/shop"
@@ -114,7 +116,8 @@ package struct HostRuleReader {
         case .database: rule.databases = (rule.databases ?? []) + values
         case .limit: try takeLimit(values)
         case .nice: rule.lowestNiceness = try number(first, values, in: -20...19)
-        case .newPrivileges: try takePrivileges(values)
+        case .newPrivileges: rule.allowsNewPrivileges = try isYes(word, values)
+        case .jobFiles: rule.allowsJobFiles = try isYes(word, values)
         case .serve: try takeServed(values)
         case .tenant: try takeTenant(values)
         }
@@ -216,13 +219,13 @@ package struct HostRuleReader {
         return number
     }
 
-    private mutating func takePrivileges(_ values: [String]) throws(HostRuleError) {
+    private func isYes(_ word: Word, _ values: [String]) throws(HostRuleError) -> Bool {
         switch values {
-        case ["yes"]: rule.allowsNewPrivileges = true
-        case ["no"]: rule.allowsNewPrivileges = false
+        case ["yes"]: return true
+        case ["no"]: return false
         case _:
             let said = values.joined(separator: " ")
-            throw error("new-privileges is \"\(said)\"; write yes or no")
+            throw error("\(word.rawValue) is \"\(said)\"; write yes or no")
         }
     }
 

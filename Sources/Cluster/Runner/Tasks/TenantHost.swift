@@ -36,8 +36,7 @@ struct TenantHost: Sendable {
             task.directory = home.isEmpty ? "/" : home
         }
         if let script = spec.script {
-            let searchPath = spec.environment["PATH"] ?? TaskVariables.searchPath
-            task.form = .program(rule.interpreter(of: script, searching: searchPath))
+            task.form = .program(rule.interpreter(of: script, in: spec.environment))
         }
         let permit = try SpawnError.forbidding { () throws(HostRefusal) in
             try rule.permit(task, secrets: Array(secrets.keys), own: taskUser ?? HostUser.own.name)

@@ -8,18 +8,21 @@ internal import Vocabulary
 /// Makes a folder for each run that brings files, and removes it; called on the keeper's loop only.
 ///
 /// All lie in one folder of the runner's, the shelf, which others can pass and not list. A note in
-/// the data folder names the shelf, so that the next life finds what this one leaves.
+/// the data folder names each with its owner, so that the next life finds what this one leaves.
+/// Anybody can put things on the shelf, so what is found there decides nothing.
 final class RunFolders: Sendable {
     private let place: String
-    private let note: String
+    /// Has a file for each folder, of the same name.
+    private let notes: String
     private let loop: EventLoop
     private let log: DaemonLog
     private let removals = Atomic(0)
+    private let lastShelf = Mutex<String?>(nil)
 
     /// `place`: Where the shelf is made; every user of tasks has to reach it.
     init(in place: String, dataFolder: String, on loop: EventLoop, log: DaemonLog) {
         self.place = place
-        note = dataFolder + "/run-folders"
+        notes = dataFolder + "/run-folders"
         self.loop = loop
         self.log = log
     }
@@ -28,6 +31,8 @@ final class RunFolders: Sendable {
     struct Folder: Sendable {
         fileprivate let shelf: String
         fileprivate let name: String
+        /// By whose rights it is written and removed.
+        fileprivate let owner: HostUser
 
         var path: String { "\(shelf)/\(name)" }
     }
@@ -42,8 +47,10 @@ final class RunFolders: Sendable {
         var begun: Folder?
         do throws(SystemError) {
             let shelf = try preparedShelf()
-            let folder = Folder(shelf: shelf, name: Self.unguessableName())
+            let folder = Folder(shelf: shelf, name: Self.unguessableName(), owner: owner)
             begun = folder
+            try FileStore.makeFolder(notes, mode: 0o700)
+            try FileStore.rewrite("\(notes)/\(folder.name)", with: folder.note)
             let parent = try OpenFolder(shelf)
             try owner.withFileRights { () throws(SystemError) in
                 try Self.write(files, into: parent.makeFolder(folder.name))
@@ -59,47 +66,56 @@ final class RunFolders: Sendable {
     }
 
     /// Removes `folder` on a thread of its own: a task may have left a million files in it.
-    func remove(_ folder: Folder) {
-        removals.add(1, ordering: .relaxed)
-        let finish: @Sendable (SystemError?) -> Void = { [self] error in
-            if let error {
-                log.warning("run.folder-left", ["folder": folder.path, "error": "\(error)"])
-            }
-            // On the loop, lest it go between its check and the next folder in it.
-            loop.call { [self] in
-                OpenFolder.removeIfEmpty(folder.shelf)
-                removals.subtract(1, ordering: .releasing)
-            }
-        }
-        do throws(SystemError) {
-            try DetachedThread.start("rota-sweep") { finish(Self.failure(ofRemoving: folder)) }
-        } catch {
-            finish(error)
-        }
-    }
+    func remove(_ folder: Folder) { remove(inTurn: [folder]) }
 
-    /// Removes all that a previous life has left; call it before the first folder is made.
+    /// Removes all that a previous life has noted; call it before the first folder is made.
     func removeLeftovers() {
-        guard let shelf = notedShelf, Self.isOwn(shelf) else { return }
-        for name in FileStore.names(in: shelf) ?? [] { remove(Folder(shelf: shelf, name: name)) }
-        OpenFolder.removeIfEmpty(shelf)
+        var left: [Folder] = []
+        for name in FileStore.names(in: notes) ?? [] {
+            let note = try? FileStore.read("\(notes)/\(name)")
+            if let note, let folder = Folder(named: name, note: note) {
+                left.append(folder)
+            } else {
+                forget(name)
+            }
+        }
+        if !left.isEmpty { remove(inTurn: left) }
     }
 
-    private var notedShelf: String? {
-        (try? FileStore.read(note)).map { String(decoding: $0, as: UTF8.self) }
+    private func remove(inTurn folders: [Folder]) {
+        removals.add(folders.count, ordering: .relaxed)
+        do throws(SystemError) {
+            try DetachedThread.start("rota-sweep") { [self] in
+                for folder in folders { finish(folder, with: Self.failure(ofRemoving: folder)) }
+            }
+        } catch {
+            for folder in folders { finish(folder, with: error) }
+        }
     }
+
+    /// A folder that stays keeps its note, for the next life to try again.
+    private func finish(_ folder: Folder, with failure: SystemError?) {
+        if let failure {
+            log.warning("run.folder-left", ["folder": folder.path, "error": "\(failure)"])
+        } else {
+            forget(folder.name)
+        }
+        // On the loop, lest it go between its check and the next folder in it.
+        loop.call { [self] in
+            if Self.isOwn(folder.shelf) { OpenFolder.removeIfEmpty(folder.shelf) }
+            removals.subtract(1, ordering: .releasing)
+        }
+    }
+
+    /// A note that stays costs the next life one look.
+    private func forget(_ name: String) { try? FileStore.remove("\(notes)/\(name)") }
 
     /// The shelf is there only while something is on it, so somebody else may have taken its name.
     private func preparedShelf() throws(SystemError) -> String {
-        let prefix = "\(place)/rota-runs-"
-        if let shelf = notedShelf, shelf.hasPrefix(prefix),
-            Self.isOwn(shelf) || (try? OpenFolder.makeUnlisted(shelf)) != nil
-        {
-            return shelf
-        }
-        let shelf = prefix + Self.unguessableName()
-        try FileStore.replace(note, with: Array(shelf.utf8))
+        if let shelf = lastShelf.withLock({ $0 }), Self.isOwn(shelf) { return shelf }
+        let shelf = "\(place)/rota-runs-\(Self.unguessableName())"
         try OpenFolder.makeUnlisted(shelf)
+        lastShelf.withLock { $0 = shelf }
         return shelf
     }
 
@@ -126,12 +142,28 @@ final class RunFolders: Sendable {
         var failure: SystemError?
         for _ in 1...3 {
             do throws(SystemError) {
-                if isOwn(folder.shelf) { try OpenFolder(folder.shelf).remove(folder.name) }
+                guard isOwn(folder.shelf) else { return nil }
+                try OpenFolder(folder.shelf).remove(folder.name, of: folder.owner)
                 return nil
             } catch {
                 failure = error
             }
         }
         return failure
+    }
+}
+
+extension RunFolders.Folder {
+    /// The owner's user id and group id, and the shelf, with a blank between them.
+    fileprivate var note: [UInt8] { Array("\(owner.userID) \(owner.groupID) \(shelf)".utf8) }
+
+    /// `nil` if `note` is no ``note``, as after a power cut.
+    fileprivate init?(named name: String, note: [UInt8]) {
+        let words = String(decoding: note, as: UTF8.self).split(separator: " ", maxSplits: 2)
+        guard words.count == 3, let user = UInt32(words[0]), let group = UInt32(words[1]) else {
+            return nil
+        }
+        let owner = HostUser(userID: user, groupID: group)
+        self.init(shelf: String(words[2]), name: name, owner: owner)
     }
 }
