@@ -73,6 +73,39 @@ import Vocabulary
         #expect(fake.calls.isEmpty && fake.errors.contains("no folder to look in"))
     }
 
+    @Test(arguments: [
+        ("/dev", "stdin", "below /dev"), ("/linked", "63", "below /proc"),
+        ("/jobs", "pipe", "no folder to look in"),
+    ])
+    func `do not exist for a pipe or a device`(folder: String, name: String, why: String) async {
+        let manifest = "{name: a, spec: {shell: {script: {file: run.sh}}}}"
+        let path = "\(folder)/\(name)"
+        let fake = fake("x", files: [path: manifest, "\(folder)/run.sh": Self.script])
+        fake.state.withLock {
+            $0.links["/linked"] = "/proc/7/fd"
+            $0.pipes = ["/jobs/pipe"]
+        }
+        #expect(await fake.rota("apply", "-f", path) == .failed)
+        #expect(fake.calls.isEmpty && fake.errors.contains(why), "\(fake.errors)")
+    }
+
+    @Test func `are named if they could be broken manifests`() async {
+        let fake = fake("{command: x, files: {b: {file: b.yaml}}}", files: ["/jobs/b.yaml": "a: ["])
+        #expect(await fake.rota(line: "apply -f /jobs/a.yaml -f /jobs/b.yaml") == .failed)
+        #expect(fake.calls.isEmpty)
+        #expect(await fake.rota(line: "apply -f /jobs") == .done, "\(fake.errors)")
+        #expect(fake.errors.contains("not taken as manifests: /jobs/b.yaml"), "\(fake.errors)")
+    }
+
+    @Test func `are not applied as manifests too`() async {
+        let fake = fake(
+            "{command: x, files: {b: {file: b.yaml}}}",
+            files: ["/jobs/b.yaml": "{name: b, spec: {shell: x}}"]
+        )
+        #expect(await fake.rota(line: "apply -f /jobs") == .failed)
+        #expect(fake.calls.isEmpty && fake.errors.contains("/jobs/b.yaml is a manifest, and"))
+    }
+
     @Test func `need no manifest for a script alone`() async throws {
         let fake = fake("x")
         #expect(await fake.rota(line: "job add a --script /jobs/run.sh") == .done)

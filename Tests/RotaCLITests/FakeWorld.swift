@@ -20,6 +20,8 @@ final class FakeWorld: Sendable {
         var edit: @Sendable (String) -> String = { $0 }
         /// Where symbolic links lead.
         var links: [String: String] = [:]
+        /// Those of the files that are no regular ones.
+        var pipes: Set<String> = []
         var caller = "root"
         var users: Set = ["root", "games", "backup", "mail"]
     }
@@ -148,6 +150,11 @@ extension FakeWorld: CommandFiles {
     func readRegular(_ path: String, limit: Int) throws(SystemError) -> [UInt8]? {
         let bytes = try read(path)
         return bytes.count <= limit ? bytes : nil
+    }
+
+    func realFolder(ofRegular path: String) -> String? {
+        let folder = path.split(separator: "/").dropLast().map { "/\($0)" }.joined()
+        return state.withLock { $0.pipes.contains(path) ? nil : $0.links[folder] ?? folder }
     }
 
     func write(_ path: String, _ bytes: [UInt8], mode: UInt32) throws(SystemError) {

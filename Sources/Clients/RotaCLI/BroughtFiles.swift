@@ -9,6 +9,9 @@ internal import Vocabulary
 /// Whoever wrote the manifest may not be who applies it, and every reader of the job sees what it
 /// brings. So no path leads out of the manifest's folder, through a link, or to what is hidden.
 struct BroughtFiles {
+    /// What lies below these is the system's, though a manifest may be read through them.
+    private static let systemFolders = ["dev", "proc"]
+
     private let manifest: String
     private let files: any CommandFiles
     /// Those that were read, spelt as the manifest's own path is.
@@ -49,7 +52,7 @@ struct BroughtFiles {
             let source = manifest == "-" ? "standard input" : manifest.plain
             return Failure(.failed, "\(source) cannot bring \(reference.path.quoted)", why: why)
         }
-        guard manifest != "-" else {
+        guard manifest != "-", let folder = files.realFolder(ofRegular: manifest) else {
             throw refusal("It has no folder to look in. Give the manifest by its path: -f FILE.")
         }
         let steps = TaskFile.steps(of: reference.path).filter { $0 != "." }
@@ -58,6 +61,10 @@ struct BroughtFiles {
         }
         guard !steps.contains(where: { $0.utf8.first == UInt8(ascii: ".") }) else {
             throw refusal("Hidden files often hold secrets. Give it a name without the dot.")
+        }
+        let top = (TaskFile.steps(of: folder) + steps).first { !$0.isEmpty }
+        if let top, Self.systemFolders.contains(top) {
+            throw refusal("No file is read below /\(top). Save the manifest in another folder.")
         }
         var walked = Array(TaskFile.steps(of: manifest).dropLast())
         for step in steps {

@@ -46,7 +46,8 @@ struct ManifestFiles {
                 files.refusals.append((path, error))
             }
         }
-        files.excuseBrought()
+        files.refuseBroughtManifests()
+        files.excuseBrought(except: paths)
         if files.refusals.isEmpty { files.tellLeftOut() }
         return files
     }
@@ -111,11 +112,29 @@ struct ManifestFiles {
         origins.append((path, document))
     }
 
+    /// A file that a job brings may look like a manifest, and must not become a job by that.
+    private mutating func refuseBroughtManifests() {
+        for path in brought.intersection(sources.values).sorted() {
+            let failure = Failure(
+                .failed,
+                "\(path.plain) is a manifest, and a job brings it too",
+                why: "It can be only one of the two. Let the job bring a copy that ends in .txt."
+            )
+            refusals.append((path, failure))
+        }
+    }
+
     /// What a job brings may lie among the manifests and end as they do, without being one.
-    private mutating func excuseBrought() {
-        let excused = brought.subtracting(sources.values)
+    ///
+    /// It may as well be a manifest with a mistake, so it is named. `given`: The paths of `-f`.
+    private mutating func excuseBrought(except given: [String]) {
+        let excused = brought.subtracting(sources.values).subtracting(given)
+        let unread = excused.intersection(refusals.map(\.path)).sorted()
         refusals.removeAll { excused.contains($0.path) }
         leftOut.removeAll(where: excused.contains)
+        guard !unread.isEmpty else { return }
+        let danger = session.invocation.flag("prune") ? ", so --prune deletes any jobs in them" : ""
+        session.note("Brought by jobs, and not taken as manifests\(danger): \(Self.list(unread))")
     }
 
     /// A text that was indented with blanks that are none has all its members on one level.

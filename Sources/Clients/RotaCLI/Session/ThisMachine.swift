@@ -52,6 +52,16 @@ private struct DiskFiles: CommandFiles {
         try TrustedFile.bytes(of: path, ifAtMost: limit)
     }
 
+    func realFolder(ofRegular path: String) -> String? {
+        guard let real = FileStore.realPath(path),
+            let attributes = try? FileManager.default.attributesOfItem(atPath: real),
+            attributes[.type] as? FileAttributeType == .typeRegular
+        else { return nil }
+        return FileStore.realPath(
+            (TaskFile.steps(of: path).dropLast() + ["."]).joined(separator: "/")
+        )
+    }
+
     func write(_ path: String, _ bytes: [UInt8], mode: UInt32) throws(SystemError) {
         if let slash = path.lastIndex(of: "/") {
             try FileStore.makeFolder(String(path[..<slash]), mode: 0o700)

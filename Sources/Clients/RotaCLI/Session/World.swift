@@ -56,6 +56,8 @@ package protocol CommandFiles: Sendable {
     func read(_ path: String) throws(SystemError) -> [UInt8]
     /// The bytes of a file that is no device or pipe; `nil` if there are more than `limit`.
     func readRegular(_ path: String, limit: Int) throws(SystemError) -> [UInt8]?
+    /// The folder that `path` names a regular file in, without links; `nil` for anything else.
+    func realFolder(ofRegular path: String) -> String?
     /// Replaces the file, making the folders above it.
     func write(_ path: String, _ bytes: [UInt8], mode: UInt32) throws(SystemError)
     func remove(_ path: String) throws(SystemError)
