@@ -80,6 +80,11 @@ import Testing
             try #require(found.count >= count)
             return found.map(\.id)
         }
+        try FileManager.default.createDirectory(
+            atPath: cluster.path("lib"),
+            withIntermediateDirectories: true
+        )
+        try cluster.write("UNIT = 1024\n", to: "lib/sizes.py")
         try cluster.write(examples(in: "chains").joined() + tasks(), to: "all.yaml")
         try await rota("apply --yes -f \(cluster.path("all.yaml"))")
         for start in [

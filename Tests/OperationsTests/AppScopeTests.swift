@@ -52,6 +52,8 @@ import Vocabulary
             ("erase", ["worker": ["app": "hr"]], "for the app hr"),
             ("tell", ["mailto": "ada@example.com"], "may not write mailto"),
             ("run", ["shell": "id"], "may not write shell"),
+            ("run", ["shell": ["script": "#!/bin/sh\nid"]], "may not write shell"),
+            ("run", ["shell": ["command": "id", "files": ["a": "b"]]], "may not write shell"),
         ] as [(String, Value, String)]
     )
     func `declares nothing beyond it`(name: String, spec: Value, words: String) async throws {

@@ -91,7 +91,7 @@ function details({ id, job, instant, claimed, state }) {
     ['run', 'skip'],
   );
   const limits = allFields().filter(([name]) =>
-    /^(timeout|kill_grace|retries|keep\.log|shell\.(command|argv|limits)|approval|(worker|executor)\.(app|handler)|message\.channel|http\.url|sql\.statement)/.test(
+    /^(timeout|kill_grace|retries|keep\.log|shell\.(command|argv|script|limits)|approval|(worker|executor)\.(app|handler)|message\.channel|http\.url|sql\.statement)/.test(
       name,
     ),
   );
