@@ -39,7 +39,21 @@ import Testing
         let named = ["big", "fits", "large"].filter { refused.err.contains("job \($0) of tenant") }
         #expect(named == ["big", "large"], "\(refused.err)")
         #expect(try await new.items(of: "job list").isEmpty)
-        try await new.output(of: "cluster backup \(file) --yes")
+        try await new.output(of: "cluster backup \(file).new")
+
+        // A client of release 0.2.0 sends the pages unchecked.
+        let pages = try String(contentsOfFile: file, encoding: .utf8).split(separator: "\n")
+        let token = try String(contentsOfFile: new.path("token"), encoding: .utf8)
+            .trimmingCharacters(in: .newlines)
+        let restores = "POST /v1/cluster/restores"
+        let mark = try await new.ask(restores, at: "m1", String(pages[1]), token: token).text
+        let id = try #require(mark.firstMatch(of: /[0-9a-f]{32}/)).output
+        let largest = try #require(
+            pages.filter { $0.contains(#""objects":"#) }.max { $0.count < $1.count }
+        )
+        let path = "\(restores)/\(id)/pages"
+        let late = try await new.ask(path, at: "m1", String(largest), token: token)
+        #expect(late.status == 413 && late.text.contains("job big of tenant"), "\(late.text)")
     }
 
     @Test(.tags(.integration), .timeLimit(.minutes(5)), arguments: ways)

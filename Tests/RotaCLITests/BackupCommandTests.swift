@@ -100,6 +100,14 @@ import Testing
         #expect(await old.rota("cluster", "restore", path) == .done)
     }
 
+    @Test func `is asked for again only after the remedy, if a page is refused`() async {
+        let refusal = Canned.problem(413, "Too large", hint: "raise it")
+        let routes = Self.pages.merging(["POST /v1/cluster/restores/b1/pages": refusal]) { $1 }
+        let fake = FakeWorld(answer: Canned.routes(routes))
+        #expect(await fake.rota("cluster", "restore", path) == .failed)
+        #expect(fake.errors.contains("Try: raise it; then rota cluster restore"))
+    }
+
     @Test func `is asked for again after an interruption`() async {
         let fake = fake(failing: "POST /v1/cluster/restores/b1/pages")
         #expect(await fake.rota("cluster", "restore", path) == .unreachable)
