@@ -68,6 +68,24 @@ import Vocabulary
         #expect(try await operations.cancelStarts(of: "a", as: .editor) == [triggers[1]])
     }
 
+    @Test func `are taken back in batches, by number and by time`() async throws {
+        let workshop = try Workshop()
+        let operations = workshop.operations
+        try await workshop.make("a", ["shell": "true", "overlap": "allow"])
+        for _ in 0..<5 { _ = try await operations.start("a", as: .editor) }
+        var batches: [[Int]] = []
+        for time in [Duration.zero, .seconds(3_600), .seconds(3_600)] {
+            let batch = try await operations.cancelStarts(
+                of: "a",
+                limit: 3,
+                within: time,
+                as: .editor
+            )
+            batches.append([batch.cancelled.count, batch.left])
+        }
+        #expect(batches == [[1, 4], [3, 1], [1, 0]])
+    }
+
     @Test func `of the past start where none was, and on trial none does`() async throws {
         let workshop = try Workshop()
         let operations = workshop.operations

@@ -124,6 +124,34 @@ import Vocabulary
         #expect(fake.output.hasSuffix("job/etl: 2 starts taken back\n"))
     }
 
+    @Test func `many starts are taken back in batches, with progress on a terminal`() async {
+        let fake = script([
+            "DELETE /v1/jobs/etl/triggers?limit": [
+                Canned.json(#"{"items":[{"id":1},{"id":2}],"left":1}"#),
+                Canned.json(#"{"items":[{"id":3}],"left":0}"#),
+            ]
+        ])
+        fake.state.withLock { $0.terminals = [.errors] }
+        #expect(await fake.rota("job", "cancel", "etl") == .done)
+        #expect(fake.state.withLock(\.errors).contains("job/etl: 2 taken back, 1 left"))
+        #expect(fake.output.hasSuffix("job/etl: 3 starts taken back\n"))
+    }
+
+    @Test func `a master that knows no batches takes back all starts at once`() async {
+        let refusal = #"{"status":400,"detail":"There is no parameter `limit` here."}"#
+        let fake = FakeWorld(
+            answer: Canned.routes([
+                "DELETE /v1/jobs/etl/triggers?limit": APIAnswer(
+                    status: 400,
+                    body: Array(refusal.utf8)
+                ),
+                "DELETE /v1/jobs/etl/triggers": Canned.json(#"{"items":[{"id":1},{"id":2}]}"#),
+            ])
+        )
+        #expect(await fake.rota("job", "cancel", "etl") == .done)
+        #expect(fake.output.hasSuffix("job/etl: 2 starts taken back\n"))
+    }
+
     @Test func `a list that ends before its beginning says why`() async throws {
         let list = #"{"items":[],"next":null,"trimmed_by":"keep.runs=100"}"#
         let fake = script(["GET /v1/runs": [Canned.json(list)]])

@@ -137,10 +137,9 @@ enum Ending {
         var report = ChangeReport(of: names.count, session)
         defer { report.finish() }
         for name in names {
-            let path = JobEditing.path(name) + "/triggers"
             let answer: Value
             do throws(Failure) {
-                answer = try await session.api.change("DELETE", path).object
+                answer = try await cancelStarts(of: name, session)
             } catch {
                 throw await session.suggesting(nearestTo: name, on: error)
             }
@@ -149,5 +148,32 @@ enum Ending {
             report.add(change, revision: nil, object: answer, as: "job/\(name)")
         }
         return .done
+    }
+
+    /// Takes back a job's starts batch by batch, and answers them as one list.
+    private static func cancelStarts(
+        of name: String,
+        _ session: Session
+    ) async throws(Failure) -> Value {
+        let path = JobEditing.path(name) + "/triggers"
+        var taken: [Value] = []
+        var hasShownProgress = false
+        defer { if hasShownProgress { session.showProgress("") } }
+        while true {
+            let answer: Value
+            do throws(Failure) {
+                answer = try await session.api.change("DELETE", path, [("limit", "1000")]).object
+            } catch {
+                // Masters of release 0.2.0 refuse `limit`, and take back all at once.
+                guard error.why.hasPrefix("There is no parameter") else { throw error }
+                answer = try await session.api.change("DELETE", path).object
+            }
+            taken += answer.items("items")
+            guard let left = answer["left"]?.integer, left > 0 else {
+                return ["items": .array(taken)]
+            }
+            session.showProgress("job/\(name): \(taken.count) taken back, \(left) left")
+            hasShownProgress = true
+        }
     }
 }

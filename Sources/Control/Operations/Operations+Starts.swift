@@ -3,6 +3,7 @@
 internal import Manifests
 internal import LockLease
 internal import Manifests
+internal import Platform
 package import Vocabulary
 
 extension Operations {
@@ -86,13 +87,46 @@ extension Operations {
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller
     ) async throws(Problem) -> [Trigger] {
+        try await cancel(try await startsToCancel(of: name, expectation, caller), caller)
+    }
+
+    /// Takes back the first starts of a job that wait: `limit`, or as many as `time` allows.
+    ///
+    /// At least one is tried, so whoever asks until none is left comes to an end.
+    ///
+    /// - Returns: Those taken back, and how many were not tried.
+    /// - Throws: That there is no such job, or that it is not as expected.
+    /// - Complexity: Two reads of the store, and one write for each start.
+    package func cancelStarts(
+        of name: String,
+        limit: Int,
+        within time: Duration = WaitingStarts.cancellingTime,
+        expecting expectation: ObjectExpectation = .anything,
+        as caller: Caller
+    ) async throws(Problem) -> (cancelled: [Trigger], left: Int) {
+        let waiting = try await startsToCancel(of: name, expectation, caller)
+        let deadline = SystemClock.monotonic.advanced(by: time)
+        var cancelled: [Trigger] = []
+        var left = waiting.count
+        for trigger in waiting.prefix(limit) {
+            cancelled += try await cancel([trigger], caller)
+            left -= 1
+            if SystemClock.monotonic >= deadline { break }
+        }
+        return (cancelled, left)
+    }
+
+    private func startsToCancel(
+        of name: String,
+        _ expectation: ObjectExpectation,
+        _ caller: Caller
+    ) async throws(Problem) -> [Trigger] {
         try caller.demand(.cancelStarts)
         let record = try await editor.record(caller.job(name))
         try expectation.check(record)
-        let waiting = try await ask { store async throws(StoreError) in
+        return try await ask { store async throws(StoreError) in
             try await store.waitingTriggers(of: record.uid)
         }
-        return try await cancel(waiting, caller)
     }
 
     /// Takes back one start that waits; `id` is its number, as a list of them shows it.

@@ -7,6 +7,8 @@ internal import Vocabulary
 package enum WaitingStarts {
     /// The largest backfill fits.
     package static let limit = BackfillWish.most
+    /// For how long one batch of them is taken back; far less than a client waits for an answer.
+    package static let cancellingTime = Duration.seconds(2)
 }
 
 extension Operations {

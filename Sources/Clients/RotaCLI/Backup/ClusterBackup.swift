@@ -181,13 +181,6 @@ enum ClusterBackup {
 }
 
 extension Session {
-    /// Writes over the last line of a terminal; an empty text clears it.
-    fileprivate func showProgress(_ text: String) {
-        guard world.terminal.isTerminal(.errors), settings.verbosity != .quiet else { return }
-        let line = text.prefix(max(20, world.terminal.width ?? 80) - 1)
-        world.terminal.write(Array("\r\u{1B}[K\(line)".utf8), to: .errors)
-    }
-
     /// Says what nobody may overlook, also under `--quiet`.
     fileprivate func warn(_ text: String) {
         let line = settings.paint.apply(.warning, "!") + " \(text)\n"

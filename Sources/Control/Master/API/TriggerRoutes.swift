@@ -24,30 +24,24 @@ struct TriggerRoutes: Sendable {
                 "DELETE",
                 "/v1/jobs/{name}/triggers",
                 .to(.cancelStarts),
-                .does("Cancels a job's waiting starts", ["items": .list(.trigger)])
-            ) {
-                call async throws(Problem) in
-                let expectation = try Conditions(call.request).expectation
-                return answer(
-                    try await master.operations.cancelStarts(
-                        of: call.capture("name"),
-                        expecting: expectation,
-                        as: master.caller(call)
-                    )
-                )
-            },
+                .does(
+                    "Cancels a job's waiting starts; with a limit, one batch of them",
+                    ["items": .list(.trigger), "left": .number(0...(1 << 53))]
+                ),
+                takes: ["limit"],
+                cancelOfJob
+            ),
             Route(
                 "DELETE",
                 "/v1/triggers/{id}",
                 .to(.cancelStarts),
                 .does("Cancels a waiting start", ["items": .list(.trigger)])
             ) { call async throws(Problem) in
-                answer(
-                    try await master.operations.cancelStart(
-                        call.capture("id"),
-                        as: master.caller(call)
-                    )
+                let cancelled = try await master.operations.cancelStart(
+                    call.capture("id"),
+                    as: master.caller(call)
                 )
+                return .json(["items": views(of: cancelled)])
             },
         ]
     }
@@ -79,9 +73,29 @@ struct TriggerRoutes: Sendable {
         return .page(page, ["more": .bool(page.items.count < found.count)])
     }
 
-    private func answer(_ triggers: [Trigger]) -> HTTPResponse {
+    private func cancelOfJob(_ call: Call) async throws(Problem) -> HTTPResponse {
+        let name = call.capture("name")
+        let expectation = try Conditions(call.request).expectation
+        guard call.request.parameter("limit") != nil else {
+            let all = try await master.operations.cancelStarts(
+                of: name,
+                expecting: expectation,
+                as: master.caller(call)
+            )
+            return .json(["items": views(of: all), "left": 0])
+        }
+        let batch = try await master.operations.cancelStarts(
+            of: name,
+            limit: try call.number("limit", default: 1_000, in: 1...1_000),
+            expecting: expectation,
+            as: master.caller(call)
+        )
+        return .json(["items": views(of: batch.cancelled), "left": .of(batch.left)])
+    }
+
+    private func views(of triggers: [Trigger]) -> Value {
         let now = master.clock.now
-        return .json(["items": .array(triggers.map { Views.trigger($0, isDue: true, at: now) })])
+        return .array(triggers.map { Views.trigger($0, isDue: true, at: now) })
     }
 
     private func waiting(of job: UID) async throws(Problem) -> [Trigger] {
