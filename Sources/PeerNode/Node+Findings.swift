@@ -34,7 +34,7 @@ extension NodeParts {
 
     /// Only what is wrong with the host's rule as it is now.
     private func ruleFindings() -> [Finding] {
-        let path = settings.host.rulePath ?? RunnerHost.standardRulePath
+        let path = settings.host.ruleFile
         let rule: HostRule
         do throws(HostRuleError) {
             rule = try settings.host.readRule()
@@ -51,6 +51,9 @@ extension NodeParts {
     private func runnerFinding() async -> Finding {
         guard await runner.isReady else {
             return .fail(.runner, "its runner does not answer", mend: "journalctl -u rota-runner")
+        }
+        if let lag = await runner.lag {
+            return lag.finding(at: settings.member.name, refusesRuns: await runner.refusesRuns)
         }
         guard FileStore.exists(RunnerPlace.outdatedFile(in: settings.member.dataFolder)) else {
             return .ok(.runner, "its runner answers")

@@ -20,6 +20,12 @@ final class TenantWatch: Sendable {
 
     var served: ServedTenants { known.withLock(\.self) }
 
+    /// Whether the rule has `tenant` or `serve` lines now, or cannot be read.
+    var mayBeKeptApart: Bool {
+        guard let rule = try? host.readRule() else { return true }
+        return memory.steady(rule, at: SystemClock.monotonic).keepsTenantsApart
+    }
+
     /// Reads the rule again, and answers whether it names other tenants now.
     ///
     /// One that cannot be read changes nothing here: runs then fail and say why.

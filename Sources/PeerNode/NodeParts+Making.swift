@@ -39,7 +39,7 @@ extension NodeParts {
             services.keys.keys.memberToken
         }
         let (copies, copier) = openCopies(settings, logs, gossip, client, log)
-        let runner = runnerLink(settings, address, loop, newsQueue, log)
+        let runner = runnerLink(settings, address, tenants, loop, newsQueue, log)
         let completions = Completions(
             loop: loop,
             store: store,
@@ -88,6 +88,7 @@ extension NodeParts {
     private static func runnerLink(
         _ settings: NodeSettings,
         _ address: String,
+        _ tenants: TenantWatch,
         _ loop: EventLoop,
         _ newsQueue: Mailbox<NodeNews>,
         _ log: DaemonLog
@@ -98,11 +99,16 @@ extension NodeParts {
         )
         runner.host = settings.host
         let arguments = RunnerCommand.arguments(runner, log: log)
+        var demands = RunnerLink.Demands()
+        demands.ruleFile = settings.host.ruleFile
+        demands.keepsTenantsApart = { tenants.mayBeKeptApart }
+        demands.replacesOlderRelease = settings.startsRunner
         return RunnerLink(
             loop: loop,
             dataFolder: settings.member.dataFolder,
             address: settings.member.tls == nil ? address : "https://" + address,
             log: log,
+            demands: demands,
             launch: { ended throws(SystemError) in
                 guard settings.startsRunner else { return nil }
                 return try DetachedProcess(arguments: arguments, on: loop, ended: ended)

@@ -324,6 +324,8 @@ final class RunnerFixture: Sendable {
         try? FileManager.default.removeItem(atPath: world.folder + "/runner/door")
     }
 
+    var door: RunnerServer? { relay.door }
+
     func waitUntilItLeaves() async { await relay.door?.ended() }
 
     var isStopping: Bool {

@@ -22,11 +22,28 @@ package final class RunJournal {
         var report: RunReport?
     }
 
+    /// The note that an order is about to be started, without the secrets that it carries.
+    struct Intent: Sendable {
+        let run: RunID
+        fileprivate let line: String
+
+        /// Encodes `order`, on any thread.
+        init(_ order: RunOrder) {
+            var order = order
+            // These hold the executors' access tokens, and a next life calls no executor.
+            order.grant.inputs[ExecutorTask.executorsInput] = nil
+            run = order.grant.run
+            let value: Value = ["boot": .string(RunJournal.bootID), "order": order.value]
+            line = RunJournal.line(value, of: run)
+        }
+    }
+
     /// From so many bytes on what is needed no longer is dropped.
     private static let slack = 1 << 20
+    private static let bootID = ProcessTable.bootID
 
     private let notes: LineJournal
-    private let bootID = ProcessTable.bootID
+    private var prepared: [RunID: Intent] = [:]
     private var noted: Set<RunID> = []
     private var sizeWhenDropped = 0
 
@@ -36,12 +53,14 @@ package final class RunJournal {
         noted = Set(entries.map(\.run))
     }
 
-    /// Notes that `order` is about to be started, without the secrets that it carries.
+    /// Keeps `intent` for ``intend(_:)``, which then has nothing to encode.
+    func prepare(_ intent: Intent) {
+        if !noted.contains(intent.run) { prepared[intent.run] = intent }
+    }
+
+    /// Notes that `order` is about to be started.
     func intend(_ order: RunOrder) throws(SystemError) {
-        var order = order
-        // These hold the executors' access tokens, and a next life calls no executor.
-        order.grant.inputs[ExecutorTask.executorsInput] = nil
-        try record(["boot": .string(bootID), "order": order.value], of: order.grant.run)
+        try notes.append((prepared.removeValue(forKey: order.grant.run) ?? Intent(order)).line)
         noted.insert(order.grant.run)
     }
 
@@ -91,7 +110,11 @@ package final class RunJournal {
     private static let forgotten = "-"
 
     private func record(_ value: Value, of run: RunID) throws(SystemError) {
-        try notes.append("\(run) " + String(decoding: JSON.bytes(value), as: UTF8.self))
+        try notes.append(Self.line(value, of: run))
+    }
+
+    private static func line(_ value: Value, of run: RunID) -> String {
+        "\(run) " + String(decoding: JSON.bytes(value), as: UTF8.self)
     }
 
     /// Whose a line is, from what it begins with.
@@ -100,14 +123,14 @@ package final class RunJournal {
     }
 
     /// Whether its processes, if any are left, are of this boot of the machine.
-    func isOfThisBoot(_ entry: Entry) -> Bool { entry.bootID == bootID }
+    func isOfThisBoot(_ entry: Entry) -> Bool { entry.bootID == Self.bootID }
 
     /// The processes in `snapshot`, a look for leftovers, that belong to the run of `entry`.
     ///
     /// A process id names the same process only within one boot and with the same start time. Who
     /// has left the leader's session, or outlived the leader, is recognised by the run's mark.
     func members(of entry: Entry, in snapshot: ProcessSnapshot) -> [ProcessEntry] {
-        guard entry.bootID == bootID else { return [] }
+        guard isOfThisBoot(entry) else { return [] }
         let mark = ProcessMark(entry.run.text)
         guard let processID = entry.processID, processID > 1, let startTime = entry.startTime,
             snapshot.entry(processID)?.startTime == startTime

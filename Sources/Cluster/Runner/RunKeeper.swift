@@ -137,6 +137,12 @@ package actor RunKeeper {
         if waiting.count == 1 { startNextSoon() }
     }
 
+    /// As ``start(_:)``, for an order whose note is encoded already.
+    func start(_ order: RunOrder, noting intent: RunJournal.Intent?) {
+        if let intent, finished[intent.run] == nil { journal.prepare(intent) }
+        start(order)
+    }
+
     private func startNextSoon() {
         loop.call { [weak self] in self?.assumeIsolated { $0.startNext() } }
     }

@@ -17,6 +17,9 @@ package actor RunnerServer {
     private var listener: Socket?
     private var node: LineChannel?
     private var hasGreeted = false
+    /// Of ``node``; what is left of a former one is ordered again, or closed by the next.
+    private var requests = RequestQueue()
+    let decoder: SideThread
     /// Kept locked while there are runs.
     private var hold: (path: String, lock: FileLock)?
     /// What was last noted beside the hold.
@@ -42,6 +45,7 @@ package actor RunnerServer {
     ) {
         self.cgroups = cgroups
         self.loop = loop
+        decoder = SideThread(name: "rota-orders", beside: loop)
         self.settings = settings
         self.sink = sink
         self.log = log
@@ -104,6 +108,7 @@ package actor RunnerServer {
         // A node that has started again is the only one: its former life is gone.
         node?.close()
         hasGreeted = false
+        requests = RequestQueue()
         let channel = LineChannel(socket, on: loop)
         node = channel
         channel.start { [weak self, weak channel] event in
@@ -121,16 +126,29 @@ package actor RunnerServer {
             hasGreeted = false
             releaseHold()
             if !isStopping { lookAroundLater() } else if hasStopped { leave() }
-        case .line(let line):
-            guard let request = RunnerRequest(line: line) else {
-                log.error("runner.unknown-word", ["bytes": "\(line.count)"])
-                return
-            }
-            carryOut(request)
+        case .line(let line) where line.count <= RequestQueue.shortLine:
+            for item in requests.add(RequestQueue.Item(line: line)) { carryOut(item) }
+        case .line(let line): decodeAside(line)
         }
     }
 
-    private func carryOut(_ request: RunnerRequest) {
+    /// The loop has to hear of trust meanwhile, or one tenant's order would end everybody's runs.
+    private func decodeAside(_ line: [UInt8]) {
+        requests.keepPlace()
+        decoder.compute {
+            RequestQueue.Item(line: line)
+        } then: { [weak self, weak node] item in
+            self?.assumeIsolated { door in
+                guard let node, door.node === node else { return }
+                for item in door.requests.decoded(item) { door.carryOut(item) }
+            }
+        }
+    }
+
+    private func carryOut(_ item: RequestQueue.Item) {
+        guard let request = item.request else {
+            return log.error("runner.unknown-word", ["bytes": "\(item.byteCount)"])
+        }
         guard let keeper else { return }
         if case .hello(let spoken, let address) = request {
             keeper.assumeIsolated { $0.nodeCame(servingAt: address) }
@@ -142,7 +160,8 @@ package actor RunnerServer {
         case .hello: break
         case .hold(let path): lock(hold: path)
         case .rely(let trust): keeper.assumeIsolated { $0.rely(on: trust) }
-        case .start(let order): if takesStarts { keeper.assumeIsolated { $0.start(order) } }
+        case .start(let order):
+            if takesStarts { keeper.assumeIsolated { $0.start(order, noting: item.intent) } }
         case .kill(let order): keeper.assumeIsolated { $0.kill(order) }
         case .recorded(let run): keeper.assumeIsolated { $0.recorded(run) }
         case .callback(let number, let run, let token, let outcome):
@@ -179,6 +198,9 @@ package actor RunnerServer {
             return lookAroundLater()
         }
         hasGreeted = true
+        if min(spoken.newest, settings.words.newest) >= 3 {
+            node.send(RunnerNews.rule(path: settings.host.ruleFile).line)
+        }
         let (active, reported) = keeper.assumeIsolated { ($0.activeOrders, $0.reported) }
         for order in active { node.send(RunnerNews.known(order).line) }
         for (order, report) in reported {

@@ -84,6 +84,9 @@ package struct RunnerHost: Equatable, Sendable {
 
     package init() {}
 
+    /// Where the rule is looked for.
+    package var ruleFile: String { rulePath ?? Self.standardRulePath }
+
     /// As a runner's command line says it.
     package var arguments: [String] {
         var words: [String] = []

@@ -40,6 +40,8 @@ package enum RunnerRequest: Equatable, Sendable {
 package enum RunnerNews: Equatable, Sendable {
     /// The first word.
     case hello(SpokenVersions)
+    /// The file that it takes the host's rule from; since version 3.
+    case rule(path: String)
     /// A run that is under way, or whose report follows.
     case known(RunOrder)
     /// Comes again on every connection until it is ``RunnerRequest/recorded(_:)``.
@@ -177,6 +179,7 @@ extension RunnerNews {
 
     private var value: Value {
         switch self {
+        case .rule(let path): ["word": "rule", "path": .string(path)]
         case .known(let order): ["word": "known", "order": order.value]
         case .report(let report): ["word": "report", "report": report.value]
         case .hello(let spoken): .object(spoken.members)
@@ -203,6 +206,7 @@ extension RunnerNews {
         else { return nil }
         switch word {
         case "hello": self = .hello(SpokenVersions(value))
+        case "rule": self = .rule(path: value.text("path"))
         case "tried": self = .tried(value["number"]?.integer ?? 0, Attempt(value))
         case "messages":
             self = .messages(

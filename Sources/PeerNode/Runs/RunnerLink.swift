@@ -13,6 +13,8 @@ internal import Workers
 /// An order counts as handed over once its report has come: after a break the runner tells which
 /// runs it knows, and what it does not know was never started and is ordered again. A report
 /// comes again until ``recorded(_:)``.
+///
+/// Trust and kills go out at once; orders wait in an ``OrderQueue``, and are encoded off the loop.
 package actor RunnerLink {
     /// What the node learns from here.
     package enum News: Sendable {
@@ -28,7 +30,21 @@ package actor RunnerLink {
     package typealias Launch =
         @Sendable (@escaping @Sendable () -> Void) throws(SystemError) -> DetachedProcess?
 
+    /// What the node's settings ask of its runner.
+    package struct Demands: Sendable {
+        /// Where the node takes the host's rule from.
+        var ruleFile = RunnerHost.standardRulePath
+        /// Whether that rule, as it is now, may have `tenant` or `serve` lines.
+        var keepsTenantsApart: @Sendable () -> Bool = { false }
+        /// Whether an idle runner of an older release is told to end; systemd's ends by itself.
+        var replacesOlderRelease = false
+
+        package init() {}
+    }
+
     private let loop: EventLoop
+    private let demands: Demands
+    private let encoder: SideThread
     private let dataFolder: String
     private let address: String
     private let launch: Launch
@@ -42,6 +58,17 @@ package actor RunnerLink {
     private var knowsFlows = true
     private var knowsJSONNames = true
     private var knowsBroughtFiles = true
+    /// `nil`: the runner is as one that this node would start.
+    private(set) var lag: RunnerLag?
+    private var isReplacing = false
+    /// What has been reported, and would be reported again by the next runner.
+    private var unrecorded: Set<RunID> = []
+    private var queue = OrderQueue()
+    private var isEncoding = false
+    /// The number of the question whose answer confirms the orders that are on the line.
+    private var receipt: Int64?
+    /// What may be said only after the orders of these runs.
+    private var followers: [(request: RunnerRequest, runs: [RunID])] = []
     private var isClosed = false
     private var isWaitedFor = true
     private var process: DetachedProcess?
@@ -77,10 +104,13 @@ package actor RunnerLink {
         address: String,
         log: DaemonLog,
         patience: Duration = .seconds(5),
+        demands: Demands = Demands(),
         launch: @escaping Launch,
         tell: @escaping @Sendable (News) -> Void
     ) {
         self.loop = loop
+        self.demands = demands
+        encoder = SideThread(name: "rota-orders", beside: loop)
         self.dataFolder = dataFolder
         self.address = address
         self.launch = launch
@@ -94,23 +124,39 @@ package actor RunnerLink {
     package func start(_ order: RunOrder) {
         ordered[order.grant.run] = order
         hand(order)
+        encodeNext()
     }
 
     /// A runner of an older release would drop an order that it cannot read.
     private func hand(_ order: RunOrder) {
+        guard isReady else { return }
+        if let lag, refusesRuns { return fail(order, lag.refusal(at: order.node)) }
         var order = order
         if !knowsFlows { order.spec.mailTo = [] }
         let isTooNew =
             !knowsFlows && (order.spec.needsFlows || order.spec.task.app != nil)
             || !knowsJSONNames && order.spec.hasJSONNames
             || !knowsBroughtFiles && !order.spec.brought.isEmpty
-        guard isReady, isTooNew else { return send(.start(order)) }
+        guard isTooNew else { return queue.add(order) }
         let why = "not started: the runner of \(order.node) is of an older release; restart it"
+        fail(order, why)
+    }
+
+    private func fail(_ order: RunOrder, _ why: String) {
         receive(.report(RunReport(order.grant, .failed, nil, why)))
     }
 
+    /// Whether the host's rule keeps tenants apart, and the runner would not.
+    var refusesRuns: Bool { lag != nil && demands.keepsTenantsApart() }
+
+    /// Ends a run; one whose order still waits here never reaches the runner.
     package func kill(_ order: KillOrder) {
-        send(.kill(order))
+        guard let waiting = ordered[order.run], queue.remove(waiting) else {
+            return send(.kill(order))
+        }
+        let why = "killed by \(order.author)"
+        receive(.report(RunReport(waiting.grant, .killed, nil, why)))
+        sendFollowers()
     }
 
     /// Whose runs may go on, and until when; `nil`: the session has ended, and with it every run.
@@ -128,6 +174,8 @@ package actor RunnerLink {
     /// The store has the end of `run`.
     package func recorded(_ run: RunID) {
         send(.recorded(run))
+        unrecorded.remove(run)
+        replaceIfIdle()
     }
 
     /// Somebody has told the end of a run's asynchronous work; answers whether its token is known.
@@ -137,7 +185,7 @@ package actor RunnerLink {
         guard isReady else { return nil }
         callbackCount += 1
         let number = callbackCount
-        send(.callback(number, run, token: token, outcome))
+        send(.callback(number, run, token: token, outcome), after: [run])
         let limit = SystemClock.monotonic.advanced(by: patience)
         loop.call(at: limit) { [weak self] in self?.assumeIsolated { $0.answer(number, nil) } }
         return await withCheckedContinuation { callbacks[number] = $0 }
@@ -149,7 +197,7 @@ package actor RunnerLink {
 
     /// Has the runner try to send; it may read secrets and start a mailer, which a node may not.
     func deliver(_ delivery: Delivery) async -> Attempt {
-        guard isReady, knowsFlows else {
+        guard isReady, knowsFlows, !refusesRuns else {
             return Attempt(.later, "the node's runner is away, or of an older release")
         }
         callbackCount += 1
@@ -165,14 +213,15 @@ package actor RunnerLink {
         deliveries.removeValue(forKey: number)?.resume(
             returning: attempt ?? Attempt(.unknown, "the node's runner has not answered")
         )
+        replaceIfIdle()
     }
 
-    /// The runner's answer to a worker's report; `nil` if it gives none.
-    func pass(report: Value) async -> Value? {
+    /// The runner's answer to a worker's report of `runs`; `nil` if it gives none.
+    func pass(report: Value, of runs: [RunID]) async -> Value? {
         guard isReady, knowsFlows else { return nil }
         callbackCount += 1
         let number = callbackCount
-        send(.work(number, report))
+        send(.work(number, report), after: runs)
         loop.call(at: SystemClock.monotonic.advanced(by: .seconds(2))) { [weak self] in
             self?.assumeIsolated { $0.worked(number, nil) }
         }
@@ -183,7 +232,7 @@ package actor RunnerLink {
         reports.removeValue(forKey: number)?.resume(returning: answer)
     }
 
-    func giveBack(_ run: RunID) { send(.giveBack(run)) }
+    func giveBack(_ run: RunID) { send(.giveBack(run), after: [run]) }
 
     func has(_ run: RunID) -> Bool { ordered[run] != nil }
 
@@ -222,7 +271,7 @@ package actor RunnerLink {
     /// Ends every run, after `grace` at most, and the runner; returns when it has reported all.
     package func stop(grace: Duration) async {
         stopGrace = grace
-        send(.stop(grace: grace))
+        send(.stop(grace: grace), after: Array(ordered.keys))
         // Its own ladder is bounded; a runner that does not answer at all is left to itself.
         let limit = SystemClock.monotonic.advanced(by: grace + .seconds(60))
         loop.call(at: limit) { [weak self] in self?.assumeIsolated { $0.stopped() } }
@@ -240,6 +289,66 @@ package actor RunnerLink {
     private func send(_ request: RunnerRequest) {
         guard isReady else { return }
         channel?.send(request.line)
+    }
+
+    private func send(_ request: RunnerRequest, after runs: [RunID]) {
+        guard runs.contains(where: queue.contains) else { return send(request) }
+        followers.append((request, runs))
+    }
+
+    private func sendFollowers() {
+        for (request, runs) in exchange(&followers, with: []) { send(request, after: runs) }
+    }
+
+    // MARK: Orders that wait
+
+    private func encodeNext() {
+        guard isReady, !isEncoding, !queue.isEmpty, queue.room > 0 else { return }
+        isEncoding = true
+        encoder.compute { [orders = queue.next, room = queue.room] in
+            OrderQueue.lines(of: orders, filling: room)
+        } then: { [weak self, weak channel] lines in
+            self?.assumeIsolated { link in
+                link.isEncoding = false
+                if let channel, link.channel === channel { link.put(lines, on: channel) }
+                link.encodeNext()
+            }
+        }
+    }
+
+    private func put(_ lines: [OrderQueue.Line], on channel: LineChannel) {
+        for line in lines where queue.remove(line.order) {
+            guard line.bytes.count <= LineChannel.lineLimit else {
+                // The runner would hang up, and be given the same order again.
+                let why = """
+                    not started: job and inputs come to \(line.bytes.count) bytes on their way to \
+                    the runner, which takes \(LineChannel.lineLimit). Make them smaller
+                    """
+                fail(line.order, why)
+                continue
+            }
+            channel.send(line.bytes)
+            queue.sent(line)
+        }
+        sendFollowers()
+        guard queue.room <= 0 else { return }
+        // Runners of every release answer a callback in order, also one that is for no run.
+        callbackCount += 1
+        receipt = callbackCount
+        send(.callback(callbackCount, RunID(""), token: "", CallbackOutcome(succeeded: false)))
+    }
+
+    // MARK: A runner of an older release
+
+    /// Has it end when nothing is lost by that; orders wait for the next one.
+    private func replaceIfIdle() {
+        guard lag == .olderRelease, demands.replacesOlderRelease, isReady, stopGrace == nil,
+            ordered.isEmpty, unrecorded.isEmpty, deliveries.isEmpty
+        else { return }
+        log.info("runner.replacing")
+        send(.stop(grace: .zero))
+        isReady = false
+        isReplacing = true
     }
 
     // MARK: The connection
@@ -299,6 +408,9 @@ package actor RunnerLink {
             let wasReady = isReady
             channel = nil
             isReady = false
+            isReplacing = false
+            queue = OrderQueue()
+            followers = []
             for number in callbacks.keys { answer(number, nil) }
             for number in deliveries.keys { tried(number) }
             for number in reports.keys { worked(number, nil) }
@@ -326,11 +438,13 @@ package actor RunnerLink {
             knowsFlows = spoken.newest >= 2
             knowsJSONNames = spoken.newest >= 3
             knowsBroughtFiles = spoken.newest >= 3
+            lag = spoken.newest < runnerWords.newest ? .olderRelease : nil
             guard hasOtherWords else { return }
             log.error(
                 "runner.other-version",
                 ["runner": "\(spoken)", "next": "wait until its runs have ended"]
             )
+        case .rule(let path): if path != demands.ruleFile { lag = lag ?? .otherRule(path: path) }
         case .known(let order): known[order.grant.run] = order
         case .report(let report):
             if !isReady { tellKnown(report.run) }
@@ -339,13 +453,21 @@ package actor RunnerLink {
             }
             ordered[report.run] = nil
             known[report.run] = nil
+            if lag == .olderRelease { unrecorded.insert(report.run) }
             tell(.report(report))
         case .ready: becomeReady()
         case .worked(let number, let answer): worked(number, answer)
         case .tried(let number, let attempt): tried(number, attempt)
         case .messages(let messages):
             if let order = ordered[messages.run] { tell(.messages(messages, of: order)) }
+        case .callback(let number, _) where number == receipt:
+            queue.confirmed()
+            encodeNext()
         case .callback(let number, let isKnown): answer(number, isKnown)
+        case .stopped where isReplacing:
+            // It leaves when its node hangs up.
+            channel?.close()
+            receive(LineChannel.Event.ended)
         case .stopped: stopped()
         }
     }
@@ -369,8 +491,10 @@ package actor RunnerLink {
         }
         ordered.merge(known) { ours, _ in ours }
         known = [:]
-        if let stopGrace { send(.stop(grace: stopGrace)) }
+        encodeNext()
+        if let stopGrace { send(.stop(grace: stopGrace), after: Array(ordered.keys)) }
         endWaiting()
+        replaceIfIdle()
     }
 
     /// The node closes its session next, and with it the runs whose handlers have not heard of

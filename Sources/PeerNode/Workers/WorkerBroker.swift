@@ -99,7 +99,9 @@ actor WorkerBroker {
                 others.append(item)
             }
         }
-        if !own.items.isEmpty { answer.merge(await runner.pass(report: own.value)) }
+        if !own.items.isEmpty {
+            answer.merge(await runner.pass(report: own.value, of: own.items.map(\.run)))
+        }
         for (run, word) in answer.runs where word["go"] == true { machine.remove(RunID(run)) }
         return (answer, others)
     }

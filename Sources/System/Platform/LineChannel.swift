@@ -16,7 +16,7 @@ package final class LineChannel: Sendable {
     }
 
     private struct State {
-        var unread: [UInt8] = []
+        var unread = LineSplitter()
         var unsent: [UInt8] = []
         var sent = 0
         var isBlocked = false
@@ -102,15 +102,8 @@ package final class LineChannel: Sendable {
 
     private func receive(_ bytes: [UInt8]) {
         let (lines, isTooLong) = state.withLock { state in
-            state.unread += bytes
-            var lines: [[UInt8]] = []
-            var start = 0
-            while let end = state.unread[start...].firstIndex(of: 0x0A) {
-                lines.append(Array(state.unread[start..<end]))
-                start = end + 1
-            }
-            if start > 0 { state.unread.removeFirst(start) }
-            return (lines, state.unread.count > Self.lineLimit)
+            let lines = state.unread.lines(endedBy: bytes)
+            return (lines, state.unread.rest.count > Self.lineLimit)
         }
         for line in lines { state.withLock { $0.receive }?(.line(line)) }
         if isTooLong { end() }
@@ -140,8 +133,11 @@ package final class LineChannel: Sendable {
     private func block() {
         guard let watch = try? WriteWatch(of: socket) else { return end() }
         state.withLock { state in
-            state.unsent.removeFirst(state.sent)
-            state.sent = 0
+            // Only once half is sent, or the rest would be moved for every socketful.
+            if state.sent >= state.unsent.count / 2 {
+                state.unsent.removeFirst(state.sent)
+                state.sent = 0
+            }
             state.isBlocked = true
             state.writeWatch = watch
         }

@@ -37,7 +37,10 @@ package final class LineJournal {
     /// What is there, line by line; nothing if it cannot be read.
     package var lines: [Substring] {
         let bytes = (try? FileStore.read(path, limit: 1 << 30)) ?? []
-        return String(decoding: bytes, as: UTF8.self).split(separator: "\n")
+        var splitter = LineSplitter()
+        let ended = splitter.lines(endedBy: bytes)
+        return (ended + [splitter.rest]).filter { !$0.isEmpty }
+            .map { Substring(String(decoding: $0, as: UTF8.self)) }
     }
 
     /// Drops every line but those that `isNeeded` is true of.

@@ -35,6 +35,9 @@ package struct HostRule: Equatable, Sendable {
 
     package init() {}
 
+    /// Whether it has `serve` or `tenant` lines.
+    package var keepsTenantsApart: Bool { served != .all || !tenants.isEmpty }
+
     /// What one tenant has on this host, and no other.
     package struct TenantRule: Equatable, Sendable {
         /// As whom its tasks may run; those that name nobody run as the first.

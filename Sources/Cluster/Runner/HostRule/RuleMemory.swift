@@ -26,8 +26,7 @@ package final class RuleMemory: Sendable {
         blank.origin = found.origin
         return state.withLock { state in
             guard found == blank, let walled = state.walled else {
-                let hasWalls = found.served != .all || !found.tenants.isEmpty
-                state = State(walled: hasWalls ? found : nil)
+                state = State(walled: found.keepsTenantsApart ? found : nil)
                 return found
             }
             let since = state.blankSince ?? now

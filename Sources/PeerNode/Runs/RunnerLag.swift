@@ -1,0 +1,33 @@
+// How a runner that has outlived its node differs from one that the node would start now.
+
+internal import MemberAPI
+internal import Vocabulary
+
+/// Why a runner cannot be relied on to keep tenants apart as the node's host rule says.
+enum RunnerLag: Equatable, Sendable {
+    /// Releases up to 0.2.0 know no `tenant` and `serve` lines.
+    case olderRelease
+    case otherRule(path: String)
+
+    private var words: String {
+        switch self {
+        case .olderRelease: "is of an older release"
+        case .otherRule(let path): "still goes by \(path)"
+        }
+    }
+
+    /// Why a run fails at `node`, whose rule keeps tenants apart.
+    func refusal(at node: NodeName) -> String {
+        "not started: the runner of \(node) \(words), and would not keep tenants apart as the "
+            + "host rule says. It is replaced once nothing runs: rota node drain \(node)"
+    }
+
+    /// What `rota doctor` says of `node`.
+    func finding(at node: NodeName, refusesRuns: Bool) -> Finding {
+        let mend = "rota node drain \(node), and undrain it afterwards"
+        let lag = "its runner \(words) until nothing runs"
+        guard refusesRuns else { return .warn(.runner, lag, mend: mend) }
+        let effect = "; new runs fail here, since it would not keep tenants apart"
+        return .fail(.runner, lag + effect, mend: mend)
+    }
+}

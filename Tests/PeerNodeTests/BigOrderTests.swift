@@ -1,0 +1,141 @@
+// What these are to catch: one tenant's orders that hold up trust, kills, or another's orders.
+
+import Foundation
+import LockLease
+import Platform
+import RunnerFixtures
+import Synchronization
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import PeerNode
+@testable import Runner
+
+@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+final class BigOrderTests: Sendable {
+    let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
+    let loop = EventLoop(name: "node")
+    let reports = Mutex<[RunReport]>([])
+
+    deinit {
+        loop.stop()
+        try? FileManager.default.removeItem(atPath: folder)
+    }
+
+    private func order(of tenant: String, bytes: Int = OrderQueue.window) -> RunOrder {
+        var task = ShellTask(command: "exit 3")
+        task.input = String(repeating: "x", count: bytes)
+        let plain = RunOrder.order(.shell(task))
+        return RunOrder(
+            grant: plain.grant,
+            name: ObjectKey(tenant: tenant, kind: .job, name: "parts"),
+            spec: plain.spec,
+            node: plain.node,
+            session: plain.session
+        )
+    }
+
+    private func link(ordering orders: [RunOrder]) async -> RunnerLink {
+        let link = RunnerLink(
+            loop: loop,
+            dataFolder: folder,
+            address: "127.0.0.1:9",
+            log: DaemonLog(name: "test", lowest: .error),
+            launch: { _ in nil },
+            tell: { [self] news in
+                if case .report(let report) = news { reports.withLock { $0.append(report) } }
+            }
+        )
+        await link.open()
+        for order in orders { await link.start(order) }
+        return link
+    }
+
+    private func confirm(_ count: Int, at runner: ScriptedRunner) async throws {
+        for place in 0..<count {
+            try await requireEventually { runner.questions.count > place }
+            runner.say(.callback(runner.questions[place], isKnown: false))
+        }
+    }
+
+    @Test func `trust and kills wait behind one order at most, and tenants take turns`()
+        async throws
+    {
+        let runner = try ScriptedRunner(in: folder, on: loop, words: SpokenVersions(1...2))
+        let parts = (0..<5).map { _ in order(of: "bank") }
+        let innocent = order(of: "shop", bytes: 1)
+        let link = await link(ordering: parts)
+        try await requireEventually { !runner.started.isEmpty }
+        await link.start(innocent)
+        let trust = SessionTrust.inAnHour
+        let kill = parts[0].kill(grace: .zero)
+        await link.rely(on: trust)
+        await link.kill(kill)
+        try await requireEventually { runner.heard.contains(.kill(kill)) }
+        #expect(runner.heard.suffix(2) == [.rely(trust), .kill(kill)])
+        #expect(runner.started == [parts[0].grant.run])
+        try await confirm(5, at: runner)
+        #expect(runner.started == (parts[..<2] + [innocent] + parts[2...]).map(\.grant.run))
+        await link.close()
+    }
+
+    @Test func `an order that waits is killed where it is, and other words follow it`()
+        async throws
+    {
+        let runner = try ScriptedRunner(in: folder, on: loop)
+        let parts = (0..<3).map { _ in order(of: "bank") }
+        let link = await link(ordering: parts)
+        await link.giveBack(parts[2].grant.run)
+        await link.kill(parts[1].kill(grace: .zero))
+        #expect(reports.withLock { $0.map(\.state) } == [.killed])
+        try await confirm(2, at: runner)
+        #expect(runner.started == [parts[0].grant.run, parts[2].grant.run])
+        #expect(runner.heard.dropLast().last == .giveBack(parts[2].grant.run))
+        await link.close()
+    }
+
+    @Test func `an order that no runner would take fails, and the next one goes`() async throws {
+        let runner = try ScriptedRunner(in: folder, on: loop)
+        var huge = order(of: "bank", bytes: 1)
+        huge.grant.inputs["parameters.a"] = String(repeating: "x", count: LineChannel.lineLimit)
+        let next = order(of: "bank", bytes: 1)
+        let link = await link(ordering: [huge, next])
+        try await requireEventually { runner.started == [next.grant.run] }
+        #expect(reports.withLock { $0.map(\.reason) }.first?.hasSuffix("Make them smaller") == true)
+        await link.close()
+    }
+
+    @Test func `a runner hears of trust and kills while it decodes an order`() async throws {
+        let runner = try await RunnerFixture(folder: folder)
+        let open = RunOrder.shell("sleep 60")
+        await runner.world.keeper.start(open)
+        let gate = DispatchSemaphore(value: 0)
+        defer { gate.signal() }
+        await runner.door?.decoder.compute({ gate.wait() }, then: { _ in })
+        let big = order(of: "bank")
+        let trust = SessionTrust.of(big.session, for: .seconds(7_200))
+        let requests: [RunnerRequest] = [
+            .hello(SpokenVersions(1...2), address: ""), .start(big),
+            .callback(1, big.grant.run, token: "", CallbackOutcome(succeeded: true)),
+            .rely(trust), .kill(open.kill(grace: .zero)),
+        ]
+        let node = LineChannel(try Socket.connected(to: "door", in: folder + "/runner"), on: loop)
+        let news = Mutex<[RunnerNews?]>([])
+        loop.call {
+            node.start { event in
+                guard case .line(let line) = event else { return }
+                news.withLock { $0.append(RunnerNews(line: line)) }
+            }
+            for request in requests { node.send(request.line) }
+        }
+        #expect(try await runner.world.report(of: open).state == .killed)
+        #expect(await runner.world.keeper.trust == trust)
+        #expect(!news.withLock { $0.contains(.callback(1, isKnown: false)) })
+        gate.signal()
+        try await requireEventually { runner.world.journal.contains(big.grant.run.text) }
+        #expect(try await runner.world.report(of: big).exit == .code(3))
+        try await requireEventually { news.withLock { $0.contains(.callback(1, isKnown: false)) } }
+        await runner.end()
+    }
+}

@@ -1,0 +1,110 @@
+// What these are to catch: a runner from before an upgrade that is taken for one of today.
+
+import Foundation
+import LockLease
+import MemberAPI
+import Platform
+import RunnerFixtures
+import Synchronization
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import PeerNode
+@testable import Runner
+
+@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+final class RunnerLagTests: Sendable {
+    let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
+    let loop = EventLoop(name: "node")
+    let reports = Mutex<[RunReport]>([])
+    let hasTenantLines = Mutex(false)
+
+    deinit {
+        loop.stop()
+        try? FileManager.default.removeItem(atPath: folder)
+    }
+
+    private func link(_ change: (inout RunnerLink.Demands) -> Void) async -> RunnerLink {
+        var demands = RunnerLink.Demands()
+        demands.keepsTenantsApart = { [self] in hasTenantLines.withLock(\.self) }
+        change(&demands)
+        let link = RunnerLink(
+            loop: loop,
+            dataFolder: folder,
+            address: "127.0.0.1:9",
+            log: DaemonLog(name: "test", lowest: .error),
+            demands: demands,
+            launch: { _ in nil },
+            tell: { [self] news in
+                if case .report(let report) = news { reports.withLock { $0.append(report) } }
+            }
+        )
+        await link.open()
+        return link
+    }
+
+    @Test(arguments: [RunnerLag.olderRelease, .otherRule(path: RunnerHost.standardRulePath), nil])
+    func `a runner that would not keep tenants apart gets no run`(lag: RunnerLag?) async throws {
+        let words = lag == .olderRelease ? SpokenVersions(1...2) : runnerWords
+        let runner = try await RunnerFixture(folder: folder, words: words)
+        let link = await link { if lag != nil { $0.ruleFile = "/etc/rota/teams.rule" } }
+        #expect(await link.lag == lag)
+        await link.start(.shell("exit 3"))
+        hasTenantLines.withLock { $0 = true }
+        let late = RunOrder.shell("exit 3")
+        await link.start(late)
+        try await requireEventually { reports.withLock(\.count) == 2 }
+        let unstarted = reports.withLock { $0 }.filter { $0.exit == nil }
+        #expect(unstarted.map(\.reason) == [lag?.refusal(at: late.node)].compactMap(\.self))
+        #expect(unstarted.allSatisfy { $0.run == late.grant.run && $0.state == .failed })
+        await link.close()
+        await runner.end()
+    }
+
+    @Test func `an idle runner of an older release is replaced, and orders wait for the next`()
+        async throws
+    {
+        let runner = try ScriptedRunner(in: folder, on: loop, words: SpokenVersions(1...2))
+        hasTenantLines.withLock { $0 = true }
+        let link = await link { $0.replacesOlderRelease = true }
+        let order = RunOrder.shell("id")
+        await link.start(order)
+        try await requireEventually { runner.heard == [.stop(grace: .zero)] }
+        runner.upgrade()
+        runner.say(.stopped)
+        try await requireEventually { runner.started == [order.grant.run] }
+        #expect(await link.lag == nil)
+        await link.close()
+    }
+
+    @Test func `a busy one stays until the store has the end of its last run`() async throws {
+        let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(1...2))
+        let order = RunOrder.shell("sleep 60")
+        await runner.world.keeper.start(order)
+        let link = await link { $0.replacesOlderRelease = true }
+        await link.recorded(RunID("01X"))
+        #expect(await link.isReady)
+        await link.kill(order.kill(grace: .zero))
+        try await requireEventually { reports.withLock { $0.map(\.state) } == [.killed] }
+        await link.recorded(RunID("01X"))
+        #expect(await link.isReady)
+        await link.recorded(order.grant.run)
+        await runner.waitUntilItLeaves()
+        #expect(await runner.isStopping)
+        await link.close()
+        await runner.end()
+    }
+
+    @Test func `the doctor names an older runner, and fails one that takes no runs`() {
+        let node = NodeName("n1")
+        let words = "its runner is of an older release until nothing runs"
+        let mend = "rota node drain n1, and undrain it afterwards"
+        let effect = "; new runs fail here, since it would not keep tenants apart"
+        let lag = RunnerLag.olderRelease
+        #expect(lag.finding(at: node, refusesRuns: false) == .warn(.runner, words, mend: mend))
+        #expect(
+            lag.finding(at: node, refusesRuns: true) == .fail(.runner, words + effect, mend: mend)
+        )
+    }
+}

@@ -1,0 +1,63 @@
+import LockLease
+import Platform
+import Runner
+import Synchronization
+import Vocabulary
+
+/// Greets every node and notes what it hears; all else it says only when the test has it do so.
+final class ScriptedRunner: Sendable {
+    private struct State {
+        var channel: LineChannel?
+        var heard: [RunnerRequest] = []
+        var words: SpokenVersions
+    }
+
+    private let state: Mutex<State>
+    private let loop: EventLoop
+
+    /// All but greetings, in order.
+    var heard: [RunnerRequest] { state.withLock(\.heard) }
+    var started: [RunID] {
+        heard.compactMap { if case .start(let order) = $0 { order.grant.run } else { nil } }
+    }
+
+    /// The numbers of the callbacks that it has heard.
+    var questions: [Int64] {
+        heard.compactMap { if case .callback(let number, _, _, _) = $0 { number } else { nil } }
+    }
+
+    init(in folder: String, on loop: EventLoop, words: SpokenVersions = runnerWords) throws {
+        self.loop = loop
+        state = Mutex(State(words: words))
+        try FileStore.makeFolder(RunnerPlace.folder(in: folder))
+        let listener = try Socket.listener(
+            in: RunnerPlace.folder(in: folder),
+            called: RunnerPlace.socket
+        )
+        loop.watch(listener.descriptor) { [self] in
+            guard let socket = listener.accept() else { return }
+            let channel = LineChannel(socket, on: loop)
+            state.withLock { $0.channel = channel }
+            channel.start { [self] event in
+                guard case .line(let line) = event, let request = RunnerRequest(line: line)
+                else { return }
+                take(request)
+            }
+        }
+    }
+
+    func say(_ news: RunnerNews) {
+        loop.call { [self] in state.withLock(\.channel)?.send(news.line) }
+    }
+
+    /// The next node meets a runner of this release.
+    func upgrade() {
+        state.withLock { $0.words = runnerWords }
+    }
+
+    private func take(_ request: RunnerRequest) {
+        guard case .hello = request else { return state.withLock { $0.heard.append(request) } }
+        say(.hello(state.withLock(\.words)))
+        say(.ready)
+    }
+}
