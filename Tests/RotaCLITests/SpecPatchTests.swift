@@ -32,6 +32,10 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         ("sql.once=true", #"{"sql":{"once":true}}"#),
         ("retries=3", #"{"retries":3}"#),
         (#"timeout="20m""#, #"{"timeout":"20m"}"#),
+        ("message.key=null", #"{"message":{"key":null}}"#),
+        (#"message.key="{{instant}}""#, #"{"message":{"key":"{{instant}}"}}"#),
+        ("description=null", #"{"description":"null"}"#),
+        (#"parameters={"nodes":{"max":3}}"#, #"{"parameters":{"nodes":{"max":3}}}"#),
         ("timeout=null", #"{"timeout":null}"#),
         ("labels=[a,b]", #"{"labels":"[a,b]"}"#),
         ("overlap=allow:0", #"{"overlap":"allow:0"}"#),
@@ -39,6 +43,14 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
     ])
     func `goes by the shape at its path`(edit: String, patch: String) async throws {
         #expect(try await sent(by: ["job", "set", "etl", edit]) == json(patch))
+    }
+
+    @Test func `keeps the limit of a tenant's retries beside a new delay`() async throws {
+        let spec = try await sent(
+            by: ["tenant", "set", "shop", "retries.backoff=5s"],
+            present: #"{"defaults":{"retries":3}}"#
+        )
+        #expect(spec["defaults"] == ["retries": ["limit": 3, "backoff": "5s"]])
     }
 
     @Test(arguments: [

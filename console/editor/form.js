@@ -138,6 +138,8 @@ export const controls = (fields, spec, change, problem, prefix = '') =>
       const [name, , form] = described;
       const path = name.split('.');
       const value = valueOf(described, spec);
+      // One key in its box would erase the whole mapping. The place stays, so that its neighbours keep their focus.
+      if (value === undefined && Object.keys(valueAt(spec, path) ?? {}).length) return h('span', { hidden: true });
       const set = (/** @type {unknown} */ next) => change(withValue(spec, path, next));
       const found =
         value !== undefined &&

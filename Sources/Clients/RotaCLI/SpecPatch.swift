@@ -37,9 +37,22 @@ struct SpecPatch {
                 throw .usage("\"\(edit[..<equals])\" is no key. Write one like retries.limit")
             }
             let text = String(edit[edit.index(after: equals)...])
-            patch = patch.setting(path[...], to: text.isEmpty ? .null : shape.value(typedAs: text))
+            let value = Self.formerValue(of: text, at: path) ?? shape.value(typedAs: text)
+            patch = patch.setting(path[...], to: text.isEmpty ? .null : value)
         }
         return patch
+    }
+
+    /// The texts that release 0.2.0 has read as JSON: there `null` removes, and quotes go.
+    private static func formerValue(of text: String, at path: [String]) -> Value? {
+        let paths = [
+            ["message", "key"], ["message", "attach"], ["shell", "shell"], ["http", "tls"],
+        ]
+        let isLink = path.first == "message" && path.dropLast().last == "links"
+        guard isLink || paths.contains(where: path.starts(with:)),
+            let value = Wire.value(text, as: .other), value == .null || value.string != nil
+        else { return nil }
+        return value
     }
 
     /// `patch` with what the job's `present` spec has in a short form, and a merge would drop.
@@ -132,7 +145,8 @@ extension Shape {
     /// Tells the reader of JSON where `2.0` has to keep its letters.
     private var placeOfLiterals: TextFields.Place {
         if case .data = self { return .data }
-        return entries.contains { $0.typing == .freeText } ? .texts : .other
+        // The names in a map are its writer's, and must not be taken for those of fields.
+        return mapEntry != nil || entries.contains { $0.typing == .freeText } ? .texts : .other
     }
 
     private var mapEntry: Shape? {

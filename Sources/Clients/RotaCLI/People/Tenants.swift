@@ -43,7 +43,12 @@ enum Tenants {
         }
         var spec: [String: Value] = ["quotas": .object(limits)]
         spec["description"] = fields.removeValue(forKey: "description")
-        spec["defaults"] = .object(fields.filter { limits[$0.key] == nil })
+        var defaults = Value.object(fields.filter { limits[$0.key] == nil })
+        if fields.contains(where: { JobSpec.shortForms[$0] != nil && $1.object != nil }) {
+            let present = try? await session.api.get(path(name))
+            defaults = SpecPatch.keepingShortForms(of: present?["spec"]?["defaults"], in: defaults)
+        }
+        spec["defaults"] = defaults
         let (tenant, _) = try await session.api.change(
             "PATCH",
             path(name),
