@@ -3,6 +3,7 @@
 import Foundation
 import LockLease
 import MemberAPI
+import Messages
 import Platform
 import RunnerFixtures
 import Synchronization
@@ -75,6 +76,29 @@ final class RunnerLagTests: Sendable {
         runner.say(.stopped)
         try await requireEventually { runner.started == [order.grant.run] }
         #expect(await link.lag == nil)
+        await link.close()
+    }
+
+    @Test func `a kill and a mail that come between two runners are not lost`() async throws {
+        let runner = try ScriptedRunner(in: folder, on: loop, words: SpokenVersions(1...2))
+        let link = await link { $0.replacesOlderRelease = true }
+        let order = RunOrder.shell("id")
+        await link.start(order)
+        await link.kill(order.kill(grace: .zero))
+        let address = MessageAddress(channel: "(sendmail)", recipient: "root")
+        let mail = Message(key: ["k"], tenant: "t", to: address, MessageDocument(), at: .epoch)
+        async let attempt = link.deliver(Delivery(mail, by: .sendmail))
+        try await requireEventually { runner.heard == [.stop(grace: .zero)] }
+        runner.upgrade()
+        runner.say(.stopped)
+        try await requireEventually { runner.heard.count == 2 }
+        guard case .deliver(let number, _) = runner.heard[1] else {
+            Issue.record("it has heard \(runner.heard)")
+            return
+        }
+        runner.say(.tried(number, Attempt(.sent, "")))
+        #expect(await attempt.outcome == .sent)
+        #expect(reports.withLock { $0.map(\.state) } == [.killed])
         await link.close()
     }
 

@@ -137,6 +137,12 @@ import Vocabulary
         #expect(fake.output.hasSuffix("job/etl: 3 starts taken back\n"))
     }
 
+    @Test func `taking back starts ends although further ones keep coming`() async {
+        let fake = FakeWorld(answer: { _ in Canned.json(#"{"items":[{"id":1}],"left":2}"#) })
+        #expect(await fake.rota("job", "cancel", "etl") == .done)
+        #expect(fake.output.hasSuffix("job/etl: 3 starts taken back\n"))
+    }
+
     @Test func `a master that knows no batches takes back all starts at once`() async {
         let refusal = #"{"status":400,"detail":"There is no parameter `limit` here."}"#
         let fake = FakeWorld(

@@ -157,6 +157,8 @@ enum Ending {
     ) async throws(Failure) -> Value {
         let path = JobEditing.path(name) + "/triggers"
         var taken: [Value] = []
+        // Starts that come meanwhile could keep this going for ever.
+        var total: Int?
         var hasShownProgress = false
         defer { if hasShownProgress { session.showProgress("") } }
         while true {
@@ -169,9 +171,9 @@ enum Ending {
                 answer = try await session.api.change("DELETE", path).object
             }
             taken += answer.items("items")
-            guard let left = answer["left"]?.integer, left > 0 else {
-                return ["items": .array(taken)]
-            }
+            let left = answer.count("left") ?? 0
+            total = total ?? taken.count + left
+            guard left > 0, taken.count < total ?? 0 else { return ["items": .array(taken)] }
             session.showProgress("job/\(name): \(taken.count) taken back, \(left) left")
             hasShownProgress = true
         }

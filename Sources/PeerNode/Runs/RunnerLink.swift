@@ -61,6 +61,10 @@ package actor RunnerLink {
     /// `nil`: the runner is as one that this node would start.
     private(set) var lag: RunnerLag?
     private var isReplacing = false
+    /// From the order that ends an older runner until the next one is ready.
+    private var awaitsSuccessor = false
+    /// Those that came while no runner was ready.
+    private var lateKills: [RunID: KillOrder] = [:]
     /// What has been reported, and would be reported again by the next runner.
     private var unrecorded: Set<RunID> = []
     private var queue = OrderQueue()
@@ -151,6 +155,10 @@ package actor RunnerLink {
 
     /// Ends a run; one whose order still waits here never reaches the runner.
     package func kill(_ order: KillOrder) {
+        guard isReady else {
+            if ordered[order.run] != nil { lateKills[order.run] = order }
+            return
+        }
         guard let waiting = ordered[order.run], queue.remove(waiting) else {
             return send(.kill(order))
         }
@@ -197,6 +205,10 @@ package actor RunnerLink {
 
     /// Has the runner try to send; it may read secrets and start a mailer, which a node may not.
     func deliver(_ delivery: Delivery) async -> Attempt {
+        // The mail of the older runner's last run is tried only once.
+        if awaitsSuccessor, isWaitedFor {
+            _ = await withCheckedContinuation { readyWaiters.append($0) }
+        }
         guard isReady, knowsFlows, !refusesRuns else {
             return Attempt(.later, "the node's runner is away, or of an older release")
         }
@@ -303,7 +315,7 @@ package actor RunnerLink {
     // MARK: Orders that wait
 
     private func encodeNext() {
-        guard isReady, !isEncoding, !queue.isEmpty, queue.room > 0 else { return }
+        guard isReady, !isClosed, !isEncoding, !queue.isEmpty, queue.room > 0 else { return }
         isEncoding = true
         encoder.compute { [orders = queue.next, room = queue.room] in
             OrderQueue.lines(of: orders, filling: room)
@@ -349,6 +361,7 @@ package actor RunnerLink {
         send(.stop(grace: .zero))
         isReady = false
         isReplacing = true
+        awaitsSuccessor = true
     }
 
     // MARK: The connection
@@ -480,6 +493,7 @@ package actor RunnerLink {
 
     private func becomeReady() {
         isReady = true
+        awaitsSuccessor = false
         failures = 0
         let strangers = known.filter { ordered[$0.key] == nil }
         let orders = strangers.values.sorted { $0.grant.run < $1.grant.run }
@@ -491,6 +505,7 @@ package actor RunnerLink {
         }
         ordered.merge(known) { ours, _ in ours }
         known = [:]
+        for order in exchange(&lateKills, with: [:]).values { kill(order) }
         encodeNext()
         if let stopGrace { send(.stop(grace: stopGrace), after: Array(ordered.keys)) }
         endWaiting()
