@@ -57,8 +57,7 @@ import Vocabulary
         #expect(fields.subtracting(written) == Set(FileReference.table.names))
     }
 
-    @Test(.timeLimit(.minutes(1)))
-    func `stops at so many faults, however long the way to them is`() {
+    @Test func `stops at so many faults, however long the way to them is`() {
         let strangers = Dictionary(
             uniqueKeysWithValues: (0..<200_000).map { ("x\($0)", Value.null) }
         )

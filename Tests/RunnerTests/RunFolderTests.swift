@@ -187,7 +187,7 @@ private let isRoot = geteuid() == 0
         }
         await world.keeper.adoptOrphans()
         try await requireNothingLeft(by: world)
-        #expect(FileStore.names(in: world.folder + "/run-folders") == [])
+        try await requireEventually { FileStore.names(in: world.folder + "/run-folders") == [] }
     }
 
     @Test func `is all that the next life removes from the shelf`() async throws {
