@@ -362,6 +362,15 @@ package actor RunnerLink {
         isReady = false
         isReplacing = true
         awaitsSuccessor = true
+        loop.call(at: SystemClock.monotonic.advanced(by: .seconds(30))) { [weak self] in
+            self?.assumeIsolated { $0.giveUpSuccessor() }
+        }
+    }
+
+    /// A next runner that does not start must not hold up messages for ever.
+    private func giveUpSuccessor() {
+        guard exchange(&awaitsSuccessor, with: false) else { return }
+        endWaiting()
     }
 
     // MARK: The connection

@@ -142,8 +142,10 @@ final class RunFolders: Sendable {
         var failure: SystemError?
         for _ in 1...3 {
             do throws(SystemError) {
-                guard isOwn(folder.shelf) else { return nil }
-                try OpenFolder(folder.shelf).remove(folder.name, of: folder.owner)
+                guard FileStore.exists(folder.shelf) else { return nil }
+                let shelf = try OpenFolder(folder.shelf)
+                guard shelf.ownerID == HostUser.ownID else { return nil }
+                try shelf.remove(folder.name, of: folder.owner)
                 return nil
             } catch {
                 failure = error
