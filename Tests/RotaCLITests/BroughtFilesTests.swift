@@ -64,6 +64,7 @@ import Vocabulary
             $0.files["/jobs/latin"] = ([0x63, 0xE9], 0o600)
         }
         #expect(await fake.rota("apply", "-f", "/jobs/a.yaml") == .failed)
+        #expect(fake.errors.contains("job/"))
         #expect(fake.calls.isEmpty && fake.errors.contains(why), "\(fake.errors)")
     }
 

@@ -140,6 +140,7 @@ import Vocabulary
     @Test func `taking back starts ends although further ones keep coming`() async {
         let fake = FakeWorld(answer: { _ in Canned.json(#"{"items":[{"id":1}],"left":2}"#) })
         #expect(await fake.rota("job", "cancel", "etl") == .done)
+        #expect(fake.errors.contains("2 more have come, and wait"))
         #expect(fake.output.hasSuffix("job/etl: 3 starts taken back\n"))
     }
 

@@ -45,6 +45,33 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         #expect(try await sent(by: ["job", "set", "etl", edit]) == json(patch))
     }
 
+    @Test(arguments: [
+        (["retries=3", "retries.backoff=5s"], "{}", #"{"retries":{"limit":3,"backoff":"5s"}}"#),
+        (
+            ["shell.nice=5", "shell=new"], #"{"shell":"old"}"#,
+            #"{"shell":{"command":"new","nice":5}}"#
+        ),
+        (["after.b=failed"], #"{"after":"a"}"#, #"{"after":{"a":"succeeded","b":"failed"}}"#),
+        (["after.a="], #"{"after":["a","b"]}"#, #"{"after":{"a":null,"b":"succeeded"}}"#),
+        ([#"after={"b":"failed"}"#], #"{"after":"a"}"#, #"{"after":{"b":"failed"}}"#),
+    ])
+    func `loses nothing that stands in a short form`(
+        edits: [String],
+        present: String,
+        patch: String
+    ) async throws {
+        #expect(try await sent(by: ["job", "set", "etl"] + edits, present: present) == json(patch))
+    }
+
+    @Test(arguments: [
+        ["shell.environment=", "shell.environment.Y=1"], ["retries=", "retries.limit=1"],
+    ])
+    func `is refused beside a key inside what it removes`(edits: [String]) async {
+        let fake = FakeWorld(answer: { _ in Canned.json("{}") })
+        #expect(await fake.rota("job", "set", "etl", edits[0], edits[1]) != .done)
+        #expect(fake.calls.isEmpty && fake.errors.contains("would undo each other"))
+    }
+
     @Test func `keeps the limit of a tenant's retries beside a new delay`() async throws {
         let spec = try await sent(
             by: ["tenant", "set", "shop", "retries.backoff=5s"],

@@ -27,7 +27,7 @@ const templateParts = (path, worded = (/** @type {string} */ label) => label) =>
 export const tasks = () => ({
   shell: {
     label: t`Command`,
-    main: 1,
+    main: 2,
     fields: [
       ['shell.command', t`Command`],
       ['shell.script', t`Or a script, with its #! line`],

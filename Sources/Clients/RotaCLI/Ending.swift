@@ -173,7 +173,10 @@ enum Ending {
             taken += answer.items("items")
             let left = answer.count("left") ?? 0
             total = total ?? taken.count + left
-            guard left > 0, taken.count < total ?? 0 else { return ["items": .array(taken)] }
+            guard left > 0, taken.count < total ?? 0 else {
+                if left > 0 { session.note("job/\(name): \(left) more have come, and wait") }
+                return ["items": .array(taken)]
+            }
             session.showProgress("job/\(name): \(taken.count) taken back, \(left) left")
             hasShownProgress = true
         }

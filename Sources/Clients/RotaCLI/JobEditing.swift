@@ -67,8 +67,10 @@ enum JobEditing {
 
     static func set(_ session: Session) async throws(Failure) -> ExitCode {
         let name = session.invocation.argument("JOB") ?? ""
-        let patch = try SpecPatch.ofJobs.make(session.invocation.arguments("KEY=VALUE"))
+        let edits = session.invocation.arguments("KEY=VALUE")
+        var patch = try SpecPatch.ofJobs.make(edits)
         let job = try await session.job(name)
+        patch = SpecPatch.keepingPredecessors(of: job["spec"], in: patch, by: edits)
         let (changed, revision) = try await session.api.change(
             "PATCH",
             path(name),

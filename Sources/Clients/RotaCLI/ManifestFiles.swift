@@ -107,7 +107,17 @@ struct ManifestFiles {
         sources[title] = path
         var beside = BroughtFiles(beside: path, in: session.world)
         defer { brought.formUnion(beside.paths) }
-        let spec = try beside.filling(manifest[.spec] ?? .null)
+        let spec: Value
+        do throws(Failure) {
+            spec = try beside.filling(manifest[.spec] ?? .null)
+        } catch {
+            throw Failure(
+                error.code,
+                "\(title.plain): \(error.what)",
+                why: error.why,
+                next: error.next
+            )
+        }
         manifests.append(manifest.with([Manifest.Key.spec.rawValue: spec]))
         origins.append((path, document))
     }

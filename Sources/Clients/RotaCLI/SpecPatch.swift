@@ -38,9 +38,42 @@ struct SpecPatch {
             }
             let text = String(edit[edit.index(after: equals)...])
             let value = Self.formerValue(of: text, at: path) ?? shape.value(typedAs: text)
-            patch = patch.setting(path[...], to: text.isEmpty ? .null : value)
+            let hasInner = edits.contains { $0.hasPrefix(edit[..<equals] + ".") }
+            let place = hasInner && value.object == nil ? try Self.shortForm(edit, at: path) : path
+            patch = patch.setting(place[...], to: text.isEmpty ? .null : value)
         }
         return patch
+    }
+
+    /// Where the value of `edit` belongs when another edit goes into the same field.
+    ///
+    /// So `retries=3 retries.backoff=5s` sets both; a patch has no way to say the other cases.
+    private static func shortForm(_ edit: String, at path: [String]) throws(Failure) -> [String] {
+        guard path.count == 1, let inner = JobSpec.shortForms[path[0]],
+            !edit.hasSuffix("\(path[0])=")
+        else {
+            throw .usage(
+                "\(edit.quoted) and a key inside it would undo each other. Set them one by one"
+            )
+        }
+        return path + [inner]
+    }
+
+    /// `patch` with the jobs that the `present` spec comes after, if `edits` name a further one.
+    ///
+    /// A merge would drop them where they stand as a name or a list.
+    static func keepingPredecessors(
+        of present: Value?,
+        in patch: Value,
+        by edits: [String]
+    ) -> Value {
+        let field = FlowSpec.name(of: \.after)
+        guard edits.contains(where: { $0.hasPrefix(field + ".") }), let present,
+            present[field]?.object == nil
+        else { return patch }
+        return present.texts(field).filter { patch[field]?[$0] == nil }.reduce(patch) {
+            $0.setting([field, $1], to: .string(WantedEnd.succeeded.rawValue))
+        }
     }
 
     /// The texts that release 0.2.0 has read as JSON: there `null` removes, and quotes go.

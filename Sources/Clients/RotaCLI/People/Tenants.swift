@@ -45,8 +45,12 @@ enum Tenants {
         spec["description"] = fields.removeValue(forKey: "description")
         var defaults = Value.object(fields.filter { limits[$0.key] == nil })
         if fields.contains(where: { JobSpec.shortForms[$0] != nil && $1.object != nil }) {
-            let present = try? await session.api.get(path(name))
-            defaults = SpecPatch.keepingShortForms(of: present?["spec"]?["defaults"], in: defaults)
+            do throws(Failure) {
+                let present = try await session.api.get(path(name))["spec"]?["defaults"]
+                defaults = SpecPatch.keepingShortForms(of: present, in: defaults)
+            } catch {
+                guard error.code == .notFound else { throw error }
+            }
         }
         spec["defaults"] = defaults
         let (tenant, _) = try await session.api.change(

@@ -88,7 +88,8 @@ extension RotaTable {
             "job set",
             "Change single fields of a job's spec",
             details: "Write KEY=VALUE, with dots for nested fields. KEY= removes a field. A value "
-                + "is written as for job add; a list or mapping is written as JSON.",
+                + "is written as for job add; a list or mapping is written as JSON. A mapping is "
+                + "merged into the present one; any other value replaces it whole.",
             arguments: [
                 jobName,
                 Argument(

@@ -65,7 +65,9 @@ extension TaskFile {
             return "a byte order mark stands before its #!; save it as UTF-8 without one"
         }
         guard isExecutable else {
+            let advice = text.contains(where: \.isWhitespace) ? "" : ", or write {file: PATH}"
             return "nothing says what runs this script; begin it with a line such as #!/bin/sh"
+                + advice
         }
         guard !interpreter.contains(where: { $0.utf8.contains(UInt8(ascii: "\r")) }) else {
             return "its #! line ends in CR LF, as on Windows; save it with LF as its line ends"
