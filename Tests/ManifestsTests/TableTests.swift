@@ -49,7 +49,13 @@ import Vocabulary
     }
 
     @Test func `writes every field of a job that it reads`() {
-        let written = Set(taken(.job, of: 6_000).flatMap { names(in: $0.spec) })
+        let specs = taken(.job, of: 6_000).map(\.spec)
+        // Tasks share names such as `skip`, so each kind is looked at by itself.
+        for task in ManifestKind.job.shape.fields where TaskKind(rawValue: task.name) != nil {
+            let written = specs.flatMap { ($0[task.name]?.object ?? [:]).keys }
+            #expect(Set(task.shape.fields.map(\.name)).subtracting(written) == [], "\(task.name)")
+        }
+        let written = Set(specs.flatMap(names))
         // A template in place is kept as it is written.
         let fields = Set(ManifestKind.job.shape.allFields.map(\.name))
             .subtracting(ManifestKind.template.shape.allFields.map(\.name))
