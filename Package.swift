@@ -54,6 +54,15 @@ func program(_ name: String, on dependencies: [Target.Dependency]) -> Target {
     )
 }
 
+func benchmarkProgram(_ name: String, of module: String) -> Target {
+    .executableTarget(
+        name: name,
+        dependencies: [.byName(name: module)],
+        path: "Benchmarks/\(name)",
+        swiftSettings: settings
+    )
+}
+
 func library(_ name: String, pkgConfig: String, apt package: String) -> Target {
     .systemLibrary(
         name: name,
@@ -303,12 +312,7 @@ let package = Package(
             path: "Benchmarks/CronJudge",
             swiftSettings: settings + optimised
         ),
-        .executableTarget(
-            name: "cron-judge",
-            dependencies: ["CronJudge"],
-            path: "Benchmarks/cron-judge",
-            swiftSettings: settings
-        ),
+        benchmarkProgram("cron-judge", of: "CronJudge"),
 
         // What the race programs below have in common.
         .target(
@@ -325,12 +329,7 @@ let package = Package(
             path: "Benchmarks/StoreRace",
             swiftSettings: settings
         ),
-        .executableTarget(
-            name: "store-race",
-            dependencies: ["StoreRace"],
-            path: "Benchmarks/store-race",
-            swiftSettings: settings
-        ),
+        benchmarkProgram("store-race", of: "StoreRace"),
 
         // Clusters of small processes that race against other people's gossip.
         .target(
@@ -342,12 +341,7 @@ let package = Package(
             path: "Benchmarks/GossipRace",
             swiftSettings: settings
         ),
-        .executableTarget(
-            name: "gossip-race",
-            dependencies: ["GossipRace"],
-            path: "Benchmarks/gossip-race",
-            swiftSettings: settings
-        ),
+        benchmarkProgram("gossip-race", of: "GossipRace"),
 
         // Whole lists between processes, beside bare loops.
         .target(
@@ -359,12 +353,7 @@ let package = Package(
             path: "Benchmarks/ListRace",
             swiftSettings: settings
         ),
-        .executableTarget(
-            name: "list-race",
-            dependencies: ["ListRace"],
-            path: "Benchmarks/list-race",
-            swiftSettings: settings
-        ),
+        benchmarkProgram("list-race", of: "ListRace"),
 
         // The scheduler's index with millions of jobs.
         .target(
@@ -376,12 +365,7 @@ let package = Package(
             path: "Benchmarks/SchedulerRace",
             swiftSettings: settings
         ),
-        .executableTarget(
-            name: "scheduler-race",
-            dependencies: ["SchedulerRace"],
-            path: "Benchmarks/scheduler-race",
-            swiftSettings: settings
-        ),
+        benchmarkProgram("scheduler-race", of: "SchedulerRace"),
 
         // Whole clusters that run jobs, beside other schedulers and a bare loop of spawns.
         .target(
@@ -393,12 +377,7 @@ let package = Package(
             path: "Benchmarks/RunRace",
             swiftSettings: settings
         ),
-        .executableTarget(
-            name: "run-race",
-            dependencies: ["RunRace"],
-            path: "Benchmarks/run-race",
-            swiftSettings: settings
-        ),
+        benchmarkProgram("run-race", of: "RunRace"),
 
         // What tests of several modules need.
         .target(
