@@ -51,6 +51,10 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
             ["shell.nice=5", "shell=new"], #"{"shell":"old"}"#,
             #"{"shell":{"command":"new","nice":5}}"#
         ),
+        (
+            ["shell.files.a=x", "shell.files.a.txt=y"], "{}",
+            #"{"shell":{"files":{"a":"x","a.txt":"y"}}}"#
+        ),
         (["after.b=failed"], #"{"after":"a"}"#, #"{"after":{"a":"succeeded","b":"failed"}}"#),
         (["after.a="], #"{"after":["a","b"]}"#, #"{"after":{"a":null,"b":"succeeded"}}"#),
         ([#"after={"b":"failed"}"#], #"{"after":"a"}"#, #"{"after":{"b":"failed"}}"#),

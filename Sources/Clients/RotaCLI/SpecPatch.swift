@@ -25,6 +25,7 @@ struct SpecPatch {
     /// Dotted keys go into mappings; an empty value removes the member.
     func make(_ edits: [String]) throws(Failure) -> Value {
         var patch = Value.object([:])
+        let paths = edits.map { Shape.mapping(fields).member(at: $0.prefix { $0 != "=" }).path }
         for edit in edits {
             guard let equals = edit.firstIndex(of: "="), equals != edit.startIndex else {
                 throw .usage(
@@ -38,7 +39,7 @@ struct SpecPatch {
             }
             let text = String(edit[edit.index(after: equals)...])
             let value = Self.formerValue(of: text, at: path) ?? shape.value(typedAs: text)
-            let hasInner = edits.contains { $0.hasPrefix(edit[..<equals] + ".") }
+            let hasInner = paths.contains { $0.count > path.count && $0.starts(with: path) }
             let place = hasInner && value.object == nil ? try Self.shortForm(edit, at: path) : path
             patch = patch.setting(place[...], to: text.isEmpty ? .null : value)
         }
