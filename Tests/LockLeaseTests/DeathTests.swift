@@ -8,7 +8,7 @@ import Testing
 import Vocabulary
 
 /// Real processes that die; the parent sees what they leave behind.
-@Suite struct `A process that is killed` {
+@Suite(.reapsLeftovers) struct `A process that is killed` {
     let folder: TemporaryFolder
     var path: String { folder.path + "/store.db" }
 

@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.tags(.integration), .timeLimit(.minutes(2)), .serialized)
+@Suite(.reapsLeftovers, .tags(.integration), .timeLimit(.minutes(2)), .serialized)
 final class ChildProcessTests: Sendable {
     let loop = EventLoop(name: "children")
 

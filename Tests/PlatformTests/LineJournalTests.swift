@@ -1,8 +1,9 @@
 import Foundation
 import Platform
+import TestSupport
 import Testing
 
-@Suite struct `A journal without room` {
+@Suite(.reapsLeftovers) struct `A journal without room` {
     // In a process of its own: the limit holds for all of its files.
     @Test func `says why a line was cut short, whatever has failed before`() async {
         await #expect(processExitsWith: .success) {

@@ -8,7 +8,7 @@ import Vocabulary
 
 private let isRoot = geteuid() == 0
 
-@Suite(.tags(.integration), .timeLimit(.minutes(2)), .serialized)
+@Suite(.reapsLeftovers, .tags(.integration), .timeLimit(.minutes(2)), .serialized)
 final class SpawnTests: Sendable {
     let loop = EventLoop(name: "spawns")
 

@@ -6,7 +6,7 @@ import Testing
 @testable import RotaWorker
 
 /// Each test has a process of its own, since signals are the whole process's.
-@Suite struct `The signals of a worker` {
+@Suite(.reapsLeftovers) struct `The signals of a worker` {
     @Test func `stop it each time that it runs`() async {
         await #expect(processExitsWith: .success) {
             for number in [SIGTERM, SIGINT, SIGTERM] {

@@ -61,6 +61,11 @@ package final class RunFixture: Sendable {
 
     deinit {
         loop.stop()
+        // Nobody hears of their ends any more.
+        for spare in keeper.spareIDs {
+            kill(spare, SIGKILL)
+            _ = waitpid(spare, nil, 0)
+        }
         if ownsFolder { try? FileManager.default.removeItem(atPath: folder) }
     }
 

@@ -12,7 +12,7 @@ import Vocabulary
 
 @testable import RunnerFixtures
 
-@Suite(.tags(.integration), .timeLimit(.minutes(2)), .serialized)
+@Suite(.reapsLeftovers, .tags(.integration), .timeLimit(.minutes(2)), .serialized)
 struct RunKeeperTests {
     let world: RunFixture
 

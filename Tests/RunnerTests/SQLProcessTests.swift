@@ -29,8 +29,8 @@ import Vocabulary
 
     private func spare(in world: RunFixture) async throws -> Int32 {
         #expect(try await world.run(.sql(task("SELECT 1"))).state == .succeeded)
-        try await requireEventually { await world.keeper.sqlChildren.spareIDs.count == 1 }
-        return try #require(await world.keeper.sqlChildren.spareIDs.first)
+        try await requireEventually { world.keeper.spareIDs.count == 1 }
+        return try #require(world.keeper.spareIDs.first)
     }
 
     @Test func `ends its own run when its driver crashes, and no other`() async throws {
@@ -88,8 +88,8 @@ import Vocabulary
             await world.keeper.kill(order.kill())
             #expect(try await world.report(of: order).state == .killed)
         }
-        try await requireEventually { await world.keeper.sqlChildren.spareIDs.count == 2 }
-        let spares = await world.keeper.sqlChildren.spareIDs
+        try await requireEventually { world.keeper.spareIDs.count == 2 }
+        let spares = world.keeper.spareIDs
         await world.keeper.dismissSpares()
         await eventually("they are gone") { spares.allSatisfy { kill($0, 0) != 0 } }
     }
@@ -110,10 +110,15 @@ import Vocabulary
         #expect(try await world.report(of: order).state == .killed)
     }
 
+    @Test func `that was started ahead is not left behind by a test`() async throws {
+        let spare = try await spare(in: RunFixture())
+        await eventually("it is reaped") { ProcessTable.entry(of: spare) == nil }
+    }
+
     @Test func `that was started ahead and has died is replaced`() async throws {
         let world = try RunFixture()
         kill(try await spare(in: world), SIGKILL)
-        try await requireEventually { await world.keeper.sqlChildren.spareIDs.isEmpty }
+        try await requireEventually { world.keeper.spareIDs.isEmpty }
         #expect(try await world.run(.sql(task("SELECT 1"))).state == .succeeded)
     }
 

@@ -36,6 +36,13 @@ import Testing
         #expect(places(of: waits, in: tests) == [], "await a Gate, or eventually(…)")
     }
 
+    @Test func `for the process of an exit test reap what others have left`() {
+        let exiting = files.filter { !places(of: ["processExitsWith"], in: [$0]).isEmpty }
+        #expect(!exiting.isEmpty)
+        let bare = exiting.filter { places(of: [".reapsLeftovers"], in: [$0]).isEmpty }
+        #expect(bare.map(\.path) == [], "give the suite the trait .reapsLeftovers")
+    }
+
     private func places(of words: [String], in files: [SourceFile]) -> [String] {
         files.flatMap { file in
             file.numbered.filter { words.contains(where: $0.line.has) && !$0.line.isComment }

@@ -232,6 +232,9 @@ package actor RunKeeper {
         }
     }
 
+    /// The processes that wait for statements, and those of them that are being ended.
+    package nonisolated var spareIDs: Set<Int32> { sqlChildren.spareIDs }
+
     /// Ends the processes that wait for statements, and returns when their cgroups are removed.
     package func dismissSpares() async { await sqlChildren.dismissSpares() }
 
@@ -437,7 +440,7 @@ extension RunKeeper {
         if reapsStrays, nextReaping.map({ begin >= $0 }) ?? true {
             // A zombie costs nothing but its number; a snapshot of all processes costs much.
             nextReaping = begin.advanced(by: .seconds(1))
-            var leaders = mailers.union(sqlChildren.spareIDs)
+            var leaders = mailers.union(spareIDs)
             for entry in runs.values { entry.task?.processID.map { _ = leaders.insert($0) } }
             ChildReaper.reapStrays(in: snapshot, sparing: leaders)
         }
