@@ -46,6 +46,22 @@ by_shell() {
     check "$me: nor become the other's user" refused 'does not allow' "$me" "shell: {command: id, user: team-$other}"
 }
 
+no_run_folder() { ! find /var/lib/rota-runs -mindepth 1 | grep .; }
+
+by_script() {
+    local me=$1 other=$2 folder
+    local brings='shell: {files: {lib/tool: "#!/bin/sh\nid -un"}, script: "#!/bin/sh -e\npwd; mktemp; lib/tool'
+    check "$me: a script runs what it brings, as its user" says "^team-$me\$" attempt "$me" "$brings\"}"
+    rota -q --tenant "$me" apply --yes -f - >/dev/null <<<"{name: holding, spec: {$brings; sleep 300\"}}"
+    rota -q --tenant "$me" job run holding
+    within 60 says "^team-$me\$" rota --tenant "$me" run logs holding
+    folder=$(rota --tenant "$me" run logs holding 2>/dev/null | head -n 1)
+    check "$me: in a folder below /var/lib/rota-runs" test -f "$folder/lib/tool" -a -z "${folder##/var/lib/rota-runs/*}"
+    check "$me: which $other cannot read" refused 'Permission denied' "$other" "shell: 'cat $folder/lib/tool'"
+    rota -q --tenant "$me" kill --yes "$(rota --tenant "$me" run list --job holding -n 1 -o name | cut -d / -f 2)"
+    check "$me: and which goes with the run" within 60 no_run_folder
+}
+
 by_sql() {
     local me=$1 other=$2 file
     local store="sql: {connection: 'Driver=PostgreSQL Unicode;Server=/run/postgresql;Database=rota;Uid=rota', statement: 'SELECT 1'}"
@@ -90,7 +106,7 @@ SCRIPT
     for tenant in shop bank; do
         check "$tenant: an SQL task makes a database" succeeds $tenant "$(sqlite /var/lib/team-$tenant/own.db 'CREATE TABLE t (a)')"
     done
-    for way in shell sql http mail; do
+    for way in shell script sql http mail; do
         by_$way shop bank
         by_$way bank shop
     done
