@@ -8,6 +8,7 @@ import Vocabulary
         files: [
             "/good/a.yaml": "{name: a, spec: {shell: x, pool: db}}",
             "/good/tenant.yaml": "{kind: tenant, spec: {defaults: {owner: ops}}}",
+            "/pools/b.yaml": "{kind: pool, name: other, spec: {limit: 1}}",
             "/bad/a.yaml":
                 "- {name: a, spec: {shell: x}}\n- {name: b, spec: {shell: x, shedule: y}}",
             "/bad/b.yaml": "a: [",
@@ -44,6 +45,23 @@ import Vocabulary
         #expect(faults.last?["document"] == 2)
         #expect(faults.last?["object"] == "pool/c")
         #expect(faults.last?["pointer"] == "#/spec/limit")
+    }
+
+    @Test(arguments: [
+        ("/good --prune-kind policy", "No manifest names a policy, so that every policy would be"),
+        ("/good/tenant.yaml --prune", "No manifest names a job, so that every job would be"),
+        ("/good -f /pools --prune-kind pool", "/good/a.yaml: job/a: spec: this names pool/db, "),
+    ])
+    func `refuses to prune what a master would not`(words: String, fault: String) async {
+        #expect(await fake.rota(line: "apply --check -f \(words)") == .failed)
+        #expect(fake.output.hasPrefix("✕ \(fault)"), "\(fake.output)")
+        #expect(fake.output.split(separator: "\n").count == 1)
+    }
+
+    @Test func `prunes the kinds that it has, and no word that is no kind`() async {
+        #expect(await fake.rota(line: "apply --check -f /good --prune") == .done)
+        #expect(await fake.rota(line: "apply --check -f /pools --prune-kind pool") == .done)
+        #expect(await fake.rota(line: "apply --check -f /pools --prune-kind pool,pols") == .usage)
     }
 
     @Test func `is no plan`() async {

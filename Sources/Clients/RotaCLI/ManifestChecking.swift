@@ -56,6 +56,7 @@ struct ManifestChecking {
         let check = ManifestCheck(
             files.manifests,
             for: session.settings.isTenantNamed ? session.settings.cluster.tenant : nil,
+            pruning: Self.prunedKinds(session.invocation),
             zones: session.zones,
             at: session.world.clock.now
         )
@@ -84,6 +85,12 @@ struct ManifestChecking {
             unchecked.append("whether the cluster has the secrets of \(named)")
         }
         unchecked.append("rights, quotas, the size of the commit, and all that is stored already")
+    }
+
+    /// The table of commands has refused every word that is no kind.
+    private static func prunedKinds(_ given: Invocation) -> Set<ManifestKind> {
+        Set(given.texts("prune-kind").compactMap(ManifestKind.init))
+            .union(given.flag("prune") ? [.job] : [])
     }
 
     private func print(_ session: Session) {

@@ -126,15 +126,4 @@ extension Problem {
         "items must be a list of at most \(Limits.manifestEntries) manifests.",
         faults: [.init(pointer: "#/items", detail: "no list of manifests")]
     )
-
-    /// The refusal to delete every object of a kind, for want of one that stays.
-    package static func namesNo(_ kind: ManifestKind) -> Self {
-        let word = kind.rawValue
-        return Self(
-            .fieldInvalid,
-            "No manifest names a \(word), so that every \(word) would be deleted.",
-            hint: "Name the \(kind.plural) that stay; to delete all the same: rota \(word) rm",
-            faults: [.init(pointer: "#/items", detail: "no manifest of a \(word)")]
-        )
-    }
 }

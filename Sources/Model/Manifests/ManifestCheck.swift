@@ -7,7 +7,7 @@ package import Vocabulary
 
 /// Checks manifests by the code that a master uses, each by itself and against the others.
 ///
-/// What they name and do not bring is no fault: the cluster may have it.
+/// What they name and do not bring is no fault unless its kind is pruned: the cluster may have it.
 package struct ManifestCheck {
     /// Something that a master would refuse.
     package struct Fault: Equatable, Sendable {
@@ -26,6 +26,7 @@ package struct ManifestCheck {
     package private(set) var withHiddenSecrets: [String] = []
 
     private let zones: ZoneCatalog
+    private let pruned: Set<ManifestKind>
     /// Where each stands, by title, whether its spec is right or not.
     private var places: [String: Int] = [:]
     /// The specs that are right, by title.
@@ -34,14 +35,33 @@ package struct ManifestCheck {
     private var calendars: [String: DayCalendar] = [:]
     private var jobs: [String: JobSpec] = [:]
 
-    /// `tenant`: Whom they are for; `nil`: whom the first of them names.
-    package init(_ items: [Value], for tenant: String?, zones: ZoneCatalog, at moment: Instant) {
+    /// Checks `items` as one apply would take them.
+    ///
+    /// `tenant`: Whom they are for; `nil`: whom the first of them names. `pruned`: The kinds whose
+    /// objects are deleted where no manifest names them.
+    package init(
+        _ items: [Value],
+        for tenant: String?,
+        pruning pruned: Set<ManifestKind> = [],
+        zones: ZoneCatalog,
+        at moment: Instant
+    ) {
         self.zones = zones
+        self.pruned = pruned
         if items.count > Limits.manifestEntries {
             let detail =
                 "these are \(items.count) manifests; at most \(Limits.manifestEntries) "
                 + "are applied at once"
             faults.append(Fault(index: nil, pointer: "#", detail: detail))
+        }
+        for kind in ManifestKind.allCases where pruned.contains(kind) {
+            guard !items.contains(where: { Manifest.Subject(of: $0) == .object(kind) }) else {
+                continue
+            }
+            let refusal = Problem.namesNo(kind)
+            faults.append(
+                Fault(index: nil, pointer: "#", detail: "\(refusal.detail) \(refusal.hint)")
+            )
         }
         let tenant = tenant ?? items.lazy.compactMap(Manifest.tenant).first ?? ""
         var manifests: [(index: Int, manifest: Manifest)] = []
@@ -90,7 +110,7 @@ package struct ManifestCheck {
         spec = try kind.checked(spec, zones: zones, at: "#/spec")
         specs[manifest.title] = spec
         let references = kind.references(in: spec)
-        outside += references.map(\.title).filter { places[$0] == nil }
+        noteOutside(references, of: manifest)
         switch kind {
         case .calendar: calendars[name] = CalendarSpec(lenient: spec).calendar
         case .job: try check(job: name, spec)
@@ -105,6 +125,22 @@ package struct ManifestCheck {
                 continue
             }
             throw Self.fault(flaw, at: "#/spec")
+        }
+    }
+
+    /// What is of a pruned kind and has no manifest is either deleted or not there.
+    private mutating func noteOutside(_ references: [Reference], of manifest: Manifest) {
+        var seen: Set<String> = []
+        for reference in references where places[reference.title] == nil {
+            guard seen.insert(reference.title).inserted else { continue }
+            guard pruned.contains(reference.kind) else {
+                outside.append(reference.title)
+                continue
+            }
+            let detail =
+                "this names \(reference.title), which has no manifest and would be pruned; "
+                + "add its manifest, or prune no \(reference.kind.plural)"
+            faults.append(Fault(index: places[manifest.title], pointer: "#/spec", detail: detail))
         }
     }
 
