@@ -68,6 +68,26 @@ import Vocabulary
         #expect(fake.calls.isEmpty && fake.errors.contains(why), "\(fake.errors)")
     }
 
+    @Test func `hide no other fault from a check if they cannot be read`() async {
+        let files = "{a: {file: ../key}, b: {file: gone.sh}, c: {file: run.sh}}"
+        let fake = fake(
+            "{script: {file: gone.sh}, files: \(files), nice: 99}",
+            files: ["/jobs/b.yaml": "{name: b, spec: {shell: x, after: a}}"]
+        )
+        #expect(await fake.rota(line: "apply --check -f /jobs") == .failed)
+        let faults = ["No such file", "cannot bring \"../key\"", "job/a: spec/shell/nice: "]
+        let lines = fake.output.split(separator: "\n")
+        #expect(lines.count == faults.count, "\(fake.output)")
+        #expect(zip(lines, faults).allSatisfy { $0.contains($1) }, "\(fake.output)")
+        #expect(!fake.errors.contains("whether the cluster has job/a"))
+    }
+
+    @Test func `stop job add if they cannot be read`() async {
+        let fake = fake("{script: {file: gone.sh}}")
+        #expect(await fake.rota(line: "job add -f /jobs/a.yaml") == .failed)
+        #expect(fake.calls.isEmpty)
+    }
+
     @Test func `do not exist for standard input`() async {
         let fake = fake("{script: {file: run.sh}}", files: ["run.sh": Self.script])
         #expect(await fake.rota("apply", "-f", "-") == .failed)

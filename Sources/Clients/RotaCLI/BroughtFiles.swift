@@ -25,14 +25,28 @@ struct BroughtFiles {
 
     /// The spec of a job with the texts of the files that it names.
     mutating func filling(_ spec: Value) throws(Failure) -> Value {
+        let (filled, failures) = surveying(spec)
+        if let first = failures.first { throw first }
+        return filled
+    }
+
+    /// The same, but reads on after a file that is refused; the spec is then only fit for a check.
+    mutating func surveying(_ spec: Value) -> (spec: Value, failures: [Failure]) {
         var room = TaskFile.Limits.bytes
-        return try FileReference.resolving(in: spec) { reference throws(Failure) in
-            let path = try path(of: reference)
-            let bytes = try read(path, limit: room)
-            room -= bytes.count
-            paths.insert(path)
-            return try Self.text(bytes, of: path)
+        var failures: [Failure] = []
+        let filled = FileReference.resolving(in: spec) { reference in
+            do throws(Failure) {
+                let path = try path(of: reference)
+                let bytes = try read(path, limit: room)
+                room -= bytes.count
+                paths.insert(path)
+                return try Self.text(bytes, of: path)
+            } catch {
+                if !failures.contains(error) { failures.append(error) }
+                return nil
+            }
         }
+        return (filled, failures)
     }
 
     /// The `bytes` of the file at `path` as they are, with their line ends and any mark.

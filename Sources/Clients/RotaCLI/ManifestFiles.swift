@@ -12,6 +12,7 @@ struct ManifestFiles {
     private static let shownNames = 10
 
     private let session: Session
+    /// To be sent only if there are no ``refusals``: texts stand in for files that were refused.
     private(set) var manifests: [Value] = []
     /// For each of ``manifests``: its file, and which of the file's it is, counted from 1.
     private(set) var origins: [(path: String, document: Int)] = []
@@ -106,16 +107,12 @@ struct ManifestFiles {
         }
         sources[title] = path
         var beside = BroughtFiles(beside: path, in: session.world)
-        defer { brought.formUnion(beside.paths) }
-        let spec: Value
-        do throws(Failure) {
-            spec = try beside.filling(manifest[.spec] ?? .null)
-        } catch {
-            throw Failure(
-                error.code,
-                "\(title.plain): \(error.what)",
-                why: error.why,
-                next: error.next
+        let (spec, failures) = beside.surveying(manifest[.spec] ?? .null)
+        brought.formUnion(beside.paths)
+        for failure in failures {
+            let what = "\(title.plain): \(failure.what)"
+            refusals.append(
+                (path, Failure(failure.code, what, why: failure.why, next: failure.next))
             )
         }
         manifests.append(manifest.with([Manifest.Key.spec.rawValue: spec]))

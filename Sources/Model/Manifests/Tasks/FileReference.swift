@@ -26,24 +26,22 @@ package struct FileReference: Document, Equatable {
 
     /// `spec`, that of a job, with what `text` answers in the place of each reference.
     ///
-    /// What is no proper reference stays, for the reader of specs to tell its faults.
-    package static func resolving<Failure>(
-        in spec: Value,
-        by text: (Self) throws(Failure) -> String
-    ) throws(Failure) -> Value {
-        func resolved(_ value: Value) throws(Failure) -> Value {
+    /// What is no proper reference stays, for the reader of specs to tell its faults. Where `text`
+    /// answers `nil`, one without a fault stands in: the rest can be checked then, but not applied.
+    package static func resolving(in spec: Value, by text: (Self) -> String?) -> Value {
+        func resolved(_ value: Value, standIn: String) -> Value {
             guard value.object != nil, let reference = try? Self(checking: value) else {
                 return value
             }
-            return .string(try text(reference))
+            return .string(text(reference) ?? standIn)
         }
         guard var task = spec[TaskKind.shell.rawValue]?.object else { return spec }
         let script = ShellTask.name(of: \.script)
         let files = ShellTask.name(of: \.files)
-        if let value = task[script] { task[script] = try resolved(value) }
+        if let value = task[script] { task[script] = resolved(value, standIn: "#!/bin/sh\n") }
         if var texts = task[files]?.object {
             for (name, value) in texts.sorted(by: { $0.key < $1.key }) {
-                texts[name] = try resolved(value)
+                texts[name] = resolved(value, standIn: "")
             }
             task[files] = .object(texts)
         }
