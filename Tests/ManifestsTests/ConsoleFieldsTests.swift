@@ -21,18 +21,6 @@ import Vocabulary
             """
         try expectGolden(text, named: "../../../console/editor/described.js")
     }
-
-    @Test func `knows what each short form stands for`() throws {
-        let shortened = JobSpec.table.descriptions.filter {
-            $0.shape.choices.count > 1 && !$0.shape.fields.isEmpty
-        }
-        #expect(Set(shortened.map(\.name)) == Set(JobSpec.shortForms.keys))
-        let short: Value = ["shell": "date", "retries": 3]
-        let long = JobSpec.shortForms.reduce(short) { spec, form in
-            spec.with([form.key: .object([form.value: spec[form.key] ?? .null])])
-        }
-        #expect(try JobSpec(checking: long).written == short)
-    }
 }
 
 /// A field as `Described` in `console/types.d.ts` has it.
@@ -58,7 +46,7 @@ private struct ConsoleField {
     }
 
     var line: String {
-        let short = JobSpec.shortForms[path]
+        let short: String? = if case .field(let name) = field.shortForm { name } else { nil }
         let members: KeyValuePairs<String, Value?> = [
             "form": .string(
                 short == nil ? Self.form(of: field.shape.withoutFileReferences) : "group"

@@ -68,13 +68,12 @@ enum JobEditing {
     static func set(_ session: Session) async throws(Failure) -> ExitCode {
         let name = session.invocation.argument("JOB") ?? ""
         let edits = session.invocation.arguments("KEY=VALUE")
-        var patch = try SpecPatch.ofJobs.make(edits)
+        let patch = try SpecPatch.ofJobs.make(edits)
         let job = try await session.job(name)
-        patch = SpecPatch.keepingPredecessors(of: job["spec"], in: patch, by: edits)
         let (changed, revision) = try await session.api.change(
             "PATCH",
             path(name),
-            body: ["spec": SpecPatch.keepingShortForms(of: job["spec"], in: patch)],
+            body: ["spec": SpecPatch.ofJobs.completing(patch, by: edits, of: job["spec"])],
             ifVersion: job["version"]?.integer
         )
         session.report(

@@ -40,7 +40,7 @@ struct SpecPatch {
             let text = String(edit[edit.index(after: equals)...])
             let value = Self.formerValue(of: text, at: path) ?? shape.value(typedAs: text)
             let hasInner = paths.contains { $0.count > path.count && $0.starts(with: path) }
-            let place = hasInner && value.object == nil ? try Self.shortForm(edit, at: path) : path
+            let place = hasInner && value.object == nil ? try shortForm(edit, at: path) : path
             patch = patch.setting(place[...], to: text.isEmpty ? .null : value)
         }
         return patch
@@ -49,8 +49,8 @@ struct SpecPatch {
     /// Where the value of `edit` belongs when another edit goes into the same field.
     ///
     /// So `retries=3 retries.backoff=5s` sets both; a patch has no way to say the other cases.
-    private static func shortForm(_ edit: String, at path: [String]) throws(Failure) -> [String] {
-        guard path.count == 1, let inner = JobSpec.shortForms[path[0]],
+    private func shortForm(_ edit: String, at path: [String]) throws(Failure) -> [String] {
+        guard path.count == 1, case .field(let inner) = shortForm(of: path[0]),
             !edit.hasSuffix("\(path[0])=")
         else {
             throw .usage(
@@ -60,21 +60,25 @@ struct SpecPatch {
         return path + [inner]
     }
 
-    /// `patch` with the jobs that the `present` spec comes after, if `edits` name a further one.
+    /// What the field `name` stands for where it is not written as its mapping.
+    func shortForm(of name: String) -> ShortForm? { fields.first { $0.name == name }?.shortForm }
+
+    /// The `patch` of these `edits` as it is sent for the `present` document.
     ///
-    /// A merge would drop them where they stand as a name or a list.
-    static func keepingPredecessors(
-        of present: Value?,
-        in patch: Value,
-        by edits: [String]
-    ) -> Value {
-        let field = FlowSpec.name(of: \.after)
-        guard edits.contains(where: { $0.hasPrefix(field + ".") }), let present,
-            present[field]?.object == nil
-        else { return patch }
-        return present.texts(field).filter { patch[field]?[$0] == nil }.reduce(patch) {
-            $0.setting([field, $1], to: .string(WantedEnd.succeeded.rawValue))
+    /// Masters of release 0.2.0 drop a short form that a patch goes into, so it is written out here
+    /// too. But `after={…}` has always taken the place of a name or a list, and still does.
+    func completing(_ patch: Value, by edits: [String], of present: Value?) -> Value {
+        var patch = patch
+        for field in fields where !edits.contains(where: { $0.hasPrefix(field.name + ".") }) {
+            guard let form = field.shortForm, case .names = form,
+                let changes = patch[field.name]?.object,
+                let short = present?[field.name], short.object == nil
+            else { continue }
+            for name in form.members(of: short).keys where changes[name] == nil {
+                patch = patch.setting([field.name, name], to: .null)
+            }
         }
+        return Shape.mapping(fields).completing(patch, of: present)
     }
 
     /// The texts that release 0.2.0 has read as JSON: there `null` removes, and quotes go.
@@ -87,26 +91,6 @@ struct SpecPatch {
             let value = Wire.value(text, as: .other), value == .null || value.string != nil
         else { return nil }
         return value
-    }
-
-    /// `patch` with what the job's `present` spec has in a short form, and a merge would drop.
-    ///
-    /// So `retries.backoff=5s` keeps the limit of a job with `retries: 3`.
-    static func keepingShortForms(of present: Value?, in patch: Value) -> Value {
-        var patch = patch
-        for field in ofJobs.fields {
-            guard let inner = JobSpec.shortForms[field.name],
-                let changes = patch[field.name]?.object, changes[inner] == nil,
-                let short = present?[field.name], short.object == nil
-            else { continue }
-            // `argv` takes the place of `command`.
-            let isReplaced = field.shape.fields.contains {
-                guard case .alternative = $0.presence else { return false }
-                return changes[$0.name] ?? .null != .null
-            }
-            if !isReplaced { patch = patch.setting([field.name, inner], to: short) }
-        }
-        return patch
     }
 
     /// Every key as far as the tables know it, for a shell to offer.

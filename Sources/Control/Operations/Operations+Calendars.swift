@@ -44,7 +44,7 @@ extension Operations {
         try caller.demand(.editCalendar)
         let record = try await editor.record(caller.calendar(name))
         let spec = try Editor.decodeCalendar(record).spec
-        let merged = MergePatch.apply(patch, to: CalendarDocument.encodeSpec(spec))
+        let merged = MergePatch.apply(patch, to: spec)
         let expecting = try expectation.edit(of: record.key, on: record)
         return try await put(merged, over: record, record.key, expecting, caller, intent)
     }

@@ -66,7 +66,7 @@ extension Operations {
         return try await rebased(expectation) { () async throws(Problem) in
             let (record, job) = try await editor.job(name, tenant: caller.tenant)
             let expecting = try expectation.edit(of: record.key, on: record)
-            let merged = MergePatch.apply(patch, to: JobDocument.encodeSpec(job.spec))
+            let merged = MergePatch.apply(patch, to: job.spec)
             let spec = try await editor.spec(merged, replacing: record, tenant: caller.tenant)
             let edited = job.edited(with: spec, at: await clock.moment())
             let edit = Editor.put(

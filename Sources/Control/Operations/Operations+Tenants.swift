@@ -47,7 +47,7 @@ extension Operations {
         try caller.demand(.editTenant)
         try await changeTenant(as: caller) { old throws(Problem) in
             try TenantSpec(
-                isReplacing ? patch : MergePatch.apply(patch, to: old.value),
+                isReplacing ? patch : MergePatch.apply(patch, to: old),
                 zones: editor.zones
             )
         }

@@ -121,6 +121,13 @@ extension Field {
         return field
     }
 
+    /// The same, whose format takes a short form of its mapping; `form` says what that stands for.
+    package func shortened(to form: ShortForm) -> Self {
+        var field = self
+        field.description.shortForm = form
+        return field
+    }
+
     /// The same, but written just where `condition` holds, default or not.
     package func written(if condition: @escaping @Sendable (Owner) -> Bool) -> Self {
         var field = self

@@ -100,6 +100,8 @@ package struct FieldDescription: Sendable {
     package internal(set) var standard: Value?
     package let example: Value?
     package internal(set) var presence = Presence.optional
+    /// What it means if it is a mapping, and something else is written.
+    package internal(set) var shortForm: ShortForm?
 }
 
 extension FieldDescription {

@@ -44,10 +44,12 @@ enum Tenants {
         var spec: [String: Value] = ["quotas": .object(limits)]
         spec["description"] = fields.removeValue(forKey: "description")
         var defaults = Value.object(fields.filter { limits[$0.key] == nil })
-        if fields.contains(where: { JobSpec.shortForms[$0] != nil && $1.object != nil }) {
+        if fields.contains(where: {
+            SpecPatch.ofTenants.shortForm(of: $0) != nil && $1.object != nil
+        }) {
             do throws(Failure) {
                 let present = try await session.api.get(path(name))["spec"]?["defaults"]
-                defaults = SpecPatch.keepingShortForms(of: present, in: defaults)
+                defaults = SpecPatch.ofTenants.completing(defaults, by: edits, of: present)
             } catch {
                 guard error.code == .notFound else { throw error }
             }

@@ -1,9 +1,16 @@
 // RFC 7396.
 
+internal import Fields
 internal import Vocabulary
 
 /// JSON merge patch.
 enum MergePatch {
+    /// `document` as it is written, with `patch` applied; a short form counts as its mapping.
+    static func apply<Spec: Document>(_ patch: Value, to document: Spec) -> Value {
+        let target = document.written
+        return apply(Spec.format.shape.completing(patch, of: target), to: target)
+    }
+
     /// `target` with `patch` applied; `null` removes a member.
     static func apply(_ patch: Value, to target: Value) -> Value {
         guard case .object(let changes) = patch else { return patch }

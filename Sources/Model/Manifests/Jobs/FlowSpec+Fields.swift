@@ -17,7 +17,8 @@ extension FlowSpec: Document {
                 `{JOB: ended}` wait for other ends.
                 """,
             example: "load"
-        ),
+        )
+        .shortened(to: .names(each: .string(WantedEnd.succeeded.rawValue))),
         Field(
             "within",
             \.within,

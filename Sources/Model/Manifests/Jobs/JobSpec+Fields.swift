@@ -121,7 +121,8 @@ extension JobSpec: Document {
             [.tenantDefault, .declarableByCode],
             help: "How often a failed run is tried again, and after which delays.",
             example: 3
-        ),
+        )
+        .shortened(to: .field(RetryPolicy.name(of: \.limit))),
         Field(
             "overlap",
             \.overlap,

@@ -9,7 +9,9 @@ package enum TaskKind: String, CaseIterable, Sendable {
 
     var field: Field<JobSpec> {
         switch self {
-        case .shell: field(\.task.shellTask, help: "Runs a command. A text alone is its `command`.")
+        case .shell:
+            field(\.task.shellTask, help: "Runs a command. A text alone is its `command`.")
+                .shortened(to: .field(ShellTask.name(of: \.command)))
         case .http: field(\.task.httpTask, help: "Sends one HTTP request.")
         case .sql:
             field(

@@ -1,0 +1,57 @@
+// Mappings that may be written as something shorter, and what a merge patch makes of them.
+
+package import Vocabulary
+
+/// What a value stands for where it takes the place of a field's mapping.
+package enum ShortForm: Equatable, Sendable {
+    /// The field of this name: `retries: 3` is `retries: {limit: 3}`.
+    case field(String)
+    /// One name or a list of names, each with this value: `after: a` is `after: {a: succeeded}`.
+    case names(each: Value)
+
+    /// The members of the mapping that `short` stands for.
+    package func members(of short: Value) -> [String: Value] {
+        switch self {
+        case .field(let name): return [name: short]
+        case .names(let value):
+            let names = (short.array ?? [short]).compactMap(\.string)
+            return Dictionary(names.map { ($0, value) }) { first, _ in first }
+        }
+    }
+}
+
+extension Shape {
+    /// A merge `patch` with what the `present` document has in short forms that it goes into.
+    ///
+    /// RFC 7396 drops whatever is no mapping where a patch has one, so `retries: {backoff: 5s}`
+    /// would lose the limit of `retries: 3`. Completing a patch a second time changes nothing.
+    package func completing(_ patch: Value, of present: Value?) -> Value {
+        guard var changes = patch.object else { return patch }
+        let fields = fields
+        for (name, change) in changes {
+            guard let inner = change.object, let old = present?[name] else { continue }
+            let field = fields.first { $0.name == name }
+            if old.object != nil {
+                changes[name] = (field?.shape ?? .oneOf(entries)).completing(change, of: old)
+            } else if let field {
+                changes[name] = .object(field.completing(inner, ofShort: old))
+            }
+        }
+        return .object(changes)
+    }
+}
+
+extension FieldDescription {
+    fileprivate func completing(_ changes: [String: Value], ofShort short: Value) -> [String: Value]
+    {
+        var kept = shortForm?.members(of: short) ?? [:]
+        let alternatives = shape.fields.filter {
+            if case .alternative = $0.presence { true } else { false }
+        }
+        // `argv` takes the place of `command`.
+        if alternatives.contains(where: { changes[$0.name] ?? .null != .null }) {
+            for alternative in alternatives { kept[alternative.name] = nil }
+        }
+        return changes.merging(kept) { change, _ in change }
+    }
+}

@@ -1,0 +1,49 @@
+import Fields
+import LockLease
+import Manifests
+import Operations
+import Testing
+import Vocabulary
+
+@Suite struct `A patch that goes into a short form` {
+    @Test(
+        arguments: [
+            ("retries", ["backoff": "5s"], ["limit": 3, "backoff": "5s"]),
+            ("retries", ["limit": 5], 5),
+            ("retries", ["limit": .null, "backoff": "5s"], ["backoff": "5s"]),
+            ("retries", [:], 3),
+            ("retries", .null, .null),
+            ("shell", ["nice": 5], ["command": "date", "nice": 5]),
+            ("shell", ["argv": ["/bin/date"]], ["argv": ["/bin/date"]]),
+            ("shell", ["argv": .null], "date"),
+            ("after", ["b": "failed"], ["a": "succeeded", "b": "failed"]),
+            ("after", ["a": .null], "b"),
+            ("after", ["a"], "a"),
+        ] as [(String, Value, Value)]
+    )
+    func `changes only what it names`(field: String, change: Value, result: Value) async throws {
+        let workshop = try Workshop()
+        try await workshop.make("a")
+        try await workshop.make("b", ["shell": "date", "after": "a"])
+        let spec: Value = ["shell": "date", "retries": 3, "after": ["a", "b"]]
+        try await workshop.make("c", spec)
+        let record = try await workshop.operations.patchJob(
+            "c",
+            with: .object([field: change]),
+            expecting: .anything,
+            as: .editor
+        )
+        let expected = spec.with([field: result]).object?.filter { $1 != .null }
+        #expect(try JobDocument.decodeBody(record.body).spec.written.object == expected)
+    }
+
+    @Test func `keeps the limit of a tenant's retries`() async throws {
+        let operations = try Workshop().operations
+        let admin = Caller(name: "li", tenant: "acme", role: .admin)
+        for retries in [3, ["backoff": "5s"]] as [Value] {
+            try await operations.setTenant(["defaults": ["retries": retries]], as: admin)
+        }
+        let defaults = try await operations.editor.tenant("acme").value["defaults"]
+        #expect(defaults == ["retries": ["limit": 3, "backoff": "5s"]])
+    }
+}
