@@ -1,7 +1,10 @@
+import Documents
 import Foundation
+import Manifests
 import Platform
 import RotaCLI
 import Testing
+import Vocabulary
 
 /// A backup is too large for the files of a fake world, so these are on the disk.
 @Suite final class `The file of a backup` {
@@ -78,6 +81,27 @@ import Testing
         #expect(
             fake.errors.hasPrefix("! The backup lacks 1 log, wholly or in part:\n  n2 is down.")
         )
+    }
+
+    @Test func `is summed up with every kind of object that it holds`() async {
+        let counts = ManifestKind.allCases.map { #""\#($0.rawValue)s":2"# }.joined(separator: ",")
+        let page = Canned.json(#"{"page":{"objects":"L","counts":{\#(counts)}},"next":null}"#)
+        let routes = Self.pages.merging(["GET /v1/cluster/backup?cursor=a": page]) { $1 }
+        let people = FakeWorld(answer: Canned.routes(routes))
+        let programs = FakeWorld(answer: Canned.routes(routes))
+        #expect(await people.rota("cluster", "backup", path, "--yes") == .done)
+        #expect(await programs.rota("cluster", "restore", path, "-o", "json") == .done)
+        let answer = try? JSON.parse(Array(programs.output.utf8))
+        for kind in ManifestKind.allCases {
+            #expect(people.output.contains(" 2 \(kind.plural), "))
+            #expect(answer?[kind.plural] == 2)
+        }
+    }
+
+    @Test func `is summed up without the setup of which it holds none`() async {
+        let fake = fake()
+        #expect(await fake.rota("cluster", "restore", path) == .done)
+        #expect(fake.output.contains("restored 2 jobs, 0 calendars, 0 tokens, 1 run, 0 logs"))
     }
 
     @Test func `is checked for size first, unless the master cannot do that`() async {

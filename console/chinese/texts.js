@@ -125,7 +125,8 @@ export default {
     '已导入 {0}。请从 cron 中删除这些行，否则会重复运行。',
   'In one transaction': '在一个事务中',
   'In the same minute as {0}. Jitter spreads them.': '与 {0} 在同一分钟启动。可用随机延迟错开。',
-  'Its channels, policies, pools, messages and runs go with it.': '其渠道、策略、资源池、消息和运行记录将一并删除。',
+  'All else that it has goes with it, such as channels, messages and runs.':
+    '其余内容（如渠道、消息和运行记录）将一并删除。',
   'Job number': '任务编号',
   'Keep the text out of the log': '不在日志中保留正文',
   'Labelled values': '字段',

@@ -58,7 +58,7 @@ function edit(name, spec) {
 const removalText = name =>
   name === 'default'
     ? t`This tenant is always there. Only its description, defaults and quotas go.`
-    : t`Its channels, policies, pools, messages and runs go with it.`;
+    : t`All else that it has goes with it, such as channels, messages and runs.`;
 
 /** @param {Mapping} tenant */
 const tenantCard = ({ name, spec, status: { used } }) =>

@@ -2,6 +2,7 @@
 
 internal import ClusterAccess
 internal import CommandTable
+internal import Manifests
 internal import Platform
 internal import Vocabulary
 
@@ -33,10 +34,10 @@ enum PrintedNames {
     }
 
     private static func exists(_ word: NamingWord, _ session: Session) async -> Bool {
+        if let kind = ManifestKind(rawValue: word.kind) {
+            return await exists(word.word, of: kind, session)
+        }
         switch word.kind {
-        case "job", "calendar":
-            let path = "/v1/\(word.kind)s/\(word.word.percentEncoded)"
-            return (try? await session.api.get(path)) != nil
         case "node":
             let nodes = (try? await session.api.list("/v1/nodes")) ?? []
             return nodes.contains { $0.text("name") == word.word }
@@ -46,5 +47,18 @@ enum PrintedNames {
         case _:
             return false
         }
+    }
+
+    /// Every kind has a list, and not every kind a route for one object; jobs are too many to list.
+    private static func exists(
+        _ name: String,
+        of kind: ManifestKind,
+        _ session: Session
+    ) async -> Bool {
+        guard kind != .job else {
+            return (try? await session.api.get(JobEditing.path(name))) != nil
+        }
+        let objects = (try? await session.api.list("/v1/\(kind.plural)")) ?? []
+        return objects.contains { $0.text("name") == name }
     }
 }

@@ -171,16 +171,15 @@ enum CompletionAnswer {
             return try await session.api.list("/v1/nodes", limit: limit).map { node in
                 CompletionWord(node.text("name"), node.text("state"))
             }
-        case "calendar":
-            return try await session.api.list("/v1/calendars", limit: limit).map { calendar in
-                CompletionWord(calendar.text("name"), calendar["spec"]?.text("description") ?? "")
-            }
         case "run":
             return try await session.api.list("/v1/runs", limit: 50).map { run in
                 CompletionWord(run.text("id"), "\(run.text("job")) \(run.text("state"))")
             }
         case _:
-            return []
+            guard let kind = ManifestKind(rawValue: kind) else { return [] }
+            return try await session.api.list("/v1/\(kind.plural)", limit: limit).map { object in
+                CompletionWord(object.text("name"), object["spec"]?.text("description") ?? "")
+            }
         }
     }
 }

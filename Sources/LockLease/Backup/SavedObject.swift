@@ -32,13 +32,8 @@ package struct SavedObject: Equatable, Sendable {
 }
 
 extension ObjectKind {
-    /// Whether backups hold such objects; the others belong to one cluster and its hosts.
-    package var isBackedUp: Bool {
-        switch self {
-        case .job, .calendar, .channel, .template, .policy, .pool, .token, .node: true
-        case .member, .keyring: false
-        }
-    }
+    /// Whether backups hold such objects: all but those that belong to one cluster and its hosts.
+    package var isBackedUp: Bool { self != .member && self != .keyring }
 }
 
 extension Trigger {

@@ -41,6 +41,12 @@ extension ObjectKind {
         return kind
     }
 
+    /// As routes and sentences have it.
+    package var plural: String { manifestKind?.plural ?? rawValue + "s" }
+
+    /// What the pages of a backup count it under; files of every release have `policys`.
+    package var nameInBackupCounts: String { rawValue + "s" }
+
     package var owner: Owner {
         switch origin {
         case .manifests(let kind): kind.described.owner

@@ -1,10 +1,14 @@
 // What a backup holds and what it lacks, for people and for programs.
 
+internal import Manifests
 internal import Vocabulary
 
 /// Adds up what the pages of a backup say of themselves.
 struct BackupSummary {
-    private static let nouns = ["job", "calendar", "token", "run", "log"]
+    /// The kinds of object that tenants have.
+    private static let kinds = ObjectKind.allCases.filter { $0.owner != .cluster }
+    /// What it holds of their past.
+    private static let past = ["run", "log"]
     /// So many missing logs are named to programs and to people; the file names all of them.
     private static let (namedLimit, shownLimit) = (1_000, 3)
 
@@ -23,9 +27,16 @@ struct BackupSummary {
         missing += (page["missing"]?.array ?? []).prefix(Self.namedLimit - missing.count)
     }
 
-    /// As in `3 jobs, 1 calendar, 2 tokens, 40 runs, 40 logs`.
+    /// As in `3 jobs, 0 calendars, 1 pool, 2 tokens, 40 runs, 40 logs`.
+    ///
+    /// What only serves a tenant's work is left out where there is none.
     var words: String {
-        let held = Self.nouns.map { counts[$0 + "s", default: 0].counted($0) }
+        let objects = Self.kinds.filter { $0.owner != .tenantsSetup || count(of: $0) > 0 }
+            .map { kind in
+                let count = count(of: kind)
+                return "\(count) \(count == 1 ? kind.rawValue : kind.plural)"
+            }
+        let held = objects + Self.past.map { counts[$0 + "s", default: 0].counted($0) }
         let expired = counts["logs_expired"].map { " (\($0) more no longer kept by the nodes)" }
         return held.joined(separator: ", ") + (expired ?? "")
     }
@@ -45,9 +56,12 @@ struct BackupSummary {
             "file": .string(file), "id": .string(id), "made": .string(made),
             "missing": .array(missing),
         ]
-        for name in Self.nouns.map({ $0 + "s" }) + ["skips", "logs_expired", "logs_missing"] {
+        for kind in Self.kinds { members[kind.plural] = .of(count(of: kind)) }
+        for name in Self.past.map({ $0 + "s" }) + ["skips", "logs_expired", "logs_missing"] {
             members[name] = .integer(Int64(counts[name, default: 0]))
         }
         return members
     }
+
+    private func count(of kind: ObjectKind) -> Int { counts[kind.nameInBackupCounts, default: 0] }
 }

@@ -68,9 +68,16 @@ enum Tenants {
         _ = try await session.deletion(
             "tenant",
             session.invocation.argument("TENANT") ?? "",
-            with: "its channels, policies, pools, messages and runs"
+            with: "its \(plurals(of: .tenantsSetup)), messages and runs"
         )
         return .done
+    }
+
+    /// The kinds of object that have one of these `owners`, as in `jobs, calendars`.
+    static func plurals(of owners: ObjectKind.Owner...) -> String {
+        ObjectKind.allCases.filter { owners.contains($0.owner) }.map(\.plural).joined(
+            separator: ", "
+        )
     }
 
     private static func path(_ name: String) -> String { "/v1/tenants/\(name.percentEncoded)" }

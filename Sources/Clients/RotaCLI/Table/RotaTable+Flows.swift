@@ -4,7 +4,6 @@ internal import CommandTable
 
 extension RotaTable {
     private static let someRun = Argument("RUN", "The run's id", from: .names(of: "run"))
-    private static let poolName = Argument("POOL", "The pool's name")
 
     static let flows: [Command] = [
         Command(
@@ -32,13 +31,15 @@ extension RotaTable {
         Command(
             "pool set",
             "Add a pool, or change its limit",
-            arguments: [poolName, Argument("LIMIT", "How many may run at once")],
+            arguments: [
+                Argument("POOL", "The pool's name"), Argument("LIMIT", "How many may run at once"),
+            ],
             examples: [Example("rota pool set db 3", "For jobs with pool: db.")]
         ),
         Command(
             "pool rm",
             "Delete a pool that no job uses",
-            arguments: [poolName],
+            arguments: [Argument("POOL", "The pool's name", from: .names(of: "pool"))],
             options: [confirmed],
             examples: [Example("rota pool rm db", "")]
         ),

@@ -131,7 +131,13 @@ extension RotaTable {
             Command(
                 "\(kind) rm",
                 "Delete a \(kind)",
-                arguments: [Argument("NAME", "As the list shows it")],
+                arguments: [
+                    Argument(
+                        "NAME",
+                        "As the list shows it",
+                        from: ManifestKind(rawValue: kind) == nil ? .anything : .names(of: kind)
+                    )
+                ],
                 options: [confirmed],
                 examples: [Example("rota \(kind) rm ops", "")]
             ),

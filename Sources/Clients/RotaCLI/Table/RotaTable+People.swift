@@ -1,9 +1,14 @@
 // The commands about tenants, users, tokens and the audit log.
 
 internal import CommandTable
+internal import Manifests
 internal import Vocabulary
 
 extension RotaTable {
+    /// Those that count objects, and say so by their names.
+    private static let objectQuotas = ObjectKind.allCases.compactMap(\.quota).filter { $0 != .jobs }
+        .map(\.rawValue).joined(separator: ", ")
+
     static let people =
         tenants + users + tokens + [
             Command(
@@ -71,7 +76,7 @@ extension RotaTable {
             "Make a tenant, or change its quotas and defaults",
             details: """
                 The quotas are jobs, running (runs at once), starts and messages (in an hour), \
-                log_bytes, tokens, users, calendars, channels, templates, policies and pools. \
+                log_bytes, \(objectQuotas) and users. \
                 Other keys are description, and defaults for jobs: time_zone, owner, \
                 keep.runs, timeout and the policies. KEY= without a value removes one.
                 """,
@@ -91,9 +96,10 @@ extension RotaTable {
         ),
         Command(
             "tenant rm",
-            "Remove a tenant that has no jobs, calendars, tokens or users",
+            "Remove a tenant that has no "
+                + "\(Tenants.plurals(of: .tenantsWork, .namedInBody)) or users",
             details: """
-                Its channels, templates, policies, pools, messages and settings go with it. A new \
+                Its \(Tenants.plurals(of: .tenantsSetup)), messages and settings go with it. A new \
                 tenant of the same name sees nothing of the old one.
                 """,
             arguments: [tenant],

@@ -2,6 +2,7 @@
 
 internal import HTTPService
 internal import LockLease
+internal import Manifests
 internal import MemberAPI
 internal import Operations
 internal import Vocabulary
@@ -95,7 +96,7 @@ struct BackupRoutes: Sendable {
                 hint: "make it smaller than 2.9 MB"
             )
         }
-        let counts = Dictionary(grouping: records) { $0.key.kind.rawValue + "s" }
+        let counts = Dictionary(grouping: records) { $0.key.kind.nameInBackupCounts }
         return [
             "objects": .string(text),
             "counts": .object(counts.mapValues { .integer(Int64($0.count)) }),

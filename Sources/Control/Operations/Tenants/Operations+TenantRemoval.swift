@@ -62,8 +62,7 @@ extension Operations {
             case .tenantsSetup: setup += try await tenancy.objects(of: kind, ownedBy: name)
             case .tenantsWork, .namedInBody:
                 if try await !tenancy.objects(of: kind, ownedBy: name, limit: 1).isEmpty {
-                    let plural = kind.manifestKind?.plural ?? "\(kind.rawValue)s"
-                    obstacles.append((plural, "\(kind.rawValue) list"))
+                    obstacles.append((kind.plural, "\(kind.rawValue) list"))
                 }
             }
         }

@@ -1,0 +1,46 @@
+import Manifests
+import RotaCLI
+import Testing
+import Vocabulary
+
+@Suite struct `Every kind of object` {
+    /// A master that has one object of `kind`, and agrees to all else.
+    private func fake(with name: String, of kind: ManifestKind) -> FakeWorld {
+        let object = #"{"name":"\#(name)","version":1,"spec":{}}"#
+        let path = "/v1/\(kind.plural)/\(name.percentEncoded)"
+        return FakeWorld(
+            answer: Canned.routes([
+                "GET /v1/\(kind.plural)?": Canned.json(Canned.list(object)),
+                "GET \(path)": Canned.json(object), "DELETE \(path)": Canned.json(object),
+            ])
+        )
+    }
+
+    @Test(arguments: ManifestKind.allCases)
+    func `is removed by its printed name, unless one is called so`(kind: ManifestKind) async {
+        let printed = "\(kind.rawValue)/a"
+        for name in ["a", printed] {
+            let fake = fake(with: name, of: kind)
+            #expect(
+                await fake.rota(kind.rawValue, "rm", printed, "--yes") == .done,
+                "\(fake.errors)"
+            )
+            #expect(fake.output.contains("\(kind.rawValue)/\(name) deleted"))
+        }
+    }
+
+    @Test(arguments: ManifestKind.allCases)
+    func `has its names completed`(kind: ManifestKind) async {
+        let fake = fake(with: "abc", of: kind)
+        await fake.rota("__complete", "--", kind.rawValue, "rm", "a")
+        #expect(fake.output.hasPrefix("abc"))
+    }
+
+    @Test func `that goes with a tenant is named in the question`() async {
+        let fake = FakeWorld()
+        #expect(await fake.rota(line: "tenant rm shop") == .refused)
+        for kind in ManifestKind.allCases {
+            #expect(fake.errors.contains(kind.plural) == (kind.objectKind.owner == .tenantsSetup))
+        }
+    }
+}
