@@ -472,7 +472,10 @@ let package = Package(
         tests(of: "Vocabulary"),
         tests(of: "Fields", on: ["Vocabulary"]),
         tests(of: "Workers", on: ["Vocabulary"]),
-        tests(of: "RotaWorker", on: ["HTTPService"]),
+        tests(
+            of: "RotaWorker",
+            on: ["Documents", "Fields", "HTTPService", "Manifests", "Vocabulary"]
+        ),
         tests(
             of: "Imports",
             on: ["CronEval", "Documents", "Manifests", "Platform", "Vocabulary"],

@@ -2,6 +2,7 @@ import Fields
 import Manifests
 import TestSupport
 import Testing
+import Vocabulary
 
 @Suite struct `A field's name` {
     /// The files in which a name is not that field of a manifest, by the ends of their paths.
@@ -29,13 +30,10 @@ import Testing
             "RotaCLI/BatchQuestion.swift",
             // Fields of other tables: of a stored era, and of a policy's quiet hours.
             "Jobs/Job+Fields.swift", "Alerts/PolicySpec.swift",
-            // The library for applications sees nothing of the server.
+            // The library for applications sees nothing of the server; a test of its own compares.
             "RotaWorker/Handler.swift",
         ],
     ]
-
-    /// It guesses what was meant among any names, the API's parameters too, from below all tables.
-    private let synonyms = "Vocabulary/FieldNames.swift"
 
     /// Only names with an underscore are specific enough to search for.
     @Test func `stands as a string in at most two files that people write`() throws {
@@ -45,11 +43,30 @@ import Testing
         for name in names.sorted() {
             // Alone, or at the end of a dotted path.
             let literal = try Regex(#"["'](\w+\.)*\#(name)["']"#)
-            let excused = otherUses[name, default: []] + [synonyms]
+            let excused = otherUses[name, default: []]
             let paths = files.filter { $0.lines(with: name).contains { $0.contains(literal) } }
                 .map(\.path).filter { !excused.contains(where: $0.hasSuffix) }
             #expect((1...2).contains(paths.count), "\(name) stands in \(paths)")
         }
         #expect(names.contains("catch_up_window"))
+    }
+
+    @Test(
+        arguments: [
+            (["shell": "date", "TZ": "UTC"], "time_zone"),
+            (["shell": "date", "random-delay": "1m"], "jitter"),
+            (["shell": "date", "database": "x"], "sql"),
+            (["shell": ["command": "date", "limits": ["nofile": 9]]], "files"),
+            (["shell": ["command": "date", "run_as": "ada"]], "user"),
+        ] as [(Value, String)]
+    )
+    func `is suggested for what other schedulers call it`(spec: Value, name: String) {
+        let problem = #expect(throws: Problem.self) { try JobSpec(checking: spec) }
+        #expect(problem?.faults.first?.detail.hasSuffix("did you mean \(name)?") == true)
+    }
+
+    @Test func `is suggested among a tenant's defaults too`() {
+        let problem = #expect(throws: Problem.self) { try TenantSpec(["defaults": ["tz": "UTC"]]) }
+        #expect(problem?.faults.first?.detail.hasSuffix("did you mean time_zone?") == true)
     }
 }

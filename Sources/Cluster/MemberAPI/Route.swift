@@ -1,6 +1,7 @@
 // The route table's lines, and what a request may say to each.
 
 internal import Documents
+internal import Fields
 package import HTTPService
 internal import Manifests
 internal import Vocabulary
@@ -144,7 +145,8 @@ extension Route {
             )
         }
         let names = (parameters.map(\.name).filter { $0 != "tenant" } + ["tenant"]).sorted()
-        let near = FieldNames.nearest(to: name, among: names).map { ": did you mean \($0)?" }
+        let known = KnownNames(names, like: JobSpec.format.shape.allFields)
+        let near = known.nearest(to: name).map { ": did you mean \($0)?" }
         return Problem(
             .badRequest,
             "There is no parameter \(shown) here\(near ?? ".")",

@@ -128,6 +128,14 @@ extension Field {
         return field
     }
 
+    /// The same, which is suggested to whoever writes one of these `synonyms`; none is taken for
+    /// it.
+    package func known(as synonyms: String...) -> Self {
+        var field = self
+        field.description.synonyms = synonyms
+        return field
+    }
+
     /// The same, but written just where `condition` holds, default or not.
     package func written(if condition: @escaping @Sendable (Owner) -> Bool) -> Self {
         var field = self

@@ -19,7 +19,7 @@ package struct FieldTable<Owner: Document>: Sendable {
     /// A table of the fields in all `groups`; the compiler takes long over one long list.
     package init(_ groups: [Field<Owner>]...) {
         fields = groups.flatMap(\.self)
-        known = KnownNames(fields.map(\.name))
+        known = KnownNames(of: fields.map(\.description))
     }
 
     // MARK: Rules of the whole

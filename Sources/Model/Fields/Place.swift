@@ -69,23 +69,3 @@ package struct Place {
         return members
     }
 }
-
-/// The names that a mapping may have.
-package struct KnownNames: Sendable {
-    private let ordered: [String]
-    private let all: Set<String>
-
-    package init(_ names: [String]) {
-        ordered = names
-        all = Set(names)
-    }
-
-    package func contains(_ name: String) -> Bool { all.contains(name) }
-
-    var inWords: String { ordered.joined(separator: ", ") }
-
-    func advice(on stranger: String) -> String {
-        FieldNames.nearest(to: stranger, among: ordered).map { "did you mean \($0)?" }
-            ?? (ordered.isEmpty ? "remove it" : "it may have \(inWords)")
-    }
-}

@@ -102,6 +102,8 @@ package struct FieldDescription: Sendable {
     package internal(set) var presence = Presence.optional
     /// What it means if it is a mapping, and something else is written.
     package internal(set) var shortForm: ShortForm?
+    /// What other schedulers call it.
+    package internal(set) var synonyms: [String] = []
 }
 
 extension FieldDescription {

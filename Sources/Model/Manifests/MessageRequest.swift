@@ -48,7 +48,8 @@ extension MessageRequest: Document {
                 count: Limits.messageParameters
             ),
             help: "The values for the template."
-        ),
+        )
+        .known(as: "params"),
         Field("private", \.message.isPrivate, .flag, help: "Whether the log leaves its text out."),
     ])
     .checked { request, members in

@@ -124,7 +124,7 @@ extension Format<[String: Value]> {
     /// The fields of a job that a tenant may give; with zones, they are checked as a job's are.
     fileprivate static var jobDefaults: Self {
         let fields = JobSpec.table.descriptions.filter { $0.traits.contains(.tenantDefault) }
-        let known = KnownNames(fields.map(\.name))
+        let known = KnownNames(of: fields)
         let sample = JobSpec(task: .shell(ShellTask(command: "true")), schedule: "@daily").written
         return Self(.mapping(fields)) { value, place in
             let defaults = place.members(of: value, known: known)?

@@ -138,7 +138,8 @@ extension PolicySpec: Document {
             .zoneName,
             help: "The zone of `quiet`.",
             example: "Europe/Berlin"
-        ),
+        )
+        .known(as: "tz"),
         Field(
             "group",
             \.grouping,

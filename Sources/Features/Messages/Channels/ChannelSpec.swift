@@ -117,7 +117,8 @@ extension ChannelSpec: Document {
             [.keepsSealed],
             help: "The user, account or key's id that goes with `secret`.",
             example: "rota"
-        ),
+        )
+        .known(as: "username"),
         Field(
             "from",
             \.sender,
@@ -186,7 +187,9 @@ extension ChannelSpec: Document {
     ]
 
     private static let ofHTTP: [Field<Self>] = [
-        Field("method", \.method, .oneOfWords, [.keepsSealed], help: "The request's method."),
+        Field("method", \.method, .oneOfWords, [.keepsSealed], help: "The request's method.").known(
+            as: "verb"
+        ),
         Field(
             "headers",
             \.headers,
@@ -218,7 +221,8 @@ extension ChannelSpec: Document {
             [.keepsSealed],
             help: "What a JSON answer has at each path if the message was taken.",
             example: ["result.code": "0"]
-        ),
+        )
+        .known(as: "success_codes"),
         Field(
             "later",
             \.later,

@@ -62,7 +62,8 @@ extension FlowSpec: Document {
                 templates as `{{parameters.NAME}}`.
                 """,
             example: ["day": ["type": "date", "default": "2026-12-01"]]
-        ),
+        )
+        .known(as: "params"),
     ])
 }
 

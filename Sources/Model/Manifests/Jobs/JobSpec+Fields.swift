@@ -69,7 +69,8 @@ extension JobSpec: Document {
                     Without it the job starts by hand, or `after` others.
                     """,
                 example: "30 6 * * 1-5"
-            ),
+            )
+            .known(as: "cron"),
             Field(
                 "time_zone",
                 \.timeZone,
@@ -77,7 +78,8 @@ extension JobSpec: Document {
                 planning,
                 help: "The zone in which the schedule is read, by its name in the tz database.",
                 example: "Europe/Berlin"
-            ),
+            )
+            .known(as: "tz"),
         ] + ScheduleRules.table.fields.map { $0.within(\.rules) }
 
     private static let tasks = TaskKind.allCases.map(\.field).then { spec, members in
@@ -122,6 +124,7 @@ extension JobSpec: Document {
             help: "How often a failed run is tried again, and after which delays.",
             example: 3
         )
+        .known(as: "retry")
         .shortened(to: .field(RetryPolicy.name(of: \.limit))),
         Field(
             "overlap",
@@ -135,7 +138,8 @@ extension JobSpec: Document {
                 \(Manifests.Limits.overlappingRuns.upperBound) at most.
                 """,
             example: "allow(3)"
-        ),
+        )
+        .known(as: "concurrency"),
     ]
 
     private static let lateness: [Field<Self>] = [
@@ -150,7 +154,8 @@ extension JobSpec: Document {
                 \(Manifests.Limits.catchUpRuns.upperBound).
                 """,
             example: "all(100)"
-        ),
+        )
+        .known(as: "on_missed"),
         Field(
             "start_deadline",
             \.startDeadline,
@@ -188,7 +193,9 @@ extension JobSpec: Document {
     ]
 
     private static let placing: [Field<Self>] = [
-        Field("where", \.selector, .document, planning, help: "Which nodes may run it."),
+        Field("where", \.selector, .document, planning, help: "Which nodes may run it.").known(
+            as: "selector"
+        ),
         Field(
             "route",
             \.route,

@@ -63,7 +63,8 @@ extension ScheduleList.Entry: Document {
             .parameterValues(declared: nil),
             help: "The values that this schedule gives the job's parameters.",
             example: ["region": "eu"]
-        ),
+        )
+        .known(as: "params"),
     ])
 }
 

@@ -16,21 +16,24 @@ extension ScheduleRules: Document {
             traits,
             help: "The longest delay of its instants. Each job gets its own, which never changes.",
             example: "5m"
-        ),
+        )
+        .known(as: "random_delay", "splay"),
         Field(
             "dst",
             \.clockChanges,
             .document,
             traits,
             help: "What becomes of times that a change of the clocks skips or repeats."
-        ),
+        )
+        .known(as: "clock_changes"),
         Field(
             "calendar",
             \.calendar,
             .document,
             traits,
             help: "The calendars that say on which days it may be due."
-        ),
+        )
+        .known(as: "calendars"),
     ])
 }
 

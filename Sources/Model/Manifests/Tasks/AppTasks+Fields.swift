@@ -147,6 +147,7 @@ extension PingTask: Document {
             help: "When pings are expected, as cron text in the job's zone, in place of `period`.",
             example: "0 3 * * *"
         )
+        .known(as: "cron")
         .checked { task, members in
             guard task.schedule != nil, members.has(\.period) else { return }
             members.fault(\.period, "there is a schedule as well; write one of the two")

@@ -17,7 +17,7 @@ extension HTTPTask: Document {
             example: "https://billing.example/v1/close/{{instant}}"
         )
         .required("write a URL"),
-        Field("method", \.method, .method, help: "The request's method."),
+        Field("method", \.method, .method, help: "The request's method.").known(as: "verb"),
         Field(
             "headers",
             \.headers,
@@ -42,6 +42,7 @@ extension HTTPTask: Document {
             .credentials,
             help: "`user` and `password` for Basic, or a `token` for Bearer."
         )
+        .known(as: "auth")
         .checked { task, members in
             guard task.credentials != nil,
                 task.headers.keys.contains(where: { $0.lowercased() == "authorization" })
@@ -58,7 +59,8 @@ extension HTTPTask: Document {
             .integer(in: Limits.redirects),
             help: "How many redirects are followed. If not given: 5 for GET and HEAD, else none.",
             example: 3
-        ),
+        )
+        .known(as: "follow"),
         Field(
             "connect_timeout",
             \.connectTimeout,
@@ -74,7 +76,8 @@ extension HTTPTask: Document {
             .list(of: .statuses, count: Limits.expectedStatuses),
             help: "The statuses that count as success. If not given: 200 to 299.",
             example: [200, "201-204"]
-        ),
+        )
+        .known(as: "status"),
         Field(
             "expect_body",
             \.expectedBody,
@@ -141,14 +144,16 @@ extension HTTPFiles: Document {
             .path,
             help: "The authorities whose servers are trusted, as PEM, if not the system's.",
             example: "/etc/rota/ca.pem"
-        ),
+        )
+        .known(as: "ca"),
         Field(
             "certificate",
             \.certificate,
             .path,
             help: "The certificate that the request shows, as PEM.",
             example: "/etc/rota/me.pem"
-        ),
+        )
+        .known(as: "cert"),
         Field(
             "key",
             \.key,
@@ -187,7 +192,8 @@ private struct WrittenCredentials: Document {
             },
             help: "The user's name, a template.",
             example: "rota"
-        ),
+        )
+        .known(as: "username"),
         Field(
             "password",
             \.password,

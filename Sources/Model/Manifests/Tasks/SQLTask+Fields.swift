@@ -21,6 +21,7 @@ extension SQLTask: Document {
             help: "ODBC's connection string without a password, or the name of a data source.",
             example: "Driver=PostgreSQL Unicode;Server=db1;Database=shop"
         )
+        .known(as: "dsn")
         .required(connectionAdvice),
         Field(
             "password",
@@ -36,6 +37,7 @@ extension SQLTask: Document {
             help: "What the database is to do. It is no template: values come by `?`.",
             example: "CALL close_day(?)"
         )
+        .known(as: "query")
         .required(statementAdvice),
         Field(
             "parameters",
@@ -47,7 +49,8 @@ extension SQLTask: Document {
             ),
             help: "Templates for the `?` in the statement, in order; `null` is NULL.",
             example: ["{{instant}}"]
-        ),
+        )
+        .known(as: "params"),
     ]
 
     private static let howItRuns: [Field<Self>] = [
@@ -75,7 +78,8 @@ extension SQLTask: Document {
             \.rowLimit,
             .integer(in: Limits.printedRows),
             help: "How many rows are printed; further ones are only counted."
-        ),
+        )
+        .known(as: "max_rows"),
         Field(
             "skip",
             \.skip,

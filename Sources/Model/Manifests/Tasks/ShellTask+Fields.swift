@@ -28,6 +28,7 @@ extension ShellTask: Document {
             help: "A line for the shell, or several.",
             example: "/opt/backup.sh --full"
         )
+        .known(as: "cmd")
         .alternative(),
         Field(
             "argv",
@@ -36,6 +37,7 @@ extension ShellTask: Document {
             help: "A program's path and its arguments, which no shell takes apart.",
             example: ["/opt/backup.sh", "--full"]
         )
+        .known(as: "args")
         .alternative(),
         Field(
             "script",
@@ -82,7 +84,8 @@ extension ShellTask: Document {
             .directory,
             help: "The folder in which it starts: a path, or `~` for the home folder of its user.",
             example: "/srv/backup"
-        ),
+        )
+        .known(as: "cwd"),
         Field(
             "environment",
             \.environment,
@@ -91,14 +94,16 @@ extension ShellTask: Document {
             },
             help: "Its variables, besides those that begin with `ROTA_`.",
             example: ["LEVEL": "3"]
-        ),
+        )
+        .known(as: "env"),
         Field(
             "input",
             \.input,
             .text(bytes: Limits.inputBytes),
             help: "What it reads on standard input.",
             example: "yes"
-        ),
+        )
+        .known(as: "stdin"),
         Field(
             "user",
             \.user,
@@ -108,7 +113,8 @@ extension ShellTask: Document {
             ),
             help: "As whom it runs, if the host's rule allows that user.",
             example: "backup"
-        ),
+        )
+        .known(as: "run_as", "username"),
         Field(
             "umask",
             \.umask,
@@ -122,8 +128,11 @@ extension ShellTask: Document {
             .integer(in: Manifests.Limits.niceness),
             help: "How readily it gives way to other processes.",
             example: 10
+        )
+        .known(as: "niceness"),
+        Field("limits", \.limits, .document, help: "How much of its node it may take.").known(
+            as: "rlimits"
         ),
-        Field("limits", \.limits, .document, help: "How much of its node it may take."),
     ]
 
     private static let ends: [Field<Self>] = [
@@ -133,7 +142,8 @@ extension ShellTask: Document {
             .successCodes,
             help: "The exit codes that count as success. If not given: 0.",
             example: [0, 2]
-        ),
+        )
+        .known(as: "exit_codes", "success_codes"),
         Field(
             "leftovers",
             \.leftovers,
@@ -175,7 +185,8 @@ extension TaskLimits: Document {
             .size(in: Limits.taskMemory),
             help: "The memory of the whole run; without cgroups, of each process.",
             example: "512MB"
-        ),
+        )
+        .known(as: "mem"),
         Field(
             "cpu",
             \.cpuTime,
@@ -184,28 +195,32 @@ extension TaskLimits: Document {
             },
             help: "The processor time of each process, in whole seconds.",
             example: "30s"
-        ),
+        )
+        .known(as: "cpu_time"),
         Field(
             "processes",
             \.processes,
             .integer(in: Limits.taskProcesses),
             help: "How many processes the run may have; without cgroups, its user.",
             example: 64
-        ),
+        )
+        .known(as: "nproc"),
         Field(
             "files",
             \.files,
             .integer(in: Limits.taskFiles),
             help: "How many files each process may have open.",
             example: 256
-        ),
+        )
+        .known(as: "nofile"),
         Field(
             "file_size",
             \.fileSize,
             .size(in: Limits.taskFileSize),
             help: "How large a file may grow that it writes.",
             example: "1GB"
-        ),
+        )
+        .known(as: "fsize"),
     ])
 }
 

@@ -11,6 +11,7 @@ package enum TaskKind: String, CaseIterable, Sendable {
         switch self {
         case .shell:
             field(\.task.shellTask, help: "Runs a command. A text alone is its `command`.")
+                .known(as: "command")
                 .shortened(to: .field(ShellTask.name(of: \.command)))
         case .http: field(\.task.httpTask, help: "Sends one HTTP request.")
         case .sql:
@@ -20,6 +21,7 @@ package enum TaskKind: String, CaseIterable, Sendable {
                 help:
                     "Runs a statement on a database. Beside `message`, its rows fill the messages."
             )
+            .known(as: "database")
         case .message: field(\.task.messageTask, help: "Writes to people through a channel.")
         case .approval:
             field(\.task.approvalTask, help: "Waits until a person approves or refuses.")

@@ -1,0 +1,44 @@
+// "Did you mean …?": the known name nearest to a mistyped one.
+
+internal import Vocabulary
+
+/// The names that a mapping may have.
+package struct KnownNames: Sendable {
+    private let ordered: [String]
+    private let all: Set<String>
+    /// The name that each synonym stands for.
+    private var meanings: [String: String] = [:]
+
+    /// `fields`: Each lends its synonyms to the name that it shares.
+    package init(_ names: [String], like fields: [FieldDescription] = []) {
+        ordered = names
+        all = Set(names)
+        for field in fields where all.contains(field.name) {
+            for synonym in field.synonyms { meanings[synonym] = field.name }
+        }
+    }
+
+    /// The names of `fields`, with their synonyms.
+    package init(of fields: [FieldDescription]) {
+        self.init(fields.map(\.name), like: fields)
+    }
+
+    package func contains(_ name: String) -> Bool { all.contains(name) }
+
+    /// The one that `stranger` most probably stands for, or `nil`.
+    package func nearest(to stranger: String) -> String? {
+        let plain = String(stranger.lowercased().map { $0 == "-" || $0 == " " ? "_" : $0 })
+        if let meant = meanings[plain] { return meant }
+        let nearest = ordered.map { (distance: plain.editDistance(to: $0), name: $0) }
+            .min { ($0.distance, $0.name) < ($1.distance, $1.name) }
+        guard let nearest, nearest.distance <= max(1, min(3, plain.count / 3)) else { return nil }
+        return nearest.name
+    }
+
+    var inWords: String { ordered.joined(separator: ", ") }
+
+    func advice(on stranger: String) -> String {
+        nearest(to: stranger).map { "did you mean \($0)?" }
+            ?? (ordered.isEmpty ? "remove it" : "it may have \(inWords)")
+    }
+}
