@@ -134,6 +134,15 @@ struct ShellTaskTests {
         #expect(unknown.reason.contains("there is no user no-such-user-here on this node"))
     }
 
+    @Test(arguments: ["/bin/sh", "/usr/bin/env sh"])
+    func `a script that the rule refuses is told of its first line`(words: String) async throws {
+        var rule = HostRule()
+        rule.programs = ["/opt/jobs/"]
+        let world = try RunFixture(host: TaskHost(rules: .fixed(rule)))
+        let refused = try await world.run(order { $0.script = TaskFile(script: "#!\(words)\n") })
+        #expect(refused.reason.hasSuffix("/sh: write one of /opt/jobs/ in the script's #! line"))
+    }
+
     @Test func `a rule that changed counts from the next run on`() async throws {
         let path = NSTemporaryDirectory() + "rota-rule-" + UUID().uuidString
         defer { try? FileManager.default.removeItem(atPath: path) }

@@ -72,6 +72,8 @@ package struct HostRule: Equatable, Sendable {
         /// As whom it runs.
         package let user: String
         package let limits: TaskLimits
+        /// The path of what is started, and its arguments; a script's path is still to follow.
+        package let words: [String]
     }
 }
 
@@ -87,7 +89,7 @@ extension HostRule {
     ///   - task: As the list has it.
     ///   - secrets: The variables it has besides its own.
     ///   - own: As whom tasks run that name no user.
-    /// - Returns: As whom it runs, and within which limits.
+    /// - Returns: What is started, as whom, and within which limits.
     /// - Throws: ``HostRefusal`` naming what is not allowed, and what is.
     package func permit(
         _ task: ShellTask,
@@ -96,7 +98,7 @@ extension HostRule {
     ) throws(HostRefusal) -> Permit {
         let user = task.user ?? own
         try check(user: user, own: own)
-        try check(program: task.executable)
+        let words = try checkedWords(of: task)
         try check(files: task.files)
         let variables = task.environment.filter { !VariableCaution.isHarmless($0, saying: $1) }
         try check(variables: variables.keys.sorted() + secrets.sorted())
@@ -105,7 +107,19 @@ extension HostRule {
         if let niceness = task.niceness, niceness < lowestNiceness {
             throw refusal("a niceness of \(niceness)", "write \(lowestNiceness) or more")
         }
-        return Permit(user: user, limits: task.limits.within(limits))
+        return Permit(user: user, limits: task.limits.within(limits), words: words)
+    }
+
+    /// What is started for `task`, if that is allowed: for a script, its interpreter.
+    private func checkedWords(of task: ShellTask) throws(HostRefusal) -> [String] {
+        guard let script = task.script else {
+            try check(program: task.executable)
+            return [task.executable] + task.arguments
+        }
+        let words = interpreter(of: script, in: task.environment)
+        let all = (programs ?? []).joined(separator: ", ")
+        try check(program: words.first ?? "", mend: "write one of \(all) in the script's #! line")
+        return words
     }
 
     /// `own`: As whom tasks run that name no user.
@@ -125,7 +139,7 @@ extension HostRule {
         throw refusal("tasks as the user \(user)", mend)
     }
 
-    /// `mend`: What to do about a refusal, where nobody can choose another program.
+    /// `mend`: What to do about a refusal, where neither a shell nor `argv` would help.
     func check(program: String, mend: String? = nil) throws(HostRefusal) {
         guard let programs else { return }
         let isAllowed =

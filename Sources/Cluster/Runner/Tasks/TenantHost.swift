@@ -35,12 +35,10 @@ struct TenantHost: Sendable {
             let home = (try task.user.map(Self.lookUp) ?? .own).home
             task.directory = home.isEmpty ? "/" : home
         }
-        if let script = spec.script {
-            task.form = .program(rule.interpreter(of: script, in: spec.environment))
-        }
         let permit = try SpawnError.forbidding { () throws(HostRefusal) in
             try rule.permit(task, secrets: Array(secrets.keys), own: taskUser ?? HostUser.own.name)
         }
+        if task.script != nil { task.form = .program(permit.words) }
         let user = try task.user.map(Self.lookUp)
         var command = command(task.executable, task.arguments, as: user)
         command.environment = TaskVariables.environment(
