@@ -180,8 +180,12 @@ struct `A new tenant` {
     @Test func `can replay nothing of a removed one of its name`() async throws {
         let yard = try await ClusterYard()
         let start = try await yard.make("first").text("rev")
+        let old = try await yard.make("old", tenant: "shop")
+        let runs = try await TestRuns(yard)
+        let grants = try await runs.start(old)
+        // The store still has what comes behind this, so only the removal can refuse it.
         let past = try await yard.store.eventHead()
-        try await yard.make("old", tenant: "shop")
+        try await runs.finish(grants, as: .succeeded)
         _ = try await yard.ask("DELETE", "/v1/jobs/old?tenant=shop", headers: ["If-Match": "*"])
         #expect(try await yard.ask("DELETE", "/v1/tenants/shop").status == 200)
         let token = try await yard.token(tenant: "shop", role: .admin)
@@ -189,7 +193,7 @@ struct `A new tenant` {
         let events = try await yard.store.eventHead()
         let statuses = [
             "events?since=\(start)": 410, "jobs?watch=1&since=\(start)": 410,
-            "events?topics=runs&since=\(now)~\(past.epoch).\(past.commit - 1)": 410,
+            "events?topics=runs&since=\(now)~\(past.epoch).\(past.commit)": 410,
             "events?topics=runs&since=0.0~\(events.epoch).\(events.commit)": 200,
             "events?since=\(now)": 200, "jobs/old/runs": 404, "jobs/old/versions": 404,
             "jobs/old/why": 404,

@@ -1,9 +1,11 @@
 import HTTPService
-import MemberAPI
+import Platform
 import Synchronization
 import TestSupport
 import Testing
 import Vocabulary
+
+@testable import MemberAPI
 
 /// Gives one chunk when it is told to, and does not wake when it is cancelled, like a quiet log.
 private final class HeldStream: HTTPBodyStream {
@@ -134,6 +136,19 @@ private final class Registry: Sendable {
         let router = router { [registry] in
             registry.revoke()
             return .text("revoked")
+        }
+        #expect(await router.answer(request).status == 200)
+    }
+
+    @Test func `that is quick is passed over by the watch`() async {
+        let began = SystemClock.monotonic
+        var router = router { .text("done") }
+        router.foreign = { _, open in
+            open.tie(to: Registry.editor, credential: "key") { Registry.editor }
+            let isLasting = open.isLasting
+            // On a machine that has stalled meanwhile it is not quick, and may be watched.
+            #expect(!isLasting || began.duration(to: SystemClock.monotonic) >= AccessWatch.interval)
+            return .text("done")
         }
         #expect(await router.answer(request).status == 200)
     }

@@ -350,6 +350,14 @@ extension Workshop {
         #expect(try await shop.entries() == [:])
     }
 
+    @Test func `takes a ping's state that has outlived its job`() async throws {
+        let job = try await shop.make("beat", ["ping": [:]])
+        try await acme.deleteWork()
+        try await shop.store.post([.put(LedgerKind.ping.key(job.uid.text), Array("{}".utf8))])
+        try await operations.removeTenant(as: acme.admin)
+        #expect(try await shop.entries() == [:])
+    }
+
     private func refusal() async -> Problem? {
         await #expect(throws: Problem.self) { try await operations.removeTenant(as: acme.admin) }
     }
