@@ -1,4 +1,5 @@
 """Each input with a limit: at its usual size, at ten times that, and beyond the limit, with every member capped at 512 MB.
+Crontabs, messages, templates and parameters are also tried on either side of the limit that `GET /v1` states.
 
 Prints a table of processor time and peak memory. Words: short, or names of parts. `short` leaves out what takes long, and judges no time.
 """
@@ -18,7 +19,6 @@ import requests
 from cluster import PROGRAMS, Cluster, check, choose, eventually
 
 CAP_BYTES = 512_000_000
-MIB = 1 << 20
 IS_SHORT = sys.argv[1:] == ["short"]
 
 
@@ -58,6 +58,7 @@ class Trial:
         cluster.testnet("down")
         cluster.add_flags("n1", "--secrets", str(self.secrets))
         cluster.testnet("up", "--no-examples", *cluster.shape)
+        self.stated: dict[str, int] = cluster.session.get(f"{cluster.url}/v1").json()["limits"]
         # It has surely begun once it has run something.
         cluster.add({"first": {"shell": "true"}})
         self.run("first")
@@ -127,6 +128,9 @@ def sizes(usual: int) -> list[int]:
 
 def crontabs(trial: Trial) -> None:
     cases = [(4, 60, lines, 200) for lines in sizes(100)] + [(4, 60_000, 3_000, 413), (1, 20_000, 5_000, 413)]
+    # Each line counts with its copy of the variable, and with less than 400 bytes more.
+    most = trial.stated["crontab_bytes"]
+    cases += [(1, 20_000, most // 20_400, 200), (1, 20_000, most // 20_000 + 1, 413)]
     for variables, length, lines, status in cases:
         text = "".join(f"V{number}={'x' * length}\n" for number in range(variables))
         text += "".join(f"0 1 * * * /opt/p{number}\n" for number in range(lines))
@@ -138,15 +142,19 @@ def messages(trial: Trial) -> None:
     channel = {"kind": "channel", "name": "hook", "spec": {"type": "webhook", "url": trial.receiver, "rate": 1}}
     trial.cluster.ask("POST", "apply", {"items": [channel]})
     stored = 0
-    for repeats, status in [(1, 202), (10, 202), (240, 422)]:
+    page_bytes = trial.stated["page_bytes"]
+    most = trial.stated["request_messages_bytes"] // (50 * 4096)
+    # One less than the most leaves room for what a message has besides its text.
+    for repeats, status in [(1, 202), (10, 202), (most - 1, 202), (most + 1, 422), (240, 422)]:
         body = {"channel": "hook", "to": [f"r{number}" for number in range(50)], "parameters": {"a": "x" * 4096}}
         body["template"] = {"text": "{{parameters.a}}" * repeats}
         trial.request("message", f"{4 * repeats} KiB to 50 recipients", status, "POST", "messages", body)
         if status == 202:
             stored += 50 * 4096 * repeats
             page = trial.request("page of messages", f"{stored / 1e6:.1f} MB stored", 200, "GET", "messages", limit=1000)
-            assert len(page.content) < 2 * MIB + 200 and (page.json()["next"] is None) == (stored < 2 * MIB)
-    check("the pages have each message once", len({item["id"] for item in trial.cluster.all("messages")}) == 100)
+            assert (page.json()["next"] is None) == (stored < page_bytes)
+            assert 0.9 * min(stored, page_bytes) < len(page.content) < page_bytes + 200
+    check("the pages have each message once", len({item["id"] for item in trial.cluster.all("messages")}) == 150)
 
 
 def templates(trial: Trial) -> None:
@@ -157,7 +165,8 @@ def templates(trial: Trial) -> None:
     cluster.add({"long": {"shell": "sleep 600"}}, tenant="bank")
     cluster.ask("POST", "jobs/long/runs", tenant="bank", wait="30s")
 
-    for repeats, state in [(count, "succeeded") for count in sizes(5)] + [(20_000, "failed")]:
+    most = trial.stated["filled_bytes"] // 60_000
+    for repeats, state in [(count, "succeeded") for count in sizes(5) + [most]] + [(most + 1, "failed"), (20_000, "failed")]:
         name = f"post{repeats}"
         task = {"url": trial.receiver, "method": "POST", "body": "{{secret.S}}" * repeats}
         cluster.add({name: {"http": task, "secrets": {"S": f"file:{secret}"}}})
@@ -169,14 +178,15 @@ def templates(trial: Trial) -> None:
 
 
 def parameters(trial: Trial) -> None:
-    for count in sizes(3) + sizes(3_000):
+    most = trial.stated["parameters"]
+    for count in sizes(3) + [most, most + 1] + sizes(3_000):
         spec = {"shell": "true", "parameters": {f"p{number}": {} for number in range(count)}}
         items = [{"name": f"with{count}", "spec": spec}]
-        trial.request("manifest", f"{count:,} parameters", 200 if count <= 32 else 422, "POST", "apply", {"items": items})
+        trial.request("manifest", f"{count:,} parameters", 200 if count <= most else 422, "POST", "apply", {"items": items})
     for count in sizes(10_000):
         body = {"parameters": {f"q{number}": "1" for number in range(count)}}
         answer = trial.request("start", f"{count:,} unknown parameters", 422, "POST", "jobs/with3/runs", body)
-        assert len(answer.json()["errors"]) == 101
+        assert len(answer.json()["errors"]) == trial.stated["faults"] + 1
 
 
 def graphs(trial: Trial) -> None:
