@@ -262,6 +262,19 @@ import Vocabulary
         )
     }
 
+    @Test func `declares no job in an operator's role`() async {
+        let reason = await refusal {
+            try await shop.operations.declare(
+                [["name": "close"]],
+                of: "billing",
+                build: 1,
+                greatestLiving: 0,
+                as: .of("billing", role: .operator)
+            )
+        }
+        #expect(!reason.isEmpty)
+    }
+
     @Test func `does its work, as editors may and operators may not`() async {
         func mayWork(_ role: Role, app: String?) async -> Bool {
             let caller = Caller.of(app, role: role)

@@ -64,6 +64,12 @@ import Vocabulary
         #expect(await refusal { try await operations.start("pay", as: bo) }.contains("sign-off"))
     }
 
+    @Test func `needs an approver of an approval behind another, too`() async throws {
+        try await shop.make("audit", ["after": "sign-off", "approval": ["by": ["bo"]]])
+        try await shop.make("pay", ["after": "audit", "shell": "true"])
+        #expect(await refusal { try await operations.start("pay", as: bo) }.contains("sign-off"))
+    }
+
     @Test func `is held also if it has a schedule, and in a backfill`() async throws {
         try await shop.make("pay", ["after": "sign-off", "schedule": "@hourly", "shell": "true"])
         let wish = BackfillWish(

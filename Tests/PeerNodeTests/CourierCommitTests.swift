@@ -134,11 +134,14 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
         var committer = try await narrow.committer()
         let starts = Value.array(Array(repeating: .integer(1_800_000_000_000), count: 300))
         for number in 0..<500 { committer.record.paces["fast\(number)"] = ["starts": starts] }
-        committer.record.paces["slow"] = ["starts": [1]]
+        // More than fit into what the fast ones would leave over.
+        let slow = (0..<100).map { "slow\($0)" }
+        for name in slow { committer.record.paces[name] = ["starts": [1]] }
         let whole = committer.record.bytes(turn: "").count
         try #require(whole > 3 << 19)
         try await committer.commit()
-        #expect(try await narrow.record().paces["slow"] == ["starts": [1]])
+        let paces = try await narrow.record().paces
+        #expect(slow.allSatisfy { paces[$0] == ["starts": [1]] })
     }
 }
 
