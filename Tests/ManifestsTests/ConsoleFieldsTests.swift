@@ -83,8 +83,9 @@ private struct ConsoleField {
         case .text(let bytes), .scalar(let bytes): bytes < longTextBytes ? "text" : "code"
         case .word, .phrase, .duration, .size, .instant: "text"
         case .flag: "flag"
-        case .integer: "number"
+        case .integer, .number: "number"
         case .null, .data: "yaml"
+        case .named(_, let shape), .patch(of: let shape): form(of: shape)
         case .mapping, .variants: "group"
         case .list(let entry, count: _): form(ofListOf: entry)
         case .map(let entry, count: _): form(ofMapOf: entry)

@@ -69,6 +69,8 @@ struct SpecGenerator {
             return happens(50) ? .of(size) : .string(SizeText.format(size))
         case .instant: return "2030-01-01T00:00:00Z"
         case .null: return .null
+        case .number: return .number(Double(any(0...9)) / 2)
+        case .named(_, let shape), .patch(of: let shape): return fitting(shape, example: example)
         case .list(let entry, let count):
             let first = example?.array?.first ?? example
             return .array(

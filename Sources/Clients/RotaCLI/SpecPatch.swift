@@ -154,9 +154,9 @@ extension Shape {
         switch self {
         case .text, .scalar: .freeText
         case .word, .phrase, .duration, .instant: .phrase
-        case .flag, .integer, .size, .data: .literal
+        case .flag, .integer, .number, .size, .data: .literal
         case .null: .null
-        case .list, .map, .mapping, .variants, .oneOf: .collection
+        case .list, .map, .mapping, .variants, .oneOf, .named, .patch: .collection
         }
     }
 

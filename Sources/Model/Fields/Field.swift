@@ -22,6 +22,8 @@ package struct Field<Owner: Document>: Sendable {
     private(set) var isRead: (@Sendable (Members<Owner>) -> Bool)?
     /// The fault of leaving it out.
     private(set) var absence: String?
+    /// Whether its format is given `null`, which else counts as left out.
+    private(set) var readsNull = false
     /// Run after the field's turn, whether it was written or not.
     private(set) var rules: [Rule] = []
 }
@@ -107,10 +109,18 @@ extension Field {
         return field
     }
 
-    var demanded: Self {
+    /// The same, but it is always written, and described as required.
+    package var demanded: Self {
         var field = written { _ in true }
         field.description.presence = .required
         field.description.standard = nil
+        return field
+    }
+
+    /// The same, where `null` is a value and not the same as leaving it out.
+    package var readingNull: Self {
+        var field = self
+        field.readsNull = true
         return field
     }
 
@@ -174,6 +184,7 @@ extension Field {
             isWritten: { isWritten($0[keyPath: part]) }
         )
         outer.absence = absence
+        outer.readsNull = readsNull
         if let isRead { outer = outer.read { isRead(Members($0)) } }
         for rule in rules { outer = outer.then { rule(&$0[keyPath: part], Members($1)) } }
         return outer

@@ -91,13 +91,18 @@ package struct FieldTable<Owner: Document>: Sendable {
     package var format: Format<Owner> {
         Format(.mapping(descriptions)) { value, place in
             read(value, at: place).flatMap { $0.isWhole ? $0.document : nil }
-        } write: { owner in
-            var members: [String: Value] = [:]
-            for field in fields where field.isWritten(owner) {
-                if let value = field.write(owner) { members[field.name] = value }
-            }
-            return .object(members)
+        } write: {
+            write($0)
         }
+    }
+
+    /// The mapping of those fields of `owner` that are written.
+    package func write(_ owner: Owner) -> Value {
+        var members: [String: Value] = [:]
+        for field in fields where field.isWritten(owner) {
+            if let value = field.write(owner) { members[field.name] = value }
+        }
+        return .object(members)
     }
 
     /// Reads on after a fault, since all of them are wanted; `nil` if `value` is no mapping.
@@ -117,7 +122,7 @@ package struct FieldTable<Owner: Document>: Sendable {
                 isWanted = field.name == chosen
                 isNeeded = isWanted
             }
-            if let value = members[field.name] {
+            if let value = field.readsNull ? given[field.name] : members[field.name] {
                 let isRead =
                     isWanted && field.isRead?(members) != false
                     && field.read(value, &owner, members.place[field.name])

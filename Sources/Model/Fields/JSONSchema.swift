@@ -78,6 +78,7 @@ package struct JSONSchema: Sendable {
             return Part(types: text, keywords: matching(pattern, write: advice))
         case .flag: return Part(types: ["boolean"])
         case .integer(let range): return Part(types: ["integer"], keywords: Self.bounds(range))
+        case .number: return Part(types: ["number"])
         case .duration:
             let keywords = matching(Self.duration, write: "a duration such as 90s or 1h30m")
             return Part(types: ["string"], keywords: keywords.merging(["minLength": 2]) { $1 })
@@ -101,8 +102,8 @@ package struct JSONSchema: Sendable {
             return Part(types: ["object"], keywords: mapping(of: fields, at: place))
         case .variants(let key, let variants):
             return Part(types: ["object"], keywords: mapping(by: key, of: variants, at: place))
-        // Choices are never nested.
-        case .data, .oneOf: return nil
+        // Choices are never nested or named.
+        case .data, .oneOf, .named, .patch: return nil
         }
     }
 
@@ -143,7 +144,8 @@ package struct JSONSchema: Sendable {
 }
 
 extension Shape {
-    var orNull: Self {
+    /// The same or `null`.
+    package var orNull: Self {
         choices.contains { if case .null = $0 { true } else { false } }
             ? self : .oneOf([self, .null])
     }

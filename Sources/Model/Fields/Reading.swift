@@ -8,7 +8,7 @@ package final class Reading {
     /// What time zones are looked up in; `nil` for a document that was checked when it was stored.
     package let zones: ZoneCatalog?
     /// Whether every value of the right type is taken, within its bounds or not, and no fault told.
-    let isLenient: Bool
+    package let isLenient: Bool
     package private(set) var faults: [DocumentFault] = []
 
     package init(zones: ZoneCatalog? = nil) {
@@ -21,7 +21,8 @@ package final class Reading {
         isLenient = true
     }
 
-    static var lenient: Reading { Reading(lenient: ()) }
+    /// A reading that tells no fault.
+    package static var lenient: Reading { Reading(lenient: ()) }
 
     /// Whether the document was checked when it was written: what needs zones is not done again.
     package var isStored: Bool { zones == nil }

@@ -37,17 +37,17 @@ extension Shape {
     fileprivate var isText: Bool {
         switch self {
         case .text, .scalar: true
-        case .word, .phrase, .flag, .integer, .duration, .size, .instant, .null, .data, .list, .map,
-            .mapping, .variants, .oneOf:
+        case .word, .phrase, .flag, .integer, .number, .duration, .size, .instant, .null, .data,
+            .list, .map, .mapping, .variants, .oneOf, .named, .patch:
             false
         }
     }
 
     fileprivate var isNumberOrFlag: Bool {
         switch self {
-        case .flag, .integer, .size: true
+        case .flag, .integer, .number, .size: true
         case .text, .scalar, .word, .phrase, .duration, .instant, .null, .data, .list, .map,
-            .mapping, .variants, .oneOf:
+            .mapping, .variants, .oneOf, .named, .patch:
             false
         }
     }

@@ -14,6 +14,8 @@ package indirect enum Shape: Sendable {
     case phrase(forms: [String], pattern: String)
     case flag
     case integer(ClosedRange<Int>)
+    /// Any number, whole or not.
+    case number
     /// Text such as `1h30m`.
     case duration(ClosedRange<Duration>)
     /// Bytes, as a number or as text such as `512MB`.
@@ -32,6 +34,10 @@ package indirect enum Shape: Sendable {
     /// A mapping whose fields depend on the word in the field called `key`.
     case variants(key: String, [Variant])
     case oneOf([Shape])
+    /// A shape that descriptions list once, and refer to by its name.
+    case named(String, Shape)
+    /// Any part of a shape, as a merge patch has it: nothing is required, and `null` removes.
+    case patch(of: Shape)
 
     /// The fields that go with one word.
     package struct Variant: Sendable {
@@ -51,16 +57,19 @@ package indirect enum Shape: Sendable {
             case .mapping(let fields): fields
             case .variants(key: _, let variants): variants.flatMap(\.fields)
             case .oneOf(let shapes): shapes.flatMap(\.fields)
-            case .text, .word, .phrase, .flag, .integer, .duration, .size, .instant, .scalar, .null,
-                .data, .list, .map:
+            case .named(_, let shape), .patch(of: let shape): shape.fields
+            case .text, .word, .phrase, .flag, .integer, .number, .duration, .size, .instant,
+                .scalar, .null, .data, .list, .map:
                 []
             }
         var seen: Set<String> = []
         return all.filter { seen.insert($0.name).inserted }
     }
 
-    /// The shapes that it is one of; itself, if it is no choice.
+    /// The shapes that it is one of, without their names; itself, if it is no choice.
     package var choices: [Shape] {
+        if case .named(_, let shape) = self { return shape.choices }
+        if case .patch(of: let shape) = self { return shape.choices }
         guard case .oneOf(let shapes) = self else { return [self] }
         return shapes.flatMap(\.choices)
     }

@@ -22,6 +22,8 @@ extension Shape {
         case .instant: "a time by RFC 3339"
         case .null: "`null`"
         case .data: "anything"
+        case .number: "a number"
+        case .named(_, let shape), .patch(of: let shape): shape.words(link: link)
         case .list(let entry, let count):
             "a list\(count == .max ? "" : " of up to \(count.grouped)"), each "
                 + entry.words(link: link)
