@@ -162,7 +162,8 @@ let package = Package(
             on: ["CronEval", "Documents", "Fields", "LockLease", "Messages", "Vocabulary"]
         ),
 
-        // Floor 7: the list's copy, the process that runs tasks, and other schedulers' jobs.
+        // Floor 7: the API's types, the list's copy, the runner, and other schedulers' jobs.
+        module("API", in: .model, on: ["Documents", "Fields", "Manifests", "Vocabulary"]),
         module("Crontab", in: .features, on: ["CronEval", "Fields", "Manifests", "Vocabulary"]),
         module(
             "Imports",
@@ -231,7 +232,7 @@ let package = Package(
             "MemberAPI",
             in: .cluster,
             on: [
-                "Certificates", "CronEval", "Documents", "Fields", "Gossip", "HTTPClient",
+                "API", "Certificates", "CronEval", "Documents", "Fields", "Gossip", "HTTPClient",
                 "HTTPService", "JobList", "LockLease", "LogSink", "Manifests", "Membership",
                 "Messages", "Operations", "Platform", "Sealing", "Vocabulary", "Workers",
             ]
@@ -279,8 +280,8 @@ let package = Package(
             "Master",
             in: .control,
             on: [
-                "CConsole", "Certificates", "ClusterAccess", "CommandTable", "Compat", "CronEval",
-                "Crontab", "Documents", "Fields", "Gossip", "HTTPClient", "HTTPService",
+                "API", "CConsole", "Certificates", "ClusterAccess", "CommandTable", "Compat",
+                "CronEval", "Crontab", "Documents", "Fields", "Gossip", "HTTPClient", "HTTPService",
                 "HostSetup", "JobIndex", "JobList", "LockLease", "LogSink", "Manifests",
                 "MemberAPI", "Membership", "Messages", "Operations", "Platform", "Sealing",
                 "SignIn", "StoreOpening", "Verdicts", "Vocabulary",
@@ -290,8 +291,8 @@ let package = Package(
             "RotaCLI",
             in: .clients,
             on: [
-                "ClusterAccess", "CommandTable", "CronEval", "Crontab", "Documents", "Fields",
-                "HTTPClient", "Imports", "Manifests", "Platform", "Vocabulary",
+                "API", "ClusterAccess", "CommandTable", "CronEval", "Crontab", "Documents",
+                "Fields", "HTTPClient", "Imports", "Manifests", "Platform", "Vocabulary",
             ]
         ),
 
@@ -471,6 +472,7 @@ let package = Package(
         ),
         tests(of: "Vocabulary"),
         tests(of: "Fields", on: ["Vocabulary"]),
+        tests(of: "API", on: ["Fields", "Vocabulary"]),
         tests(of: "Workers", on: ["Vocabulary"]),
         tests(
             of: "RotaWorker",
@@ -573,15 +575,18 @@ let package = Package(
         tests(
             of: "Master",
             on: [
-                "CommandTable", "CronEval", "Documents", "Gossip", "HTTPClient", "HTTPService",
-                "JobIndex", "JobList", "LockLease", "Manifests", "MemberAPI", "Membership",
-                "Operations", "Platform", "Sealing", "StoreOpening", "Verdicts", "Vocabulary",
+                "API", "CommandTable", "CronEval", "Documents", "Fields", "Gossip", "HTTPClient",
+                "HTTPService", "JobIndex", "JobList", "LockLease", "Manifests", "MemberAPI",
+                "Membership", "Operations", "Platform", "Sealing", "StoreOpening", "Verdicts",
+                "Vocabulary",
             ],
             exclude: ["Golden"]
         ),
         tests(
             of: "RotaCLI",
-            on: ["CommandTable", "Documents", "Fields", "Manifests", "Platform", "Vocabulary"],
+            on: [
+                "API", "CommandTable", "Documents", "Fields", "Manifests", "Platform", "Vocabulary",
+            ],
             exclude: ["Golden"]
         ),
     ]

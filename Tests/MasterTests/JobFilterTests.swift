@@ -1,3 +1,4 @@
+import API
 import HTTPService
 import LockLease
 import MemberAPI
@@ -32,13 +33,7 @@ import Vocabulary
 
 @Suite struct `Which runs are asked for` {
     private func question(_ query: [(String, String)]) throws(Problem) -> RunFilter {
-        let request = HTTPRequest(
-            method: "GET",
-            path: "/v1/runs",
-            query: query.map { (name: $0.0, value: $0.1) }
-        )
-        let call = Call(request: request, principal: .anonymous, tenant: "t", captures: [:])
-        return try RunQuestion(call).filter
+        try RunFilter(RunFilterQuery(query: query), in: "t")
     }
 
     @Test func `is a stretch of instants, and any number of states`() throws {

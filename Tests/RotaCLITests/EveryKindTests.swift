@@ -1,3 +1,4 @@
+import API
 import Manifests
 import RotaCLI
 import Testing

@@ -1,12 +1,13 @@
 // Finding an attempt that may be a run, a start that waits, or neither.
 
+internal import API
 internal import Vocabulary
 
 /// Looks for an attempt at one instant of a job, or a later one.
 struct AttemptSearch {
     enum Finding {
-        case run(id: String)
-        case start(Value)
+        case run(RunID)
+        case start(TriggerView)
         /// The masters have said that there is neither.
         case nothing
         /// A question got no answer, or one that leaves it open.
@@ -14,8 +15,8 @@ struct AttemptSearch {
     }
 
     let job: String
-    let instant: String
-    let attempt: Int64
+    let instant: Instant
+    let attempt: Int
 
     /// Looks among the runs alone, which is cheaper and cannot rule the attempt out.
     func amongRuns(_ asking: inout PatientAsking) async throws(Failure) -> Finding {
@@ -30,34 +31,26 @@ struct AttemptSearch {
         for _ in 1...2 {
             guard let runs = try await runs(&asking) else { return .unknown }
             if let run = firstRun(in: runs) { return run }
-            guard let page = try await asking.get("/v1/triggers", [("job", job)]) else {
-                return .unknown
-            }
-            let starts = page.items("items")
-            if let start = starts.first(where: { $0.text("instant") == instant && isWanted($0) }) {
-                return .start(start)
-            }
-            guard covers(page) else { return .unknown }
+            let question = Endpoints.triggers(query: TriggersQuery { $0.job = job })
+            guard let page = try await asking.get(question) else { return .unknown }
+            let start = page.items.first { $0.instant == instant && $0.attempt >= attempt }
+            if let start { return .start(start.content) }
+            guard covers(page.content) else { return .unknown }
         }
         return .nothing
     }
 
-    private func runs(_ asking: inout PatientAsking) async throws(Failure) -> [Value]? {
-        try await asking.get(JobEditing.path(job) + "/runs", [("instant", instant)])?.items("items")
+    private func runs(_ asking: inout PatientAsking) async throws(Failure) -> RunListing? {
+        let query = RunFilterQuery { $0.instant = instant }
+        return try await asking.get(Endpoints.runsOfJob(job, query: query))?.content
     }
 
-    private func firstRun(in runs: [Value]) -> Finding? {
-        runs.first(where: isWanted).map { .run(id: $0.text("id")) }
+    private func firstRun(in runs: RunListing) -> Finding? {
+        runs.items.first { $0.attempt >= attempt }.map { .run($0.id) }
     }
-
-    private func isWanted(_ item: Value) -> Bool { item["attempt"]?.integer ?? 1 >= attempt }
 
     /// Whether a page of starts, which go by their instants, has all those of this instant.
-    private func covers(_ page: Value) -> Bool {
-        guard page["more"] == true else { return true }
-        guard let last = page.items("items").last?["instant"]?.instant,
-            let wanted = Instant(rfc3339: instant)
-        else { return false }
-        return last > wanted
+    private func covers(_ page: TriggerListing) -> Bool {
+        !page.more.isThere || page.items.last.map { $0.instant > instant } == true
     }
 }

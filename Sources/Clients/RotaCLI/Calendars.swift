@@ -1,5 +1,6 @@
 // Calendars: lists of them, a year of one, and whether a day is in.
 
+internal import API
 internal import CommandTable
 internal import CronEval
 internal import Vocabulary

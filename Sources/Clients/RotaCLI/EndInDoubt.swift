@@ -1,5 +1,6 @@
 // A run that is no longer running, and of which something may still be at work.
 
+internal import API
 internal import Vocabulary
 
 /// What a master says of a run whose end nobody has confirmed.
@@ -10,21 +11,15 @@ struct EndInDoubt {
     let hint: String
 
     /// `nil` if `run`, as `GET /v1/runs/ID` answers it, runs or is known to be over.
-    init?(_ run: Value) {
-        id = run.text("id").plain
-        state = run.text("state").plain
-        if let told = run["unconfirmed"] {
-            guard told != .null else { return nil }
-            detail = told.text("detail").plain
-            hint = told.text("hint").plain
-        } else {
-            // A master of release 0.2.0 does not tell which lost runs are confirmed.
-            let noted = UnconfirmedEnd(notedIn: run.text("reason"))
-            guard noted != nil || state == RunState.lost.rawValue else { return nil }
-            let doubt = noted ?? .nodeSilent
-            detail = doubt.detail(on: run.text("node").plain)
-            hint = doubt.hint(on: run.text("node").plain)
-        }
+    init?(_ run: RunView) {
+        // A master of release 0.2.0 does not tell which lost runs are confirmed.
+        let noted = UnconfirmedEnd(notedIn: run.reason) ?? (run.state == .lost ? .nodeSilent : nil)
+        let told: RunView.Doubt? = run.doubt ?? noted.map { RunView.Doubt($0, on: run.node) }
+        guard let doubt = told else { return nil }
+        id = run.id.text.plain
+        state = run.state.text.plain
+        detail = doubt.detail.plain
+        hint = doubt.hint.plain
     }
 
     /// For a command that has not promised to wait for the end.

@@ -1,5 +1,6 @@
 // Ending runs, and taking back starts before they are any.
 
+internal import API
 internal import CommandTable
 internal import Vocabulary
 
@@ -11,79 +12,70 @@ enum Ending {
         let id = given.run
         guard !WaitingStarts.isID(id) else { return try await cancel(start: id, session) }
         guard !given.flag("graph") else { return try await killChain(of: id, session) }
-        let run = try await session.api.get(RunReading.path(id))
-        guard isOpen(run) else {
-            if EndInDoubt(run) == nil {
-                session.note("run \(id) has ended already: \(run.text("state"))")
+        let run = try await session.api.get(Endpoints.run(RunID(id)))
+        guard isOpen(run.content) else {
+            if EndInDoubt(run.content) == nil {
+                session.note("run \(id) has ended already: \(run.state.text.plain)")
             }
             print(run, session)
             try tellDoubt(of: run, session)
             return .done
         }
-        let ordered = try await orderKill(of: run, session)
+        let ordered = try await orderKill(of: run.content, session)
         guard given.flag("wait") else {
             session.report(
                 "kill of run \(id) is ordered",
                 revision: nil,
-                object: ordered,
+                object: ordered.value,
                 as: ["run/\(id)"]
             )
             try tellDoubt(of: ordered, session)
             return .done
         }
         let deadline = Deadline(given.duration("timeout"), session.world.clock)
-        let ended = try await Running.end(of: id, deadline, session)
-        if let doubt = EndInDoubt(ended) {
+        let ended = try await Running.end(of: RunID(id), deadline, session)
+        if let doubt = EndInDoubt(ended.content) {
             print(ended, session)
             throw doubt.failure()
         }
         session.report(
-            "run \(id) is over: \(ended.text("state")), \(RunReading.exit(of: ended))",
+            "run \(id) is over: \(ended.state.text), \(ended.exitWords)",
             revision: nil,
-            object: ended,
+            object: ended.value,
             as: ["run/\(id)"]
         )
         return .done
     }
 
     /// A lost run is open until another node takes it over; a kill then forbids its next attempt.
-    private static func isOpen(_ run: Value) -> Bool {
-        let state = run.text("state")
-        return state == RunState.runningWord
-            || state == RunState.lost.rawValue && run["finished"]?.string == nil
+    private static func isOpen(_ run: RunView) -> Bool {
+        run.state == .open || run.state == .lost && run.finished == nil
     }
 
-    private static func orderKill(of run: Value, _ session: Session) async throws(Failure) -> Value
-    {
+    private static func orderKill(
+        of run: RunView,
+        _ session: Session
+    ) async throws(Failure) -> Written<RunView> {
         let id = session.invocation.run
-        let since = run["claimed"]?.instant.map { start in
-            ", running for " + TimeText.short(start.duration(to: session.world.clock.now))
-        }
-        try session.confirm(
-            "Kill run \(id) of job/\(run.text("job")) on \(run.text("node"))\(since ?? "")"
-        )
-        var body: [String: Value] = [:]
-        body["grace"] = session.invocation.duration("grace").map {
-            .string(DurationText.format($0))
-        }
+        let age = TimeText.short(run.claimed.duration(to: session.world.clock.now))
+        try session.confirm("Kill run \(id) of job/\(run.job) on \(run.node), running for \(age)")
+        let body = KillRequest { $0.grace = session.invocation.duration("grace") }
         return try await session.api.change(
-            "POST",
-            RunReading.path(id) + ":kill",
-            body: .object(body),
+            Endpoints.killRun(RunID(id), body: body),
             key: session.world.clock.uniqueKey()
-        ).object
+        ).answer
     }
 
     /// Prints `run` for programs; people get sentences instead.
-    private static func print(_ run: Value, _ session: Session) {
-        if let text = session.settings.format.text(of: run, as: ["run/\(run.text("id"))"]) {
+    private static func print(_ run: Written<RunView>, _ session: Session) {
+        if let text = session.settings.format.text(of: run.value, as: [run.title]) {
             session.print(text)
         }
     }
 
     /// Warns if the end of `run` is in doubt; with `--wait` that is a failure.
-    private static func tellDoubt(of run: Value, _ session: Session) throws(Failure) {
-        guard let doubt = EndInDoubt(run) else { return }
+    private static func tellDoubt(of run: Written<RunView>, _ session: Session) throws(Failure) {
+        guard let doubt = EndInDoubt(run.content) else { return }
         guard !session.invocation.flag("wait") else { throw doubt.failure() }
         session.note("run \(doubt.id) is \(doubt.state), but may still be at work")
         session.note(doubt.warning)
@@ -105,11 +97,11 @@ enum Ending {
         let tree = try await session.api.get(RunReading.path(id) + "/tree")
         var doubts: [EndInDoubt] = []
         for job in tree.items("items") where job["state"] != nil {
-            let path = JobEditing.path(job.text("name")) + "/runs"
-            for run in try await session.api.list(path, [("instant", tree.text("instant"))])
-            where RunState(rawValue: run.text("state"))?.wentWell != true {
-                let ended = try await Running.end(of: run.text("id"), deadline, session)
-                if let doubt = EndInDoubt(ended) { doubts.append(doubt) }
+            let query = RunFilterQuery { $0.instant = tree["instant"]?.instant }
+            let runs = Endpoints.runsOfJob(job.text("name"), query: query)
+            for run in try await session.api.list(runs) where !run.wentWell {
+                let ended = try await Running.end(of: run.id, deadline, session)
+                if let doubt = EndInDoubt(ended.content) { doubts.append(doubt) }
             }
         }
         if let first = doubts.first { throw first.failure(andOthers: doubts.count - 1) }
@@ -121,12 +113,11 @@ enum Ending {
         _ session: Session
     ) async throws(Failure) -> ExitCode {
         try session.confirm("Take back start \(id)")
-        let (answer, _) = try await session.api.change("DELETE", "/v1/triggers/\(id)")
-        let start = answer["items"]?.array?.first ?? .null
+        let start = try await session.api.change(Endpoints.cancelTrigger(id)).answer.items.first
         session.report(
-            "start \(id) of job/\(start.text("job")) is taken back",
+            "start \(id) of job/\(start?.job ?? "") is taken back",
             revision: nil,
-            object: start,
+            object: start?.value ?? .null,
             as: ["start/\(id)"]
         )
         return .done
@@ -137,15 +128,14 @@ enum Ending {
         var report = ChangeReport(of: names.count, session)
         defer { report.finish() }
         for name in names {
-            let answer: Value
+            var answer = CancelledView()
             do throws(Failure) {
-                answer = try await cancelStarts(of: name, session)
+                answer.items = try await cancelStarts(of: name, session)
             } catch {
                 throw await session.suggesting(nearestTo: name, on: error)
             }
-            let count = answer["items"]?.array?.count ?? 0
-            let change = "job/\(name): \(count.counted("start")) taken back"
-            report.add(change, revision: nil, object: answer, as: "job/\(name)")
+            let change = "job/\(name): \(answer.items.count.counted("start")) taken back"
+            report.add(change, revision: nil, object: answer.value, as: "job/\(name)")
         }
         return .done
     }
@@ -154,28 +144,31 @@ enum Ending {
     private static func cancelStarts(
         of name: String,
         _ session: Session
-    ) async throws(Failure) -> Value {
-        let path = JobEditing.path(name) + "/triggers"
-        var taken: [Value] = []
+    ) async throws(Failure) -> [Written<TriggerView>] {
+        let batch = Endpoints.cancelTriggers(
+            name,
+            query: BatchQuery { $0.limit = PageLimits.items }
+        )
+        var taken: [Written<TriggerView>] = []
         // Starts that come meanwhile could keep this going for ever.
         var total: Int?
         var hasShownProgress = false
         defer { if hasShownProgress { session.showProgress("") } }
         while true {
-            let answer: Value
+            let answer: Written<CancelledView>
             do throws(Failure) {
-                answer = try await session.api.change("DELETE", path, [("limit", "1000")]).object
+                answer = try await session.api.change(batch).answer
             } catch {
                 // Masters of release 0.2.0 refuse `limit`, and take back all at once.
                 guard error.why.hasPrefix("There is no parameter") else { throw error }
-                answer = try await session.api.change("DELETE", path).object
+                answer = try await session.api.change(Endpoints.cancelTriggers(name)).answer
             }
-            taken += answer.items("items")
-            let left = answer.count("left") ?? 0
+            taken += answer.items
+            let left = answer.left ?? 0
             total = total ?? taken.count + left
             guard left > 0, taken.count < total ?? 0 else {
                 if left > 0 { session.note("job/\(name): \(left) more have come, and wait") }
-                return ["items": .array(taken)]
+                return taken
             }
             session.showProgress("job/\(name): \(taken.count) taken back, \(left) left")
             hasShownProgress = true

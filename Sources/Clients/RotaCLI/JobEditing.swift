@@ -1,5 +1,6 @@
 // Adding, changing, pausing and deleting jobs: never over somebody else's edit.
 
+internal import API
 internal import CommandTable
 internal import Platform
 internal import Vocabulary

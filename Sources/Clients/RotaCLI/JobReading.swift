@@ -1,5 +1,6 @@
 // Lists of jobs, and single ones.
 
+internal import API
 internal import CommandTable
 internal import Vocabulary
 

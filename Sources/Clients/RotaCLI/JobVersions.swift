@@ -1,5 +1,6 @@
 // What a job has been, and going back to it.
 
+internal import API
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,5 +1,6 @@
 // What runs printed: whole, the end of it, or as it comes.
 
+internal import API
 internal import CommandTable
 internal import Synchronization
 internal import Vocabulary
@@ -40,8 +41,8 @@ enum LogReading {
     private static func runID(_ text: String, _ session: Session) async throws(Failure) -> String {
         // A ULID has capitals, which no job's name has.
         if text.utf8.count == 26, text.contains(where: \.isUppercase) { return text }
-        let runs = try await session.api.get("/v1/runs", [("job", text), ("limit", "1")])
-        guard let id = runs["items"]?.array?.first?["id"]?.string else {
+        let runs = Endpoints.runs(query: RunsQuery { $0.job = text })
+        guard let id = try await session.api.list(runs, limit: 1).first?.id.text else {
             throw Failure(
                 .notFound,
                 "There is no run of a job \(text.quoted)",

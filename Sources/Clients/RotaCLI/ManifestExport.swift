@@ -1,5 +1,6 @@
 // A tenant as manifests.
 
+internal import API
 internal import ClusterAccess
 internal import CommandTable
 internal import Fields

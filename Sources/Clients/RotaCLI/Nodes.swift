@@ -1,5 +1,6 @@
 // The machines that run jobs.
 
+internal import API
 internal import CommandTable
 internal import Vocabulary
 
@@ -22,11 +23,11 @@ enum Nodes {
 
     static func drain(_ session: Session) async throws(Failure) -> ExitCode {
         let name = session.invocation.argument("NODE") ?? ""
-        let runs = try await session.api.list(
-            "/v1/runs",
-            [("node", name), ("state", RunState.runningWord)],
-            limit: 100
-        )
+        let open = RunsQuery { query in
+            query.filter.node = NodeName(name)
+            query.filter.states = [Word(.open)]
+        }
+        let runs = try await session.api.list(Endpoints.runs(query: open), limit: 100)
         let effect =
             runs.isEmpty ? "" : ", which has \(runs.count.counted("open run")) that may end"
         try session.confirm("Drain node \(name)\(effect)")

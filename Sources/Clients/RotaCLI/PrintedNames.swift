@@ -1,5 +1,6 @@
 // Names as `-o name` prints them, `job/etl/orders`, taken wherever a name is.
 
+internal import API
 internal import ClusterAccess
 internal import CommandTable
 internal import Manifests

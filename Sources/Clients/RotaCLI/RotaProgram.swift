@@ -1,5 +1,6 @@
 // `rota` from its words to its exit code.
 
+internal import API
 internal import ClusterAccess
 internal import CommandTable
 internal import Documents
@@ -172,8 +173,8 @@ enum CompletionAnswer {
                 CompletionWord(node.text("name"), node.text("state"))
             }
         case "run":
-            return try await session.api.list("/v1/runs", limit: 50).map { run in
-                CompletionWord(run.text("id"), "\(run.text("job")) \(run.text("state"))")
+            return try await session.api.list(Endpoints.runs(), limit: 50).map { run in
+                CompletionWord(run.id.text, "\(run.job) \(run.state.text)")
             }
         case _:
             guard let kind = ManifestKind(rawValue: kind) else { return [] }

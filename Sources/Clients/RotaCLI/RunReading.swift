@@ -1,5 +1,6 @@
 // Lists of runs, and single ones.
 
+internal import API
 internal import CommandTable
 internal import Vocabulary
 
@@ -8,75 +9,66 @@ enum RunReading {
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
         let limit = given.number("limit") ?? 50
-        guard !given.texts("state").contains(WaitingStarts.word) else {
+        guard !given.texts("state").contains(TriggerView.waiting) else {
             return try await WaitingStarts.list(session)
         }
-        let troubles = given.flag("failed") ? RunState.troubles.map(\.rawValue).sorted() : []
-        let states = (given.texts("state") + troubles).joined(separator: ",")
         var trimming: Set<String> = []
-        var found = try await Filters(given, [("job", "job"), ("node", "node")]).items(
-            at: "/v1/runs",
-            by: "id",
-            and: (states.isEmpty ? [] : [("state", states)]) + (try stretch(session)),
+        let found = try await session.api.list(
+            each: queries(session).map { Endpoints.runs(query: $0) },
+            by: \.id,
             limit: limit,
-            atEnd: { page in page["trimmed_by"]?.string.map { _ = trimming.insert($0) } },
-            session
+            atEnd: { if let setting = $0.setting { trimming.insert(setting) } }
         )
-        defer {
-            for setting in trimming.sorted() {
-                let words = setting.split(separator: "=").joined(separator: " is ")
-                session.note("Older runs are no longer kept: \(words).")
-            }
-        }
         // An id begins with its time, so that this is the order in which the API lists them.
-        found.sort { $0.text("id") > $1.text("id") }
-        let items = Array(found.prefix(limit))
-        if let text = session.settings.format.text(
-            ofAll: items,
-            as: OutputFormat.titles("run", by: "id")
-        ) {
-            session.print(text)
-            return .done
-        }
-        guard !items.isEmpty else {
-            session.note("There are no such runs.")
+        let runs = Array(found.sorted { $0.id > $1.id }.prefix(limit))
+        session.print(runs, as: \.title, orSay: "There are no such runs.") { table($0, session) }
+        if runs.isEmpty, session.settings.format.isForPeople {
             await NodeNotice.tell(nodes: given.texts("node"), session)
-            return .done
         }
-        session.print(table(items, session))
+        for setting in trimming.sorted() {
+            let words = setting.split(separator: "=").joined(separator: " is ")
+            session.note("Older runs are no longer kept: \(words).")
+        }
         return .done
     }
 
-    /// The stretch of time in which the runs were due.
-    private static func stretch(_ session: Session) throws(Failure) -> [(String, String)] {
-        var query: [(String, String)] = []
-        if let age = session.invocation.duration("since") {
-            guard !session.invocation.flag("from") else {
-                throw .usage("--since and --from exclude each other. Give one of them")
-            }
-            query.append(
-                ("from", max(.epoch, session.times.now.advanced(by: .zero - age)).description)
-            )
+    /// One for each job and node that is named, since the API takes one of each.
+    private static func queries(_ session: Session) throws(Failure) -> [RunsQuery] {
+        let given = session.invocation
+        let troubles = given.flag("failed") ? RunState.troubles.map(\.word).sorted() : []
+        var query = RunsQuery()
+        query.filter.states = (given.texts("state") + troubles).map(Word.init(text:))
+        query.filter.from = try beginning(session)
+        query.filter.to = try ScheduleQuestions.bound("to", session.times, session)
+        return [query]
+            .varying(\.job, over: given.texts("job"))
+            .varying(\.filter.node, over: given.texts("node").map(NodeName.init))
+    }
+
+    /// The earliest time at which the runs were due.
+    private static func beginning(_ session: Session) throws(Failure) -> Instant? {
+        guard let age = session.invocation.duration("since") else {
+            return try ScheduleQuestions.bound("from", session.times, session)
         }
-        for name in ["from", "to"] {
-            let bound = try ScheduleQuestions.bound(name, session.times, session)
-            if let bound { query.append((name, bound.description)) }
+        guard !session.invocation.flag("from") else {
+            throw .usage("--since and --from exclude each other. Give one of them")
         }
-        return query
+        return max(.epoch, session.times.now.advanced(by: .zero - age))
     }
 
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
         let id = session.invocation.run
-        let run = try await session.api.get(path(id))
+        let run = try await session.api.get(Endpoints.run(RunID(id)))
         session.print(
-            session.settings.format.text(of: run, as: ["run/\(id)"]) ?? page(run, session)
+            session.settings.format.text(of: run.value, as: ["run/\(id)"])
+                ?? page(run.content, session)
         )
         return .done
     }
 
     static func path(_ id: String) -> String { "/v1/runs/\(id.percentEncoded)" }
 
-    static func table(_ runs: [Value], _ session: Session) -> TextTable {
+    static func table(_ runs: [RunView], _ session: Session) -> TextTable {
         let isWide = session.settings.format == .wide
         var table = TextTable(
             [
@@ -88,16 +80,14 @@ enum RunReading {
         )
         for run in runs {
             var row = [
-                Cell(run.text("id")), Cell(run.text("job"), .bold),
-                StateSign.cell(run.text("state")), Cell(run.text("node")),
-                Cell(session.times.near(run["claimed"]?.instant)), Cell(took(run)),
-                Cell(exit(of: run)),
+                Cell(run.id.text), Cell(run.job, .bold), StateSign.cell(run.state.text),
+                Cell(run.node.text), Cell(session.times.near(run.claimed)), Cell(run.took),
+                Cell(run.exitWords),
             ]
             if isWide {
                 row += [
-                    Cell(cause(of: run)),
-                    Cell(run["instant"]?.instant.map { session.times.iso($0) } ?? "-"),
-                    Cell(run["fence"]?.integer.map { "\($0)" } ?? "-"), Cell(run.text("reason")),
+                    Cell(run.origin.words), Cell(session.times.iso(run.instant)),
+                    Cell("\(run.fence)"), Cell(run.reason),
                 ]
             }
             table.rows.append(row)
@@ -105,50 +95,27 @@ enum RunReading {
         return table
     }
 
-    static func took(_ run: Value) -> String {
-        run["duration_ms"]?.integer.map { TimeText.took(milliseconds: $0) } ?? "-"
-    }
-
-    /// `exit 1`, `signal 9`, `HTTP 503`, or a dash.
-    static func exit(of run: Value) -> String {
-        guard let exit = run["exit"], let value = exit["value"]?.integer else { return "-" }
-        return switch exit.text("kind") {
-        case "signal": "signal \(value)"
-        case "http", "http_status", "httpStatus": "HTTP \(value)"
-        case _: "exit \(value)"
-        }
-    }
-
-    static func cause(of run: Value) -> String {
-        let detail = run.text("cause_detail")
-        return run.text("cause") + (detail.isEmpty ? "" : " \(detail)")
-    }
-
-    private static func page(_ run: Value, _ session: Session) -> String {
+    private static func page(_ run: RunView, _ session: Session) -> String {
         let times = session.times
         var lines = [
-            ("run", run.text("id")), ("job", run.text("job")), ("state", run.text("state")),
-            ("reason", run.text("reason")), ("exit", exit(of: run)), ("node", run.text("node")),
-            ("cause", cause(of: run)),
+            ("run", run.id.text), ("job", run.job), ("state", run.state.text),
+            ("reason", run.reason), ("exit", run.exitWords), ("node", run.node.text),
+            ("cause", run.origin.words), ("due", times.withWeekday(run.instant)),
+            ("started", times.withWeekday(run.claimed)),
         ]
-        for (key, member) in [("due", "instant"), ("started", "claimed"), ("ended", "finished")] {
-            if let at = run[member]?.instant { lines.append((key, times.withWeekday(at))) }
+        if let end = run.finished { lines.append(("ended", times.withWeekday(end))) }
+        lines.append(("took", run.took))
+        if let progress = run.progress {
+            let text = progress.text.isEmpty ? "" : " \(progress.text)"
+            lines.append(("progress", "\(progress.percent)%\(text)"))
         }
-        lines.append(("took", took(run)))
-        if let progress = run["progress"], let percent = progress["percent"]?.integer {
-            let text = progress.text("text")
-            lines.append(("progress", "\(percent)%" + (text.isEmpty ? "" : " \(text)")))
+        for (name, value) in run.results.sorted(by: { $0.key < $1.key }) {
+            lines.append(("result", "\(name)=\(value)"))
         }
-        for (name, value) in (run["results"]?.object ?? [:]).sorted(by: { $0.key < $1.key }) {
-            lines.append(("result", "\(name)=\(value.string ?? "")"))
-        }
-        if let attempt = run["attempt"]?.integer { lines.append(("attempt", "\(attempt)")) }
-        if let shard = run["shard"]?.string, shard != "1/1" { lines.append(("shard", shard)) }
-        if let fence = run["fence"]?.integer { lines.append(("fence", "\(fence)")) }
-        lines.append(("revision", run.text("rev")))
-        if let kill = run["kill"], kill != .null {
-            lines.append(("kill", "ordered by \(kill.text("by"))"))
-        }
+        lines.append(("attempt", "\(run.attempt)"))
+        if run.shard != Shard.whole.description { lines.append(("shard", run.shard)) }
+        lines += [("fence", "\(run.fence)"), ("revision", run.revision.description)]
+        if let kill = run.kill { lines.append(("kill", "ordered by \(kill.author)")) }
         if let doubt = EndInDoubt(run) {
             lines += [("warning", doubt.detail), ("try", doubt.hint)]
         }
@@ -157,4 +124,28 @@ enum RunReading {
             return session.settings.paint.apply(.dim, key) + gap + value.plain + "\n"
         }.joined()
     }
+}
+
+extension RunView {
+    /// As `-o name` prints it.
+    var title: String { "run/\(id)" }
+
+    /// Its duration, or a dash.
+    var took: String { durationMilliseconds.map { TimeText.took(milliseconds: $0) } ?? "-" }
+
+    /// `exit 1`, `signal 9`, `HTTP 503`, or a dash.
+    var exitWords: String {
+        guard let exit else { return "-" }
+        return switch exit.kind.known {
+        case .code: "exit \(exit.number)"
+        case .signal: "signal \(exit.number)"
+        case .http: "HTTP \(exit.number)"
+        case nil: "\(exit.kind.text) \(exit.number)"
+        }
+    }
+}
+
+extension CauseView {
+    /// Such as `manual ada`.
+    var words: String { detail.isEmpty ? word : "\(word) \(detail)" }
 }

@@ -1,5 +1,6 @@
 // Starting runs, and waiting for what becomes of them.
 
+internal import API
 internal import CommandTable
 internal import Vocabulary
 
@@ -21,23 +22,22 @@ enum Running {
             }
             parameters[String(word[..<sign])] = .string(String(word[sign...].dropFirst()))
         }
-        let answer: (object: Value, revision: String?)
+        let body = StartRequest { $0.parameters = parameters.isEmpty ? nil : .object(parameters) }
+        let start: Written<StartView>
         do throws(Failure) {
-            answer = try await session.api.change(
-                "POST",
-                JobEditing.path(name) + "/runs",
-                body: parameters.isEmpty ? [:] : ["parameters": .object(parameters)],
+            start = try await session.api.change(
+                Endpoints.startJob(name, body: body),
                 key: session.world.clock.uniqueKey()
-            )
+            ).answer
         } catch {
             throw await session.suggesting(nearestTo: name, on: error)
         }
-        return try await attend(answer.object, job: name, "job/\(name) will run", session)
+        return try await attend(start, job: name, "job/\(name) will run", session)
     }
 
     /// Tells that a start is ordered, or stays with it until nothing more will come of it.
     private static func attend(
-        _ trigger: Value,
+        _ start: Written<StartView>,
         job name: String,
         _ change: String,
         _ session: Session
@@ -47,37 +47,38 @@ enum Running {
             session.report(
                 change,
                 revision: nil,
-                object: trigger,
-                as: [title(of: trigger, job: name)]
+                object: start.value,
+                as: [start.run.map { "run/\($0)" } ?? "job/\(name)"]
             )
             return .done
         }
         let deadline = Deadline(given.duration("timeout"), session.world.clock)
-        guard var id = try await runID(of: trigger, job: name, deadline, session) else {
+        guard var id = try await runID(of: start.content, job: name, deadline, session) else {
             return .done
         }
         while true {
             session.note("run \(id) started")
             if given.flag("follow") {
-                let follower = LogFollower(run: id, session: session, deadline: deadline)
+                let follower = LogFollower(run: id.text, session: session, deadline: deadline)
                 // What programs read is the run; the log is for whoever watches them.
                 let place: LogForm = session.settings.format.isForPeople ? .output : .errors
                 let writer = LogWriter(session, holding: nil, place)
                 try await follower.follow(writer, .reached)
             }
             let run = try await end(of: id, deadline, session)
-            if given.flag("follow"), run["cause"] == "part" {
+            let isPart = run.origin.cause?.isPart == true
+            if given.flag("follow"), isPart {
                 session.note("that was one part; the others: rota run list --job \(name)")
             }
-            if given.flag("graph") || run["cause"] == "part" {
+            if given.flag("graph") || isPart {
                 return try await Chains.attend(
-                    id,
+                    id.text,
                     only: given.flag("graph") ? nil : name,
                     deadline,
                     session
                 )
             }
-            guard let next = try await attempt(after: run, deadline, session) else {
+            guard let next = try await attempt(after: run.content, deadline, session) else {
                 return tell(run, session)
             }
             id = next
@@ -89,42 +90,29 @@ enum Running {
             return try await Chains.steer("retry", done: "will be run again", session)
         }
         let id = session.invocation.run
-        let (answer, _) = try await session.api.change(
-            "POST",
-            RunReading.path(id) + ":retry",
-            body: [:],
+        let start = try await session.api.change(
+            Endpoints.retryRun(RunID(id)),
             key: session.world.clock.uniqueKey()
-        )
-        let change = "run \(id) will be run again"
-        return try await attend(answer, job: answer.text("job"), change, session)
+        ).answer
+        return try await attend(start, job: start.job, "run \(id) will be run again", session)
     }
 
-    /// What a trigger is for: its run if there is one yet, else the job.
-    private static func title(of trigger: Value, job: String) -> String {
-        runID(in: trigger).map { "run/\($0)" } ?? "job/\(job)"
-    }
-
-    private static func runID(in trigger: Value) -> String? {
-        trigger["run"]?.string ?? trigger["run"]?["id"]?.string
-    }
-
-    /// The id of the run that a trigger becomes once a node has claimed it.
+    /// The id of the run that a start becomes once a node has claimed it.
     ///
     /// `nil`: the job has no parts this time, and so has gone well without a run.
     ///
     /// - Throws: That no run will come of it.
     private static func runID(
-        of trigger: Value,
+        of start: StartView,
         job: String,
         _ deadline: Deadline,
         _ session: Session
-    ) async throws(Failure) -> String? {
-        if let id = runID(in: trigger) { return id }
-        guard let instant = trigger["instant"]?.string else {
+    ) async throws(Failure) -> RunID? {
+        if let id = start.run { return id }
+        guard let instant = start.instant else {
             throw Failure(.failed, "The master did not say which run it will be")
         }
-        let attempt = trigger["attempt"]?.integer ?? 1
-        let search = AttemptSearch(job: job, instant: instant, attempt: attempt)
+        let search = AttemptSearch(job: job, instant: instant, attempt: start.attempt)
         var asking = PatientAsking(session, deadline)
         var looks = 0
         while true {
@@ -142,7 +130,10 @@ enum Running {
             switch finding {
             case .run(let id): return id
             case .nothing:
-                let graph = try await asking.get(JobEditing.path(job) + "/graph", [("at", instant)])
+                let graph = try await asking.get(
+                    JobEditing.path(job) + "/graph",
+                    [("at", instant.description)]
+                )
                 if let graph, try Chains.isOverWithoutRun(job, in: graph, session) { return nil }
             case .start, .unknown: break
             }
@@ -153,17 +144,13 @@ enum Running {
 
     /// The run that tries the instant of `run` once more; `nil` if none will.
     private static func attempt(
-        after run: Value,
+        after run: RunView,
         _ deadline: Deadline,
         _ session: Session
-    ) async throws(Failure) -> String? {
-        guard RunState(rawValue: run.text("state"))?.wentWell != true else { return nil }
-        let number = run["attempt"]?.integer ?? 1
-        let search = AttemptSearch(
-            job: run.text("job"),
-            instant: run.text("instant"),
-            attempt: number + 1
-        )
+    ) async throws(Failure) -> RunID? {
+        guard !run.wentWell else { return nil }
+        let number = run.attempt
+        let search = AttemptSearch(job: run.job, instant: run.instant, attempt: number + 1)
         var asking = PatientAsking(session, deadline)
         var hasTold = false
         while true {
@@ -177,8 +164,8 @@ enum Running {
             case .run(let id): return id
             case .nothing: return nil
             case .start(let start) where !hasTold:
-                let end = "\(run.text("state")), \(RunReading.exit(of: run))"
-                session.note("attempt \(number) \(end); waiting \(start.text("waits"))".plain)
+                let end = "\(run.state.text), \(run.exitWords)"
+                session.note("attempt \(number) \(end); waiting \(start.waits)".plain)
                 hasTold = true
             case .start, .unknown: break
             }
@@ -191,17 +178,15 @@ enum Running {
     /// A run whose node was lost is told after its verdict, which says whether it is tried again;
     /// if nobody is there to give it, after half a minute without it.
     static func end(
-        of id: String,
+        of id: RunID,
         _ deadline: Deadline,
         _ session: Session
-    ) async throws(Failure) -> Value {
+    ) async throws(Failure) -> Written<RunView> {
         var asking = PatientAsking(session, deadline)
         var looks = 0
         while true {
-            let run = try await asking.get(RunReading.path(id))
-            if let run, run.text("state") != RunState.runningWord {
-                let isLost = run.text("state") == RunState.lost.rawValue
-                let hasVerdict = !isLost || run["finished"]?.string != nil
+            if let run = try await asking.get(Endpoints.run(id)), run.state != .open {
+                let hasVerdict = run.state != .lost || run.finished != nil
                 if hasVerdict || looks >= lostLooks { return run }
                 looks += 1
             }
@@ -209,19 +194,17 @@ enum Running {
         }
     }
 
-    private static func tell(_ run: Value, _ session: Session) -> ExitCode {
-        let state = run.text("state")
-        let isGood = RunState(rawValue: state)?.wentWell == true
-        if let text = session.settings.format.text(of: run, as: ["run/\(run.text("id"))"]) {
+    private static func tell(_ run: Written<RunView>, _ session: Session) -> ExitCode {
+        let isGood = run.wentWell
+        if let text = session.settings.format.text(of: run.value, as: [run.title]) {
             session.print(text)
         } else {
             let sign = isGood ? "✓" : "✕"
             var line = session.settings.errorPaint.apply(isGood ? .good : .bad, sign)
-            line += " \(state) in \(RunReading.took(run))"
-            if !isGood { line += ", \(RunReading.exit(of: run))" }
-            let reason = run.text("reason").plain
-            session.note(line + (reason.isEmpty ? "" : ": \(reason)"))
-            if let doubt = EndInDoubt(run) { session.note(doubt.warning) }
+            line += " \(run.state.text.plain) in \(run.took)"
+            if !isGood { line += ", \(run.exitWords.plain)" }
+            session.note(line + (run.reason.isEmpty ? "" : ": \(run.reason.plain)"))
+            if let doubt = EndInDoubt(run.content) { session.note(doubt.warning) }
         }
         return isGood ? .done : .runFailed
     }

@@ -1,5 +1,6 @@
 // Waiting for what a master will say later: how long, and across how many failures.
 
+internal import API
 internal import Vocabulary
 
 /// How many failures in a row are borne by a command whose masters have answered before.
@@ -63,6 +64,15 @@ struct PatientAsking {
             hasFailed = true
             return nil
         }
+    }
+
+    /// The answer; `nil` if there is none now and patience is left.
+    mutating func get<Answer>(
+        _ question: Question<Answer>
+    ) async throws(Failure)
+        -> Written<Answer>?
+    {
+        try await get(question.path, question.query).map(Written.init(reading:))
     }
 
     /// Waits until the next question; longer after a failure.

@@ -19,6 +19,17 @@ package enum Access: Equatable, Sendable {
     /// Members of the cluster only.
     case cluster
 
+    /// Whether its routes refuse what they do not know.
+    ///
+    /// Open routes are called by strangers' programs, which add things of their own, and members of
+    /// the cluster may be of another release.
+    var isStrict: Bool {
+        switch self {
+        case .open, .cluster: false
+        case .signedIn, .role, .clusterRole, .worker: true
+        }
+    }
+
     /// As the API's description says it.
     var words: String {
         switch self {

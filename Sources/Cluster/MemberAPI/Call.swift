@@ -1,5 +1,6 @@
 // What a route's function is given.
 
+internal import API
 internal import Documents
 package import HTTPService
 package import Vocabulary
@@ -45,7 +46,7 @@ package struct Call: Sendable {
     ///
     /// The router has refused what is neither on nor off.
     package func toggle(_ name: String) -> Bool {
-        request.parameter(name).flatMap(Parameter.toggle(saying:)) ?? false
+        request.parameter(name).flatMap(Toggle.says) ?? false
     }
 
     /// Whether the caller only wants to know what a change would come to.

@@ -1,5 +1,6 @@
 // The part of a list that a request asks for.
 
+package import API
 internal import Operations
 package import HTTPService
 package import Vocabulary
@@ -26,6 +27,18 @@ package struct ListSlice<Item> {
         return page
     }
 
+    /// The page with as many of `views`, one for each item, as fit.
+    package func listing<View: Payload, More: Payload>(
+        of views: [View],
+        more: More = More()
+    ) -> Listing<View, More> {
+        var page = ListPage<Written<View>>(next: next)
+        for (view, cursor) in zip(views, cursors) {
+            guard page.add(view, cursor: cursor) else { break }
+        }
+        return Listing(page, more: more)
+    }
+
     /// The answer with as many of `views`, one for each item, as fit.
     package func answer(_ views: [Value]) -> HTTPResponse { .page(page(of: views)) }
 }
@@ -41,7 +54,14 @@ extension Call {
         of all: [Item],
         by key: (Item) -> String
     ) throws(Problem) -> ListSlice<Item> {
-        let limit = try pageLimit()
+        PageQuery(limit: try pageLimit(), cursor: cursor).slice(of: all, by: key)
+    }
+}
+
+extension PageQuery {
+    /// The part of `all` that is asked for, in the order of `key`.
+    package func slice<Item>(of all: [Item], by key: (Item) -> String) -> ListSlice<Item> {
+        let limit = limit ?? PageLimits.items
         let start = cursor ?? ""
         let rest = all.filter { key($0) > start }.sorted { key($0) < key($1) }
         let next = rest.count > limit ? key(rest[limit - 1]) : nil

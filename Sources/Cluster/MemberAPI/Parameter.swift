@@ -1,5 +1,7 @@
 // What a route may be asked beside its path: parameters behind the `?`, and members of the body.
 
+internal import API
+
 /// One parameter that a route knows.
 package struct Parameter: Equatable, Sendable, ExpressibleByStringLiteral {
     package enum Form: Equatable, Sendable {
@@ -29,16 +31,7 @@ package struct Parameter: Equatable, Sendable, ExpressibleByStringLiteral {
     package static func words(_ name: String) -> Self { Self(name, .words) }
     package static let tenants = Self("tenant", .tenants)
     /// Whether to answer what a change would come to, and change nothing.
-    package static let trial = Self.toggle("dry_run")
-
-    /// What a toggle says; `nil`: that is none.
-    package static func toggle(saying text: String) -> Bool? {
-        switch text {
-        case "1", "true": true
-        case "0", "false": false
-        case _: nil
-        }
-    }
+    package static let trial = Self.toggle(TrialQuery.name)
 }
 
 /// What a route takes as the body of a request.

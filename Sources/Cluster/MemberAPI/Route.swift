@@ -1,5 +1,6 @@
 // The route table's lines, and what a request may say to each.
 
+package import API
 internal import Documents
 internal import Fields
 package import HTTPService
@@ -31,6 +32,8 @@ package struct Route: Sendable {
     package let body: BodyRule
     /// What the API's description says of it; `nil` for what is no part of the API.
     package let about: RouteDescription?
+    /// `nil` for what is no part of the API.
+    package internal(set) var endpoint: EndpointDescription?
     package var answer: Answer
     private(set) var share = Share.request
 
@@ -61,17 +64,6 @@ package struct Route: Sendable {
 
     /// Whether `tenant=*` means something here.
     var listsAllTenants: Bool { parameters.contains(.tenants) }
-
-    /// Whether it knows all that is said to it.
-    ///
-    /// Open routes are called by strangers' programs, which add things of their own, and members of
-    /// the cluster may be of another release.
-    private var isStrict: Bool {
-        switch access {
-        case .open, .cluster: false
-        case .signedIn, .role, .clusterRole, .worker: true
-        }
-    }
 }
 
 // MARK: - What is said to it
@@ -80,7 +72,7 @@ extension Route {
     /// Refuses whatever the route does not know, so that nobody takes its answer for one to that;
     /// answers the body if it is a document.
     func document(of request: HTTPRequest) throws(Problem) -> Value? {
-        guard isStrict else { return nil }
+        guard access.isStrict else { return nil }
         try checkParameters(of: request)
         guard method != "GET" else { return nil }
         try checkConditions(of: request)
@@ -113,7 +105,7 @@ extension Route {
             guard isFirst || parameter.form == .words else {
                 throw Problem(.badRequest, "\(name) is said more than once; say it once.")
             }
-            guard parameter.form != .toggle || Parameter.toggle(saying: value) != nil else {
+            guard parameter.form != .toggle || Toggle.says(value) != nil else {
                 let shown = String(value.prefix(40)).plain
                 throw Problem(
                     .badRequest,

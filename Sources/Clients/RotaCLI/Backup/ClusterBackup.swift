@@ -1,5 +1,6 @@
 // `rota cluster backup` and `rota cluster restore`: pages from a master into a file, and back.
 
+internal import API
 internal import CommandTable
 internal import Platform
 internal import Vocabulary

@@ -1,5 +1,6 @@
 // Channels, templates and policies.
 
+internal import API
 internal import CommandTable
 internal import Manifests
 internal import Vocabulary

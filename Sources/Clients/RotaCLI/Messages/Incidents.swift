@@ -1,5 +1,6 @@
 // What is wrong now, and asking for quiet about it.
 
+internal import API
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,5 +1,6 @@
 // Sending messages, and reading their log.
 
+internal import API
 internal import CommandTable
 internal import Vocabulary
 

@@ -1,5 +1,6 @@
 // Tenants, with their defaults and quotas.
 
+internal import API
 internal import CommandTable
 internal import Fields
 internal import Manifests

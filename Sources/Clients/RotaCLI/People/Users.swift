@@ -1,5 +1,6 @@
 // The people who sign in.
 
+internal import API
 internal import CommandTable
 internal import Vocabulary
 

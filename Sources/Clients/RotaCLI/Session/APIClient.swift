@@ -1,5 +1,6 @@
 // Speaks to the masters: any of them, in order, with the same answer from each.
 
+internal import API
 internal import ClusterAccess
 internal import Platform
 internal import Synchronization
@@ -301,22 +302,5 @@ package final class APIClient: Sendable {
             why: reasons.joined(separator: "; ").plain,
             next: "rota context show, or ROTA_URL=http://host:8470 rota …"
         )
-    }
-}
-
-extension String {
-    /// Everything but RFC 3986's unreserved characters as `%XX`; slashes too.
-    package var percentEncoded: String {
-        let digits = Array("0123456789ABCDEF")
-        var text = ""
-        for byte in utf8 {
-            switch byte {
-            case 0x30...0x39, 0x41...0x5A, 0x61...0x7A, 0x2D, 0x2E, 0x5F, 0x7E:
-                text.unicodeScalars.append(Unicode.Scalar(byte))
-            case _:
-                text += "%\(digits[Int(byte >> 4)])\(digits[Int(byte & 15)])"
-            }
-        }
-        return text
     }
 }

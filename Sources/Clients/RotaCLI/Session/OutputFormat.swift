@@ -1,5 +1,6 @@
 // The forms a result may be printed in.
 
+internal import API
 package import CommandTable
 package import Vocabulary
 
@@ -39,6 +40,12 @@ package enum OutputFormat: String, CaseIterable, Sendable {
         case .yaml: items.map { "---\n" + Wire.yaml($0) }.joined()
         case .name: items.map { title($0).plain + "\n" }.joined()
         }
+    }
+
+    /// Many answers, each as the master has sent it.
+    func text<Item>(ofAll items: [Written<Item>], as title: (Item) -> String) -> String? {
+        guard self == .name else { return text(ofAll: items.map(\.value)) { _ in "" } }
+        return text(of: .null, as: items.map { title($0.content) })
     }
 
     /// Titles of one kind by a member of the object: `run/01J…` by `id`.

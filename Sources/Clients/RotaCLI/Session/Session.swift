@@ -1,5 +1,6 @@
 // One call of one command: what it was asked, what it goes by, and how it prints.
 
+internal import API
 package import CommandTable
 package import CronEval
 internal import Platform
@@ -125,6 +126,35 @@ package struct Session: Sendable {
         )
         table.rows = items.map { row($0).map { Cell($0.isEmpty ? "-" : $0) } }
         print(table)
+    }
+
+    /// Prints `items` as programs want them, or as a table of their `row`s.
+    func print<Item>(
+        _ items: [Written<Item>],
+        as title: (Item) -> String,
+        under headings: [String],
+        orSay none: String,
+        row: (Item) -> [String]
+    ) {
+        print(items, as: title, orSay: none) { items in
+            var table = TextTable(
+                headings.dropLast().map { .fixed($0) } + headings.suffix(1).map { .elastic($0) }
+            )
+            table.rows = items.map { row($0).map { Cell($0.isEmpty ? "-" : $0) } }
+            return table
+        }
+    }
+
+    /// Prints `items` as programs want them, or as their `table`.
+    func print<Item>(
+        _ items: [Written<Item>],
+        as title: (Item) -> String,
+        orSay none: String,
+        table: ([Item]) -> TextTable
+    ) {
+        if let text = settings.format.text(ofAll: items, as: title) { return print(text) }
+        guard !items.isEmpty else { return note(none) }
+        print(table(items.map(\.content)))
     }
 
     /// Prints the `member` of `object` alone, so that a script can take it, and says what it is.

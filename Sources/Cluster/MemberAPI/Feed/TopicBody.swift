@@ -1,5 +1,6 @@
 // Everything that a client follows, over one connection: the list, runs and nodes.
 
+internal import API
 internal import Documents
 internal import Gossip
 internal import HTTPService
@@ -216,7 +217,7 @@ extension RunEvent {
 
     fileprivate var view: Value {
         switch self {
-        case .claimed(let run), .ended(let run): RunView.value(of: run)
+        case .claimed(let run), .ended(let run): RunView(run).value
         case .skipped(_, let job, let range):
             [
                 "tenant": .string(job.tenant), "job": .string(job.name),

@@ -3,7 +3,7 @@
 package import Gossip
 internal import HTTPService
 package import LockLease
-internal import LogSink
+package import LogSink
 internal import Manifests
 internal import Operations
 package import Vocabulary
@@ -38,8 +38,8 @@ package struct LogOrigin: Sendable {
     }
 
     /// What `run` has said of itself; `nil` if its node does not say so within a second.
-    package func facts(of run: RunRecord) async -> [String: Value]? {
-        await LogFinding(origin: self).facts(of: run)?.value.object
+    package func facts(of run: RunRecord) async -> RunFacts? {
+        await LogFinding(origin: self).facts(of: run)
     }
 
     /// The end of what `run` has printed, without Rota's notes; waits a little for the log to be

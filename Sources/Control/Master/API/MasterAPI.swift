@@ -15,6 +15,7 @@ enum MasterAPI {
         let tables: [[Route]] = [
             JobRoutes(master: master).routes,
             JobChangeRoutes(master: master).routes,
+            StartRoutes(master: master).routes,
             PauseRoutes(master: master).routes,
             TriggerRoutes(master: master).routes,
             RunRoutes(master: master).routes,

@@ -1,5 +1,6 @@
 // Runs: list, show, kill, retry.
 
+internal import API
 internal import Membership
 internal import Documents
 internal import Gossip
@@ -12,10 +13,6 @@ internal import Vocabulary
 
 /// The routes under `/v1/runs`, but for logs.
 struct RunRoutes: Sendable {
-    private static let filters: [Parameter] = [
-        .tenants, "limit", "cursor", .words("state"), "node", "instant", "from", "to",
-    ]
-
     /// How many runs beyond what a job keeps may be there: old failures, and what upkeep has not
     /// seen.
     private static let surplus = 100
@@ -24,68 +21,42 @@ struct RunRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route(
-                "GET",
-                "/v1/runs",
-                .role(.reader),
-                .does("Lists runs, newest first", .page(.run)),
-                takes: Self.filters + ["job"]
-            ) {
-                call async throws(Problem) in
-                try await list(call, job: call.request.parameter("job"))
+            Route(Endpoints.runs, .role(.reader)) { request async throws(Problem) in
+                try await list(request.query.filter, of: request.query.job, request.call)
             },
-            Route(
-                "GET",
-                "/v1/jobs/{name}/runs",
-                .role(.reader),
-                .does("Lists a job's runs", .page(.run, ["trimmed_by?": .text])),
-                takes: Self.filters
-            ) {
-                call async throws(Problem) in
-                try await list(call, job: call.capture("name"))
+            Route(Endpoints.runsOfJob, .role(.reader)) { request async throws(Problem) in
+                try await list(request.query, of: request.path, request.call)
             },
-            Route("GET", "/v1/runs/{id}", .role(.reader), .does("Shows a run", .run), show),
-            Route(
-                "POST",
-                "/v1/runs/{id}:kill",
-                .to(.killRun),
-                .does("Ends a run", .run),
-                body: ["grace"],
-                kill
-            ),
-            Route(
-                "POST",
-                "/v1/runs/{id}:retry",
-                .to(.retryRun),
-                .does("Starts a run's job again", .start, statuses: [201]),
-                takes: ["wait"],
-                retry
-            ),
+            Route(Endpoints.run, .role(.reader), show),
+            Route(Endpoints.killRun, .to(.killRun), kill),
+            Route(Endpoints.retryRun, .to(.retryRun), retry),
         ]
     }
 
     // MARK: Reading
 
-    private func list(_ call: Call, job: String?) async throws(Problem) -> HTTPResponse {
-        var filter = try RunQuestion(call).filter
+    private func list(
+        _ query: RunFilterQuery,
+        of job: String?,
+        _ call: Call
+    ) async throws(Problem) -> RunListing {
+        var filter = try RunFilter(query, in: call.listedTenant)
         var record: ObjectRecord?
         if let job {
             record = try await known(ObjectKey(tenant: call.tenant, kind: .job, name: job))
             filter.job = record?.uid
         }
-        let limit = try call.pageLimit(default: 50)
+        let limit = query.page.limit ?? 50
         filter.limit = limit + 1
         let runs = try await master.runs(filter)
         let shown = Array(runs.prefix(limit))
         let live = shown.contains { $0.state.isOpen } ? try await master.liveSessions() : []
         let next = runs.count > limit ? shown.last?.id.text : nil
-        let page = ListSlice(shown, next: next, cursor: \.id.text)
-            .page(of: shown.map { RunView.value(of: $0, isLost: Self.isLost($0, live)) })
+        var page: RunListing = ListSlice(shown, next: next, cursor: \.id.text)
+            .listing(of: shown.map { RunView($0, isLost: Self.isLost($0, live)) })
         // Who sees the end of a list is to know whether it is the beginning of the story.
-        guard page.next == nil, let record, let setting = try await trimming(record) else {
-            return .page(page)
-        }
-        return .page(page, ["trimmed_by": .string(setting)])
+        if page.next == nil, let record { page.more.setting = try await trimming(record) }
+        return page
     }
 
     /// The job called `key`, or what is left of a deleted one: its runs are kept for longer.
@@ -117,82 +88,77 @@ struct RunRoutes: Sendable {
     }
 
     /// The run, with what it has said of itself if whoever holds its log answers soon.
-    private func show(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let run = try await master.logs.run(of: call)
-        async let facts = master.logs.facts(of: run)
-        let view = try await view(of: run)
-        return .json(Value.object(await facts ?? [:]).with(view.object ?? [:]))
+    private func show(
+        _ request: APIRequest<RunID, Nothing, Nothing>
+    ) async throws(Problem) -> RunView {
+        let run = try await master.logs.run(of: request.call)
+        async let said = master.logs.facts(of: run)
+        var view = try await view(of: run)
+        let facts = await said
+        view.progress = facts?.progress.map { RunView.Progress(percent: $0.percent, text: $0.text) }
+        view.results = facts?.results ?? [:]
+        return view
     }
 
     /// One run by itself, with whether its end is in doubt: to tell that may take a call.
-    private func view(of run: RunRecord) async throws(Problem) -> Value {
+    private func view(of run: RunRecord) async throws(Problem) -> RunView {
         let isLost = Self.isLost(run, run.state.isOpen ? try await master.liveSessions() : [])
         let doubt = try await master.logs.unconfirmedEnd(of: run, isLost: isLost)
-        return RunView.value(of: run, isLost: isLost).with(["unconfirmed": doubt])
+        var view = RunView(run, isLost: isLost)
+        view.doubt = .some(doubt.map { RunView.Doubt($0, on: run.node) })
+        return view
     }
 
     // MARK: Kill and retry
 
-    private func kill(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let grace = try call.duration("grace")
-        let id = RunID(call.capture("id").uppercased())
-        let run = try await master.operations.kill(id, grace: grace, as: master.caller(call))
-        return .json(try await view(of: run))
+    private func kill(
+        _ request: APIRequest<RunID, Nothing, KillRequest>
+    ) async throws(Problem) -> RunView {
+        let caller = master.caller(request.call)
+        let run = try await master.operations.kill(
+            request.path,
+            grace: request.body.grace,
+            as: caller
+        )
+        return try await view(of: run)
     }
 
     /// Starts the job of a closed run again, by hand.
-    private func retry(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let id = RunID(call.capture("id").uppercased())
-        return try await master.start(call) { () async throws(Problem) in
-            try await master.operations.retry(id, as: master.caller(call), try call.requestID())
-        }
+    private func retry(
+        _ request: APIRequest<RunID, WaitQuery, Nothing>
+    ) async throws(Problem) -> StartView {
+        let call = request.call
+        let trigger = try await master.operations.retry(
+            request.path,
+            as: master.caller(call),
+            try call.requestID()
+        )
+        return await master.view(ofNew: trigger, waiting: request.query.wait)
     }
 }
 
-/// Which runs a list is to show.
-struct RunQuestion: Sendable {
-    private(set) var filter = RunFilter()
-
-    init(_ call: Call) throws(Problem) {
-        filter.tenant = call.listedTenant
-        filter.states = try Self.states(call.words("state"))
-        filter.node = call.request.parameter("node").map(NodeName.init)
-        (filter.from, filter.through) = (try call.instant("from"), try call.instant("to"))
-        if let instant = try call.instant("instant") {
-            guard filter.from == nil, filter.through == nil else {
-                throw Problem(.badRequest, "instant is one, from and to are a stretch; say either.")
-            }
-            (filter.from, filter.through) = (instant, instant)
+extension RunFilter {
+    /// `tenant`: `nil` for everybody's runs.
+    init(_ query: RunFilterQuery, in tenant: String?) throws(Problem) {
+        self.init()
+        self.tenant = tenant
+        states = Set(query.states.compactMap(\.known))
+        node = query.node
+        guard query.instant == nil || query.from == nil && query.to == nil else {
+            throw Problem(.badRequest, "instant is one, from and to are a stretch; say either.")
         }
-        if let from = filter.from, let to = filter.through, to < from {
-            throw Problem(.badRequest, "to is \(to), which is before from, \(from).")
+        from = query.instant ?? query.from
+        through = query.instant ?? query.to
+        if let from, let through, through < from {
+            throw Problem(.badRequest, "to is \(through), which is before from, \(from).")
         }
-        if let cursor = call.cursor {
-            guard cursor.utf8.count == 26, cursor.utf8.allSatisfy({ $0 > 0x2F && $0 < 0x5B }) else {
-                throw Problem(
-                    .badRequest,
-                    "cursor=\(String(cursor.prefix(40)).plain) is none; take next of the last page."
-                )
-            }
-            filter.before = RunID(cursor)
+        guard let cursor = query.page.cursor else { return }
+        guard cursor.utf8.count == 26, cursor.utf8.allSatisfy({ $0 > 0x2F && $0 < 0x5B }) else {
+            throw Problem(
+                .badRequest,
+                "cursor=\(String(cursor.prefix(40)).plain) is none; take next of the last page."
+            )
         }
-    }
-
-    /// Reads `failed` and `timed-out`; `running` is every open run.
-    private static func states(_ words: [String]) throws(Problem) -> Set<RunState> {
-        var states: Set<RunState> = []
-        for word in words {
-            guard let state = word == RunState.runningWord ? .open : RunState(rawValue: word) else {
-                let known =
-                    [RunState.runningWord] + RunState.allCases.filter { !$0.isOpen }.map(\.rawValue)
-                throw Problem(
-                    .badRequest,
-                    "There is no state \(word).",
-                    hint: "One of \(known.joined(separator: ", "))"
-                )
-            }
-            states.insert(state)
-        }
-        return states
+        before = RunID(cursor)
     }
 }

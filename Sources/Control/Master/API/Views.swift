@@ -75,17 +75,4 @@ enum Views {
             ),
         ]
     }
-
-    /// `isDue`: Whether any node may take it now.
-    static func trigger(_ trigger: Trigger, isDue: Bool, at now: Instant) -> Value {
-        [
-            "id": .integer(trigger.id.rawValue), "job": .string(trigger.name.name),
-            "tenant": .string(trigger.name.tenant), "state": "waiting",
-            "instant": .string(trigger.key.instant.description),
-            "attempt": .integer(Int64(trigger.key.attempt)), "cause": .string(trigger.cause.word),
-            "cause_detail": .string(trigger.cause.detail),
-            "not_before": .string(trigger.notBefore.description),
-            "waits": .string(trigger.wait(at: now, isDue: isDue)),
-        ]
-    }
 }

@@ -1,5 +1,6 @@
 // What needs somebody, with enough of its story that nobody has to ask again.
 
+internal import API
 internal import JobIndex
 internal import Gossip
 internal import HTTPService
@@ -87,7 +88,7 @@ struct AttentionRoutes: Sendable {
                 group.addTask {
                     let said = index < Self.detailLimit ? await master.logs.lastLine(of: run) : nil
                     return Attention.item(of: run).with([
-                        "count": .of(row.count), "said": .of(said), "last": RunView.value(of: run),
+                        "count": .of(row.count), "said": .of(said), "last": RunView(run).value,
                     ])
                 }
             }

@@ -1,5 +1,6 @@
 // The documents that the API answers. `make verify-api` compares them with real answers.
 
+internal import API
 internal import Verdicts
 internal import Manifests
 internal import MemberAPI
@@ -49,38 +50,9 @@ extension Schema {
         "Calendar",
         Schema(fields: objectFields + [("spec", calendarSpec), ("status", .mapping.orNull)])
     )
-    static let deleted = named("Deleted", ["name": .text, "deleted": .flag, "rev?": .text])
+    static let deleted = of(DeletedView.self)
 
-    private static let unconfirmedEnd: Schema = [
-        "cause": .words(UnconfirmedEnd.allCases.map(\.rawValue)), "detail": .text, "hint": .text,
-    ]
-    static let run = named(
-        "Run",
-        [
-            "id": .text, "job": .text, "tenant": .text, "instant": .instant, "attempt": .integer,
-            "shard": .text, "cause": .text, "cause_detail": .text, "fence": .integer, "rev": .text,
-            "node": .text, "state": runState, "claimed": .instant, "finished": .instant.orNull,
-            "duration_ms": .integer.orNull, "reason": .text, "lost": .flag,
-            "exit": (["kind": .words(["code", "signal", "http"]), "value": .integer] as Schema)
-                .orNull,
-            "kill": (["by": .text, "at": .instant, "grace": .duration.orNull] as Schema).orNull,
-            "unconfirmed?": unconfirmedEnd.orNull.saying("Of a single run: why it may go on."),
-        ]
-    )
-    static let start = named(
-        "Start",
-        [
-            "trigger": .integer, "attempt": .integer, "job": .text, "instant": .instant,
-            "run": .text.orNull.saying("Its id, if a node claims it within wait."),
-        ]
-    )
-    static let trigger = named(
-        "Trigger",
-        [
-            "id": .integer, "job": .text, "tenant": .text, "instant": .instant, "attempt": .integer,
-            "cause": .text, "not_before": .instant, "waits": .text,
-        ]
-    )
+    static let run = of(RunView.self)
     static let verdict = named(
         "Verdict",
         [

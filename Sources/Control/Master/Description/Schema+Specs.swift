@@ -1,5 +1,6 @@
 // Specs and manifests in the API's description, as their tables of fields say them.
 
+internal import API
 internal import Fields
 internal import Manifests
 internal import MemberAPI
@@ -33,12 +34,7 @@ extension Schema {
 
     /// The same serves requests, merge patches and answers, so it requires no field.
     static func spec(of subject: Manifest.Subject) -> Schema {
-        let word = subject.word
-        return named(
-            word.prefix(1).uppercased() + word.dropFirst() + "Spec",
-            Schema(writer.value(of: subject.spec))
-                .saying("The spec of a \(word). In a patch, null removes a field.")
-        )
+        Schema(subject.specInAPI)
     }
 
     /// The term that means what a field of a job does.

@@ -1,5 +1,6 @@
 // Chains, seen and steered, and approvals.
 
+internal import API
 internal import HTTPService
 internal import MemberAPI
 internal import Operations
@@ -92,14 +93,14 @@ struct FlowRoutes: Sendable {
         ) { call async throws(Problem) in
             let reason = try call.text("reason", of: call.document(), example: "\"checked\"") ?? ""
             return .json(
-                RunView.value(
-                    of: try await master.operations.answer(
+                RunView(
+                    try await master.operations.answer(
                         id(call),
                         approving: verb == "approve",
                         reason: reason,
                         as: master.caller(call)
                     )
-                )
+                ).value
             )
         }
     }

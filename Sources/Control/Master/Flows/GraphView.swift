@@ -1,5 +1,6 @@
 // A graph of jobs as a document, with what became of one instant.
 
+internal import API
 internal import Verdicts
 internal import LockLease
 internal import Manifests
@@ -66,7 +67,7 @@ struct GraphView {
         // Of parts, one that says why the whole has failed.
         if let step, step.phase == .ended, step.parts.count > 0 { filter.states = [step.state] }
         let record = try await master.runs(filter).first
-        let run = record.map { RunView.value(of: $0) }
+        let run = record.map { RunView($0).value }
         guard let step else {
             return [
                 "state": run?["state"] ?? (isToCome ? "waiting" : "not-run"), "run": run ?? .null,

@@ -1,7 +1,6 @@
-// Jobs, changed: add, replace, patch, delete, and a start by hand.
+// Jobs, changed: add, replace, patch, delete.
 
 internal import LockLease
-internal import Platform
 internal import Manifests
 internal import HTTPService
 internal import MemberAPI
@@ -13,8 +12,6 @@ struct JobChangeRoutes: Sendable {
     private static let body = BodyRule(
         ["kind", "name", "spec", "tenant", "version"] + ObjectDocument.readOnlyFields
     )
-    private static let noEnvironment =
-        "a run has the environment of its job; write it there, or start a job of its own"
 
     let master: MasterParts
 
@@ -54,23 +51,6 @@ struct JobChangeRoutes: Sendable {
                 .does("Deletes a job", .deleted),
                 takes: [.trial],
                 remove
-            ),
-            Route(
-                "POST",
-                "/v1/jobs/{name}/runs",
-                .to(.startJob),
-                .does("Starts a job now", .start, statuses: [201]),
-                takes: ["wait"],
-                body: .only(["parameters"], not: ["environment": Self.noEnvironment]),
-                start
-            ),
-            Route(
-                "POST",
-                "/v1/runs",
-                .to(.editJob),
-                .does("Runs a spec once, and keeps no job", .start, statuses: [201]),
-                body: ["spec"],
-                runUnsaved
             ),
         ]
     }
@@ -140,76 +120,5 @@ struct JobChangeRoutes: Sendable {
             try call.intent()
         )
         return .deleted(record, call)
-    }
-
-    /// A job that is never due carries the run, until a node has claimed it or none will.
-    private func runUnsaved(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let (operations, caller) = (master.operations, master.caller(call))
-        let request = try call.requestID()
-        let name = "unsaved/\(request.text.prefix(8))"
-        var spec = try call.manifest()["spec"]?.object ?? [:]
-        for field in ["schedule", "calendar", "jitter", "dst", "after", "within", "shards"] {
-            spec[field] = nil
-        }
-        spec["retries"] = 0
-        _ = try await operations.addJob(name, .object(spec), as: caller)
-        let answer: Result<HTTPResponse, Problem>
-        do throws(Problem) {
-            answer = .success(
-                try await master.start(call, waiting: "5s") { () async throws(Problem) in
-                    try await operations.start(name, expecting: .anything, as: caller, request)
-                }
-            )
-        } catch { answer = .failure(error) }
-        _ = try await operations.removeJob(name, expecting: .anything, as: caller)
-        return try answer.get()
-    }
-
-    private func start(_ call: Call) async throws(Problem) -> HTTPResponse {
-        try await master.start(call) { () async throws(Problem) in
-            try await master.operations.start(
-                call.capture("name"),
-                parameters: try call.document()["parameters"],
-                expecting: try Conditions(call.request).expectation,
-                as: master.caller(call),
-                try call.requestID()
-            )
-        }
-    }
-}
-
-extension MasterParts {
-    /// Answers what `start` makes wait for a node; with `wait`, once a node has claimed it.
-    func start(
-        _ call: Call,
-        waiting standard: String = "0s",
-        _ start: () async throws(Problem) -> Trigger
-    ) async throws(Problem) -> HTTPResponse {
-        let text = call.request.parameter("wait") ?? standard
-        guard let wait = DurationText.parse(text), wait <= .seconds(60) else {
-            throw Problem(.badRequest, "wait is \(text.quoted); write a duration of up to 60s.")
-        }
-        let trigger = try await start()
-        let deadline = SystemClock.monotonic.advanced(by: wait)
-        var filter = RunFilter()
-        (filter.job, filter.from, filter.through) = (
-            trigger.key.job, trigger.key.instant, trigger.key.instant
-        )
-        var (run, pause) = (RunID?.none, Duration.milliseconds(10))
-        while run == nil, SystemClock.monotonic < deadline,
-            (try? await Task.sleep(for: pause)) != nil
-        {
-            // The start is made, whatever becomes of this question.
-            run = try? await runs(filter).last { $0.key.attempt >= trigger.key.attempt }?.id
-            pause = min(pause * 2, .milliseconds(250))
-        }
-        return .json(
-            [
-                "trigger": .integer(trigger.id.rawValue), "job": .string(trigger.name.name),
-                "instant": .of(trigger.key.instant), "run": .of(run?.text),
-                "attempt": .of(trigger.key.attempt),
-            ],
-            status: 201
-        )
     }
 }

@@ -1,5 +1,6 @@
 // Jobs as they are: list, show, and when they are next due.
 
+internal import API
 internal import JobIndex
 internal import JobList
 internal import CronEval
@@ -107,7 +108,7 @@ struct JobRoutes: Sendable {
     ) async -> Value {
         let runs = recent.runs[record.uid] ?? []
         let views = runs.prefix(max(1, runCount)).map {
-            RunView.value(of: $0, isLost: recent.lost.contains($0.id))
+            RunView($0, isLost: recent.lost.contains($0.id)).value
         }
         var status: [String: Value] = [
             "open_runs": .of(runs.count(where: \.state.isOpen)), "last": views.first ?? .null,
@@ -115,7 +116,7 @@ struct JobRoutes: Sendable {
         if let last = runs.first, last.cause.isPart,
             let failed = try? await master.store.speaking(for: last), failed != last
         {
-            status["last"] = RunView.value(of: failed)
+            status["last"] = RunView(failed).value
         }
         if runCount > 0 {
             let brief = ["id", "state", "claimed", "duration_ms"]

@@ -1,5 +1,6 @@
 // Sending messages, and their log.
 
+internal import API
 internal import Documents
 internal import Fields
 internal import HTTPService
@@ -121,7 +122,7 @@ struct MessageRoutes: Sendable {
     private func send(_ call: Call) async throws(Problem) -> HTTPResponse {
         let text = call.request.parameter("wait") ?? "0"
         guard
-            let wait = Parameter.toggle(saying: text).map({ Duration.seconds($0 ? 30 : 0) })
+            let wait = Toggle.says(text).map({ Duration.seconds($0 ? 30 : 0) })
                 ?? DurationText.parse(text), wait <= .seconds(60)
         else {
             throw Problem(

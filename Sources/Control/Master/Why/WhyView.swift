@@ -1,5 +1,6 @@
 // A verdict as the document that programs see.
 
+internal import API
 internal import Verdicts
 internal import Documents
 internal import LockLease
@@ -16,7 +17,7 @@ enum WhyView {
             "setting": report.setting.map { .string($0) } ?? .null,
             "text": .array(report.lines.map { .string($0) }),
             "mend": .array(report.mends.map { .string($0) }),
-            "runs": .array(facts.runs.map { RunView.value(of: $0, isLost: isLost($0, facts)) }),
+            "runs": .array(facts.runs.map { RunView($0, isLost: isLost($0, facts)).value }),
             "skip": skip(facts.skip), "era": era(facts.clock),
             "deleted": .bool(facts.isDeleted), "before": .of(facts.before),
             "after": .of(facts.after), "next": .of(facts.next),

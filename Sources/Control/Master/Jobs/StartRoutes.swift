@@ -1,0 +1,85 @@
+// Starts by hand: of a job, or of a spec that is not kept.
+
+internal import API
+internal import Fields
+internal import HTTPService
+internal import LockLease
+internal import Manifests
+internal import MemberAPI
+internal import Operations
+internal import Platform
+internal import Vocabulary
+
+/// `POST /v1/jobs/NAME/runs` and `POST /v1/runs`.
+struct StartRoutes: Sendable {
+    let master: MasterParts
+
+    var routes: [Route] {
+        [
+            Route(Endpoints.startJob, .to(.startJob), start),
+            Route(Endpoints.runUnsaved, .to(.editJob), runUnsaved),
+        ]
+    }
+
+    private func start(
+        _ request: APIRequest<String, WaitQuery, StartRequest>
+    ) async throws(Problem) -> StartView {
+        let call = request.call
+        let trigger = try await master.operations.start(
+            request.path,
+            parameters: request.body.parameters,
+            expecting: try Conditions(call.request).expectation,
+            as: master.caller(call),
+            try call.requestID()
+        )
+        return await master.view(ofNew: trigger, waiting: request.query.wait)
+    }
+
+    /// A job that is never due carries the run, until a node has claimed it or none will.
+    private func runUnsaved(
+        _ request: APIRequest<Nothing, Nothing, UnsavedRunRequest>
+    ) async throws(Problem) -> StartView {
+        let operations = master.operations
+        let caller = master.caller(request.call)
+        let id = try request.call.requestID()
+        let name = "unsaved/\(id.text.prefix(8))"
+        var spec = request.body.spec.value.object ?? [:]
+        for field in ["schedule", "calendar", "jitter", "dst", "after", "within", "shards"] {
+            spec[field] = nil
+        }
+        spec["retries"] = 0
+        _ = try await operations.addJob(name, .object(spec), as: caller)
+        let answer: Result<StartView, Problem>
+        do throws(Problem) {
+            let trigger = try await operations.start(name, expecting: .anything, as: caller, id)
+            answer = .success(await master.view(ofNew: trigger, waiting: .seconds(5)))
+        } catch { answer = .failure(error) }
+        _ = try await operations.removeJob(name, expecting: .anything, as: caller)
+        return try answer.get()
+    }
+}
+
+extension MasterParts {
+    /// A start that has just been made, with its run if a node claims it within `wait`.
+    func view(ofNew trigger: Trigger, waiting wait: Duration) async -> StartView {
+        var start = StartView()
+        start.trigger = trigger.id.rawValue
+        start.job = trigger.name.name
+        start.instant = trigger.key.instant
+        start.attempt = trigger.key.attempt
+        var filter = RunFilter()
+        filter.job = trigger.key.job
+        filter.from = trigger.key.instant
+        filter.through = trigger.key.instant
+        let deadline = SystemClock.monotonic.advanced(by: wait)
+        var pause = Duration.milliseconds(10)
+        while start.run == nil, SystemClock.monotonic < deadline,
+            (try? await Task.sleep(for: pause)) != nil
+        {
+            // The start is made, whatever becomes of this question.
+            start.run = try? await runs(filter).last { $0.key.attempt >= trigger.key.attempt }?.id
+            pause = min(pause * 2, .milliseconds(250))
+        }
+        return start
+    }
+}

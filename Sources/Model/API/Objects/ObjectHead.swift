@@ -1,0 +1,99 @@
+// What the answers about objects of every kind have in common.
+
+package import Fields
+package import Vocabulary
+
+/// What the cluster says of an object; its fields stand beside the `spec`.
+package struct ObjectHead: Payload {
+    package var kind = ""
+    package var tenant = ""
+    package var name = ""
+    package var uid = UID("")
+    package var version: Int64 = 0
+    package var revision = Revision.zero
+    package var created = Instant.epoch
+    package var updated = Instant.epoch
+    package var author = ""
+
+    package init() {}
+
+    package init(_ record: ObjectRecord) {
+        kind = record.key.kind.rawValue
+        tenant = record.key.tenant
+        name = record.key.name
+        uid = record.uid
+        version = record.version.rawValue
+        revision = record.revision
+        created = record.createdAt
+        updated = record.updatedAt
+        author = record.author
+    }
+
+    package static let table = FieldTable<Self>([
+        .always("kind", \.kind, "As its manifest says it.", as: "job"),
+        .tenant(\.tenant),
+        .always("name", \.name, "Unique among its kind in its tenant.", as: "report"),
+        .always("uid", \.uid, "Differs from that of an earlier object of this name."),
+        .always("version", \.version, "Counts its own edits; `If-Match` takes it.", as: 3),
+        .always("rev", \.revision, "The revision of the list that last changed it."),
+        .always("created", \.created, "When it was made."),
+        .always("updated", \.updated, "When it was last changed."),
+        .always("updated_by", \.author, "Who last changed it.", as: "ada"),
+    ])
+}
+
+/// What is left of a deleted object.
+package struct DeletedView: Payload {
+    package var name = ""
+    package var isDeleted = true
+    package var revision: Revision?
+    package var isTrial = false
+
+    package init() {}
+
+    package init(_ record: ObjectRecord, isTrial: Bool) {
+        name = record.key.name
+        revision = record.revision
+        self.isTrial = isTrial
+    }
+
+    package static let table = FieldTable<Self>([
+        .always("name", \.name, "What it was called.", as: "report"),
+        .always("deleted", \.isDeleted, "Always true.", as: true),
+        .optional("rev", \.revision, "The revision of the list that has deleted it."),
+        .trial(\.isTrial),
+    ])
+}
+
+/// The parameters of a change that can be tried.
+package struct TrialQuery: Payload {
+    /// As parameters and answers name a trial.
+    package static let name = "dry_run"
+
+    package var isTrial = false
+
+    package init() {}
+
+    package init(isTrial: Bool) { self.isTrial = isTrial }
+
+    package static let table = FieldTable<Self>([
+        .standard(name, \.isTrial, "Change nothing, and answer what would happen.")
+    ])
+}
+
+extension Field where Owner: Payload {
+    /// The field `tenant` of an answer.
+    package static func tenant(_ path: Path<String>) -> Self {
+        .always("tenant", path, "Whose it is.", as: "default")
+    }
+
+    /// The field `job` of an answer.
+    package static func job(_ path: Path<String>) -> Self {
+        .always("job", path, "The name of its job.", as: "report")
+    }
+
+    /// The field `dry_run` of the answer to a change.
+    package static func trial(_ path: Path<Bool>) -> Self {
+        .standard(TrialQuery.name, path, "True if this was a trial, and nothing is changed.")
+    }
+}

@@ -1,0 +1,47 @@
+// The specs of manifests within requests and answers.
+
+package import Fields
+package import Manifests
+package import Vocabulary
+
+/// A type that is the `spec` of some manifests.
+package protocol NamedSpec: Document {
+    static var subject: Manifest.Subject { get }
+}
+
+extension JobSpec: NamedSpec {
+    package static var subject: Manifest.Subject { .object(.job) }
+}
+
+/// A spec, or a merge patch of one, as it was written.
+///
+/// It stays a tree on its way: a master checks it after it has merged it and filled in the tenant's
+/// defaults, and a client passes on the fields of a later release.
+package struct SpecTree<Spec: NamedSpec>: WireValue {
+    package var value: Value
+
+    package init(_ value: Value = [:]) { self.value = value }
+
+    /// What this release can read of it; each call reads it anew.
+    package func read() -> Spec { Spec(lenient: value) }
+
+    package static var wireFormat: Format<Self> {
+        Format(Spec.subject.specInAPI) { value, _ in
+            Self(value)
+        } write: {
+            $0.value
+        }
+    }
+
+    package static var wireExample: Value? { Spec.subject.exampleSpec }
+}
+
+extension Manifest.Subject {
+    /// The same serves requests, merge patches and answers, so it requires no field.
+    package var specInAPI: Shape {
+        .named(word.prefix(1).uppercased() + word.dropFirst() + "Spec", .patch(of: spec))
+    }
+
+    /// A short spec that a master takes.
+    package var exampleSpec: Value { specInAPI.example ?? [:] }
+}

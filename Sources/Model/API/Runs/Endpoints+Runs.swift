@@ -1,0 +1,106 @@
+// Runs: list, show, kill, retry.
+
+package import Fields
+package import Vocabulary
+
+extension Endpoints {
+    package static let runs = Endpoint<Nothing, RunsQuery, Nothing, RunListing>(
+        .get,
+        "/v1/runs",
+        "Lists runs, newest first",
+        [.listsAllTenants]
+    )
+    package static let runsOfJob = Endpoint<String, RunFilterQuery, Nothing, RunListing>(
+        .get,
+        "/v1/jobs/{name}/runs",
+        "Lists a job's runs",
+        [.listsAllTenants]
+    )
+    package static let run = Endpoint<RunID, Nothing, Nothing, RunView>(
+        .get,
+        "/v1/runs/{id}",
+        "Shows a run"
+    )
+    package static let killRun = Endpoint<RunID, Nothing, KillRequest, RunView>(
+        .post,
+        "/v1/runs/{id}:kill",
+        "Ends a run"
+    )
+    package static let retryRun = Endpoint<RunID, WaitQuery, Nothing, StartView>(
+        .post,
+        "/v1/runs/{id}:retry",
+        "Starts a run's job again",
+        statuses: [201]
+    )
+}
+
+/// A page of runs.
+package typealias RunListing = Listing<RunView, TrimmingView>
+
+/// Says at the end of a job's runs that older ones are gone.
+package struct TrimmingView: Payload {
+    package var setting: String?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional(
+            "trimmed_by",
+            \.setting,
+            "On the last page of one job's runs: the setting by which older ones are gone.",
+            as: "keep.runs=100"
+        )
+    ])
+}
+
+/// Which runs of one job a list is to show.
+package struct RunFilterQuery: Payload {
+    package var page = PageQuery()
+    /// Empty: any.
+    package var states: [Word<RunState>] = []
+    package var node: NodeName?
+    package var instant: Instant?
+    package var from: Instant?
+    package var to: Instant?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        .fields(of: \.page),
+        [
+            .optional("node", \.node, "Only those of this node."),
+            .standard("state", \.states, "Only those in one of these.", as: ["failed", "lost"]),
+            .optional("instant", \.instant, "Only those that were due then."),
+            .optional("from", \.from, "Only those that were due then or later."),
+            .optional("to", \.to, "Only those that were due then or earlier."),
+        ]
+    )
+}
+
+/// Which runs a list is to show.
+package struct RunsQuery: Payload {
+    package var filter = RunFilterQuery()
+    package var job: String?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([.onlyJob(\.job)], .fields(of: \.filter))
+}
+
+/// How a run is to be ended.
+package struct KillRequest: Payload {
+    package var grace: Duration?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional("grace", \.grace, "Between TERM and KILL, instead of the job's own.")
+    ])
+}
+
+extension Field where Owner: Payload {
+    /// The parameter `job` of a list.
+    package static func onlyJob(_ path: Path<String?>) -> Self {
+        .optional("job", path, "Only this job's.", as: "report")
+    }
+}

@@ -1,0 +1,181 @@
+// Starts: ordering one, and those that wait for a run to end, for their time, or for a node.
+
+package import Fields
+package import Vocabulary
+
+extension Endpoints {
+    package static let startJob = Endpoint<String, WaitQuery, StartRequest, StartView>(
+        .post,
+        "/v1/jobs/{name}/runs",
+        "Starts a job now",
+        statuses: [201],
+        refusing: [
+            "environment":
+                "a run has the environment of its job; write it there, or start a job of its own"
+        ]
+    )
+    package static let runUnsaved = Endpoint<Nothing, Nothing, UnsavedRunRequest, StartView>(
+        .post,
+        "/v1/runs",
+        "Runs a spec once, and keeps no job",
+        statuses: [201]
+    )
+    package static let triggers = Endpoint<Nothing, TriggersQuery, Nothing, TriggerListing>(
+        .get,
+        "/v1/triggers",
+        "Lists starts that wait",
+        [.listsAllTenants]
+    )
+    package static let cancelTriggers = Endpoint<String, BatchQuery, Nothing, CancelledView>(
+        .delete,
+        "/v1/jobs/{name}/triggers",
+        "Cancels a job's waiting starts; with a limit, one batch of them"
+    )
+    package static let cancelTrigger = Endpoint<String, Nothing, Nothing, CancelledView>(
+        .delete,
+        "/v1/triggers/{id}",
+        "Cancels a waiting start"
+    )
+}
+
+/// How long an answer may wait for the id of the run.
+package struct WaitQuery: Payload {
+    package var wait = Duration.zero
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .standard(
+            "wait",
+            \.wait,
+            "How long to wait for the run's id.",
+            as: "2s",
+            format: .duration(in: .zero ... .seconds(60))
+        )
+    ])
+}
+
+/// What a start by hand brings.
+package struct StartRequest: Payload {
+    /// A tree, since the job says which types they have.
+    package var parameters: Value?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional("parameters", \.parameters, "Their values by name.", as: ["day": "2026-12-01"])
+    ])
+}
+
+/// A job that is to run once.
+package struct UnsavedRunRequest: Payload {
+    package var spec = SpecTree<JobSpec>()
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .standard("spec", \.spec, "That of a job; when it is due, and its retries, are ignored.")
+    ])
+}
+
+/// A start that has just been ordered.
+package struct StartView: Payload {
+    package var trigger: Int64 = 0
+    package var job = ""
+    /// Never `nil` from a master.
+    package var instant: Instant?
+    package var attempt = 1
+    package var run: RunID?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("trigger", \.trigger, "The id under which it waits.", as: 17),
+        .job(\.job),
+        .optional("instant", \.instant, "The instant that its run will have.").demanded,
+        .always("attempt", \.attempt, "The attempt that its run will be."),
+        .always("run", \.run, "The id of its run, if a node claims it within `wait`."),
+    ])
+}
+
+/// A start that waits.
+package struct TriggerView: Payload {
+    /// The state that starts have; no run has it.
+    package static let waiting = "waiting"
+
+    package var id: Int64 = 0
+    package var job = ""
+    package var tenant = ""
+    package var state = Self.waiting
+    package var instant = Instant.epoch
+    package var attempt = 1
+    package var origin = CauseView()
+    package var notBefore = Instant.epoch
+    package var waits = ""
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        [
+            .always("id", \.id, "By which it is cancelled.", as: 17),
+            .job(\.job),
+            .tenant(\.tenant),
+            .always("state", \.state, "Always `waiting`.", as: .of(waiting)),
+            .always("instant", \.instant, "The instant that its run will have."),
+            .always("attempt", \.attempt, "The attempt that its run will be."),
+        ],
+        .fields(of: \.origin),
+        [
+            .always("not_before", \.notBefore, "When it may start at the earliest."),
+            .always("waits", \.waits, "What it waits for.", as: "for a node"),
+        ]
+    )
+}
+
+/// The first starts that wait; there is no next page.
+package typealias TriggerListing = Listing<TriggerView, RestView>
+
+/// Says that a list without a cursor is not whole.
+package struct RestView: Payload {
+    package var isThere = false
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("more", \.isThere, "Whether there are more than these.")
+    ])
+}
+
+/// Which starts a list is to show.
+package struct TriggersQuery: Payload {
+    package var job: String?
+    package var limit: Int?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([.onlyJob(\.job), .limit(\.limit)])
+}
+
+/// How many starts one request is to cancel.
+package struct BatchQuery: Payload {
+    package var limit: Int?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .limit(\.limit, "At most so many starts; without it, all.")
+    ])
+}
+
+/// Starts that have been taken back.
+package struct CancelledView: Payload {
+    package var items: [Written<TriggerView>] = []
+    package var left: Int?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("items", \.items, "As they were."),
+        .optional("left", \.left, "For a job: how many still wait.", as: 0),
+    ])
+}

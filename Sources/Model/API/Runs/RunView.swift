@@ -1,0 +1,212 @@
+// A run as people and programs see it.
+
+package import Fields
+package import Vocabulary
+
+extension RunState: Worded {
+    /// An open run is running; "running" is never stored.
+    package var word: String { isOpen ? Self.runningWord : rawValue }
+}
+
+extension UnconfirmedEnd: Worded {}
+
+/// One run, in lists, in the feed of events and by itself.
+package struct RunView: Payload {
+    package var id = RunID("")
+    package var job = ""
+    package var tenant = ""
+    package var instant = Instant.epoch
+    package var attempt = 1
+    package var shard = Shard.whole.description
+    package var origin = CauseView()
+    package var fence: Int64 = 0
+    package var revision = Revision.zero
+    package var node = NodeName("")
+    package var state = Word<RunState>(text: "")
+    package var claimed = Instant.epoch
+    package var finished: Instant?
+    package var durationMilliseconds: Int64?
+    package var exit: Exit?
+    package var reason = ""
+    package var kill: Kill?
+    package var isLost = false
+    /// `nil`: not told, as in lists and by release 0.2.0. `.some(nil)`: there is no doubt.
+    package var doubt: Doubt??
+    package var progress: Progress?
+    package var results: [String: String] = [:]
+
+    package init() {}
+
+    /// `isLost`: Whether the run is open and its session is gone.
+    package init(_ run: RunRecord, isLost: Bool = false) {
+        id = run.id
+        job = run.name.name
+        tenant = run.name.tenant
+        instant = run.key.instant
+        attempt = run.key.attempt
+        shard = run.key.shard.description
+        origin = CauseView(run.cause)
+        fence = run.fence.rawValue
+        revision = run.revision
+        node = run.node
+        state = Word(run.state.isOpen && isLost ? .lost : run.state)
+        claimed = run.claimedAt
+        finished = run.finishedAt
+        durationMilliseconds = run.finishedAt.map { run.claimedAt.duration(to: $0).milliseconds }
+        exit = run.exit.map(Exit.init)
+        reason = run.reason
+        kill = run.kill.map(Kill.init)
+        self.isLost = isLost
+    }
+
+    /// Whether it is over, and what comes after it may go on.
+    package var wentWell: Bool { state.known?.wentWell == true }
+
+    package static let table = FieldTable<Self>(
+        [
+            .always("id", \.id, "Begins with its time, so that ids sort by age."),
+            .job(\.job),
+            .tenant(\.tenant),
+            .always("instant", \.instant, "When it was due."),
+            .always("attempt", \.attempt, "1, and one more for each retry."),
+            .always("shard", \.shard, "Which part of how many.", as: "1/1"),
+        ],
+        .fields(of: \.origin),
+        [
+            .always("fence", \.fence, "Grows with every run of its job.", as: 41),
+            .always("rev", \.revision, "The revision of the job that it runs."),
+            .always("node", \.node, "The node that has claimed it."),
+            .always("state", \.state, "What has become of it.", as: "failed"),
+            .always("claimed", \.claimed, "When it was started."),
+            .always("finished", \.finished, "When it ended."),
+            .always("duration_ms", \.durationMilliseconds, "From start to end.", as: 1_250),
+            .always("exit", \.exit, "How its task ended."),
+            .always("reason", \.reason, "Why it ended so, if that needs saying.", as: ""),
+            .always("kill", \.kill, "The order to end it."),
+            .always("lost", \.isLost, "Whether its node's session is gone."),
+        ],
+        [
+            .optional("unconfirmed", \.doubt, "Of a single run: why it may still be at work."),
+            .optional("progress", \.progress, "Of a single run: what `::progress` has said."),
+            .standard(
+                "results",
+                \.results,
+                "Of a single run: what `::set` has said.",
+                as: ["rows": "1200"]
+            ),
+        ]
+    )
+}
+
+extension RunView {
+    /// An exit code, a signal or an HTTP status.
+    package struct Exit: Payload {
+        /// What the number is.
+        package enum Kind: String, Worded { case code, signal, http }
+
+        package var kind = Word(Kind.code)
+        package var number = 0
+
+        package init() {}
+
+        init(_ status: ExitStatus) {
+            switch status {
+            case .code(let code): number = Int(code)
+            case .signal(let signal):
+                kind = Word(.signal)
+                number = Int(signal)
+            case .httpStatus(let status):
+                kind = Word(.http)
+                number = status
+            }
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("kind", \.kind, "What `value` is."),
+            .always("value", \.number, "The exit code, signal or HTTP status."),
+        ])
+    }
+
+    /// An order to end a run.
+    package struct Kill: Payload {
+        package var author = ""
+        package var ordered = Instant.epoch
+        package var grace: Duration?
+
+        package init() {}
+
+        init(_ order: KillOrder) {
+            author = order.author
+            ordered = order.requestedAt
+            grace = order.grace
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("by", \.author, "Who has ordered it.", as: "ada"),
+            .always("at", \.ordered, "When."),
+            .always("grace", \.grace, "Between TERM and KILL; null: the job's own."),
+        ])
+    }
+
+    /// Why something of a run that no longer runs may still be at work.
+    package struct Doubt: Payload {
+        package var cause = Word(UnconfirmedEnd.nodeSilent)
+        package var detail = ""
+        package var hint = ""
+
+        package init() {}
+
+        package init(_ cause: UnconfirmedEnd, on node: NodeName) {
+            self.cause = Word(cause)
+            detail = cause.detail(on: node.text)
+            hint = cause.hint(on: node.text)
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("cause", \.cause, "Who has not confirmed the end."),
+            .always("detail", \.detail, "The same as a sentence.", as: .of(sample.detail)),
+            .always("hint", \.hint, "What to do about it.", as: .of(sample.hint)),
+        ])
+
+        private static let sample = Self(.nodeSilent, on: NodeName("web1"))
+    }
+
+    /// How far a run is.
+    package struct Progress: Payload {
+        package var percent = 0
+        package var text = ""
+
+        package init() {}
+
+        package init(percent: Int, text: String) {
+            self.percent = percent
+            self.text = text
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("percent", \.percent, "From 0 to 100.", as: 40),
+            .always("text", \.text, "What it is at.", as: "copying"),
+        ])
+    }
+}
+
+/// Why a run or a start came about; its fields stand among theirs.
+package struct CauseView: Payload {
+    package var word = ""
+    package var detail = ""
+
+    package init() {}
+
+    package init(_ cause: Cause) {
+        word = cause.word
+        detail = cause.detail
+    }
+
+    /// `nil`: only a later release knows it.
+    package var cause: Cause? { Cause(word: word, detail: detail) }
+
+    package static let table = FieldTable<Self>([
+        .always("cause", \.word, "Such as `schedule`, `manual`, `retry` or `after`.", as: "manual"),
+        .always("cause_detail", \.detail, "Who has asked, or the run that is retried.", as: "ada"),
+    ])
+}

@@ -1,0 +1,84 @@
+// Payloads as the parameters behind a `?`.
+
+internal import Fields
+package import Vocabulary
+
+extension Payload {
+    /// Reads the parameters that its table has, and passes over all others.
+    ///
+    /// A list adds up: behind commas, or in the parameter said again.
+    ///
+    /// - Throws: `badRequest` for the first that is wrong.
+    package init(query: [(name: String, value: String)]) throws(Problem) {
+        var members: [String: Value] = [:]
+        for field in Self.table.descriptions {
+            let texts = query.filter { $0.name == field.name }.map(\.value)
+            if !texts.isEmpty { members[field.name] = try field.shape.value(of: field.name, texts) }
+        }
+        do throws(Problem) {
+            try self.init(checking: .object(members))
+        } catch {
+            let name = error.faults.first?.pointer.split(separator: "/").dropFirst().first
+            throw Problem(.badRequest, name.map { "\($0): \(error.detail)" } ?? error.detail)
+        }
+    }
+
+    /// As parameters, in the order of its table and not yet encoded.
+    package var query: [(name: String, value: String)] {
+        let value = value
+        return Self.table.names.compactMap { name in
+            guard let member = value[name] else { return nil }
+            let texts = (member.array ?? [member]).compactMap { entry in
+                entry.bool.map { $0 ? "1" : "0" } ?? entry.scalarText
+            }
+            return (name, texts.joined(separator: ","))
+        }
+    }
+}
+
+/// The words for yes and no in a parameter.
+package enum Toggle {
+    /// What `text` says; `nil`: neither.
+    package static func says(_ text: String) -> Bool? {
+        ["1": true, "true": true, "0": false, "false": false][text]
+    }
+}
+
+extension Shape {
+    /// What the parameter `name` comes to; refusals speak of it as it stands in an address.
+    fileprivate func value(of name: String, _ texts: [String]) throws(Problem) -> Value {
+        let text = texts.first ?? ""
+        let said = "\(name)=\(String(text.prefix(40)).plain)"
+        switch choices.first ?? self {
+        case .list(let entry, count: _):
+            let words = texts.flatMap { $0.split(separator: ",") }.map(String.init)
+            return .array(
+                try words.map { (word) throws(Problem) in try entry.value(of: name, [word]) }
+            )
+        case .word(let words) where !words.contains(text):
+            throw Problem(
+                .badRequest,
+                "There is no \(name) \(String(text.prefix(40)).plain).",
+                hint: "One of \(words.joined(separator: ", "))"
+            )
+        case .flag:
+            if let flag = Toggle.says(text) { return .bool(flag) }
+            throw Problem(.badRequest, "\(said) is no yes or no; write \(name)=1, or leave it out.")
+        case .integer(let range):
+            if let number = Int(text), range.contains(number) { return .of(number) }
+            let bounds = " from \(range.lowerBound) to \(range.upperBound)"
+            throw Problem(
+                .badRequest,
+                "\(said) is no whole number\(range == .min ... .max ? "" : bounds)."
+            )
+        case .instant where Instant(rfc3339: text) == nil:
+            throw Problem(
+                .badRequest,
+                "\(said) is no instant; write RFC 3339, as in 2026-12-01T06:00:00Z."
+            )
+        case .text, .word, .phrase, .number, .duration, .size, .instant, .scalar, .null, .data,
+            .map, .mapping, .variants, .oneOf, .named, .patch:
+            return .string(text)
+        }
+    }
+}

@@ -1,0 +1,103 @@
+// Requests and answers, each with one table of fields.
+
+package import Fields
+package import Vocabulary
+
+/// A mapping that the API takes or answers: a body, or the parameters behind a `?`.
+///
+/// Answers are named `…View`, bodies of requests `…Request`, and parameters `…Query`. A master
+/// reads strictly, by `init(checking:)`. A client reads by `init(lenient:)`: it ignores fields that
+/// it does not know, and keeps the default of those that an earlier release does not send.
+package protocol Payload: Document, WireValue {
+    /// Each property with its default.
+    init()
+    /// Under which descriptions list it; `nil`: they spell it out wherever it stands.
+    static var schemaName: String? { get }
+}
+
+extension Payload {
+    /// The defaults, as `fill` changes them.
+    package init(_ fill: (inout Self) -> Void) {
+        self.init()
+        fill(&self)
+    }
+
+    package static var blank: Self { Self() }
+
+    /// That of the type: `Run` for `RunView`, and `RunExit` for `RunView.Exit`.
+    package static var schemaName: String? {
+        let names = String(reflecting: Self.self).split(separator: ".").dropFirst()
+        return names.map { $0.hasSuffix("View") ? $0.dropLast("View".count) : $0 }.joined()
+    }
+
+    package static var format: Format<Self> {
+        let table = table
+        let mapping = table.format
+        return Format(
+            schemaName.map { .named($0, mapping.shape) } ?? mapping.shape,
+            read: { table.read($0, at: $1)?.document },
+            write: mapping.write
+        )
+    }
+
+    package static var wireFormat: Format<Self> { format }
+
+    /// What is sent.
+    package var value: Value { Self.table.write(self) }
+}
+
+/// No parameters, no body, or no answer.
+package struct Nothing: Payload {
+    package static let table = FieldTable<Self>([])
+    package static let schemaName: String? = nil
+
+    package init() {}
+}
+
+extension Field where Owner: Payload {
+    /// A field that is always there; an optional property is `null` where it is `nil`.
+    package static func always<Content: WireValue>(
+        _ name: String,
+        _ path: Path<Content>,
+        _ help: String,
+        as example: Value? = nil
+    ) -> Self {
+        Self(name, path, Content.wireFormat, help: help, example: example ?? Content.wireExample)
+            .demanded
+    }
+
+    /// A field that is left out where its property is `nil`.
+    ///
+    /// With a property of two optionals, `null` differs from leaving it out. `format`: A narrower
+    /// one than the type's.
+    package static func optional<Content: WireValue>(
+        _ name: String,
+        _ path: Path<Content?>,
+        _ help: String,
+        as example: Value? = nil,
+        format: Format<Content> = Content.wireFormat
+    ) -> Self {
+        let field = Self(name, path, format, help: help, example: example ?? Content.wireExample)
+        return Content.self is any ExpressibleByNilLiteral.Type ? field.readingNull : field
+    }
+
+    /// A field that is left out where its property has its default.
+    package static func standard<Content: WireValue>(
+        _ name: String,
+        _ path: Path<Content>,
+        _ help: String,
+        as example: Value? = nil,
+        format: Format<Content> = Content.wireFormat
+    ) -> Self {
+        Self(name, path, format, help: help, example: example ?? Content.wireExample)
+    }
+}
+
+extension Array {
+    /// All fields of the payload at `part`, which stand in the same mapping as its owner's.
+    package static func fields<Owner: Payload, Part: Payload>(
+        of part: Field<Owner>.Path<Part>
+    ) -> Self where Element == Field<Owner> {
+        Part.table.fields.map { $0.within(part) }
+    }
+}

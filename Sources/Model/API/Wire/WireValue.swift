@@ -1,0 +1,144 @@
+// How plain Swift values travel in requests and answers.
+
+package import Fields
+package import Vocabulary
+
+/// A type with one written form, wherever the API has it.
+package protocol WireValue: Equatable, Sendable {
+    static var wireFormat: Format<Self> { get }
+    /// What descriptions show for a field that has no example of its own.
+    static var wireExample: Value? { get }
+}
+
+extension WireValue {
+    /// None.
+    package static var wireExample: Value? { nil }
+}
+
+extension String: WireValue {
+    /// Any text; its bounds are for whoever uses it.
+    package static var wireFormat: Format<Self> {
+        .parsed(.text(bytes: .max), advice: "text, in quotes") {
+            $0
+        } text: {
+            $0
+        }
+    }
+}
+
+extension Bool: WireValue {
+    package static var wireFormat: Format<Self> { .flag }
+}
+
+extension Int: WireValue {
+    package static var wireFormat: Format<Self> {
+        Int64.wireFormat.converted { number, _ in
+            Int(number)
+        } back: {
+            Int64($0)
+        }
+    }
+}
+
+extension Int64: WireValue {
+    package static var wireFormat: Format<Self> {
+        Format(.integer(.min ... .max)) { value, place in
+            if value.integer == nil { place.wrong(value, write: "a whole number") }
+            return value.integer
+        } write: {
+            .integer($0)
+        }
+    }
+}
+
+extension Double: WireValue {
+    package static var wireFormat: Format<Self> {
+        Format(.number) { value, place in
+            if case .number(let number) = value { return number }
+            if value.integer == nil { place.wrong(value, write: "a number") }
+            return value.integer.map { Double($0) }
+        } write: {
+            .number($0)
+        }
+    }
+}
+
+extension Instant: WireValue {
+    package static var wireFormat: Format<Self> { .instant }
+}
+
+extension Duration: WireValue {
+    package static var wireFormat: Format<Self> {
+        .parsed(
+            .duration(.zero ... .milliseconds(Int64.max)),
+            advice: #"a duration such as "30s""#,
+            parse: DurationText.parse,
+            text: DurationText.format
+        )
+    }
+}
+
+extension RunID: WireValue {
+    package static var wireFormat: Format<Self> { .text(Self.init, \.text) }
+    package static var wireExample: Value? { "01JD8ZQ4V0R6T3N5K7M9P2XWYB" }
+}
+
+extension UID: WireValue {
+    package static var wireFormat: Format<Self> { .text(Self.init, \.text) }
+    package static var wireExample: Value? { "5f0c9a7e3b1d4c62a8e07d915b34c6f2" }
+}
+
+extension NodeName: WireValue {
+    package static var wireFormat: Format<Self> { .text(Self.init, \.text) }
+    package static var wireExample: Value? { "web1" }
+}
+
+extension Revision: WireValue {
+    package static var wireFormat: Format<Self> {
+        .parsed(.text(bytes: .max), advice: #"a revision such as "1.4172""#) {
+            Revision($0)
+        } text: {
+            $0.description
+        }
+    }
+
+    package static var wireExample: Value? { "1.4172" }
+}
+
+extension Value: WireValue {
+    /// Somebody else's document, as it is.
+    package static var wireFormat: Format<Self> { .data }
+}
+
+extension Optional: WireValue where Wrapped: WireValue {
+    /// `nil` is `null`.
+    package static var wireFormat: Format<Self> {
+        let format = Wrapped.wireFormat
+        return Format(format.shape.orNull) { value, place in
+            value == .null ? .some(nil) : format.read(value, place).map(Self.some)
+        } write: {
+            $0.map(format.write) ?? .null
+        }
+    }
+
+    package static var wireExample: Value? { Wrapped.wireExample }
+}
+
+extension Array: WireValue where Element: WireValue {
+    package static var wireFormat: Format<Self> { .list(of: Element.wireFormat, count: .max) }
+    package static var wireExample: Value? { Element.wireExample.map { [$0] } }
+}
+
+extension Dictionary: WireValue where Key == String, Value: WireValue {
+    package static var wireFormat: Format<Self> { .map(of: Value.wireFormat, count: .max) }
+}
+
+extension Format {
+    /// Any text, as a type that says what it is.
+    package static func text(
+        _ wrap: @escaping @Sendable (String) -> Content,
+        _ unwrap: @escaping @Sendable (Content) -> String
+    ) -> Self {
+        String.wireFormat.converted({ text, _ in wrap(text) }, back: unwrap)
+    }
+}

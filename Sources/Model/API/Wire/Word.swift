@@ -1,0 +1,47 @@
+// Words from a list that a later release may add to.
+
+package import Fields
+internal import Vocabulary
+
+/// An enum whose cases are words of the API.
+package protocol Worded: CaseIterable, Equatable, Sendable {
+    var word: String { get }
+}
+
+extension Worded where Self: RawRepresentable<String> {
+    /// Its raw value.
+    package var word: String { rawValue }
+}
+
+/// One of the words of `Known`, or one that only a later release knows.
+///
+/// A master refuses an unknown word. A client keeps it, and so can show it.
+package struct Word<Known: Worded>: WireValue {
+    package let text: String
+
+    package init(_ known: Known) { text = known.word }
+
+    /// Any word, such as one that somebody has typed.
+    package init(text: String) { self.text = text }
+
+    /// `nil`: this release does not know it.
+    package var known: Known? { Known.allCases.first { $0.word == text } }
+
+    package static var wireFormat: Format<Self> {
+        let words = Known.allCases.map(\.word)
+        let advice = "one of \(words.joined(separator: ", "))"
+        return Format(.word(words)) { value, place in
+            let isKnown = value.string.map(words.contains) ?? false
+            guard place.demand(isKnown, of: value, write: advice) else { return nil }
+            return value.string.map(Self.init(text:))
+        } write: {
+            .string($0.text)
+        }
+    }
+
+    /// Whether `word` is that of `known`.
+    package static func == (word: Self, known: Known) -> Bool { word.text == known.word }
+
+    /// Whether `word` is any but that of `known`.
+    package static func != (word: Self, known: Known) -> Bool { word.text != known.word }
+}

@@ -1,0 +1,43 @@
+// A payload together with the tree that it travels as.
+
+package import Fields
+package import Vocabulary
+
+/// A payload and its written form.
+///
+/// That of a client is what the master has sent, with the fields that this release does not know:
+/// `-o json` prints it.
+@dynamicMemberLookup
+package struct Written<Content: Payload>: WireValue {
+    package let content: Content
+    package let value: Value
+
+    package init(_ content: Content) {
+        self.content = content
+        value = content.value
+    }
+
+    /// Reads an answer of any release.
+    package init(reading value: Value) {
+        self.init(Content(lenient: value), value)
+    }
+
+    private init(_ content: Content, _ value: Value) {
+        self.content = content
+        self.value = value
+    }
+
+    /// A property of the payload.
+    package subscript<Property>(dynamicMember path: KeyPath<Content, Property>) -> Property {
+        content[keyPath: path]
+    }
+
+    package static var wireFormat: Format<Self> {
+        let format = Content.format
+        return Format(format.shape) { value, place in
+            format.read(value, place).map { Self($0, value) }
+        } write: {
+            $0.value
+        }
+    }
+}

@@ -1,0 +1,49 @@
+// A payload with a field of every sort.
+
+import API
+import Fields
+import Vocabulary
+
+struct ParcelView: Payload {
+    enum Size: String, Worded { case small, large }
+
+    struct Label: Payload {
+        var text = ""
+
+        static let table = FieldTable<Self>([.always("text", \.text, "Words.", as: "fragile")])
+    }
+
+    var name = ""
+    var size = Word(Size.small)
+    var sent: Instant?
+    var label: Label?
+    var note: String??
+    var weights: [Int] = []
+
+    static let table = FieldTable<Self>([
+        .always("name", \.name, "Its name.", as: "books"),
+        .always("size", \.size, "Its size."),
+        .always("sent", \.sent, "When."),
+        .optional("label", \.label, "Its label."),
+        .optional("note", \.note, "Null removes it.", as: "call first"),
+        .standard("weights", \.weights, "In grams."),
+    ])
+}
+
+struct ParcelQuery: Payload {
+    var page = PageQuery()
+    var sizes: [Word<ParcelView.Size>] = []
+    var isHeavy = false
+    var from: Instant?
+    var wait: Duration?
+
+    static let table = FieldTable<Self>(
+        .fields(of: \.page),
+        [
+            .standard("size", \.sizes, "Only these."),
+            .standard("heavy", \.isHeavy, "Only heavy ones."),
+            .optional("from", \.from, "Since when."),
+            .optional("wait", \.wait, "How long.", format: .duration(in: .zero ... .seconds(9))),
+        ]
+    )
+}

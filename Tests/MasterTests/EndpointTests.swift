@@ -1,0 +1,63 @@
+import API
+import Fields
+import MemberAPI
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Master
+
+/// What the compiler cannot see in a table of fields.
+@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct `Every endpoint` {
+    private let endpoints: [EndpointDescription]
+
+    init() async throws {
+        let yard = try await ClusterYard()
+        endpoints = MasterAPI.routes(yard.master.parts).compactMap(\.endpoint)
+        try await yard.end()
+    }
+
+    private var payloads: [any Payload.Type] {
+        endpoints.flatMap { [$0.queryType, $0.bodyType, $0.answerType] }
+    }
+
+    @Test func `has a step for each pair of braces in its pattern`() {
+        #expect(!endpoints.isEmpty)
+        #expect(endpoints.filter { $0.stepCount != $0.captures.count }.map(\.pattern) == [])
+    }
+
+    /// A field that is tied to another one's property does not come back as it was.
+    @Test func `has examples that it reads without a fault, and writes as the same`() throws {
+        for type in payloads { try expectRoundTrip(of: type) }
+    }
+
+    private func expectRoundTrip<Content: Payload>(of type: Content.Type) throws {
+        let example = try #require(type.format.shape.example, "a text of \(type) has no example")
+        let written = try Content(checking: example).value
+        for field in type.table.descriptions {
+            let given = example[field.name]
+            let isDefault = given == field.standard || [[], [:], ""].contains(given)
+            #expect(written[field.name] == given || isDefault, "\(type): \(field.name)")
+        }
+    }
+
+    @Test func `says of each field, once, in sentences what it is`() {
+        for shape in payloads.map({ $0.wireShape }) {
+            #expect(
+                Set(shape.mappingNames).count == shape.mappingNames.count,
+                "\(shape.mappingNames)"
+            )
+            #expect(shape.allFields.filter { !$0.help.hasSuffix(".") }.map(\.name) == [])
+        }
+    }
+}
+
+extension Payload {
+    fileprivate static var wireShape: Shape { .mapping(table.descriptions) }
+}
+
+extension Shape {
+    fileprivate var mappingNames: [String] {
+        if case .mapping(let fields) = self { fields.map(\.name) } else { [] }
+    }
+}
