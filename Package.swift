@@ -163,7 +163,11 @@ let package = Package(
         ),
 
         // Floor 7: the API's types, the list's copy, the runner, and other schedulers' jobs.
-        module("API", in: .model, on: ["Documents", "Fields", "Manifests", "Vocabulary"]),
+        module(
+            "API",
+            in: .model,
+            on: ["Documents", "Fields", "Manifests", "Messages", "Vocabulary"]
+        ),
         module("Crontab", in: .features, on: ["CronEval", "Fields", "Manifests", "Vocabulary"]),
         module(
             "Imports",
@@ -198,8 +202,8 @@ let package = Package(
             "Operations",
             in: .control,
             on: [
-                "CronEval", "Documents", "Fields", "JobList", "LockLease", "Manifests", "Messages",
-                "Platform", "Sealing", "Vocabulary",
+                "API", "CronEval", "Documents", "Fields", "JobList", "LockLease", "Manifests",
+                "Messages", "Platform", "Sealing", "Vocabulary",
             ]
         ),
 
@@ -292,7 +296,8 @@ let package = Package(
             in: .clients,
             on: [
                 "API", "ClusterAccess", "CommandTable", "CronEval", "Crontab", "Documents",
-                "Fields", "HTTPClient", "Imports", "Manifests", "Platform", "Vocabulary",
+                "Fields", "HTTPClient", "Imports", "Manifests", "Messages", "Platform",
+                "Vocabulary",
             ]
         ),
 
@@ -472,7 +477,7 @@ let package = Package(
         ),
         tests(of: "Vocabulary"),
         tests(of: "Fields", on: ["Vocabulary"]),
-        tests(of: "API", on: ["Fields", "Vocabulary"]),
+        tests(of: "API", on: ["Fields", "Messages", "Vocabulary"]),
         tests(of: "Workers", on: ["Vocabulary"]),
         tests(
             of: "RotaWorker",
@@ -550,7 +555,7 @@ let package = Package(
         tests(
             of: "Operations",
             on: [
-                "CronEval", "Documents", "Fields", "JobList", "ListFixtures", "LockLease",
+                "API", "CronEval", "Documents", "Fields", "JobList", "ListFixtures", "LockLease",
                 "Manifests", "Messages", "Platform", "Sealing", "Vocabulary",
             ]
         ),

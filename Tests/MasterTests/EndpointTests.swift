@@ -32,7 +32,7 @@ import Vocabulary
     }
 
     private func expectRoundTrip<Content: Payload>(of type: Content.Type) throws {
-        let example = try #require(type.format.shape.example, "a text of \(type) has no example")
+        let example = try #require(type.example, "a text of \(type) has no example")
         let written = try Content(checking: example).value
         for field in type.table.descriptions {
             let given = example[field.name]

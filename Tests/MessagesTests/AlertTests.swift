@@ -145,9 +145,9 @@ extension AlertMachine {
         ])
         #expect(alerts.heard(0, after: run(.failed, 0)) == ["ada"])
         #expect([59, 60].map { alerts.heard($0) } == [[], ["bob"]])
-        let acknowledged = Silence([
-            "tenant": "acme", "incident": .of(alerts.incidents.keys.first), "until": .of(at(999)),
-        ])
+        var acknowledged = Silence(incident: alerts.incidents.keys.first)
+        acknowledged.tenant = "acme"
+        acknowledged.until = at(999)
         #expect(alerts.heard(500, silences: [acknowledged]) == [])
         alerts.rules = MessageRules()
         #expect(
@@ -219,7 +219,7 @@ extension AlertMachine {
             jobs: [UID("backup"): plainJob],
             until: at(900)
         ) { _, _ in 0 }
-        #expect(past.value["items"] == [["channel": "ops", "alerts": 3, "messages": 2]])
+        #expect(past.counts.mapValues { [$0.alerts, $0.messages] } == ["ops": [3, 2]])
     }
 }
 

@@ -1,3 +1,4 @@
+import API
 import Manifests
 import LockLease
 import Operations
@@ -14,7 +15,7 @@ import Vocabulary
         let (wish, run) = (BackfillWish(from: .epoch, to: .epoch), RunID("R"))
         let spec: Value = ["shell": "true"]
         switch permission {
-        case .sendMessage: _ = try await operations.send([:], key: nil, as: caller)
+        case .sendMessage: _ = try await operations.send(MessageRequest(), key: nil, as: caller)
         case .silenceIncidents: _ = try await operations.endSilence("none", as: caller)
         case .pauseJob: _ = try await operations.pause("a", as: caller)
         case .resumeJob: _ = try await operations.resume("a", as: caller)

@@ -1,3 +1,4 @@
+import API
 import LockLease
 import Manifests
 import Messages
@@ -36,7 +37,7 @@ extension Workshop {
     }
 
     fileprivate func send(key: String, to recipients: [String] = ["ada@example.com"]) async throws {
-        let request: Value = ["channel": "ops", "text": "hello", "to": .of(recipients)]
+        let request = MessageRequest(channel: "ops", to: recipients, title: "", text: "hello")
         _ = try await operations.send(request, key: key, as: admin)
     }
 }

@@ -1,3 +1,4 @@
+import API
 import LockLease
 import Manifests
 import Testing
@@ -115,7 +116,7 @@ private struct Furnisher {
         return run.grant.run
     }
 
-    private static let message: Value = ["channel": "ops", "text": "secret"]
+    private static let message = MessageRequest(channel: "ops", to: [], title: "", text: "secret")
 
     private func apply(_ kind: ObjectKind, _ name: String, _ spec: Value) async throws {
         let manifest: Value = ["kind": .string(kind.rawValue), "name": .string(name), "spec": spec]

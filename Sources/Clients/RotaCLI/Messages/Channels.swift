@@ -3,6 +3,7 @@
 internal import API
 internal import CommandTable
 internal import Manifests
+internal import Messages
 internal import Vocabulary
 
 /// Commands about where messages go, and who hears what.
@@ -136,44 +137,31 @@ enum Channels {
     }
 
     static func preview(_ session: Session) async throws(Failure) -> ExitCode {
-        let (given, name) = (session.invocation, session.invocation.argument("NAME") ?? "")
-        let answer = try await session.api.get(
-            "/v1/templates/\(name.percentEncoded)/preview",
-            [("run", given.run), ("language", given.text("language") ?? "en")]
-        )
+        let given = session.invocation
+        let name = given.argument("NAME") ?? ""
+        var query = FillingQuery()
+        query.run = RunID(given.run)
+        query.language = given.text("language") ?? MessageLanguage.english.rawValue
+        let filled = try await session.api.get(Endpoints.previewTemplate(name, query: query))
         session.print(
-            session.settings.format.text(of: answer, as: ["template/\(name)"])
-                ?? answer.text("text").lines(behind: "")
+            session.settings.format.text(of: filled.value, as: ["template/\(name)"])
+                ?? filled.text.lines(behind: "")
         )
         return .done
     }
 
     static func simulate(_ session: Session) async throws(Failure) -> ExitCode {
-        let answer = try await session.api.get(
-            "/v1/policies:simulate",
-            [
-                (
-                    "since",
-                    DurationText.format(
-                        session.invocation.duration("since") ?? .seconds(7 * 86_400)
-                    )
-                )
-            ]
-        )
+        let query = SimulationQuery { $0.age = session.invocation.duration("since") }
+        let simulation = try await session.api.get(Endpoints.simulatePolicies(query: query))
         session.print(
-            answer["items"]?.array ?? [],
-            as: OutputFormat.titles("channel", by: "channel"),
+            simulation.items,
+            as: { "channel/\($0.channel)" },
             under: ["CHANNEL", "ALERTS", "MESSAGES"],
-            orSay: "0 messages would have been sent."
-        ) { line in
-            [line.text("channel")] + ["alerts", "messages"].map { "\(line[$0]?.integer ?? 0)" }
-        }
-        session.note(
-            """
-            By the failures and losses among \
-            \(Int(answer["runs"]?.integer ?? 0).counted("run")), if nobody had acknowledged.
-            """
+            orSay: "0 messages would have been sent.",
+            row: { [$0.channel, "\($0.alerts)", "\($0.messages)"] }
         )
+        let runs = simulation.runs.counted("run")
+        session.note("By the failures and losses among \(runs), if nobody had acknowledged.")
         return .done
     }
 }

@@ -8,14 +8,15 @@ internal import Vocabulary
 enum Incidents {
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         session.print(
-            try await session.api.list("/v1/incidents"),
-            as: OutputFormat.titles("incident", by: "id"),
+            try await session.api.list(Endpoints.incidents()),
+            as: { "incident/\($0.id)" },
             under: ["INCIDENT", "KIND", "OF", "SINCE", "SILENCED BY", "REASON"],
             orSay: "No incident is open."
-        ) {
-            ["id", "kind", "subject"].map($0.text) + [
-                session.times.absolute($0["since"]?.instant ?? .epoch),
-                $0["silence"]?.text("by") ?? "", $0["facts"]?.text("reason") ?? "",
+        ) { incident in
+            [
+                incident.id, incident.kind.text, incident.subject,
+                session.times.absolute(incident.since), incident.silence?.author ?? "",
+                incident.reason,
             ]
         }
         return .done
@@ -23,15 +24,14 @@ enum Incidents {
 
     static func listSilences(_ session: Session) async throws(Failure) -> ExitCode {
         session.print(
-            try await session.api.list("/v1/silences"),
-            as: OutputFormat.titles("silence", by: "id"),
+            try await session.api.list(Endpoints.silences()),
+            as: { "silence/\($0.id)" },
             under: ["SILENCE", "OF", "UNTIL", "BY", "REASON"],
             orSay: "Nothing is silenced."
-        ) {
+        ) { silence in
             [
-                $0.text("id"), $0.text("subject") + $0.text("incident"),
-                session.times.absolute($0["until"]?.instant ?? .epoch), $0.text("by"),
-                $0.text("reason"),
+                silence.id, silence.subject ?? silence.incident ?? "",
+                session.times.absolute(silence.until), silence.author, silence.reason,
             ]
         }
         return .done
@@ -39,40 +39,33 @@ enum Incidents {
 
     static func acknowledge(_ session: Session) async throws(Failure) -> ExitCode {
         let id = session.invocation.argument("INCIDENT") ?? ""
-        return try await quiet(
-            "/v1/incidents/\(id.percentEncoded):acknowledge",
-            [:],
-            session
-        )
+        return try await ask(Endpoints.acknowledge(id, body: quiet(session)), session)
     }
 
     static func silence(_ session: Session) async throws(Failure) -> ExitCode {
-        try await quiet(
-            "/v1/silences",
-            ["subject": .of(session.invocation.argument("JOB"))],
-            session
-        )
+        var body = SilenceRequest()
+        body.subject = session.invocation.argument("JOB") ?? ""
+        body.quiet = quiet(session)
+        return try await ask(Endpoints.addSilence(body: body), session)
     }
 
-    private static func quiet(
-        _ path: String,
-        _ body: Value,
+    private static func quiet(_ session: Session) -> QuietRequest {
+        QuietRequest { quiet in
+            quiet.length = session.invocation.duration("for")
+            quiet.reason = session.invocation.text("reason") ?? ""
+        }
+    }
+
+    private static func ask(
+        _ question: Question<SilenceView>,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
-        let more = [
-            "for": session.invocation.duration("for").map(DurationText.format),
-            "reason": session.invocation.text("reason"),
-        ]
-        let (silence, _) = try await session.api.change(
-            "POST",
-            path,
-            body: body.with(more.compactMapValues { $0.map(Value.string) })
-        )
-        let title = "silence/" + silence.text("id")
+        let silence = try await session.api.change(question).answer
+        let title = "silence/\(silence.id)"
         session.report(
-            "\(title) lasts until \(session.times.absolute(silence["until"]?.instant ?? .epoch))",
+            "\(title) lasts until \(session.times.absolute(silence.until))",
             revision: nil,
-            object: silence,
+            object: silence.value,
             as: [title]
         )
         return .done

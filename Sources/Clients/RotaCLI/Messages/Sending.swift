@@ -2,37 +2,35 @@
 
 internal import API
 internal import CommandTable
+internal import Messages
 internal import Vocabulary
 
 /// Commands about single messages.
 enum Sending {
     static func send(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
-        let body: Value = [
-            "channel": .of(given.argument("CHANNEL")), "text": .of(given.argument("TEXT")),
-            "title": .of(given.text("title")), "to": .of(given.texts("to")),
-        ]
-        let (answer, _) = try await session.api.change(
-            "POST",
-            "/v1/messages",
-            body: body,
+        let body = MessageRequest(
+            channel: given.argument("CHANNEL") ?? "",
+            to: given.texts("to"),
+            title: given.text("title") ?? "",
+            text: given.argument("TEXT") ?? ""
+        )
+        let sending = try await session.api.change(
+            Endpoints.sendMessage(body: body),
             key: given.text("key") ?? session.world.clock.uniqueKey()
         )
-        return try await attend(answer, isWaiting: given.flag("wait"), session)
+        return try await attend(sending.answer.items, isWaiting: given.flag("wait"), session)
     }
 
     static func test(_ session: Session) async throws(Failure) -> ExitCode {
         let name = session.invocation.argument("NAME") ?? ""
-        let (answer, _) = try await session.api.change(
-            "POST",
-            "/v1/channels/\(name.percentEncoded):test",
-            body: ["to": .of(session.invocation.texts("to"))]
-        )
-        return try await attend(answer, isWaiting: true, session)
+        let body = ChannelTestRequest { $0.recipients = session.invocation.texts("to") }
+        let sending = try await session.api.change(Endpoints.testChannel(name, body: body))
+        return try await attend(sending.answer.items, isWaiting: true, session)
     }
 
     private static func attend(
-        _ answer: Value,
+        _ sent: [Written<MessageView>],
         isWaiting: Bool,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
@@ -40,75 +38,69 @@ enum Sending {
             session,
             Deadline(session.invocation.duration("timeout") ?? .seconds(90), session.world.clock)
         )
-        var messages = answer["items"]?.array ?? []
+        var messages = sent
         for index in messages.indices where isWaiting {
-            let id = messages[index].text("id")
-            while ["waiting", "sending"].contains(messages[index].text("state")) {
+            let id = messages[index].id
+            while !messages[index].isFinal {
                 try await asking.pause(
                     .milliseconds(200),
                     while: "it is still to be sent: rota message show \(id)"
                 )
-                messages[index] = try await asking.get("/v1/messages/\(id)") ?? messages[index]
+                messages[index] = try await asking.get(Endpoints.message(id)) ?? messages[index]
             }
         }
         session.print(
-            session.settings.format.text(
-                ofAll: messages,
-                as: OutputFormat.titles("message", by: "id")
-            ) ?? messages.map { text(of: $0, session) }.joined()
+            session.settings.format.text(ofAll: messages) { "message/\($0.id)" }
+                ?? messages.map { text(of: $0.content, session) }.joined()
         )
-        return !isWaiting || messages.allSatisfy { $0["state"] == "sent" } ? .done : .failed
+        return !isWaiting || messages.allSatisfy { $0.state == .sent } ? .done : .failed
     }
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
-        let query =
-            ["channel", "job", "state"].compactMap { name in given.text(name).map { (name, $0) } }
-            + [("q", given.text("search") ?? "")]
+        var query = MessagesQuery()
+        query.channel = given.text("channel")
+        query.job = given.text("job")
+        query.state = given.text("state").map(Word.init(text:))
+        query.words = given.text("search") ?? ""
+        let limit = given.number("limit") ?? 50
         session.print(
-            try await session.api.list("/v1/messages", query, limit: given.number("limit") ?? 50),
-            as: OutputFormat.titles("message", by: "id"),
+            try await session.api.list(Endpoints.messages(query: query), limit: limit),
+            as: { "message/\($0.id)" },
             under: ["WHEN", "MESSAGE", "STATE", "CHANNEL", "TO", "BY", "TITLE"],
             orSay: "There are no such messages."
-        ) {
-            [session.times.absolute($0["created"]?.instant ?? .epoch)]
-                + ["id", "state", "channel", "to", "source", "title"].map($0.text)
+        ) { message in
+            [
+                session.times.absolute(message.created), message.id, message.state.text,
+                message.channel, message.recipient, message.source, message.title,
+            ]
         }
         return .done
     }
 
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
         let id = session.invocation.argument("MESSAGE") ?? ""
-        let message = try await session.api.get("/v1/messages/\(id.percentEncoded)")
+        let message = try await session.api.get(Endpoints.message(id))
         session.print(
-            session.settings.format.text(of: message, as: ["message/\(id)"])
-                ?? text(of: message, session)
+            session.settings.format.text(of: message.value, as: ["message/\(id)"])
+                ?? text(of: message.content, session)
         )
         return .done
     }
 
-    private static func text(of message: Value, _ session: Session) -> String {
-        let way = ["channel", "to", "source"].map(message.text).filter { !$0.isEmpty }.joined(
-            separator: " · "
-        )
-        var text = "message/\(message.text("id")) is \(message.text("state")) · \(way)".lines(
-            behind: ""
-        )
-        text += ["title", "text"].map { message["document"]?.text($0).lines(behind: "  ") ?? "" }
-            .joined()
-        for attempt in message["attempts"]?.array ?? [] {
-            text +=
-                """
-                \(session.times.absolute(attempt["at"]?.instant ?? .epoch)) on \
-                \(attempt.text("node")): \(attempt.text("outcome"))
-                """
-                .lines(behind: "")
-            text +=
-                attempt.text("request").lines(behind: "> ")
-                + attempt.text("answer").lines(behind: "< ")
+    private static func text(of message: MessageView, _ session: Session) -> String {
+        let way = [message.channel, message.recipient, message.source].filter { !$0.isEmpty }
+        let heading = ["message/\(message.id) is \(message.state.text)"] + way
+        var text = heading.joined(separator: " · ").lines(behind: "")
+        text += message.document.title.lines(behind: "  ")
+        text += message.document.text.lines(behind: "  ")
+        for attempt in message.attempts {
+            let time = session.times.absolute(attempt.began)
+            text += "\(time) on \(attempt.node): \(attempt.outcome.text)".lines(behind: "")
+            text += attempt.request.lines(behind: "> ") + attempt.answer.lines(behind: "< ")
         }
-        if message["attempts"] == [] { text += message.text("answer").lines(behind: "") }
-        return text + (message["receipt"]?.text("status").lines(behind: "receipt: ") ?? "")
+        if message.attempts.isEmpty { text += message.answer.lines(behind: "") }
+        return text + (message.receipt?.status.lines(behind: "receipt: ") ?? "")
     }
 }
 

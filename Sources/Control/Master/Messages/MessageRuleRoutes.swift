@@ -1,5 +1,6 @@
 // Channels, templates and policies; manifests make and change them.
 
+internal import API
 internal import HTTPService
 internal import Manifests
 internal import MemberAPI
@@ -13,34 +14,8 @@ struct MessageRuleRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route(
-                "GET",
-                "/v1/templates/{name}/preview",
-                .role(.reader),
-                .does(
-                    "Fills a template from a past run",
-                    ["text": .text, "document": .mapping],
-                    terms: ["run": .text.saying("A run's id.")]
-                ),
-                takes: ["run", "language"],
-                preview
-            ),
-            Route(
-                "GET",
-                "/v1/policies:simulate",
-                .role(.reader),
-                .does(
-                    "Counts what the policies would have sent about past runs",
-                    [
-                        "runs": .integer,
-                        "items": .list(["channel": .text, "alerts": .integer, "messages": .integer]
-                        ),
-                    ],
-                    terms: ["since": .duration]
-                ),
-                takes: ["since"],
-                simulate
-            ),
+            Route(Endpoints.previewTemplate, .role(.reader), preview),
+            Route(Endpoints.simulatePolicies, .role(.reader), simulate),
         ] + ManifestKind.allCases.filter(\.isMessageRule).flatMap(routes)
     }
 
@@ -105,26 +80,28 @@ struct MessageRuleRoutes: Sendable {
         ]
     }
 
-    private func preview(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let run = call.request.parameter("run") ?? ""
-        let document = try await master.operations.preview(
-            call.capture("name"),
-            of: RunID(run.uppercased()),
-            language: call.request.parameter("language").map(MessageLanguage.init) ?? .english,
-            as: master.caller(call)
+    private func preview(
+        _ request: APIRequest<String, FillingQuery, Nothing>
+    ) async throws(Problem) -> FilledView {
+        FilledView(
+            try await master.operations.preview(
+                request.path,
+                of: RunID(request.query.run.text.uppercased()),
+                language: request.query.language.map(MessageLanguage.init) ?? .english,
+                as: master.caller(request.call)
+            )
         )
-        return .json(["text": .string(document.plainText), "document": document.value])
     }
 
-    private func simulate(_ call: Call) async throws(Problem) -> HTTPResponse {
-        guard let time = DurationText.parse(call.request.parameter("since") ?? "7d"),
-            time <= .seconds(90 * 86_400)
-        else { throw Problem(.badRequest, "since is a duration of at most 90d, such as 7d.") }
-        return .json(
+    private func simulate(
+        _ request: APIRequest<Nothing, SimulationQuery, Nothing>
+    ) async throws(Problem) -> SimulationView {
+        let age = request.query.age ?? .seconds(7 * 86_400)
+        return SimulationView(
             try await master.operations.simulatePolicies(
-                since: master.clock.now.advanced(by: .zero - time),
-                as: master.caller(call)
-            ).value
+                since: master.clock.now.advanced(by: .zero - age),
+                as: master.caller(request.call)
+            )
         )
     }
 }

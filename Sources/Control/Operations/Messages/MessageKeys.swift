@@ -1,5 +1,6 @@
 // Where messages, incidents and silences stand in the ledger.
 
+internal import API
 internal import Documents
 package import LockLease
 package import Messages
@@ -25,6 +26,9 @@ package enum MessageKeys {
     static func prefix(_ id: String) -> String { LedgerKind.message.key(id + "/") }
     static func state(_ id: String) -> String { prefix(id) + "state" }
     static func document(_ id: String) -> String { prefix(id) + "document" }
+    /// Before the time of each try.
+    static func tries(_ id: String) -> String { prefix(id) + "try/" }
+    static func receipt(_ id: String) -> String { prefix(id) + "receipt" }
     static func log(of tenant: String) -> String { LedgerKind.messageLog.key(tenant + " ") }
 
     /// A new message, and its line in the log, which has the newest first.
@@ -69,8 +73,8 @@ package enum MessageKeys {
         at now: Instant
     ) -> LedgerWrite {
         .put(
-            prefix(message.id) + "try/" + now.unixMilliseconds.ledgerKey,
-            JSON.bytes(attempt.value.with(["at": .of(now), "node": .string(node.text)]))
+            tries(message.id) + now.unixMilliseconds.ledgerKey,
+            JSON.bytes(MessageView.Try(attempt, on: node, at: now).value)
         )
     }
 }

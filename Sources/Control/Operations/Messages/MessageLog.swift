@@ -1,5 +1,7 @@
 // Handing messages to the courier, and reading what has become of them.
 
+package import API
+internal import Fields
 internal import Manifests
 internal import Documents
 package import LockLease
@@ -99,18 +101,19 @@ package struct MessageLog: Sendable {
     }
 
     /// A message with its text, every try and its receipt; a table shows only how long it is.
-    package func entry(_ id: String, in tenant: String) async throws(Problem) -> Value? {
+    package func entry(_ id: String, in tenant: String) async throws(Problem) -> MessageView? {
         guard id.allSatisfy(\.isHexDigit) else { return nil }
-        let parts = try await ledger.values(under: MessageKeys.prefix(id))
-        let part = { name in parts.first { $0.name == name }?.value ?? .null }
-        guard part("state").text("tenant") == tenant else { return nil }
-        var document = MessageDocument(part("state")["private"] == true ? .null : part("document"))
-        let rows = exchange(&document.table, with: []).dropFirst().count
-        return part("state").with([
-            "title": .string(document.title), "document": document.value, "rows": .of(rows),
-            "attempts": .array(parts.filter { $0.name.hasPrefix("try/") }.map(\.value)),
-            "receipt": part("receipt"),
-        ])
+        let prefix = MessageKeys.prefix(id)
+        let parts = try await ledger.values(under: prefix)
+        let part = { key in parts.first { prefix + $0.name == key }?.value }
+        guard let state = part(MessageKeys.state(id)) else { return nil }
+        let message = Message(state, document: part(MessageKeys.document(id)) ?? .null)
+        guard message.tenant == tenant else { return nil }
+        var view = MessageView(message)
+        view.attempts = parts.filter { (prefix + $0.name).hasPrefix(MessageKeys.tries(id)) }
+            .map { MessageView.Try(lenient: $0.value) }
+        view.receipt = part(MessageKeys.receipt(id)).map(MessageView.Receipt.init(lenient:))
+        return view
     }
 
     /// The entries of `tenant` that are wanted, newest first.
@@ -120,8 +123,8 @@ package struct MessageLog: Sendable {
         of tenant: String,
         after cursor: String?,
         limit: Int,
-        where isWanted: (Value) -> Bool
-    ) async throws(Problem) -> ListPage<Value> {
+        where isWanted: (MessageView) -> Bool
+    ) async throws(Problem) -> ListPage<Written<MessageView>> {
         let prefix = MessageKeys.log(of: tenant)
         var range = LedgerRange(under: prefix)
         range.after += cursor ?? ""
@@ -131,7 +134,7 @@ package struct MessageLog: Sendable {
         } catch { throw Problem(error) }
         let place = { (line: LedgerEntry) in String(line.key.dropFirst(prefix.count)) }
         let looked = lines.prefix(PageLimits.items)
-        var page = ListPage<Value>(
+        var page = ListPage<Written<MessageView>>(
             limit: limit,
             next: lines.count > looked.count ? looked.last.map(place) : nil
         )
@@ -141,7 +144,7 @@ package struct MessageLog: Sendable {
             let goesOn =
                 isWanted(entry)
                 ? page.add(entry, cursor: place(line))
-                : page.skip(bytes: JSON.bytes(entry).count, cursor: place(line))
+                : page.skip(bytes: JSON.bytes(entry.value).count, cursor: place(line))
             guard goesOn else { break }
         }
         return page
@@ -155,12 +158,10 @@ package struct MessageLog: Sendable {
             !["queued", "sending", "sent", "initiated", "ringing", "in-progress"].contains(status),
             try await !messages([id]).isEmpty
         else { return }
-        try await ledger.post([
-            .put(
-                MessageKeys.prefix(id) + "receipt",
-                JSON.bytes(["status": .string(status.cut(to: 60).plain), "at": .of(now)])
-            )
-        ])
+        var receipt = MessageView.Receipt()
+        receipt.status = status.cut(to: 60).plain
+        receipt.received = now
+        try await ledger.post([.put(MessageKeys.receipt(id), JSON.bytes(receipt.value))])
     }
 
     /// Of one tenant, or of all.
@@ -171,8 +172,9 @@ package struct MessageLog: Sendable {
 
     /// Of all tenants.
     package func silences(at now: Instant) async throws(Problem) -> [Silence] {
-        try await ledger.values(under: MessageKeys.silences).map { Silence($0.value) }.filter {
-            $0.until > now
-        }
+        try await ledger.values(under: MessageKeys.silences).map { Silence(lenient: $0.value) }
+            .filter {
+                $0.until > now
+            }
     }
 }

@@ -1,5 +1,6 @@
 // Writing to people, and asking for quiet.
 
+package import API
 internal import Documents
 internal import Fields
 internal import JobList
@@ -19,13 +20,12 @@ extension Operations {
 
     /// Has what `request` says sent, once for each `key` while the log keeps it; answers the ids.
     package func send(
-        _ request: Value,
+        _ request: MessageRequest,
         key: String?,
         isTest: Bool = false,
         as caller: Caller
     ) async throws(Problem) -> [String] {
         try caller.demand(.sendMessage)
-        let request = try MessageRequest(checking: request)
         let task = request.task
         let values = request.values
         let rules = try await messageRules(caller)
@@ -84,7 +84,7 @@ extension Operations {
         for time: Duration,
         reason: String,
         as caller: Caller
-    ) async throws(Problem) -> Value {
+    ) async throws(Problem) -> Silence {
         try caller.demand(.silenceIncidents)
         try await tenancy.demandTenant(of: caller)
         guard try await messages.incidents(in: caller.tenant).contains(where: { $0.id == id })
@@ -96,7 +96,7 @@ extension Operations {
             )
         }
         return try await addSilence(
-            ["incident": .string(id)],
+            Silence(incident: id),
             time,
             reason,
             audit("incident.ack", id, by: caller),
@@ -110,14 +110,14 @@ extension Operations {
         for time: Duration,
         reason: String,
         as caller: Caller
-    ) async throws(Problem) -> Value {
+    ) async throws(Problem) -> Silence {
         try caller.demand(.silenceIncidents)
         try await tenancy.demandTenant(of: caller)
         guard (1...200).contains(subject.utf8.count), !subject.dropLast().contains("*") else {
             throw .field("subject", "write a job or node, or how their names begin and then *")
         }
         return try await addSilence(
-            ["subject": .string(subject)],
+            Silence(subject: subject),
             time,
             reason,
             audit("silence.create", subject, by: caller),
@@ -126,38 +126,39 @@ extension Operations {
     }
 
     private func addSilence(
-        _ about: Value,
+        _ about: Silence,
         _ time: Duration,
         _ reason: String,
         _ entry: [LedgerWrite],
         _ caller: Caller
-    ) async throws(Problem) -> Value {
+    ) async throws(Problem) -> Silence {
         guard (.seconds(1) ... .seconds(90 * 86_400)).contains(time) else {
             throw .field("for", "write a duration from 1s to 90d")
         }
         let present = try await messages.silences(at: clock.now).count {
-            $0.value.text("tenant") == caller.tenant
+            $0.tenant == caller.tenant
         }
         try TenantLimit.silences.demandRoom(beside: present, in: caller.tenant)
-        let (id, until) = (String(RequestID.random.text.suffix(10)), clock.now.advanced(by: time))
-        let silence = about.with([
-            "id": .string(id), "tenant": .string(caller.tenant), "until": .of(until),
-            "by": .string(caller.name), "reason": .string(reason.cut(to: 500)),
-        ])
+        var silence = about
+        silence.id = String(RequestID.random.text.suffix(10))
+        silence.tenant = caller.tenant
+        silence.until = clock.now.advanced(by: time)
+        silence.author = caller.name
+        silence.reason = reason.cut(to: 500)
         try await Ledger(store).post(
             entry + [
-                .put(MessageKeys.silences + id + ".", JSON.bytes(silence)),
-                .expire(MessageKeys.silences + id, at: until),
+                .put(MessageKeys.silences + silence.id + ".", JSON.bytes(silence.written)),
+                .expire(MessageKeys.silences + silence.id, at: silence.until),
             ]
         )
         return silence
     }
 
-    package func endSilence(_ id: String, as caller: Caller) async throws(Problem) -> Value {
+    package func endSilence(_ id: String, as caller: Caller) async throws(Problem) -> Silence {
         try caller.demand(.silenceIncidents)
         guard
-            let silence = try await messages.silences(at: clock.now).map(\.value).first(where: {
-                $0.text("id") == id && $0.text("tenant") == caller.tenant
+            let silence = try await messages.silences(at: clock.now).first(where: {
+                $0.id == id && $0.tenant == caller.tenant
             })
         else {
             throw Problem(

@@ -32,16 +32,16 @@ package struct Incident: Equatable, Sendable {
     }
 
     /// How far one policy has come with it.
-    struct Progress: Equatable, Sendable {
-        var levels: Int
-        var toldAt: Instant
+    package struct Progress: Equatable, Sendable {
+        package internal(set) var levels: Int
+        package internal(set) var toldAt: Instant
     }
 
     /// Somebody who was told, and so hears of its end.
-    struct Listener: Equatable, Sendable {
-        let address: MessageAddress
-        let policy: String
-        let since: Instant
+    package struct Listener: Equatable, Sendable {
+        package let address: MessageAddress
+        package let policy: String
+        package let since: Instant
 
         /// About as many bytes as ``value`` takes.
         var size: Int {
@@ -56,6 +56,9 @@ package struct Incident: Equatable, Sendable {
         }
     }
 
+    /// The name of the one of its ``facts`` that says why it was opened.
+    package static let reasonFact = "reason"
+
     package let id: String
     package let topic: Topic
     package let since: Instant
@@ -65,14 +68,14 @@ package struct Incident: Equatable, Sendable {
     /// How often it has occurred in a row.
     package var count = 1
     package var closed: Instant?
-    var progress: [String: Progress] = [:]
-    var listeners: [Listener] = []
+    package internal(set) var progress: [String: Progress] = [:]
+    package internal(set) var listeners: [Listener] = []
     /// Those whose message of the present round is not written yet.
-    var untold: [Listener] = []
+    package internal(set) var untold: [Listener] = []
     /// Whether somebody was left out for want of room; see ``audienceBytes``.
     package internal(set) var isFull = false
     /// How often it was told.
-    var rounds = 0
+    package internal(set) var rounds = 0
 
     package init(
         _ topic: Topic,
@@ -96,7 +99,7 @@ package struct Incident: Equatable, Sendable {
                     "attempt": "\($0.key.attempt)", "shard": $0.key.shard.description,
                 ]
             } ?? [:]
-        facts["reason"] = reason.cut(to: 300)
+        facts[Self.reasonFact] = reason.cut(to: 300)
         facts["owner"] = job?.owner
     }
 
@@ -139,23 +142,6 @@ package struct Incident: Equatable, Sendable {
             "told": .array(listeners.map(\.value)), "untold": .array(untold.map(\.value)),
             "full": .bool(isFull),
         ])
-    }
-}
-
-/// A time in which nothing new is told of some incidents; an acknowledgement is that of one.
-package struct Silence: Equatable, Sendable {
-    /// Has `tenant`, `until`, and `incident` or `subject`.
-    package let value: Value
-    package let until: Instant
-
-    package init(_ value: Value) {
-        (self.value, until) = (value, value["until"]?.instant ?? .epoch)
-    }
-
-    package func covers(_ incident: Incident, at now: Instant) -> Bool {
-        now < until && value.text("tenant") == incident.topic.tenant
-            && (value.text("incident") == incident.id
-                || incident.topic.subject.fits(value.text("subject")))
     }
 }
 

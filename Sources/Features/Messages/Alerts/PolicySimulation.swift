@@ -7,8 +7,9 @@ package import Vocabulary
 package struct PolicySimulation {
     private var alerts = AlertMachine()
     private var queues: [ObjectKey: ChannelQueue] = [:]
-    private var counts: [String: (alerts: Int, messages: Int)] = [:]
-    private let runCount: Int
+    /// For each channel its alerts, and the messages that they were grouped into.
+    package private(set) var counts: [String: (alerts: Int, messages: Int)] = [:]
+    package let runCount: Int
 
     /// Reminders are looked for a thousand times in the whole stretch, and at every flip.
     package init(
@@ -61,20 +62,5 @@ package struct PolicySimulation {
                 counts[key.name]?.messages += 1
             }
         }
-    }
-
-    /// For each channel its alerts, and the messages that they were grouped into.
-    package var value: Value {
-        [
-            "runs": .of(runCount),
-            "items": .array(
-                counts.sorted { $0.key < $1.key }.map {
-                    [
-                        "channel": .string($0), "alerts": .of($1.alerts),
-                        "messages": .of($1.messages),
-                    ]
-                }
-            ),
-        ]
     }
 }

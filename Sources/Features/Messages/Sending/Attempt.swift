@@ -4,7 +4,7 @@ package import Vocabulary
 
 /// How a try has ended.
 package struct Attempt: Equatable, Sendable {
-    package enum Outcome: String, Sendable {
+    package enum Outcome: String, CaseIterable, Sendable {
         /// The provider has taken it.
         case sent
         /// It has not, and may later.

@@ -42,6 +42,9 @@ extension Payload {
 
     package static var wireFormat: Format<Self> { format }
 
+    /// For descriptions: its own, or else one with every field; `nil` if a text of it has none.
+    package static var example: Value? { wireExample ?? format.shape.example }
+
     /// What is sent.
     package var value: Value { Self.table.write(self) }
 }
@@ -50,6 +53,13 @@ extension Payload {
 package struct Nothing: Payload {
     package static let table = FieldTable<Self>([])
     package static let schemaName: String? = nil
+
+    package init() {}
+}
+
+/// An answer that is `{}`, and only says that all went well.
+package struct EmptyView: Payload {
+    package static let table = FieldTable<Self>([])
 
     package init() {}
 }

@@ -1,16 +1,27 @@
 // A message that a caller asks for.
 
 package import Fields
+internal import Manifests
 internal import Messages
 package import Vocabulary
 
 /// What a caller wants sent; his `title` and `text` are no templates.
-package struct MessageRequest: Sendable {
+package struct MessageRequest: Equatable, Sendable {
     private var message = MessageTask.blank
     private var hasTemplate = false
     private var title = ""
     private var text = ""
     private var parameters: [String: String] = [:]
+
+    package init() {}
+
+    /// A message without a template.
+    package init(channel: String, to recipients: [String], title: String, text: String) {
+        message.channel = channel
+        message.recipients = recipients
+        self.title = title
+        self.text = text
+    }
 
     /// As a job would say it.
     package var task: MessageTask {
@@ -28,8 +39,8 @@ package struct MessageRequest: Sendable {
     }
 }
 
-extension MessageRequest: Document {
-    package static let blank = Self()
+extension MessageRequest: Payload {
+    package static let wireExample: Value? = ["channel": "ops", "text": "The shop is open."]
 
     package static let table = FieldTable<Self>([
         Field("channel", \.message.channel, .text(bytes: 127), help: "The channel that sends it."),

@@ -1,0 +1,44 @@
+// Asking for quiet.
+
+package import Fields
+package import Vocabulary
+
+/// A time in which nothing new is told of some incidents; an acknowledgement is that of one.
+package struct Silence: Equatable, Sendable {
+    package var id = ""
+    package var tenant = ""
+    /// The jobs or members that it covers; a last `*` stands for any rest.
+    package var subject: String?
+    /// Of an acknowledgement: the id of its incident.
+    package var incident: String?
+    package var until = Instant.epoch
+    package var author = ""
+    package var reason = ""
+
+    package init(subject: String? = nil, incident: String? = nil) {
+        self.subject = subject
+        self.incident = incident
+    }
+
+    package func covers(_ incident: Incident, at now: Instant) -> Bool {
+        now < until && tenant == incident.topic.tenant
+            && (self.incident == incident.id || subject.map(incident.topic.subject.fits) == true)
+    }
+}
+
+extension Silence: Document {
+    package static let blank = Self()
+
+    /// As the ledger keeps it.
+    package static let table = FieldTable<Self>([
+        Field("id", \.id, text, help: "By which it is ended.").demanded,
+        Field("tenant", \.tenant, text, help: "Whose it is.").demanded,
+        Field("subject", \.subject, text, help: "What it covers."),
+        Field("incident", \.incident, text, help: "What it acknowledges."),
+        Field("until", \.until, .instant, help: "When it ends.").demanded,
+        Field("by", \.author, text, help: "Who has asked for it.").demanded,
+        Field("reason", \.reason, text, help: "Why.").demanded,
+    ])
+
+    private static let text = Format<String>.text(bytes: .max)
+}

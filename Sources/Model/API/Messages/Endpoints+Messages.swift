@@ -1,0 +1,241 @@
+// Sending messages, their log, and what templates and policies would make of past runs.
+
+package import Fields
+package import Messages
+package import Vocabulary
+
+extension Endpoints {
+    package static let messages = Endpoint<Nothing, MessagesQuery, Nothing, MessageListing>(
+        .get,
+        "/v1/messages",
+        "Lists messages, the newest first"
+    )
+    package static let sendMessage = Endpoint<Nothing, SendingQuery, MessageRequest, SendingView>(
+        .post,
+        "/v1/messages",
+        "Sends a message; 202 while it is on its way",
+        statuses: [200, 202]
+    )
+    package static let message = Endpoint<String, Nothing, Nothing, MessageView>(
+        .get,
+        "/v1/messages/{id}",
+        "Shows a message with every try"
+    )
+    package static let receipt = Endpoint<ReceiptPath, Nothing, Nothing, EmptyView>(
+        .post,
+        "/v1/messages/{id}/receipts/{token}",
+        "Takes a provider's word on a delivery",
+        [.takesBytes]
+    )
+    package static let testChannel = Endpoint<String, Nothing, ChannelTestRequest, SendingView>(
+        .post,
+        "/v1/channels/{name}:test",
+        "Tries a channel once, and shows request and answer",
+        statuses: [200, 202]
+    )
+    package static let previewTemplate = Endpoint<String, FillingQuery, Nothing, FilledView>(
+        .get,
+        "/v1/templates/{name}/preview",
+        "Fills a template from a past run"
+    )
+    package static let simulatePolicies = Endpoint<
+        Nothing, SimulationQuery, Nothing, SimulationView
+    >(.get, "/v1/policies:simulate", "Counts what the policies would have sent about past runs")
+}
+
+/// A page of messages.
+package typealias MessageListing = Listing<MessageView, Nothing>
+
+/// Which messages a list is to show.
+package struct MessagesQuery: Payload {
+    package var page = PageQuery()
+    package var channel: String?
+    package var job: String?
+    package var state: Word<Message.State>?
+    package var words = ""
+
+    package init() {}
+
+    /// Whether the list has `message`.
+    package func admits(_ message: MessageView) -> Bool {
+        guard [nil, message.channel].contains(channel), [nil, message.job].contains(job),
+            [nil, message.state].contains(state)
+        else { return false }
+        let words = words.lowercased()
+        return words.isEmpty || message.value.allTexts.contains { $0.lowercased().contains(words) }
+    }
+
+    package static let table = FieldTable<Self>(
+        .fields(of: \.page),
+        [
+            .optional("channel", \.channel, "Only those of this channel.", as: "ops"),
+            .onlyJob(\.job),
+            .optional("state", \.state, "Only those in this state."),
+            .standard("q", \.words, "Only those with this text anywhere.", as: "report"),
+        ]
+    )
+}
+
+/// How long an answer may wait for what becomes of a message.
+package struct SendingQuery: Payload {
+    package var wait = Duration.zero
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .standard(
+            "wait",
+            \.wait,
+            "How long to wait for the outcome, at most 1m; `1` and `true` are 30s.",
+            as: "1s",
+            format: .parsed(
+                .text(bytes: .max),
+                advice: "a duration of at most 1m",
+                parse: duration,
+                text: DurationText.format
+            )
+        )
+    ])
+
+    private static func duration(_ text: String) -> Duration? {
+        if let isWaiting = Toggle.says(text) { return isWaiting ? .seconds(30) : .zero }
+        return DurationText.parse(text).flatMap { $0 <= .seconds(60) ? $0 : nil }
+    }
+}
+
+/// The messages of one request: the first that is not sent stands for all.
+package struct SendingView: Payload {
+    package var first = MessageView()
+    package var items: [Written<MessageView>] = []
+
+    package init() {}
+
+    package init(_ messages: [MessageView]) {
+        first = messages.first { $0.state != .sent } ?? messages.first ?? first
+        items = messages.map(Written.init)
+    }
+
+    package static let table = FieldTable<Self>(
+        .fields(of: \.first),
+        [.always("items", \.items, "One for each recipient.")]
+    )
+}
+
+/// Who gets the test of a channel.
+package struct ChannelTestRequest: Payload {
+    package var recipients: [String] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .standard(
+            "to",
+            \.recipients,
+            "In place of the channel's own.",
+            as: ["ada@example.com"],
+            format: .names().templates()
+        )
+    ])
+}
+
+/// The address at which a provider tells of one message.
+package struct ReceiptPath: PathSteps {
+    package static let stepCount = 2
+
+    package let steps: [String]
+
+    package init(steps: [String]) { self.steps = steps }
+
+    package var message: String { steps[0] }
+    /// Proves that the address was given out.
+    package var token: String { steps[1] }
+}
+
+/// What a template is filled from.
+package struct FillingQuery: Payload {
+    package var run = RunID("")
+    /// One that is unknown counts as the template's own.
+    package var language: String?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .standard("run", \.run, "A run's id."),
+        .optional("language", \.language, "`en` or `zh`; by default `en`.", as: "zh"),
+    ])
+}
+
+/// A filled template.
+package struct FilledView: Payload {
+    package var text = ""
+    package var document = MessageDocumentView()
+
+    package init() {}
+
+    package init(_ document: MessageDocument) {
+        text = document.plainText
+        self.document = MessageDocumentView(document)
+    }
+
+    package static let table = FieldTable<Self>([
+        .always("text", \.text, "As a channel for plain text sends it.", as: "report has failed"),
+        .always("document", \.document, "Its parts."),
+    ])
+}
+
+/// Which runs the policies are tried on.
+package struct SimulationQuery: Payload {
+    /// Without it, a week.
+    package var age: Duration?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional(
+            "since",
+            \.age,
+            "How far back; by default 7d.",
+            as: "30d",
+            format: .duration(in: .zero ... .seconds(90 * 86_400))
+        )
+    ])
+}
+
+/// What the policies would have sent.
+package struct SimulationView: Payload {
+    /// What one channel would have got.
+    package struct Line: Payload {
+        package var channel = ""
+        package var alerts = 0
+        package var messages = 0
+
+        package init() {}
+
+        package static let table = FieldTable<Self>([
+            .always("channel", \.channel, "Its name.", as: "ops"),
+            .always("alerts", \.alerts, "How many alerts.", as: 12),
+            .always("messages", \.messages, "The messages that they were grouped into.", as: 4),
+        ])
+    }
+
+    package var runs = 0
+    package var items: [Written<Line>] = []
+
+    package init() {}
+
+    package init(_ simulation: PolicySimulation) {
+        runs = simulation.runCount
+        items = simulation.counts.sorted { $0.key < $1.key }.map { channel, count in
+            var line = Line()
+            line.channel = channel
+            line.alerts = count.alerts
+            line.messages = count.messages
+            return Written(line)
+        }
+    }
+
+    package static let table = FieldTable<Self>([
+        .always("runs", \.runs, "How many runs were looked at.", as: 840),
+        .always("items", \.items, "One for each channel, by name."),
+    ])
+}

@@ -1,0 +1,232 @@
+// A message in the log, with every try.
+
+package import Fields
+package import Messages
+package import Vocabulary
+
+extension Message.State: Worded {}
+extension Attempt.Outcome: Worded {}
+
+/// One message to one recipient.
+package struct MessageView: Payload {
+    package var id = ""
+    package var tenant = ""
+    package var channel = ""
+    package var recipient = ""
+    package var created = Instant.epoch
+    package var source = ""
+    package var job = ""
+    package var run = ""
+    package var alert: Alert?
+    package var showsOutput = false
+    package var isPrivate = false
+    package var isTest = false
+    package var state = Word(Message.State.waiting)
+    package var due: Instant?
+    package var tries = 0
+    package var mayBeSent = false
+    package var answer = ""
+    package var title = ""
+    package var document = MessageDocumentView()
+    package var rows = 0
+    package var attempts: [Try] = []
+    package var receipt: Receipt?
+
+    package init() {}
+
+    /// Without its tries and its receipt; of a table it shows only how long that is.
+    package init(_ message: Message) {
+        id = message.id
+        tenant = message.tenant
+        channel = message.address.channel
+        recipient = message.address.recipient
+        created = message.created
+        source = message.source
+        job = message.job
+        run = message.run
+        alert = message.alert.map(Alert.init)
+        showsOutput = message.showsOutput
+        isPrivate = message.isPrivate
+        isTest = message.isTest
+        state = Word(message.state)
+        due = message.state == .waiting ? message.due : nil
+        tries = message.tries
+        mayBeSent = message.mayBeSent
+        answer = message.answer
+        if !message.isPrivate { document = MessageDocumentView(message.document) }
+        title = document.title
+        rows = exchange(&document.cells, with: []).dropFirst().count
+    }
+
+    /// Whether nothing more will be tried; a state of a later release counts as that.
+    package var isFinal: Bool { state.known?.isFinal ?? true }
+
+    package static let table = FieldTable<Self>(
+        [
+            .always("id", \.id, "The same for the same key.", as: "9c41e07a5b3d28f6e1a0"),
+            .tenant(\.tenant),
+            .always("channel", \.channel, "The channel that sends it.", as: "ops"),
+            .standard("to", \.recipient, "Who gets it, if not the channel's own.", as: "ada"),
+            .always("created", \.created, "When it was written."),
+            .standard("source", \.source, "`policy/NAME`, `job/NAME` or a person.", as: "ada"),
+            .standard("job", \.job, "The job that it is about or from.", as: "report"),
+            .standard("run", \.run, "The run that it is about or from.", as: RunID.wireExample),
+            .optional("alert", \.alert, "What it tells of an incident."),
+            .standard("output", \.showsOutput, "Whether the end of its run's log is added."),
+            .standard("private", \.isPrivate, "Whether the log leaves its text out."),
+            .standard("test", \.isTest, "Whether it is the test of a channel."),
+        ],
+        [
+            .always("state", \.state, "How far it has come."),
+            .optional("due", \.due, "While it waits: when it is tried next."),
+            .always("tries", \.tries, "How often it was tried."),
+            .standard(
+                "possibly_sent_before",
+                \.mayBeSent,
+                "Whether an earlier try may have arrived."
+            ),
+            .standard("answer", \.answer, "The answer to the last try.", as: "HTTP 503"),
+            .always("title", \.title, "That of its document.", as: "report has failed"),
+            .always("document", \.document, "What it says, without its table."),
+            .always("rows", \.rows, "How many rows its table has.", as: 0),
+            .always("attempts", \.attempts, "Every try, the oldest first."),
+            .always("receipt", \.receipt, "What the provider has said of its delivery."),
+        ]
+    )
+}
+
+extension MessageView {
+    /// What a message tells of an incident.
+    package struct Alert: Payload {
+        package var incident = ""
+        package var kind = Word(Incident.Kind.failed)
+        package var subject = ""
+        package var isRecovery = false
+
+        package init() {}
+
+        init(_ alert: Message.Alert) {
+            incident = alert.incident
+            kind = Word(alert.kind)
+            subject = alert.subject
+            isRecovery = alert.isRecovery
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("incident", \.incident, "Its id.", as: IncidentView.exampleID),
+            .always("kind", \.kind, "What is wrong."),
+            .always("subject", \.subject, "The job or member.", as: "report"),
+            .always("recovered", \.isRecovery, "Whether it tells of the end."),
+        ])
+    }
+
+    /// One try to send a message; the log stores it in this form.
+    package struct Try: Payload {
+        package var began = Instant.epoch
+        package var node = NodeName("")
+        package var outcome = Word(Attempt.Outcome.unknown)
+        package var answer = ""
+        package var pause: Duration?
+        package var providerID = ""
+        package var request = ""
+
+        package init() {}
+
+        package init(_ attempt: Attempt, on node: NodeName, at time: Instant) {
+            began = time
+            self.node = node
+            outcome = Word(attempt.outcome)
+            answer = attempt.answer
+            pause = attempt.pause
+            providerID = attempt.providerID
+            request = attempt.request
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("at", \.began, "When."),
+            .always("node", \.node, "The node that has tried."),
+            .always("outcome", \.outcome, "How it has ended."),
+            .standard("answer", \.answer, "What the provider said, or why it did not.", as: "ok"),
+            .optional("pause", \.pause, "For how long the provider wants to be left alone."),
+            .standard("provider_id", \.providerID, "The provider's id of the message.", as: "SM7"),
+            .standard(
+                "request",
+                \.request,
+                "Of a test: what was sent, without secrets.",
+                as: "POST /"
+            ),
+        ])
+    }
+
+    /// A provider's word on a delivery; the log stores it in this form.
+    package struct Receipt: Payload {
+        package var status = ""
+        package var received = Instant.epoch
+
+        package init() {}
+
+        package static let table = FieldTable<Self>([
+            .always("status", \.status, "In the provider's word.", as: "delivered"),
+            .always("at", \.received, "When it came."),
+        ])
+    }
+}
+
+/// What a message says, before any channel has given it a shape; all is plain text.
+package struct MessageDocumentView: Payload {
+    /// A label with its text or its address.
+    package struct Pair: Payload {
+        package var name = ""
+        package var text = ""
+
+        package init() {}
+
+        init(_ pair: MessageDocument.Pair) {
+            name = pair.name
+            text = pair.value
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("name", \.name, "The label.", as: "node"),
+            .always("value", \.text, "The text or the address.", as: "web1"),
+        ])
+    }
+
+    package var title = ""
+    package var text = ""
+    package var fields: [Pair] = []
+    package var code = ""
+    package var links: [Pair] = []
+    package var people: [String] = []
+    package var cells: [[String]] = []
+    package var attachment = ""
+
+    package init() {}
+
+    package init(_ document: MessageDocument) {
+        title = document.title
+        text = document.text
+        fields = document.fields.map(Pair.init)
+        code = document.code
+        links = document.links.map(Pair.init)
+        people = document.people
+        cells = document.table
+        attachment = document.attachment
+    }
+
+    package static let table = FieldTable<Self>([
+        .standard("title", \.title, "Its first line.", as: "report has failed"),
+        .standard("text", \.text, "Its body.", as: "exit 1"),
+        .standard("fields", \.fields, "Facts with their labels."),
+        .standard("code", \.code, "Shown as it was printed.", as: "disk full"),
+        .standard("links", \.links, "Addresses with their labels."),
+        .standard("people", \.people, "Whom a chat is to call by name.", as: ["ada"]),
+        .standard("table", \.cells, "The header, and then the rows.", as: [["day"], ["Monday"]]),
+        .standard(
+            "attach",
+            \.attachment,
+            "The file that the table is attached as.",
+            as: "days.csv"
+        ),
+    ])
+}
