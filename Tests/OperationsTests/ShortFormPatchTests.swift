@@ -16,12 +16,18 @@ import Vocabulary
             ("shell", ["nice": 5], ["command": "date", "nice": 5]),
             ("shell", ["argv": ["/bin/date"]], ["argv": ["/bin/date"]]),
             ("shell", ["argv": .null], "date"),
-            ("after", ["b": "failed"], ["a": "succeeded", "b": "failed"]),
+            ("shell", ["script": "#!/bin/sh\n"], ["script": "#!/bin/sh\n"]),
+            ("after", ["b": "failed"], ["b": "failed"]),
+            ("after", ["a": "succeeded", "b": "failed"], ["a": "succeeded", "b": "failed"]),
             ("after", ["a": .null], "b"),
             ("after", ["a"], "a"),
         ] as [(String, Value, Value)]
     )
-    func `changes only what it names`(field: String, change: Value, result: Value) async throws {
+    func `keeps it, unless it says a whole value`(
+        field: String,
+        change: Value,
+        result: Value
+    ) async throws {
         let workshop = try Workshop()
         try await workshop.make("a")
         try await workshop.make("b", ["shell": "date", "after": "a"])

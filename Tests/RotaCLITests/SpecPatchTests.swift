@@ -57,7 +57,11 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         ),
         (["after.b=failed"], #"{"after":"a"}"#, #"{"after":{"a":"succeeded","b":"failed"}}"#),
         (["after.a="], #"{"after":["a","b"]}"#, #"{"after":{"a":null,"b":"succeeded"}}"#),
-        ([#"after={"b":"failed"}"#], #"{"after":"a"}"#, #"{"after":{"a":null,"b":"failed"}}"#),
+        ([#"after={"b":"failed"}"#], #"{"after":"a"}"#, #"{"after":{"b":"failed"}}"#),
+        (
+            [#"after={"a":null}"#], #"{"after":["a","b"]}"#,
+            #"{"after":{"a":null,"b":"succeeded"}}"#
+        ),
     ])
     func `loses nothing that stands in a short form`(
         edits: [String],

@@ -66,19 +66,10 @@ struct SpecPatch {
     /// The `patch` of these `edits` as it is sent for the `present` document.
     ///
     /// Masters of release 0.2.0 drop a short form that a patch goes into, so it is written out here
-    /// too. But `after={…}` has always taken the place of a name or a list, and still does.
+    /// too. `after.b=failed` adds to a name or a list, which `after={…}` replaces.
     func completing(_ patch: Value, by edits: [String], of present: Value?) -> Value {
-        var patch = patch
-        for field in fields where !edits.contains(where: { $0.hasPrefix(field.name + ".") }) {
-            guard let form = field.shortForm, case .names = form,
-                let changes = patch[field.name]?.object,
-                let short = present?[field.name], short.object == nil
-            else { continue }
-            for name in form.members(of: short).keys where changes[name] == nil {
-                patch = patch.setting([field.name, name], to: .null)
-            }
-        }
-        return Shape.mapping(fields).completing(patch, of: present)
+        let whole = fields.filter { field in edits.contains { $0.hasPrefix(field.name + "=") } }
+        return Shape.mapping(fields).completing(patch, of: whole.outlasting(patch, of: present))
     }
 
     /// The texts that release 0.2.0 has read as JSON: there `null` removes, and quotes go.

@@ -1,14 +1,17 @@
 // RFC 7396.
 
 internal import Fields
+internal import Manifests
 internal import Vocabulary
 
 /// JSON merge patch.
 enum MergePatch {
-    /// `document` as it is written, with `patch` applied; a short form counts as its mapping.
+    /// `document` as it is written, with `patch` applied; short forms are written out first.
     static func apply<Spec: Document>(_ patch: Value, to document: Spec) -> Value {
         let target = document.written
-        return apply(Spec.format.shape.completing(patch, of: target), to: target)
+        let shape = Spec.format.shape
+        let kept = shape.fields.outlasting(patch, of: target)
+        return apply(shape.completing(patch, of: kept), to: target)
     }
 
     /// `target` with `patch` applied; `null` removes a member.
