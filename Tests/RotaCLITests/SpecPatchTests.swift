@@ -55,6 +55,18 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
             ["shell.files.a=x", "shell.files.a.txt=y"], "{}",
             #"{"shell":{"files":{"a":"x","a.txt":"y"}}}"#
         ),
+        (
+            ["retries.backoff=5s", #"retries={"limit":3}"#], "{}",
+            #"{"retries":{"limit":3,"backoff":"5s"}}"#
+        ),
+        (
+            ["shell.environment.A=1", #"shell.environment={"B":"2"}"#, "shell={}"], "{}",
+            #"{"shell":{"environment":{"A":"1","B":"2"}}}"#
+        ),
+        (
+            ["shell=echo shell=", "shell.nice=5"], "{}",
+            #"{"shell":{"command":"echo shell=","nice":5}}"#
+        ),
         (["after.b=failed"], #"{"after":"a"}"#, #"{"after":{"a":"succeeded","b":"failed"}}"#),
         (["after.a="], #"{"after":["a","b"]}"#, #"{"after":{"a":null,"b":"succeeded"}}"#),
         ([#"after={"b":"failed"}"#], #"{"after":"a"}"#, #"{"after":{"b":"failed"}}"#),
@@ -73,11 +85,23 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
 
     @Test(arguments: [
         ["shell.environment=", "shell.environment.Y=1"], ["retries=", "retries.limit=1"],
+        ["retries=null", "retries.backoff=5s"],
+        ["shell.environment.Y=1", #"shell={"environment":null}"#],
     ])
     func `is refused beside a key inside what it removes`(edits: [String]) async {
         let fake = FakeWorld(answer: { _ in Canned.json("{}") })
         #expect(await fake.rota("job", "set", "etl", edits[0], edits[1]) != .done)
         #expect(fake.calls.isEmpty && fake.errors.contains("would undo each other"))
+    }
+
+    @Test(arguments: [
+        "shell.files.a.py={file: a.py}", #"shell.files.a.py={"file":"a.py"}"#,
+        #"shell.files={"a.py":{"file":"a.py"}}"#, #"shell.script={"file":"a.py"}"#,
+    ])
+    func `is refused if it names a file to read`(edit: String) async {
+        let fake = FakeWorld(answer: { _ in Canned.json("{}") })
+        #expect(await fake.rota("job", "set", "etl", edit) == .usage)
+        #expect(fake.calls.isEmpty && fake.errors.contains(#"reads no file such as "a.py""#))
     }
 
     @Test func `keeps the limit of a tenant's retries beside a new delay`() async throws {

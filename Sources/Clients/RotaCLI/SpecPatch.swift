@@ -1,6 +1,7 @@
 // The `KEY=VALUE` edits of `job set` and `tenant set`.
 
 internal import CommandTable
+internal import Documents
 internal import Fields
 internal import Manifests
 internal import Vocabulary
@@ -22,42 +23,82 @@ struct SpecPatch {
 
     let fields: [FieldDescription]
 
+    /// A value that an edit puts at one path; a mapping counts as its members, unless it is empty.
+    private struct Assignment {
+        let edit: String
+        let path: [String]
+        let value: Value
+
+        var leaves: [Self] {
+            guard let members = value.object, !members.isEmpty else { return [self] }
+            return members.sorted { $0.key < $1.key }
+                .flatMap { Self(edit: edit, path: path + [$0.key], value: $0.value).leaves }
+        }
+    }
+
     /// Dotted keys go into mappings; an empty value removes the member.
     func make(_ edits: [String]) throws(Failure) -> Value {
+        var all: [Assignment] = []
+        for edit in edits { all += try assignment(of: edit).leaves }
         var patch = Value.object([:])
-        let paths = edits.map { Shape.mapping(fields).member(at: $0.prefix { $0 != "=" }).path }
-        for edit in edits {
-            guard let equals = edit.firstIndex(of: "="), equals != edit.startIndex else {
-                throw .usage(
-                    "\(edit.quoted) sets nothing. Write KEY=VALUE",
-                    next: "rota job set etl timeout=20m retries.limit=3"
-                )
+        for one in all {
+            let hasInner = all.contains {
+                $0.path.count > one.path.count && $0.path.starts(with: one.path)
             }
-            let (path, shape) = Shape.mapping(fields).member(at: edit[..<equals])
-            guard path.count <= Self.depthLimit, !path.contains(where: \.isEmpty) else {
-                throw .usage("\"\(edit[..<equals])\" is no key. Write one like retries.limit")
-            }
-            let text = String(edit[edit.index(after: equals)...])
-            let value = Self.formerValue(of: text, at: path) ?? shape.value(typedAs: text)
-            let hasInner = paths.contains { $0.count > path.count && $0.starts(with: path) }
-            let place = hasInner && value.object == nil ? try shortForm(edit, at: path) : path
-            patch = patch.setting(place[...], to: text.isEmpty ? .null : value)
+            if hasInner, one.value.object != nil { continue }
+            let place = hasInner ? try place(ofShort: one) : one.path
+            patch = patch.setting(place[...], to: one.value)
         }
         return patch
     }
 
-    /// Where the value of `edit` belongs when another edit goes into the same field.
-    ///
-    /// So `retries=3 retries.backoff=5s` sets both; a patch has no way to say the other cases.
-    private func shortForm(_ edit: String, at path: [String]) throws(Failure) -> [String] {
-        guard path.count == 1, case .field(let inner) = shortForm(of: path[0]),
-            !edit.hasSuffix("\(path[0])=")
-        else {
+    private func assignment(of edit: String) throws(Failure) -> Assignment {
+        guard let equals = edit.firstIndex(of: "="), equals != edit.startIndex else {
             throw .usage(
-                "\(edit.quoted) and a key inside it would undo each other. Set them one by one"
+                "\(edit.quoted) sets nothing. Write KEY=VALUE",
+                next: "rota job set etl timeout=20m retries.limit=3"
             )
         }
-        return path + [inner]
+        let (path, shape) = Shape.mapping(fields).member(at: edit[..<equals])
+        guard path.count <= Self.depthLimit, !path.contains(where: \.isEmpty) else {
+            throw .usage("\"\(edit[..<equals])\" is no key. Write one like retries.limit")
+        }
+        let text = String(edit[edit.index(after: equals)...])
+        try Self.refuseFileReference(text, at: path)
+        let value = Self.formerValue(of: text, at: path) ?? shape.value(typedAs: text)
+        return Assignment(edit: edit, path: path, value: text.isEmpty ? .null : value)
+    }
+
+    /// `{file: PATH}` would become the file's text, which nobody means.
+    private static func refuseFileReference(_ text: String, at path: [String]) throws(Failure) {
+        guard text.hasPrefix("{"), let value = try? YAML.parse(Array(text.utf8)).first else {
+            return
+        }
+        var named: String?
+        _ = FileReference.resolving(in: Value.null.setting(path[...], to: value)) { reference in
+            named = reference.path
+            return nil
+        }
+        guard let named else { return }
+        throw .usage(
+            "job set reads no file such as \(named.quoted). Give its text, or apply a manifest",
+            next: "rota job set JOB \"shell.files.NAME=$(cat FILE)\", and likewise shell.script"
+        )
+    }
+
+    /// Where a value belongs when another edit goes into the same field.
+    ///
+    /// So `retries=3 retries.backoff=5s` sets both; a patch has no way to say the other cases.
+    private func place(ofShort short: Assignment) throws(Failure) -> [String] {
+        guard short.path.count == 1, case .field(let inner) = shortForm(of: short.path[0]),
+            short.value != .null
+        else {
+            throw .usage(
+                "\(short.edit.quoted) and a key inside it would undo each other. "
+                    + "Set them one by one"
+            )
+        }
+        return short.path + [inner]
     }
 
     /// What the field `name` stands for where it is not written as its mapping.

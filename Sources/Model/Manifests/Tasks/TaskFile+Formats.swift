@@ -65,7 +65,8 @@ extension TaskFile {
             return "a byte order mark stands before its #!; save it as UTF-8 without one"
         }
         guard isExecutable else {
-            let advice = text.contains(where: \.isWhitespace) ? "" : ", or write {file: PATH}"
+            let isName = !text.contains(where: \.isWhitespace)
+            let advice = isName ? ", or in a manifest write {file: PATH}" : ""
             return "nothing says what runs this script; begin it with a line such as #!/bin/sh"
                 + advice
         }
