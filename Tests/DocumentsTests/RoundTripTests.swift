@@ -1,4 +1,5 @@
 import Documents
+import TestSupport
 import Testing
 import Vocabulary
 
@@ -13,6 +14,37 @@ import Vocabulary
         let inner: Value = .object([key: "one\ntwo\n", "z": .object([key: [1, 2]])])
         let value: Value = .object([key: inner, "list": [inner, .object([key: .null])]])
         #expect(try YAML.parse(Array(YAML.text(value).utf8)) == [value])
+    }
+}
+
+@Suite struct `A text of several lines in YAML` {
+    @Test(arguments: [
+        ("a\n \nb \n", "|\n  a\n   \n  b \n"), ("a\n\n", "|+\n  a\n\n"),
+        (" a\n\tb", "|2-\n   a\n  \tb\n"), ("\n", "|2+\n\n"),
+        ("a\r\nb\n", #""a\U0000000D\nb\n"\#n"#),
+    ])
+    func `is a block unless it has control characters`(text: String, written: String) {
+        #expect(YAML.text(["k": .string(text)]) == "k: " + written)
+    }
+
+    @Test(.tags(.randomized)) func `is read back from its block byte for byte`() throws {
+        let pieces = [
+            "\n", "\n", " ", "  ", "\t", "a", "#", "---", "...", "- ", ": ", "\u{A0}", "\u{301}",
+        ]
+        for seed in UInt64(0)..<2_000 {
+            var random = SeededGenerator(seed: seed)
+            var drawn = (0..<seed % 8).compactMap { _ in pieces.randomElement(using: &random) }
+            drawn.insert("\n", at: Int.random(in: 0...drawn.count, using: &random))
+            let text = Value.string(drawn.joined())
+            let values: [Value] = [["a": text, "b": [text, [text], ["c": text]]], [text]]
+            let written = values.map { "---\n" + YAML.text($0) }.joined()
+            let read = try? YAML.parse(Array(written.utf8))
+            try #require(!written.contains("\""), "seed \(seed):\n\(written)")
+            try #require(
+                read?.map { JSON.bytes($0) } == values.map { JSON.bytes($0) },
+                "seed \(seed):\n\(written)"
+            )
+        }
     }
 }
 

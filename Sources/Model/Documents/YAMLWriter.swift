@@ -54,7 +54,7 @@ struct YAMLWriter {
     /// A scalar behind `key:` or `-`, with the line's end.
     private mutating func writeLeaf(_ value: Value, indent: Int) {
         if case .string(let string) = value, Self.fitsBlock(string) {
-            text += string.hasSuffix("\n") ? " |\n" : " |-\n"
+            text += " \(Self.blockHeader(of: string))\n"
             let body = string.hasSuffix("\n") ? string.dropLast() : string[...]
             for line in body.split(separator: "\n", omittingEmptySubsequences: false) {
                 text += line.isEmpty ? "\n" : "\(spaces(indent))\(line)\n"
@@ -122,15 +122,17 @@ struct YAMLWriter {
     /// Whether `text` can stand in a block with `|`, as scripts of several lines should.
     private static func fitsBlock(_ text: String) -> Bool {
         let scalars = text.unicodeScalars
-        guard scalars.contains("\n"), let first = scalars.first, isVisible(first) else {
-            return false
-        }
-        let isEndClean = !text.hasSuffix("\n\n")
-        return isEndClean
-            && scalars.allSatisfy { $0 == "\n" || $0 == " " || $0 == "\t" || isVisible($0) }
-            && !text.split(separator: "\n").contains { line in
-                line.allSatisfy { $0 == " " || $0 == "\t" }
-            }
+        return scalars.contains("\n")
+            && scalars.allSatisfy { "\n \t\u{A0}".unicodeScalars.contains($0) || isVisible($0) }
+    }
+
+    /// `|`, and what keeps the white space at both ends of `text` (YAML 1.2.2, section 8.1.1).
+    private static func blockHeader(of text: String) -> String {
+        // A reader would take blanks at the beginning for indentation.
+        let indentation = text.unicodeScalars.first.map(isVisible) == true ? "" : "2"
+        guard text.hasSuffix("\n") else { return "|\(indentation)-" }
+        let endsInEmptyLine = text == "\n" || text.hasSuffix("\n\n")
+        return "|\(indentation)\(endsInEmptyLine ? "+" : "")"
     }
 
     private func quoted(_ text: String) -> String {
