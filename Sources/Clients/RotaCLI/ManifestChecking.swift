@@ -62,8 +62,10 @@ struct ManifestChecking {
         )
         let titles = files.manifests.map(OutputFormat.title)
         self.titles = titles
+        var refusals: [(path: String?, failure: Failure)] = files.refusals.map { ($0, $1) }
+        if let failure = ApplySize.refusal(of: files.manifests) { refusals.append((nil, failure)) }
         findings =
-            files.refusals.map { file, failure in
+            refusals.map { file, failure in
                 let sentences = [failure.what, failure.why].filter { !$0.isEmpty }
                 return Finding(file: file, detail: sentences.joined(separator: ": "))
             }

@@ -84,6 +84,7 @@ enum ManifestCommands {
         _ prune: [(String, String)],
         _ session: Session
     ) async throws(Failure) -> Value {
+        if let refusal = ApplySize.refusal(of: body.items("items")) { throw refusal }
         do throws(Failure) {
             let query = prune + [("dry_run", "1")]
             return try await session.api.change("POST", "/v1/apply", query, body: body).object

@@ -28,11 +28,39 @@ struct ManifestExport {
                 session.note("Not exported: the kind \(subject.word). \(error.what)")
             }
         }
+        let written = export.manifests.map(\.written)
+        if let folder = session.invocation.text("split") {
+            try export.write(ApplySize.parts(of: written), into: folder)
+            return .done
+        }
         let format = session.settings.format.isForPeople ? .yaml : session.settings.format
-        session.print(
-            format.text(ofAll: export.manifests.map(\.written), as: OutputFormat.title) ?? ""
-        )
+        session.print(format.text(ofAll: written, as: OutputFormat.title) ?? "")
+        if format != .name, let refusal = ApplySize.refusal(of: written) {
+            session.warn("\(refusal.what).\n  Try: rota export --split FOLDER, which writes parts")
+        }
         return .done
+    }
+
+    /// The files' names sort in the order in which they are to be applied.
+    private func write(_ parts: [[Value]], into folder: String) throws(Failure) {
+        guard session.world.files.names(in: folder)?.allSatisfy({ $0.hasPrefix(".") }) ?? true
+        else {
+            throw Failure(
+                .failed,
+                "\(folder.plain) is not empty",
+                why: "What is there would be applied with the parts. Name a new folder."
+            )
+        }
+        let width = String(parts.count).count
+        for (number, part) in zip(1..., parts) {
+            let zeros = String(repeating: "0", count: width - String(number).count)
+            let text = OutputFormat.yaml.text(ofAll: part, as: OutputFormat.title) ?? ""
+            try session.write(text, to: "\(folder)/part-\(zeros)\(number).yaml")
+        }
+        session.note(
+            "Wrote \(parts.count.counted("part")). To apply them in turn: for part in "
+                + "\(folder.plain)/*.yaml; do rota apply -f \"$part\" || break; done"
+        )
     }
 
     private mutating func add(_ subject: Manifest.Subject) async throws(Failure) {

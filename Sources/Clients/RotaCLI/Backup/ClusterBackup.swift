@@ -180,11 +180,3 @@ enum ClusterBackup {
         return try await request()
     }
 }
-
-extension Session {
-    /// Says what nobody may overlook, also under `--quiet`.
-    fileprivate func warn(_ text: String) {
-        let line = settings.paint.apply(.warning, "!") + " \(text)\n"
-        world.terminal.write(Array(line.utf8), to: .errors)
-    }
-}

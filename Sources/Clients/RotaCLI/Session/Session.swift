@@ -74,6 +74,12 @@ package struct Session: Sendable {
         world.terminal.write(Array((text + "\n").utf8), to: .errors)
     }
 
+    /// Says what nobody may overlook, also under `--quiet`.
+    func warn(_ text: String) {
+        let line = settings.paint.apply(.warning, "!") + " \(text)\n"
+        world.terminal.write(Array(line.utf8), to: .errors)
+    }
+
     /// Says what was changed: to people in one line with its revision, to programs as an object,
     /// which is of `titles`.
     package func report(_ change: String, revision: String?, object: Value, as titles: [String]) {

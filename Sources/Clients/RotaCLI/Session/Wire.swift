@@ -6,10 +6,13 @@ package import Vocabulary
 
 /// Documents to and from masters and people.
 package enum Wire {
+    /// More than a request holds, so that what is too much for one can be read and measured.
+    private static let byteLimit = 64 << 20
+
     /// The JSON value of `bytes`, or `nil` if they are none.
     package static func value(_ bytes: [UInt8]) -> Value? {
         // A page has one item at least, and a job with its changes can be larger than a request.
-        try? JSON.parse(bytes, limit: 64 << 20)
+        try? JSON.parse(bytes, limit: byteLimit)
     }
 
     package static func bytes(_ value: Value) -> [UInt8] {
@@ -47,7 +50,7 @@ package enum Wire {
             let text = Array(try SavedText.read(bytes).utf8)
             let first = text.first { !" \t\r\n".utf8.contains($0) }
             let isJSON = first == UInt8(ascii: "{") || first == UInt8(ascii: "[")
-            documents = isJSON ? try braced(text) : try YAML.parse(text, texts: .ofManifests)
+            documents = isJSON ? try braced(text) : try yamlDocuments(text)
         } catch {
             throw Failure(.failed, "\(source) cannot be read", why: "\(error)".plain)
         }
@@ -58,12 +61,16 @@ package enum Wire {
         }
     }
 
+    private static func yamlDocuments(_ text: [UInt8]) throws(DocumentError) -> [Value] {
+        try YAML.parse(text, limit: byteLimit, texts: .ofManifests)
+    }
+
     /// What begins with a brace is JSON, or YAML that is written like it: `{kind: job, …}`.
     private static func braced(_ text: [UInt8]) throws(DocumentError) -> [Value] {
         do throws(DocumentError) {
-            return [try JSON.parse(text, texts: .ofManifests)]
+            return [try JSON.parse(text, limit: byteLimit, texts: .ofManifests)]
         } catch {
-            if let documents = try? YAML.parse(text, texts: .ofManifests) { return documents }
+            if let documents = try? yamlDocuments(text) { return documents }
             throw error
         }
     }

@@ -230,6 +230,14 @@ package enum RotaTable {
                     from: .choices(Manifest.Subject.allCases.map(\.word))
                 )
             ],
+            options: [
+                .text(
+                    "split",
+                    "FOLDER",
+                    "Write YAML files there that are small enough to apply one by one",
+                    from: .files
+                )
+            ],
             examples: [Example("rota export > jobs.yaml", "Keep everything in one file.")]
         ),
     ]

@@ -1,0 +1,57 @@
+import Documents
+import RotaCLI
+import Testing
+import Vocabulary
+
+@Suite struct `Manifests that are too much for one apply` {
+    /// Each comes after the next, so that the order of their names would not do.
+    private static let jobs: [Value] = (1...5).map { number in
+        let input = Value.string(String(repeating: "x", count: 850_000))
+        let spec: Value = ["shell": ["command": "cat", "input": input]]
+        return [
+            "name": .string("j\(number)"),
+            "spec": number < 5 ? spec.with(["after": .string("j\(number + 1)")]) : spec,
+        ]
+    }
+
+    private func cluster(files: [String: String] = [:]) -> FakeWorld {
+        let routes = Canned.routes([
+            "GET /v1/jobs": Canned.json(Wire.json(["items": .array(Self.jobs)])),
+            "GET /v1/pools": Canned.json(#"{"items":[{"name":"p","spec":{"limit":1}}]}"#),
+        ])
+        return FakeWorld(files: files, answer: routes)
+    }
+
+    @Test(arguments: [("apply", ExitCode.failed), ("diff", .usage), ("apply --check", .failed)])
+    func `are refused before they are sent`(command: String, code: ExitCode) async {
+        let fake = FakeWorld(files: ["/all.json": Wire.json(.array(Self.jobs))])
+        #expect(await fake.rota(line: command + " -f /all.json") == code)
+        #expect(fake.calls.isEmpty)
+        for words in ["come to 4250", "at most 4194304", "in parts"] {
+            #expect(fake.transcript.contains(words))
+        }
+    }
+
+    @Test func `are exported with a warning`() async {
+        let fake = cluster()
+        #expect(await fake.rota(line: "export job -o json") == .done)
+        #expect(fake.errors.contains("at most 4194304") && fake.errors.contains("--split FOLDER"))
+    }
+
+    @Test func `are split so that no part names what a later one brings`() async throws {
+        let fake = cluster()
+        #expect(await fake.rota(line: "export job pool --split /out") == .done, "\(fake.errors)")
+        let names = try (1...6).map { number in
+            let text = try #require(fake.file("/out/part-\(number).yaml"))
+            return try YAML.parse(Array(text.utf8)).map { $0.text("name") }
+        }
+        #expect(names == [["p"], ["j5"], ["j4"], ["j3"], ["j2"], ["j1"]])
+        #expect(fake.output.isEmpty)
+    }
+
+    @Test func `are not split into a folder that has other files`() async {
+        let fake = cluster(files: ["/out/part-9.yaml": "old"])
+        #expect(await fake.rota(line: "export pool --split /out") == .failed)
+        #expect(fake.errors.contains("is not empty") && fake.file("/out/part-1.yaml") == nil)
+    }
+}
