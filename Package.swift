@@ -220,7 +220,7 @@ let package = Package(
             "JobIndex",
             in: .control,
             on: [
-                "CronEval", "JobList", "LockLease", "Manifests", "Operations", "Platform",
+                "CronEval", "Gossip", "JobList", "LockLease", "Manifests", "Operations", "Platform",
                 "Vocabulary",
             ]
         ),

@@ -1,4 +1,5 @@
 import Foundation
+import Gossip
 import Testing
 import Vocabulary
 
@@ -34,13 +35,13 @@ import Vocabulary
     }
 
     @Test func `are known by whom they admit and by their time zone`() {
-        func terms(_ room: String, zone: String = "UTC") -> Eligibility.Terms {
+        func terms(_ room: String, zone: String = "UTC") -> JobNeeds {
             var spec = JobSpec(task: .shell(ShellTask(command: "")), schedule: "@daily")
             spec.selector.tags = room.isEmpty ? [:] : ["room": room]
             spec.timeZone = zone
-            return Eligibility.Terms(of: spec)
+            return JobNeeds(of: spec)
         }
-        func isOfCellar(_ terms: Eligibility.Terms) -> Bool { terms.tags["room"] == "cellar" }
+        func isOfCellar(_ needs: JobNeeds) -> Bool { needs.terms.tags["room"] == "cellar" }
         var table = UpcomingTable()
         table.put("b", due: nil, hasCalendar: false, terms: terms("cellar", zone: "Asia/Tokyo"))
         table.put("a", due: at(1), hasCalendar: false, terms: terms("cellar"))

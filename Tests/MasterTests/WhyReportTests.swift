@@ -1,6 +1,8 @@
+import Fields
 import Gossip
 import LockLease
 import TestSupport
+import Manifests
 import Testing
 import Vocabulary
 
@@ -364,6 +366,36 @@ import Vocabulary
         )
         change(&member)
         return member
+    }
+
+    @Test(
+        arguments: [
+            (["shell": ["script": "#!/bin/sh\n"]], "0.2.0", "0.3.0"),
+            (["shell": ["command": "x", "files": ["a": ""]], "after": "a"], "0.1.0", "0.3.0"),
+            (
+                ["http": ["url": "http://a/", "method": "POST", "body": "{{json.job}}"]], "0.2.0",
+                "0.3.0"
+            ),
+            (["shell": "x", "after": "a"], "0.1.0", "0.2.0"),
+        ] as [(Value, String, String)]
+    )
+    func `leaves out a node whose release is too old for the job`(
+        written: Value,
+        release: String,
+        needed: String
+    ) throws {
+        let job = UID("00000000000000000000000000000001")
+        let spec = try JobSpec(checking: written)
+        let members = [member("n1") { $0.release = release }, member("n2") { $0.release = needed }]
+        let words = Placement(of: job, spec, among: members).words
+        #expect(words.who == "n2")
+        #expect(words.whoNot == "n1 has release \(release), and the job needs \(needed)")
+        let isMet = members.map {
+            JobNeeds(of: spec).areMet(byOneOf: [Candidate(name: $0.name)], among: members)
+        }
+        #expect(isMet == [false, true])
+        let plain = JobSpec(task: .shell(ShellTask(command: "true")))
+        #expect(Placement(of: job, plain, among: members).able.count == 2)
     }
 
     @Test func `ranks as the nodes do, and says what keeps the others out`() {

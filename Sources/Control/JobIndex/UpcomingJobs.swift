@@ -1,6 +1,7 @@
 // What comes next of all jobs, without working out all of them for each question.
 
 internal import CronEval
+package import Gossip
 package import JobList
 package import Operations
 internal import Platform
@@ -124,9 +125,15 @@ package actor UpcomingJobs {
     /// The names of jobs that cannot be read, as far as the index has come.
     package func unreadable(of tenant: String) -> [String] { (unreadable[tenant] ?? []).sorted() }
 
-    /// The names of jobs that none of `members` may run, as far as the index has come.
-    package func unplaced(of tenant: String, among members: [Candidate]) -> [String] {
-        tables[tenant]?.names { Eligibility(of: $0, among: members).eligible.isEmpty } ?? []
+    /// The names of jobs that none of `nodes` may run, as far as the index has come.
+    ///
+    /// `members` tell their releases.
+    package func unplaced(
+        of tenant: String,
+        on nodes: [Candidate],
+        among members: [Member]
+    ) -> [String] {
+        tables[tenant]?.names { !$0.areMet(byOneOf: nodes, among: members) } ?? []
     }
 
     /// Has all jobs worked out again, as their time zones may have other rules now.
@@ -202,7 +209,7 @@ package actor UpcomingJobs {
             record.key.name,
             due: due,
             hasCalendar: job.spec.rules.calendar != nil,
-            terms: Eligibility.Terms(of: job.spec, in: record.key.tenant)
+            terms: JobNeeds(of: job.spec, in: record.key.tenant)
         )
     }
 

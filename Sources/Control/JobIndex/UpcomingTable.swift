@@ -1,5 +1,6 @@
 // Jobs in the order in which they are due next; pure.
 
+package import Gossip
 package import Vocabulary
 
 /// The jobs of one tenant by when they are due next.
@@ -37,8 +38,8 @@ package struct UpcomingTable: Sendable {
     private var vacant: [Int32] = []
     private var heap: [Entry] = []
     /// Whom jobs admit; many share the same few terms.
-    private var terms: [Eligibility.Terms] = []
-    private var termPlaces: [Eligibility.Terms: Int32] = [:]
+    private var terms: [JobNeeds] = []
+    private var termPlaces: [JobNeeds: Int32] = [:]
 
     /// How many jobs there are, those that are never due included.
     package var count: Int { places.count }
@@ -48,7 +49,7 @@ package struct UpcomingTable: Sendable {
         _ name: String,
         due: Instant?,
         hasCalendar: Bool,
-        terms: Eligibility.Terms? = nil
+        terms: JobNeeds? = nil
     ) {
         var slot = Slot(name: name, due: due, hasCalendar: hasCalendar)
         slot.terms = terms.map { number(of: $0) } ?? -1
@@ -81,7 +82,7 @@ package struct UpcomingTable: Sendable {
     /// The jobs whose terms are among those that `isWanted` picks, by name.
     ///
     /// - Complexity: O(jobs), and one question for each kind of terms.
-    package func names(where isWanted: (Eligibility.Terms) -> Bool) -> [String] {
+    package func names(where isWanted: (JobNeeds) -> Bool) -> [String] {
         let wanted = terms.map(isWanted)
         guard wanted.contains(true) else { return [] }
         return slots.filter { $0.terms >= 0 && !$0.name.isEmpty && wanted[Int($0.terms)] }
@@ -93,10 +94,10 @@ package struct UpcomingTable: Sendable {
     /// - Complexity: O(jobs).
     package var zones: Set<String> {
         let used = Set(slots.lazy.filter { !$0.name.isEmpty && $0.terms >= 0 }.map(\.terms))
-        return Set(used.map { terms[Int($0)].zone }).subtracting([""])
+        return Set(used.map { terms[Int($0)].terms.zone }).subtracting([""])
     }
 
-    private mutating func number(of wanted: Eligibility.Terms) -> Int32 {
+    private mutating func number(of wanted: JobNeeds) -> Int32 {
         if let known = termPlaces[wanted] { return known }
         if terms.count > 2 * slots.count + 64 { forgetTerms() }
         let place = Int32(terms.count)

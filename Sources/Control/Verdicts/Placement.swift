@@ -31,8 +31,12 @@ package struct Placement: Equatable, Sendable {
         let alive = nodes.filter { $0.state == .alive }.map { Candidate($0) }
         let order = Eligibility.order(of: alive, for: spec, tenant: tenant, in: shard)
         let gone = nodes.filter { $0.state != .alive }.sorted { $0.name < $1.name }
+        let outdated = JobNeeds(of: spec, in: tenant).outdated(among: nodes)
+        let present = order.map {
+            Place(node: $0.name, obstacle: $0.obstacle?.description ?? outdated[$0.name])
+        }
         places =
-            order.map { Place(node: $0.name, obstacle: $0.obstacle?.description) }
+            present.filter { $0.obstacle == nil } + present.filter { $0.obstacle != nil }
             + gone.map { Place(node: $0.name, obstacle: Self.words(of: $0.state)) }
         switch spec.route {
         case .spread, .node: ranking = shard.ranked(nodes.map(\.name))

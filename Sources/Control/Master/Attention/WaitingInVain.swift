@@ -32,7 +32,7 @@ struct WaitingInVain: Sendable {
     func items() async throws(Problem) -> [Value] {
         let members = master.gossip.members
         let nodes = members.aliveNodes.map { Candidate($0) }
-        let names = await master.upcoming.unplaced(of: tenant, among: nodes)
+        let names = await master.upcoming.unplaced(of: tenant, on: nodes, among: members)
         guard !names.isEmpty else { return [] }
         let found = try await waiting(names.prefix(Self.lookLimit), members)
         let groups = Dictionary(grouping: found, by: \.reason).sorted { $0.key < $1.key }
