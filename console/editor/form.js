@@ -4,7 +4,7 @@ import { h } from '../core/dom.js';
 import { language, said, t } from '../core/texts.js';
 import { button, facts, field, input, select } from '../parts/elements.js';
 import { ask } from '../parts/overlays.js';
-import { expanded, isMapping, valueAt, withValue } from './spec.js';
+import { changedLines, expanded, isMapping, valueAt, withValue } from './spec.js';
 import { needsYAML, typedValue, valueText } from './typing.js';
 
 /** @typedef {import('./fields.js').Field} Field */
@@ -173,6 +173,8 @@ export const difference = changes =>
   facts(
     changes.map(({ path, before, after }) => [
       path.join('.'),
-      [before !== undefined && h('del', valueText(before)), after !== undefined && h('ins', valueText(after))],
+      typeof before === 'string' && typeof after === 'string'
+        ? changedLines(before, after).map(([tag, line]) => h(tag, line))
+        : [before !== undefined && h('del', valueText(before)), after !== undefined && h('ins', valueText(after))],
     ]),
   );

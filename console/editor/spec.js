@@ -58,6 +58,44 @@ export function changes(before, after, path = []) {
     : [{ path, before, after }];
 }
 
+/** Comparing every line with every other may take so many steps; beyond that, all between two changes counts as changed. */
+const comparisonLimit = 4e6;
+
+/**
+ * The lines that only one of two texts has, in their order.
+ * @param {string} before
+ * @param {string} after
+ * @returns {['del' | 'ins', string][]}
+ */
+export function changedLines(before, after) {
+  const old = before.split('\n');
+  const now = after.split('\n');
+  while (old.length && now.length && old.at(-1) === now.at(-1)) {
+    old.pop();
+    now.pop();
+  }
+  let start = 0;
+  while (start < old.length && old[start] === now[start]) start++;
+  const gone = old.slice(start);
+  const come = now.slice(start);
+  // How many lines the two have in common from each pair of places on.
+  const common = gone.length * come.length > comparisonLimit ? [] : gone.map(() => new Uint16Array(come.length));
+  const shared = (/** @type {number} */ i, /** @type {number} */ j) => common[i]?.[j] ?? 0;
+  for (let i = common.length - 1; i >= 0; i--)
+    for (let j = come.length - 1; j >= 0; j--)
+      common[i][j] = gone[i] === come[j] ? shared(i + 1, j + 1) + 1 : Math.max(shared(i + 1, j), shared(i, j + 1));
+  /** @type {['del' | 'ins', string][]} */
+  const lines = [];
+  for (let i = 0, j = 0; i < gone.length || j < come.length; ) {
+    if (gone[i] === come[j]) {
+      i++;
+      j++;
+    } else if (i < gone.length && shared(i + 1, j) >= shared(i, j + 1)) lines.push(['del', gone[i++]]);
+    else lines.push(['ins', come[j++]]);
+  }
+  return lines;
+}
+
 /**
  * Makes my changes to `base` on their spec. Where both have changed a field, mine stands, and a clash has theirs as
  * `before`.

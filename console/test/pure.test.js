@@ -7,7 +7,7 @@ import { itemsUntil } from '../core/pages.js';
 import { said, speak } from '../core/texts.js';
 import { clock, fromWall } from '../core/time.js';
 import { cronOf } from '../editor/sentence.js';
-import { merge, randomUUID, withPingUUID } from '../editor/spec.js';
+import { changedLines, merge, randomUUID, withPingUUID } from '../editor/spec.js';
 import { pieces } from '../parts/log-text.js';
 import { texts } from './texts.js';
 
@@ -56,6 +56,17 @@ test('what cron could not say, or says already, is left as it is', () => {
     'every second monday',
   ];
   for (const text of others) equal(cronOf(text), text);
+});
+
+test('of two texts, only the lines that differ are shown', () => {
+  const shown = (/** @type {string} */ before, /** @type {string} */ after) =>
+    changedLines(before, after).map(line => line.join(' '));
+  deepEqual(shown('a\nb\nc\nd\ne\n', 'a\nB\nc\ne\nf\n'), ['del b', 'ins B', 'del d', 'ins f']);
+  deepEqual(shown('one', 'two'), ['del one', 'ins two']);
+  deepEqual(shown('a\na', 'a'), ['del a']);
+  deepEqual(shown('a', 'a\n'), ['ins ']);
+  const long = Array.from({ length: 3000 }, (_, number) => number).join('\n');
+  deepEqual(shown(long, long.replace('\n1500\n', '\n')), ['del 1500']);
 });
 
 test('a merge keeps both sides, and names only what both changed differently', () => {
