@@ -25,7 +25,7 @@ export default {
   'shell.script': { form: "code", example: "#!/bin/sh\necho hello\n", help: "A text with its #! line, which names the program that runs it." },
   'shell.files': { form: "texts", example: {"conf/app.ini":"level = 3\n"}, help: "Texts by their names, which each run finds in a fresh folder, $ROTA_FILES. It starts there unless it has a directory." },
   'shell.shell': { form: "text", standard: "/bin/sh", example: "/bin/bash", help: "The shell that runs command." },
-  'shell.directory': { form: "text", example: "/srv/backup", help: "The folder in which it starts: a path, or ~ for the home folder of its user." },
+  'shell.directory': { form: "text", example: "/srv/backup", help: "The folder in which it starts: a path, or ~ for the home folder of its user. If not given: $ROTA_FILES if it has a script or a file, else /, or the node's data folder if neither job nor node names a user." },
   'shell.environment': { form: "map", example: {"LEVEL":"3"}, help: "Its variables, besides those that begin with ROTA_." },
   'shell.input': { form: "code", example: "yes", help: "What it reads on standard input." },
   'shell.user': { form: "text", example: "backup", help: "As whom it runs, if the host's rule allows that user." },

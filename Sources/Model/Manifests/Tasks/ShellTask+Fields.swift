@@ -82,7 +82,11 @@ extension ShellTask: Document {
             "directory",
             \.directory,
             .directory,
-            help: "The folder in which it starts: a path, or `~` for the home folder of its user.",
+            help: """
+                The folder in which it starts: a path, or `~` for the home folder of its user. If \
+                not given: `$ROTA_FILES` if it has a script or a file, else `/`, or the node's \
+                data folder if neither job nor node names a user.
+                """,
             example: "/srv/backup"
         )
         .known(as: "cwd"),
