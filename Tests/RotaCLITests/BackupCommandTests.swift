@@ -74,6 +74,14 @@ import Vocabulary
         #expect(fake.errors.contains("Restoring: page 2 of 2"))
     }
 
+    @Test func `is restored without a word of the tenant that was missing before`() async {
+        let headers = [(name: "rota-no-tenant", value: "shop")]
+        let begun = APIAnswer(status: 200, headers: headers, body: Array("{}".utf8))
+        let fake = FakeWorld(answer: { _ in begun })
+        #expect(await fake.rota(line: "cluster restore \(path) --tenant shop") == .done)
+        #expect(!fake.errors.contains("there is no tenant"))
+    }
+
     @Test(arguments: ["backup --yes", "restore"])
     func `names the logs that it lacks, even under --quiet`(_ command: String) async {
         let fake = fake()

@@ -69,6 +69,7 @@ enum ClusterBackup {
         try await checkSizes(in: file, session)
         _ = try await post(file.head, to: restores, session)
         let (taken, revision) = try await send(file, at: path, session)
+        session.api.forgetMissingTenant()
         session.showProgress("")
         var members = summary.members(file: path)
         members["taken"] = .array(taken)

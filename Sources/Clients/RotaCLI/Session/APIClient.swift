@@ -48,6 +48,9 @@ package final class APIClient: Sendable {
     /// What to tell people if a master has said that the tenant is not there, and nothing made it.
     package var missingTenantNote: String? { state.withLock { $0.missingTenantNote } }
 
+    /// Drops the ``missingTenantNote``, after a change that may have brought any tenant.
+    func forgetMissingTenant() { state.withLock { $0.missingTenantNote = nil } }
+
     /// One page or object; no master is waited for beyond `deadline`.
     package func get(
         _ path: String,
