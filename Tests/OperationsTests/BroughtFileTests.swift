@@ -86,7 +86,10 @@ import Vocabulary
     @Test func `gets no parameter into its script`() async {
         let day: Value = ["parameters": ["day": ["default": "1"]]]
         let text: Value = "#!/bin/sh\necho {{parameters.day}}"
-        #expect(await faults(["script": text], besides: day).contains("never becomes part"))
+        let found = await faults(["script": text], besides: day)
+        #expect(
+            found.contains("#/shell/script: a result or parameter never becomes part of a script")
+        )
         #expect(await faults(["script": Self.script, "files": ["a.j2": text]], besides: day) == "")
     }
 

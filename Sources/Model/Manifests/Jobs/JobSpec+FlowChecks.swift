@@ -50,8 +50,11 @@ extension JobSpec {
         }
         let hasFlow = flow != FlowSpec()
         switch task {
-        case .shell(let task)
-        where hasFlow && (task.arguments + [task.script?.text ?? ""]).contains(where: \.namesInput):
+        case .shell(let task) where hasFlow && task.script?.text.namesInput == true:
+            place[ShellTask.name(of: \.script)].fault(
+                "a result or parameter never becomes part of a script; hand it over in environment"
+            )
+        case .shell(let task) where hasFlow && task.arguments.contains(where: \.namesInput):
             place.fault(
                 "a result or parameter never becomes part of a command; hand it over in environment"
             )
