@@ -202,6 +202,27 @@ private let isRoot = geteuid() == 0
         withExtendedLifetime(world) {}
     }
 
+    @Test(arguments: [false, true])
+    func `is forgotten once a file or a link has the name of its shelf`(isLink: Bool) async throws {
+        let world = try world()
+        let left = try folders(of: world).make(with: [], for: .own)
+        let shelf = URL(filePath: left.path).deletingLastPathComponent().path
+        try FileManager.default.moveItem(atPath: shelf, toPath: shelf + "-moved")
+        if isLink {
+            try FileManager.default.createSymbolicLink(
+                atPath: shelf,
+                withDestinationPath: shelf + "-moved"
+            )
+        } else {
+            try FileStore.rewrite(shelf, with: [])
+        }
+        let next = folders(of: world)
+        next.removeLeftovers()
+        try await requireEventually { !next.isRemoving }
+        #expect(FileStore.names(in: world.folder + "/run-folders") == [])
+        #expect(FileStore.names(in: shelf + "-moved")?.count == 1)
+    }
+
     @Test(.enabled(if: isRoot), arguments: [false, true])
     func `is not removed once it is another user's`(isLeftover: Bool) async throws {
         let world = try world()

@@ -123,6 +123,15 @@ final class RunFolders: Sendable {
         (try? OpenFolder(shelf))?.ownerID == HostUser.ownID
     }
 
+    /// Whether a folder is at `path`; not if a file or a link has taken its name.
+    private static func isFolder(_ path: String) -> Bool {
+        let steps = TaskFile.steps(of: path)
+        let above = (steps.dropLast() + ["."]).joined(separator: "/")
+        guard let real = FileStore.realPath(path + "/."), let parent = FileStore.realPath(above)
+        else { return false }
+        return real.split(separator: "/") == "\(parent)/\(steps.last ?? "")".split(separator: "/")
+    }
+
     private static func unguessableName() -> String { String(SecureRandom.seed(), radix: 16) }
 
     private static func write(_ files: [TaskFile], into folder: OpenFolder) throws(SystemError) {
@@ -142,7 +151,7 @@ final class RunFolders: Sendable {
         var failure: SystemError?
         for _ in 1...3 {
             do throws(SystemError) {
-                guard FileStore.exists(folder.shelf) else { return nil }
+                guard isFolder(folder.shelf) else { return nil }
                 let shelf = try OpenFolder(folder.shelf)
                 guard shelf.ownerID == HostUser.ownID else { return nil }
                 try shelf.remove(folder.name, of: folder.owner)
