@@ -11,14 +11,7 @@ enum JobEditing {
         let given = session.invocation
         var name = given.argument("NAME")
         let spec: Value
-        let paths = given.texts("file")
-        guard paths.count <= 1 else {
-            throw .usage(
-                "--file is given twice; job add takes one job",
-                next: "rota apply -f \(paths[0]) -f \(paths[1])"
-            )
-        }
-        if let path = paths.first {
+        if let path = given.text("file") {
             let manifests = try Wire.manifests(session.world.input(path), from: path)
             guard manifests.count == 1, let manifest = manifests.first else {
                 throw Failure(

@@ -56,7 +56,7 @@ extension RotaTable {
             arguments: [
                 Argument("NAME", "The new job's name; slashes make groups", count: .optional)
             ],
-            options: [manifest] + scheduleOptions + ruleOptions + shellOptions + httpOptions
+            options: [oneManifest] + scheduleOptions + ruleOptions + shellOptions + httpOptions
                 + sqlOptions
                 + policyOptions,
             examples: [

@@ -78,6 +78,13 @@ package enum RotaTable {
         "A manifest, a folder of them, or - for standard input",
         from: .files
     )
+    static let oneManifest = Option.text(
+        "file",
+        short: "f",
+        "FILE",
+        "The manifest of one job, or - for standard input; rota apply takes more",
+        from: .files
+    )
     static let limit = Option.number(
         "limit",
         short: "n",
