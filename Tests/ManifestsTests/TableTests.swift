@@ -89,6 +89,13 @@ import Vocabulary
         }
     }
 
+    @Test func `is shown in the order of its table, if it is a tenant's too`() {
+        let defaults: Value = ["retries": 1, "time_zone": "UTC"]
+        let tenant: Value = ["kind": "tenant", "spec": ["defaults": defaults]]
+        let text = YAML.text(tenant, keyOrder: .ofManifests)
+        #expect(text.hasSuffix("    time_zone: UTC\n    retries: 1\n"))
+    }
+
     @Test func `is shown in the order of its table, and free names by the alphabet`() {
         let job: Value = [
             "spec": [

@@ -16,7 +16,7 @@ extension KeyOrder {
     /// Objects as people like to read them: what each is, and then its spec by that kind's table.
     package static let ofManifests = Self(ofObjects + JobSpec.table.names) { key, object in
         guard key == "spec" else { return nil }
-        return Self((ManifestKind(rawValue: object["kind"]?.string ?? "") ?? .job).shape)
+        return Self((Manifest.Subject(of: .object(object)) ?? .standard).spec)
     }
 
     /// What answers have first.
