@@ -50,6 +50,45 @@ import Vocabulary
         let spec = try #require(manifest(kind.example)["spec"])
         #expect(try JobSpec(checking: spec, zones: zones).task.kind == kind)
     }
+
+    /// Some fields need others beside them, so each example is tried in many specs that are taken.
+    @Test(.tags(.randomized), arguments: Manifest.Subject.allCases)
+    func `has an example of each field that Rota takes in its place`(subject: Manifest.Subject) {
+        var taken: Set<String> = []
+        var refusals: [String: String] = [:]
+        let count = subject == .object(.job) ? 6_000 : 600
+        for (_, spec) in SpecGenerator.values(of: subject.spec, count: count)
+        where (try? subject.check(spec)) != nil {
+            for (path, tried) in subject.spec.examples(in: spec) where !taken.contains(path) {
+                do throws(Problem) {
+                    try subject.check(tried)
+                    taken.insert(path)
+                    refusals[path] = nil
+                } catch {
+                    refusals[path] = error.faults.map(\.detail).joined(separator: "; ")
+                }
+            }
+        }
+        #expect(!taken.isEmpty)
+        #expect(refusals == [:])
+    }
+}
+
+extension Shape {
+    /// For each field that `value` has at any depth: `value` with that field's example instead.
+    fileprivate func examples(in value: Value) -> [(path: String, value: Value)] {
+        let entry = Shape.oneOf(entries)
+        if let items = value.array, let first = items.first {
+            return entry.examples(in: first).map { ($0, .array([$1] + items.dropFirst())) }
+        }
+        let fields = fields
+        return (value.object ?? [:]).flatMap { name, member in
+            let field = fields.first { $0.name == name }
+            var found = (field?.shape ?? entry).examples(in: member)
+            if let example = field?.example { found.append(("", example)) }
+            return found.map { ("/\(field?.name ?? "*")\($0)", value.with([name: $1])) }
+        }
+    }
 }
 
 extension Manifest.Subject {

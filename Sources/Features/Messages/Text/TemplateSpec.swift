@@ -37,7 +37,7 @@ extension TemplateParts: Document {
             \.title,
             .text(bytes: 500).templates(),
             help: "One line that has to stand alone. A template needs this or `text`.",
-            example: "{{state}} {{job}}: {{reason}}"
+            example: "News of {{job}}"
         ),
         Field(
             "text",
