@@ -166,7 +166,7 @@ let package = Package(
         module(
             "API",
             in: .model,
-            on: ["Documents", "Fields", "Manifests", "Messages", "Vocabulary"]
+            on: ["CronEval", "Documents", "Fields", "Manifests", "Messages", "Vocabulary"]
         ),
         module("Crontab", in: .features, on: ["CronEval", "Fields", "Manifests", "Vocabulary"]),
         module(
@@ -256,8 +256,9 @@ let package = Package(
             "SignIn",
             in: .control,
             on: [
-                "CommandTable", "Documents", "HTTPClient", "HTTPService", "LockLease", "Manifests",
-                "MemberAPI", "Membership", "Operations", "Platform", "Sealing", "Vocabulary",
+                "API", "CommandTable", "Documents", "Fields", "HTTPClient", "HTTPService",
+                "LockLease", "Manifests", "MemberAPI", "Membership", "Operations", "Platform",
+                "Sealing", "Vocabulary",
             ]
         ),
         module(
@@ -477,7 +478,7 @@ let package = Package(
         ),
         tests(of: "Vocabulary"),
         tests(of: "Fields", on: ["Vocabulary"]),
-        tests(of: "API", on: ["Fields", "Messages", "Vocabulary"]),
+        tests(of: "API", on: ["CronEval", "Fields", "Manifests", "Messages", "Vocabulary"]),
         tests(of: "Workers", on: ["Vocabulary"]),
         tests(
             of: "RotaWorker",

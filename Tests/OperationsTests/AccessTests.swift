@@ -1,4 +1,5 @@
 import API
+import Fields
 import Manifests
 import LockLease
 import Operations
@@ -34,7 +35,8 @@ import Vocabulary
         case .applyManifests: _ = try await operations.apply([], as: caller)
         case .editTenant: try await operations.setTenant([:], as: caller)
         case .governTenants: try await operations.removeTenant(as: caller)
-        case .manageUsers: _ = try await operations.addUser(["name": "ada"], as: caller)
+        case .manageUsers:
+            _ = try await operations.addUser(.init(checking: ["name": "ada"]), as: caller)
         case .manageTokens: _ = try await operations.tokens(as: caller)
         case .governAccess:
             _ = try await operations.createToken(

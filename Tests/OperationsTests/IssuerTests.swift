@@ -1,3 +1,5 @@
+import API
+import Fields
 import LockLease
 import Manifests
 import Testing
@@ -34,14 +36,18 @@ import Vocabulary
         let name = tenant == "*" ? "acme" : tenant
         let caller = Caller(name: "root", tenant: name, role: .admin, clusterRole: .admin)
         let patch = Value.object([tenant == "*" ? "cluster_role" : "role": role])
-        return try await operations.setUser("ada", patch, as: caller)
+        return try await operations.setUser("ada", .init(checking: patch), as: caller)
     }
 
     @Test func `that is beyond a tenant's admin sends him to an admin of the cluster`() async throws
     {
-        _ = try await operations.addUser(["name": "ada"], as: local)
+        _ = try await operations.addUser(.init(checking: ["name": "ada"]), as: local)
         let wider = await #expect(throws: Problem.self) {
-            try await operations.setUser("ada", ["cluster_role": "admin"], as: local)
+            try await operations.setUser(
+                "ada",
+                .init(checking: ["cluster_role": "admin"]),
+                as: local
+            )
         }
         _ = try await setRole("reader", in: "bank")
         let link = await #expect(throws: Problem.self) {
@@ -59,7 +65,7 @@ import Vocabulary
         tenant: String
     ) async throws {
         let accounts = operations.accounts
-        let code = try await operations.addUser(["name": "ada"], as: local).code
+        let code = try await operations.addUser(.init(checking: ["name": "ada"]), as: local).code
         let session = try await accounts.signIn(
             ada,
             code: code,
@@ -93,7 +99,7 @@ import Vocabulary
 
     @Test func `keeps what came from an admin of the cluster`() async throws {
         let accounts = operations.accounts
-        let code = try await operations.addUser(["name": "ada"], as: root).code
+        let code = try await operations.addUser(.init(checking: ["name": "ada"]), as: root).code
         let own = try await accounts.signIn(ada, code: code, password: "chosen by ada", browser: "")
         let link = try await operations.link(forUser: "ada", as: local)
         _ = try await accounts.signIn(ada, code: link, password: nil, browser: "")
@@ -105,7 +111,7 @@ import Vocabulary
 
     @Test func `of release 0.2.0 ends with every right that may be new to its issuer`() async throws
     {
-        _ = try await operations.addUser(["name": "ada"], as: root)
+        _ = try await operations.addUser(.init(checking: ["name": "ada"]), as: root)
         let steps: [(role: Value, tenant: String, isEnded: Bool)] = [
             ("admin", "acme", false), ("reader", "bank", true), ("editor", "bank", true),
             ("reader", "bank", false), ("reader", "*", true), ("admin", "*", true),
@@ -119,8 +125,12 @@ import Vocabulary
     }
 
     @Test func `gives a former tenant's admin no way into the next of that name`() async throws {
-        _ = try await operations.addUser(["name": "ada"], as: local)
-        let changed = try await operations.setUser("ada", ["role": .null], as: local)
+        _ = try await operations.addUser(.init(checking: ["name": "ada"]), as: local)
+        let changed = try await operations.setUser(
+            "ada",
+            .init(checking: ["role": .null]),
+            as: local
+        )
         #expect(changed.ended == ["link"] && changed.code == nil)
     }
 }

@@ -1,4 +1,5 @@
 import API
+import Fields
 import LockLease
 import Manifests
 import Messages
@@ -27,7 +28,8 @@ extension Workshop {
         case .templates: try await apply(.template, name, ["text": "hello"])
         case .policies: try await apply(.policy, name, ["when": "failed", "channel": "ops"])
         case .pools: try await apply(.pool, name, ["limit": 1])
-        case .users: _ = try await operations.addUser(["name": .string(name)], as: admin)
+        case .users:
+            _ = try await operations.addUser(.init(checking: ["name": .string(name)]), as: admin)
         case .messages: try await send(key: name)
         case .tokens:
             let scope = TokenScope(name: name, tenant: "acme", role: .reader)

@@ -1,3 +1,5 @@
+import API
+import Fields
 import LockLease
 import Manifests
 import Operations
@@ -22,7 +24,7 @@ import Vocabulary
         let ways: [() async throws -> Void] = [
             { try await operations.setTenant([:], as: root) },
             { _ = try await operations.addJob("a", ["shell": "true"], as: root) },
-            { _ = try await operations.addUser(["name": "ada"], as: root) },
+            { _ = try await operations.addUser(.init(checking: ["name": "ada"]), as: root) },
             { _ = try await operations.createToken(token, as: root) },
         ]
         for way in ways {

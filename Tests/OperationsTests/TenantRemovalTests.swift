@@ -1,4 +1,5 @@
 import API
+import Fields
 import LockLease
 import Manifests
 import Testing
@@ -198,7 +199,7 @@ extension Workshop {
 
     @Test func `names all that is in its way at once`() async throws {
         for kind in [ObjectKind.job, .calendar, .token] { try await acme.add(kind) }
-        _ = try await operations.addUser(["name": "ada"], as: acme.admin)
+        _ = try await operations.addUser(.init(checking: ["name": "ada"]), as: acme.admin)
         _ = try await shop.claim(try await operations.start("plain", as: acme.admin))
         let problem = try #require(await refusal())
         #expect(
@@ -251,7 +252,7 @@ extension Workshop {
     @Test func `notices a user who is added meanwhile`() async throws {
         try await operations.setTenant([:], as: acme.admin)
         shop.clock.interrupt { [operations, acme] in
-            _ = try? await operations.addUser(["name": "ada"], as: acme.admin)
+            _ = try? await operations.addUser(.init(checking: ["name": "ada"]), as: acme.admin)
         }
         #expect(await refusal()?.detail == "Tenant acme still has users.")
     }

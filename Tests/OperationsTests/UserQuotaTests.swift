@@ -1,3 +1,5 @@
+import API
+import Fields
 import LockLease
 import Manifests
 import Testing
@@ -33,13 +35,21 @@ private func admin(of tenant: String) -> Caller {
     }
 
     @Test func `holds for a new role, and lets a role change`() async throws {
-        _ = try await operations.addUser(["name": "ada"], as: admin(of: "shop"))
-        _ = try await operations.addUser(["name": "bob"], as: admin(of: "bank"))
+        _ = try await operations.addUser(.init(checking: ["name": "ada"]), as: admin(of: "shop"))
+        _ = try await operations.addUser(.init(checking: ["name": "bob"]), as: admin(of: "bank"))
         let problem = await #expect(throws: Problem.self) {
-            try await operations.setUser("bob", ["role": "reader"], as: admin(of: "shop"))
+            try await operations.setUser(
+                "bob",
+                .init(checking: ["role": "reader"]),
+                as: admin(of: "shop")
+            )
         }
         #expect(problem?.extra["quota"] == "users")
-        _ = try await operations.setUser("ada", ["role": "editor"], as: admin(of: "shop"))
+        _ = try await operations.setUser(
+            "ada",
+            .init(checking: ["role": "editor"]),
+            as: admin(of: "shop")
+        )
         #expect(try await users(of: "shop") == ["ada"])
     }
 
@@ -58,7 +68,10 @@ private func admin(of tenant: String) -> Caller {
 
     @Test func `is not used up by an account that somebody no longer signs in with`() async throws {
         for name in ["ada", "lovelace"] {
-            _ = try await operations.addUser(["name": .string(name)], as: admin(of: "bank"))
+            _ = try await operations.addUser(
+                .init(checking: ["name": .string(name)]),
+                as: admin(of: "bank")
+            )
             try await operations.accounts.change(.user(name), "user.update", by: .init(name: name))
             {
                 $0.user?.subject = "subject of ada"
@@ -70,7 +83,7 @@ private func admin(of tenant: String) -> Caller {
 
     @Test func `fails the commit of a user whom another has overtaken`() async throws {
         let late = try await operations.accounts.admitUser(to: ["shop"])
-        _ = try await operations.addUser(["name": "ada"], as: admin(of: "shop"))
+        _ = try await operations.addUser(.init(checking: ["name": "ada"]), as: admin(of: "shop"))
         await #expect(throws: Problem.overtaken) { try await Ledger(workshop.store).post(late) }
     }
 
@@ -79,7 +92,7 @@ private func admin(of tenant: String) -> Caller {
             for number in 0..<8 {
                 group.addTask { [operations] in
                     _ = try? await operations.addUser(
-                        ["name": .string("u\(number)")],
+                        .init(checking: ["name": .string("u\(number)")]),
                         as: admin(of: "shop")
                     )
                 }

@@ -30,10 +30,10 @@ enum JobVersions {
                 version["deleted"] == true
                 ? "deleted" : "version \(version["version"]?.integer ?? 0)"
             session.printChange(
-                at: version["updated"],
+                at: version["updated"]?.instant ?? .epoch,
                 "\(what) by \(version.text("updated_by"))",
                 aside: "revision \(version.text("rev"))",
-                diff: version["diff"]
+                diff: version.texts("diff")
             )
         }
         return .done

@@ -1,5 +1,6 @@
 // Tells callers apart by their bearer token.
 
+internal import API
 internal import Synchronization
 internal import Platform
 internal import Manifests
@@ -89,7 +90,7 @@ package final class Authorizer: Sendable {
             return true
         }
         guard isDue else { return }
-        let use = JSON.bytes(["at": .of(SystemClock.wall), "address": .string(address)])
+        let use = JSON.bytes(TokenView.Use(at: SystemClock.wall, from: address).value)
         Task { [store] in try? await store.post([.put(TokenScope.useKey(of: digest), use)]) }
     }
 }

@@ -1,5 +1,6 @@
 // Users, as admins look after them.
 
+package import API
 internal import LockLease
 package import Manifests
 package import Vocabulary
@@ -41,14 +42,14 @@ extension Operations {
         return (caller.view(user), caller.governs(user) ? state.login.sessions : [])
     }
 
-    /// Makes a user of `fields`, a reader unless they say otherwise, and his invitation's code.
+    /// Makes a user, a reader unless the request says otherwise, and his invitation's code.
     package func addUser(
-        _ fields: Value,
+        _ request: NewUserRequest,
         as caller: Caller
     ) async throws(Problem) -> (user: User, code: LoginSecret) {
         try caller.demand(.manageUsers)
-        var user = try User(name: fields.text("name")).patched(
-            with: fields,
+        var user = try request.fields.applied(
+            to: User(name: request.name),
             in: caller.tenant,
             zones: editor.zones
         )
@@ -68,19 +69,18 @@ extension Operations {
         }
     }
 
-    /// Changes a user as ``User/patched(with:in:zones:)`` does; it holds from his next request on.
+    /// Changes a user; it holds from his next request on.
     ///
     /// Rights beyond one tenant end the ways in that an admin of that tenant could have.
     package func setUser(
         _ name: String,
-        _ patch: Value,
+        _ patch: UserChangeRequest,
         as caller: Caller
     ) async throws(Problem) -> ChangedUser {
-        let isRoleAlone = patch.object?.keys.allSatisfy { $0 == "role" } == true
-        return try await changeUser(name, "user.update", isRoleAlone: isRoleAlone, caller) {
+        try await changeUser(name, "user.update", isRoleAlone: patch.isRoleAlone, caller) {
             user,
             state throws(Problem) in
-            let changed = try user.patched(with: patch, in: caller.tenant, zones: editor.zones)
+            let changed = try patch.applied(to: user, in: caller.tenant, zones: editor.zones)
             if changed.clusterRole != user.clusterRole { try caller.demand(.governAccess) }
             if user.subject != nil { throw .ofProvider(name) }
             state.user = changed
@@ -92,20 +92,19 @@ extension Operations {
             }
             return ChangedUser(
                 user: caller.view(changed),
-                isUnchanged: changed.value == user.value,
+                isUnchanged: changed == user,
                 ended: state.ended,
                 code: code
             )
         }
     }
 
-    /// Changes the ``User/ownFields`` of the user who is the caller.
-    package func setProfile(_ patch: Value, as caller: Caller) async throws(Problem) {
-        try patch.demandMembers(User.ownFields)
+    /// Changes the user who is the caller.
+    package func setProfile(_ patch: ProfileRequest, as caller: Caller) async throws(Problem) {
         try await accounts.change(.user(caller.name), "user.update", by: caller.source) {
             state throws(Problem) in
             guard let user = state.user else { throw .noUser(caller.name) }
-            state.user = try user.patched(with: patch, in: caller.tenant, zones: editor.zones)
+            state.user = try patch.applied(to: user, zones: editor.zones)
         }
     }
 

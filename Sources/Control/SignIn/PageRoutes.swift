@@ -1,5 +1,7 @@
 // The way of a browser from a form, a link or a provider to its session.
 
+internal import API
+internal import Fields
 internal import HTTPService
 internal import Manifests
 internal import MemberAPI
@@ -31,7 +33,11 @@ struct PageRoutes: Sendable {
             var page = Page(request: call.request)
             if method == "POST" {
                 do throws(Problem) {
-                    let secret = try await sessions.open(by: call.request.form, call.request)
+                    let form = Value.object(call.request.form.mapValues(Value.string))
+                    let secret = try await sessions.open(
+                        by: SignInRequest(lenient: form),
+                        call.request
+                    )
                     return .redirect(to: call.request.prefix + "/").holding(secret)
                 } catch { page.problem = error }
             }

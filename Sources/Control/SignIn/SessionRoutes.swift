@@ -1,139 +1,85 @@
 // The API of sessions, and of one's own account.
 
+internal import API
+internal import Fields
 internal import HTTPService
 internal import LockLease
 internal import Manifests
-package import MemberAPI
+internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
 /// `/v1/sessions` and `/v1/whoami`.
 struct SessionRoutes: Sendable {
-    private static let credentials = ["name", "password", "token", "code"]
-    private static let caller = Schema.named(
-        "Caller",
-        [
-            "name": .text, "kind": .words(["user", "token", "member"]), "tenant": .text,
-            "role": .role.orNull, "roles": .map(.role), "cluster_role": .role.orNull,
-            "app": .text.orNull, "expires": .instant.orNull, "session": .text.orNull,
-            "mail?": .text.orNull, "language?": .text.orNull, "zone?": .text.orNull,
-        ]
-    )
+    private static let signInBytes = 8_192
 
     let sessions: Sessions
 
     var routes: [Route] {
         [
-            Route(
-                "POST",
-                "/v1/sessions",
-                .open,
-                .does("Signs in, and sets a cookie", Self.caller, statuses: [201]),
-                body: BodyRule(Self.credentials),
-                signIn
-            ),
-            Route(
-                "GET",
-                "/v1/sessions",
-                .signedIn,
-                .does("Lists one's sessions", .page(.session)),
-                list
-            ),
-            Route(
-                "DELETE",
-                "/v1/sessions",
-                .signedIn,
-                .does("Signs out here, or everywhere", statuses: [204]),
-                takes: [.toggle("all")],
-                signOut
-            ),
-            Route(
-                "DELETE",
-                "/v1/sessions/{id}",
-                .signedIn,
-                .does("Ends one of one's sessions", statuses: [204]),
-                signOut
-            ),
-            Route(
-                "POST",
-                "/v1/sessions:link",
-                .signedIn,
-                .does(
-                    "Makes a link that signs in once with this token's rights",
-                    ["link": .text],
-                    statuses: [201]
-                ),
-                link
-            ),
-            Route(
-                "GET",
-                "/v1/sessions/me",
-                .signedIn,
-                .does("The same as /v1/whoami", Self.caller),
-                show
-            ),
-            Route(
-                "GET",
-                "/v1/whoami",
-                .signedIn,
-                .does("Tells who the caller is, and his roles", Self.caller),
-                show
-            ),
-            Route(
-                "PATCH",
-                "/v1/whoami",
-                .signedIn,
-                .does("Changes one's mail, language or zone", Self.caller),
-                body: BodyRule(User.ownFields),
-                setProfile
-            ),
-            Route(
-                "PUT",
-                "/v1/whoami/password",
-                .signedIn,
-                .does("Changes one's password, and ends one's other sessions", statuses: [204]),
-                body: ["old_password", "password"],
-                setPassword
-            ),
+            signInRoute,
+            Route(Endpoints.sessions, .signedIn, list),
+            Route(Endpoints.signOut, .signedIn) { request async throws(Problem) in
+                let own = request.call.principal.session ?? "of this request"
+                return try await signOut(request.query.isEverywhere ? nil : own, request.call)
+            },
+            Route(Endpoints.endSession, .signedIn) { request async throws(Problem) in
+                try await signOut(request.path, request.call)
+            },
+            Route(Endpoints.linkSession, .signedIn, link),
+            Route(Endpoints.ownSession, .signedIn, show),
+            Route(Endpoints.whoami, .signedIn, show),
+            Route(Endpoints.changeProfile, .signedIn, setProfile),
+            Route(Endpoints.changePassword, .signedIn, setPassword),
         ]
     }
 
-    private func signIn(_ call: Call) async throws(Problem) -> HTTPResponse {
-        guard call.request.body.count <= 8_192 else {
-            throw Problem(.tooLarge, "Send 8192 bytes at most.")
+    /// Anybody can call it, so its body is measured before it is read.
+    private var signInRoute: Route {
+        var route = Route(Endpoints.signIn, .open, replying: signIn)
+        route.answer = { [answer = route.answer] call async throws(Problem) in
+            guard call.request.body.count <= Self.signInBytes else {
+                throw Problem(.tooLarge, "Send \(Self.signInBytes) bytes at most.")
+            }
+            try call.document().demandMembers(SignInRequest.table.names)
+            return try await answer(call)
         }
-        let document = try call.document()
-        try document.demandMembers(Self.credentials)
-        let secret = try await sessions.open(
-            by: document.object?.compactMapValues(\.string) ?? [:],
-            call.request
-        )
-        let principal = try await sessions.principal(
-            ofSession: secret.text,
-            from: call.request.peer
-        )
-        return .json(try await view(principal, in: principal.home), status: 201).holding(secret)
+        return route
     }
 
-    private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
-        .page(try await sessions.accounts.state(of: try account(call)).login.sessions.map(\.value))
+    private func signIn(
+        _ request: APIRequest<Nothing, Nothing, SignInRequest>
+    ) async throws(Problem) -> Reply<CallerView> {
+        let http = request.call.request
+        let secret = try await sessions.open(by: request.body, http)
+        let principal = try await sessions.principal(ofSession: secret.text, from: http.peer)
+        let caller = try await view(principal, in: principal.home)
+        return .other(.json(caller.value, status: 201).holding(secret))
     }
 
-    private func signOut(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let id =
-            call.toggle("all")
-            ? nil : call.captures["id"] ?? call.principal.session ?? "of this request"
+    private func list(
+        _ request: APIRequest<Nothing, Nothing, Nothing>
+    ) async throws(Problem) -> SessionListing {
+        let login = try await sessions.accounts.state(of: try account(request.call)).login
+        return Listing(all: login.sessions.map(\.view))
+    }
+
+    /// `id`: `nil` for all of the caller's sessions.
+    private func signOut(_ id: String?, _ call: Call) async throws(Problem) -> Reply<Nothing> {
         try await sessions.accounts.signOut(
             try account(call),
             session: id,
             by: sessions.caller(of: call).source
         )
         let done = HTTPResponse(status: 204)
-        return id == nil || id == call.principal.session ? done.holding(nil) : done
+        return .other(id == nil || id == call.principal.session ? done.holding(nil) : done)
     }
 
     /// Not for sessions: by a link a stolen one could outlast its end, or set a password.
-    private func link(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func link(
+        _ request: APIRequest<Nothing, Nothing, Nothing>
+    ) async throws(Problem) -> LinkView {
+        let call = request.call
         guard let token = call.principal.token, call.principal.session == nil else {
             throw Problem(
                 .conflict,
@@ -146,34 +92,42 @@ struct SessionRoutes: Sendable {
             lasting: .seconds(3_600),
             by: sessions.caller(of: call).source
         )
-        return .json(["link": .string(sessions.site.link(code, for: call.request))], status: 201)
+        return LinkView { $0.link = sessions.site.link(code, for: call.request) }
     }
 
-    private func show(_ call: Call) async throws(Problem) -> HTTPResponse {
-        .json(try await view(call.principal, in: call.tenant))
+    private func show(
+        _ request: APIRequest<Nothing, Nothing, Nothing>
+    ) async throws(Problem) -> CallerView {
+        try await view(request.call.principal, in: request.call.tenant)
     }
 
-    private func setProfile(_ call: Call) async throws(Problem) -> HTTPResponse {
-        try await sessions.operations.setProfile(try call.document(), as: try user(call))
-        return try await show(call)
+    private func setProfile(
+        _ request: APIRequest<Nothing, Nothing, ProfileRequest>
+    ) async throws(Problem) -> CallerView {
+        let call = request.call
+        try await sessions.operations.setProfile(request.body, as: try user(call))
+        return try await view(call.principal, in: call.tenant)
     }
 
-    private func setPassword(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let (user, document) = (try user(call), try call.document())
+    private func setPassword(
+        _ request: APIRequest<Nothing, Nothing, PasswordRequest>
+    ) async throws(Problem) -> Nothing {
+        let call = request.call
+        let user = try user(call)
         do throws(Problem) {
             try await sessions.throttled(user.name, call.request) { () async throws(Problem) in
                 try await sessions.accounts.changePassword(
                     of: user.source,
-                    from: document.text("old_password"),
-                    to: document.text("password"),
+                    from: request.body.old,
+                    to: request.body.new,
                     keeping: call.principal.session
                 )
             }
         } catch {
-            throw error.kind == .notSignedIn
-                ? .field("old_password", "this is not your password") : error
+            guard error.kind == .notSignedIn else { throw error }
+            throw .field(PasswordRequest.name(of: \.old), "this is not your password")
         }
-        return HTTPResponse(status: 204)
+        return Nothing()
     }
 
     private func account(_ call: Call) throws(Problem) -> Account {
@@ -193,24 +147,26 @@ struct SessionRoutes: Sendable {
         return sessions.caller(of: call)
     }
 
-    private func view(_ principal: Principal, in tenant: String) async throws(Problem) -> Value {
-        let kind = principal.isMember ? "member" : principal.token == nil ? "user" : "token"
-        let user =
-            kind == "user" ? try await sessions.accounts.state(of: .user(principal.name)).user : nil
-        return (user?.value ?? [:]).with([
-            "name": .string(principal.name), "kind": .string(kind), "tenant": .string(tenant),
-            "role": .of(principal.role(in: tenant)?.word),
-            "roles": .object(principal.roles.mapValues { .string($0.word) }),
-            "cluster_role": .of(principal.clusterRole?.word),
-            "app": .of(principal.scope?.app), "expires": .of(principal.scope?.expires),
-            "session": .of(principal.session),
-        ])
+    private func view(
+        _ principal: Principal,
+        in tenant: String
+    ) async throws(Problem) -> CallerView {
+        var view = CallerView()
+        view.name = principal.name
+        view.kind = Word(principal.isMember ? .member : principal.token == nil ? .user : .token)
+        view.tenant = tenant
+        view.role = principal.role(in: tenant).map(Word.init)
+        view.rights = RightsView(roles: principal.roles, clusterRole: principal.clusterRole)
+        view.app = principal.scope?.app
+        view.expires = principal.scope?.expires
+        view.session = principal.session
+        guard view.kind == .user,
+            let user = try await sessions.accounts.state(of: .user(principal.name)).user
+        else { return view }
+        view.mail = .some(user.mail)
+        view.language = .some(user.language)
+        view.zone = .some(user.zone)
+        view.subject = .some(user.subject)
+        return view
     }
-}
-
-extension Schema {
-    package static let session = named(
-        "Session",
-        ["id": .text, "created": .instant, "expires": .instant, "address": .text, "browser": .text]
-    )
 }

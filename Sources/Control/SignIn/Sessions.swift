@@ -1,5 +1,6 @@
 // Who asks a master: by a token, or by the cookie of a session.
 
+internal import API
 package import HTTPService
 internal import LockLease
 internal import Manifests
@@ -117,7 +118,7 @@ package final class Sessions: Sendable {
 
     /// Opens a session by `code` (and a new `password`), by `token`, or by `name` and `password`.
     func open(
-        by fields: [String: String],
+        by fields: SignInRequest,
         _ request: HTTPRequest
     ) async throws(Problem) -> LoginSecret {
         try request.demandOwnOrigin(orNone: true)
@@ -128,17 +129,17 @@ package final class Sessions: Sendable {
                 hint: "rota-master authority generate --help"
             )
         }
-        if let text = fields["code"] {
+        if let text = fields.code {
             let code = try await accounts.code(text)
             let source = source(try await name(of: code.account, request), request, via: "link")
             return try await accounts.signIn(
                 source,
                 code: code,
-                password: fields["password"],
+                password: fields.password,
                 browser: request.browser
             )
         }
-        if let text = fields["token"] {
+        if let text = fields.token {
             let digest = AccessToken(String(text.trimmed))?.digest.description ?? ""
             let source = source(
                 try await name(of: .token(digest), request),
@@ -147,7 +148,7 @@ package final class Sessions: Sendable {
             )
             return try await accounts.signIn(source, token: digest, browser: request.browser)
         }
-        guard let name = fields["name"]?.trimmed.lowercased(), let password = fields["password"]
+        guard let name = fields.name?.trimmed.lowercased(), let password = fields.password
         else {
             throw Problem(
                 .fieldInvalid,

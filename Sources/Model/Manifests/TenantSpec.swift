@@ -7,9 +7,9 @@ package import Vocabulary
 
 /// A tenant's settings; one that nobody has set anything for has an empty one.
 package struct TenantSpec: Equatable, Sendable {
-    private var description = ""
+    package private(set) var description = ""
     /// Fields of a job, as they were written.
-    private var defaults: [String: Value] = [:]
+    package private(set) var defaults: [String: Value] = [:]
     package private(set) var quotas: [Quota: Int] = [:]
 
     private init() {}

@@ -1,7 +1,6 @@
 // What a token is for and may do, as the list has it.
 
 internal import Documents
-internal import Fields
 package import LockLease
 package import Vocabulary
 
@@ -36,17 +35,6 @@ package struct TokenScope: Equatable, Sendable {
         app = body["limited"]?["app"]?.string
         expires = body["limited"]?["expires"]?.instant
         maker = body["made_by"]?.string ?? record.author
-    }
-
-    /// Reads a request for a token of `tenant`: `name`, `role`, `app` and `ttl`.
-    package init(wish: Value, tenant: String, at now: Instant) throws(Problem) {
-        // The request's tenant is checked like one that is written.
-        let field = TokenWish.name(of: \.tenant)
-        let lacksTenant = wish.object != nil && wish[field] ?? .null == .null
-        let wish = try TokenWish(checking: lacksTenant ? wish.with([field: .string(tenant)]) : wish)
-        self.init(name: wish.name, tenant: wish.tenant ?? tenant, role: wish.role)
-        app = wish.app
-        expires = wish.lifetime.map(now.advanced)
     }
 
     /// Where the token with this digest is kept in the list.
@@ -86,46 +74,5 @@ package struct TokenScope: Equatable, Sendable {
             uid: UID(digest.description),
             change: .put(body: body, gate: nil)
         )
-    }
-}
-
-/// What a request for a token says.
-private struct TokenWish: Document {
-    var name = ""
-    var tenant: String?
-    var role = Role.reader
-    var app: String?
-    var lifetime: Duration?
-
-    static let blank = Self()
-
-    static let table = FieldTable<Self>([
-        Field("name", \.name, .text(bytes: StoredForm.tokenNameBytes), help: "Whom it is for.")
-            .checked { wish, members in
-                guard wish.name.isEmpty || wish.name != wish.name.plain else { return }
-                members.fault(\.name, "say in one line whom the token is for")
-            },
-        Field("tenant", \.tenant, .text(bytes: 127), help: "Its tenant, or `*` for all."),
-        Field("role", \.role, .role(among: Role.ofTokens), help: "What it may do."),
-        Field("app", \.app, .text(bytes: 127), help: "The one application that it reaches.")
-            .checked(checkReach),
-        Field(
-            "ttl",
-            \.lifetime,
-            .duration(in: .seconds(1) ... .seconds(3_650 * 86_400)),
-            help: "How long it is valid."
-        ),
-    ])
-
-    private static func checkReach(_ wish: Self, _ members: Members<Self>) {
-        if wish.role == .worker, wish.app == nil || wish.tenant == "*" {
-            members.fault(\.app, "a worker's token is for one app of one tenant; name them")
-        }
-        func check(_ name: String?, at path: PartialKeyPath<Self>) {
-            guard let name, !ObjectKey.isValid(name: name) else { return }
-            members.place(of: path).wrong(.string(name), write: "a-z, 0-9 and . _ / -")
-        }
-        check(wish.role == .worker ? wish.app?.lowercased() : wish.app, at: \.app)
-        check(wish.tenant == "*" ? nil : wish.tenant, at: \.tenant)
     }
 }

@@ -1,5 +1,6 @@
 // Who did what.
 
+internal import API
 internal import CommandTable
 internal import Vocabulary
 
@@ -7,17 +8,15 @@ internal import Vocabulary
 enum Audit {
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
-        var query = ["by", "action", "subject"].flatMap { name in
-            given.texts(name).map { (name, $0) }
-        }
         let since = given.duration("since")
-        if let since {
-            query.append(("from", session.world.clock.now.advanced(by: .zero - since).description))
-        }
+        var query = AuditQuery()
+        query.actors = given.texts("by")
+        query.actions = given.texts("action")
+        query.subjects = given.texts("subject")
+        query.from = since.map { session.world.clock.now.advanced(by: .zero - $0) }
         var head = try await newest(session)
         var entries = try await session.api.list(
-            "/v1/audit",
-            query,
+            Endpoints.audit(query: query),
             limit: given.number("limit") ?? (since == nil ? 50 : .max)
         )
         print(entries, session)
@@ -25,13 +24,12 @@ enum Audit {
             session.note("No entry matches.")
         }
         while given.flag("follow"), !Task.isCancelled {
-            let after = max(head, entries.first?["id"]?.integer ?? 0)
+            query.after = Int(max(head, entries.first?.id ?? 0))
             await session.world.clock.wait(.seconds(1))
             do throws(Failure) {
-                (head, entries) = (
-                    try await newest(session),
-                    try await session.api.list("/v1/audit", query + [("after", "\(after)")])
-                )
+                let newest = try await newest(session)
+                entries = try await session.api.list(Endpoints.audit(query: query))
+                head = newest
                 print(entries, session)
             } catch {
                 guard error.code == .unreachable else { throw error }
@@ -43,26 +41,25 @@ enum Audit {
     /// The newest entry's number; a list that is asked for afterwards has all up to there.
     private static func newest(_ session: Session) async throws(Failure) -> Int64 {
         guard session.invocation.flag("follow") else { return 0 }
-        return try await session.api.get("/v1/audit", [("limit", "1")])["head"]?.integer ?? 0
+        let query = AuditQuery { $0.page.limit = 1 }
+        return try await session.api.get(Endpoints.audit(query: query)).more.head
     }
 
     /// Oldest first, like a log.
-    private static func print(_ entries: [Value], _ session: Session) {
+    private static func print(_ entries: [Written<AuditEntryView>], _ session: Session) {
         let isLines = session.settings.format == .json && session.invocation.flag("follow")
-        if let text = (isLines ? .jsonl : session.settings.format).text(
-            ofAll: entries.reversed(),
-            as: OutputFormat.titles("audit", by: "id")
-        ) {
+        let format = isLines ? .jsonl : session.settings.format
+        if let text = format.text(ofAll: entries.reversed(), as: { "audit/\($0.id)" }) {
             return session.print(text)
         }
         for entry in entries.reversed() {
-            let tenant = entry.text("tenant") == "*" ? "" : " in \(entry.text("tenant"))"
-            let way = ["address", "via", "master"].map(entry.text).filter { !$0.isEmpty }
+            let tenant = entry.tenant == "*" ? "" : " in \(entry.tenant)"
+            let way = [entry.address, entry.via, entry.master].filter { !$0.isEmpty }
             session.printChange(
-                at: entry["at"],
-                "\(entry.text("by"))  \(entry.text("action")) \(entry.text("subject"))\(tenant)",
+                at: entry.time,
+                "\(entry.actor)  \(entry.action) \(entry.subject)\(tenant)",
                 aside: way.joined(separator: ", "),
-                diff: entry["diff"]
+                diff: entry.diff
             )
         }
     }
@@ -70,13 +67,13 @@ enum Audit {
 
 extension Session {
     /// One line that says who did what, and below it the difference.
-    func printChange(at time: Value?, _ words: String, aside: String, diff: Value?) {
+    func printChange(at time: Instant, _ words: String, aside: String, diff: [String]) {
         let paint = settings.paint
         let head = [
-            times.absolute(time?.instant ?? .epoch), paint.apply(.bold, words.plain),
+            times.absolute(time), paint.apply(.bold, words.plain),
             paint.apply(.dim, "(\(aside.plain))"),
         ]
         print(head.joined(separator: "  ") + "\n")
-        for line in (diff?.array ?? []).compactMap(\.string) { print("    \(line.plain)\n") }
+        for line in diff { print("    \(line.plain)\n") }
     }
 }

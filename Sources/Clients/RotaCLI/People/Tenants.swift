@@ -11,21 +11,20 @@ enum Tenants {
     private static let quotas = Quota.allCases.map(\.rawValue)
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
-        print(try await session.api.list("/v1/tenants"), session)
+        print(try await session.api.list(Endpoints.tenants()), session)
         return .done
     }
 
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
         var name = session.invocation.argument("TENANT")
-        if name == nil { name = try await session.api.get("/v1/whoami").text("tenant") }
-        let tenant = try await session.api.get(path(name ?? ""))
-        if let text = session.settings.format.text(of: tenant, as: [OutputFormat.title(of: tenant)])
-        {
+        if name == nil { name = try await session.api.get(Endpoints.whoami()).tenant }
+        let tenant = try await session.api.get(Endpoints.tenant(name ?? ""))
+        if let text = session.settings.format.text(of: tenant.value, as: [tenant.title]) {
             session.print(text)
         } else {
             print([tenant], session)
-            if let defaults = tenant["spec"]?["defaults"], defaults != [:] {
-                session.print("\n" + Wire.yaml(["defaults": defaults]))
+            if let defaults = tenant.defaults, defaults != [:] {
+                session.print("\n" + Wire.yaml([TenantSpec.name(of: \.defaults): defaults]))
             }
         }
         return .done
@@ -49,27 +48,28 @@ enum Tenants {
             SpecPatch.ofTenants.shortForm(of: $0) != nil && $1.object != nil
         }) {
             do throws(Failure) {
-                let present = try await session.api.get(path(name))["spec"]?["defaults"]
+                let present = try await session.api.get(Endpoints.tenant(name)).defaults
                 defaults = SpecPatch.ofTenants.completing(defaults, by: edits, of: present)
             } catch {
                 guard error.code == .notFound else { throw error }
             }
         }
         spec["defaults"] = defaults
-        let (tenant, _) = try await session.api.change(
-            "PATCH",
-            path(name),
-            body: ["spec": .object(spec)]
-        )
-        session.report("tenant/\(name) set", revision: nil, object: tenant, as: ["tenant/\(name)"])
+        let body = TenantPatchRequest { $0.spec = SpecTree(.object(spec)) }
+        let tenant = try await session.api.change(Endpoints.patchTenant(name, body: body)).answer
+        let title = "tenant/\(name)"
+        session.report("\(title) set", revision: nil, object: tenant.value, as: [title])
         return .done
     }
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        _ = try await session.deletion(
-            "tenant",
-            session.invocation.argument("TENANT") ?? "",
-            with: "its \(plurals(of: .tenantsSetup)), messages and runs"
+        let name = session.invocation.argument("TENANT") ?? ""
+        try await session.delete(
+            "tenant/\(name)",
+            with: "its \(plurals(of: .tenantsSetup)), messages and runs",
+            by: Endpoints.removeTenant(name),
+            // A tenant may have many messages.
+            at: session.patientAPI
         )
         return .done
     }
@@ -81,58 +81,43 @@ enum Tenants {
         )
     }
 
-    private static func path(_ name: String) -> String { "/v1/tenants/\(name.percentEncoded)" }
-
-    private static func print(_ tenants: [Value], _ session: Session) {
+    private static func print(_ tenants: [Written<TenantView>], _ session: Session) {
+        let set = Set(tenants.flatMap { $0.spec.read().quotas.keys })
         // The earliest always have a column, and the others once a tenant has them.
-        let shown = Quota.allCases.filter { quota in
-            Quota.earliest.contains(quota)
-                || tenants.contains { $0["spec"]?["quotas"]?[quota.rawValue] != nil }
-        }
+        let shown = Quota.allCases.filter { Quota.earliest.contains($0) || set.contains($0) }
         session.print(
             tenants,
-            as: OutputFormat.title,
+            as: \.title,
             under: ["NAME"] + shown.map { $0.rawValue.uppercased() } + ["DESCRIPTION"],
             orSay: "You belong to no tenant."
         ) { tenant in
+            let spec = tenant.spec.read()
             let uses = shown.map { quota in
-                [tenant["status"]?["used"], tenant["spec"]?["quotas"]].compactMap {
-                    $0?[quota.rawValue]?.integer
-                }
-                .map { quota.words(Int($0)) }.joined(separator: " of ")
+                [tenant.status.used[quota.rawValue], spec.quotas[quota]]
+                    .compactMap { $0.map(quota.words) }.joined(separator: " of ")
             }
-            return [tenant.text("name")] + uses + [tenant["spec"]?.text("description") ?? ""]
+            return [tenant.name] + uses + [spec.description]
         }
     }
+}
+
+extension TenantView {
+    fileprivate var title: String { "\(kind)/\(name)" }
+
+    /// As they were written, with those that this release does not know.
+    fileprivate var defaults: Value? { spec.value[TenantSpec.name(of: \.defaults)] }
 }
 
 extension Session {
     /// Asks, and deletes the object, user or token `name`.
     func delete(_ kind: String, _ name: String) async throws(Failure) -> ExitCode {
-        _ = try await deletion(kind, name)
-        return .done
-    }
-
-    /// The same with the master's answer; `belongings` names what goes with it.
-    func deletion(
-        _ kind: String,
-        _ name: String,
-        _ query: [(String, String)] = [],
-        with belongings: String? = nil
-    ) async throws(Failure) -> Value {
-        try confirm("Delete \(kind)/\(name)" + (belongings.map { " with \($0)" } ?? ""))
-        // A tenant may have many messages.
-        let (object, revision) = try await (kind == "tenant" ? patientAPI : api).change(
+        try confirm("Delete \(kind)/\(name)")
+        let (object, revision) = try await api.change(
             "DELETE",
-            "/v1/\(kind.plural)/\(name.percentEncoded)",
-            query
+            "/v1/\(kind.plural)/\(name.percentEncoded)"
         )
-        report(
-            "\(kind)/\(name) deleted",
-            revision: revision,
-            object: object,
-            as: ["\(kind)/\(name)"]
-        )
-        return object
+        let title = "\(kind)/\(name)"
+        report("\(title) deleted", revision: revision, object: object, as: [title])
+        return .done
     }
 }

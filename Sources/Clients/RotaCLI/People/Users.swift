@@ -7,27 +7,23 @@ internal import Vocabulary
 /// Commands about users, and about whoever types them.
 enum Users {
     static func whoami(_ session: Session) async throws(Failure) -> ExitCode {
-        let me = try await session.api.get("/v1/whoami")
-        let limits = [
-            me["app"]?.string.map { "only for the app \($0)" },
-            me["expires"]?.instant.map { "until \(session.times.absolute($0))" },
+        let me = try await session.api.get(Endpoints.whoami())
+        let facts = [
+            me.rights.words, me.app.map { "only for the app \($0)" },
+            me.expires.map { "until \(session.times.absolute($0))" },
         ]
-        let words =
-            "\(me.text("name")): "
-            + ([roles(of: me)] + limits.compactMap(\.self)).joined(separator: ", ")
-        session.print(
-            session.settings.format.text(of: me, as: [OutputFormat.title(of: me)]) ?? words.plain
-                + "\n"
-        )
+        let words = "\(me.name): " + facts.compactMap(\.self).joined(separator: ", ")
+        let title = "\(me.kind.text)/\(me.name)"
+        session.print(session.settings.format.text(of: me.value, as: [title]) ?? words.plain + "\n")
         return .done
     }
 
     static func console(_ session: Session) async throws(Failure) -> ExitCode {
-        let (link, _) = try await session.api.change("POST", "/v1/sessions:link")
+        let answer = try await session.api.change(Endpoints.linkSession()).answer
         session.print(
-            "link",
-            of: link,
-            as: link.text("link"),
+            alone: answer.link,
+            of: answer.value,
+            as: answer.link,
             saying: "This link signs in once, within an hour:"
         )
         return .done
@@ -35,81 +31,76 @@ enum Users {
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         session.print(
-            try await session.api.list("/v1/users"),
-            as: OutputFormat.title,
+            try await session.api.list(Endpoints.users()),
+            as: { "\($0.kind)/\($0.name)" },
             under: ["NAME", "MAIL", "SIGN-IN", "ROLES"],
             orSay: "There are no users. Try: rota user add ada --role operator"
-        ) {
-            [
-                $0.text("name"), $0.text("mail"), $0["subject"] == .null ? "password" : "provider",
-                roles(of: $0),
-            ]
+        ) { user in
+            let way = user.subject == nil ? "password" : "provider"
+            return [user.name, user.mail ?? "", way, user.rights.words]
         }
         return .done
     }
 
     static func sessions(_ session: Session) async throws(Failure) -> ExitCode {
         session.print(
-            try await session.api.get(path(session))["sessions"]?.array ?? [],
-            as: OutputFormat.titles("session", by: "id"),
+            try await session.api.get(Endpoints.user(name(session))).sessions ?? [],
+            as: { "session/\($0.id)" },
             under: ["SINCE", "FROM", "BROWSER"],
-            orSay: "No session is open."
-        ) {
-            [session.times.near($0["created"]?.instant), $0.text("address"), $0.text("browser")]
-        }
+            orSay: "No session is open.",
+            row: { [session.times.near($0.created), $0.address, $0.browser] }
+        )
         return .done
     }
 
     static func add(_ session: Session) async throws(Failure) -> ExitCode {
-        let (user, _) = try await session.api.change(
-            "POST",
-            "/v1/users",
-            body: fields(session).with(["name": .string(name(session))])
-        )
+        var body = NewUserRequest()
+        body.name = name(session)
+        body.fields = fields(session)
+        let user = try await session.api.change(Endpoints.addUser(body: body)).answer
         session.print(
-            "link",
-            of: user,
+            alone: user.link ?? "",
+            of: user.value,
             as: title(session),
-            saying: "✓ \(title(session)) is \(roles(of: user)). \(linkWords)"
+            saying: "✓ \(title(session)) is \(user.rights.words). \(linkWords)"
         )
         return .done
     }
 
     static func set(_ session: Session) async throws(Failure) -> ExitCode {
-        guard fields(session) != [:] else {
+        let body = fields(session)
+        guard body != UserChangeRequest() else {
             throw .usage(
                 "say what to change",
                 next: "rota user set \(name(session).plain) --role editor"
             )
         }
-        let (user, _) = try await session.api.change("PATCH", path(session), body: fields(session))
-        if user["unchanged"]?.bool == true, session.settings.format.isForPeople {
-            session.note("\(title(session)) is unchanged, and still \(roles(of: user))".plain)
+        let title = title(session)
+        let user = try await session.api.change(Endpoints.changeUser(name(session), body: body))
+            .answer
+        if user.isUnchanged, session.settings.format.isForPeople {
+            session.note("\(title) is unchanged, and still \(user.rights.words)".plain)
             return .done
         }
-        session.report(
-            "\(title(session)) is \(roles(of: user))",
-            revision: nil,
-            object: user,
-            as: [title(session)]
-        )
-        let ended = user.texts("ended").joined(separator: ", ")
+        let change = "\(title) is \(user.rights.words)"
+        session.report(change, revision: nil, object: user.value, as: [title])
+        let ended = user.ended.joined(separator: ", ")
         guard !ended.isEmpty else { return .done }
         session.note("Ended, since they may come from somebody with fewer rights: \(ended.plain).")
-        if user["link"] != nil, session.settings.format.isForPeople {
-            session.print("link", of: user, as: title(session), saying: linkWords)
+        if let link = user.link, session.settings.format.isForPeople {
+            session.print(alone: link, of: user.value, as: title, saying: linkWords)
         }
         return .done
     }
 
     static func link(_ session: Session) async throws(Failure) -> ExitCode {
-        let (link, _) = try await session.api.change("POST", path(session) + ":link")
-        session.print("link", of: link, as: title(session), saying: linkWords)
+        let answer = try await session.api.change(Endpoints.linkUser(name(session))).answer
+        session.print(alone: answer.link, of: answer.value, as: title(session), saying: linkWords)
         return .done
     }
 
     static func signOut(_ session: Session) async throws(Failure) -> ExitCode {
-        _ = try await session.api.change("DELETE", path(session) + "/sessions")
+        _ = try await session.api.change(Endpoints.signUserOut(name(session)))
         session.report(
             "\(title(session)) is signed out everywhere",
             revision: nil,
@@ -126,12 +117,12 @@ enum Users {
             elsewhere.map { "the rights as \($0)" },
             isRevoking ? "the tokens that this user has made" : nil,
         ].compactMap { $0 }
-        let tokens = try await session.deletion(
-            "user",
-            name(session),
-            isRevoking ? [("revoke_tokens", "1")] : [],
-            with: belongings.isEmpty ? nil : belongings.joined(separator: " and ")
-        ).items("tokens")
+        let query = UserRemovalQuery { $0.revokesTokens = isRevoking }
+        let tokens = try await session.delete(
+            title(session),
+            with: belongings.isEmpty ? nil : belongings.joined(separator: " and "),
+            by: Endpoints.removeUser(name(session), query: query)
+        ).tokens
         if let elsewhere {
             session.note("\(name(session).plain) is no longer \(elsewhere) either.")
         }
@@ -139,9 +130,9 @@ enum Users {
         let fate = isRevoking ? "are taken back" : "still work; rota token rm ID takes one back"
         session.note("These tokens that \(name(session).plain) has made \(fate):")
         for token in tokens {
-            let tenant = token.text("tenant")
-            let role = token.text("role") + (tenant == "*" ? " of the cluster" : " in \(tenant)")
-            session.note("  \(token.text("id"))  \(token.text("name")), \(role)".plain)
+            let place = token.tenant == "*" ? "of the cluster" : "in \(token.tenant ?? "")"
+            let role = token.role?.text ?? ""
+            session.note("  \(token.id)  \(token.name ?? ""), \(role) \(place)".plain)
         }
         return .done
     }
@@ -149,10 +140,9 @@ enum Users {
     /// The user's roles beyond the tenant of `--tenant`, in words; `nil` without either.
     private static func rightsElsewhere(_ session: Session) async throws(Failure) -> String? {
         guard let tenant = session.invocation.text("tenant") else { return nil }
-        let user = try await session.api.get(path(session))
-        let others = (user["roles"]?.object ?? [:]).filter { $0.key != tenant }
-        guard !others.isEmpty || user["cluster_role"]?.string != nil else { return nil }
-        return roles(of: user.with(["roles": .object(others)])).plain
+        var rights = try await session.api.get(Endpoints.user(name(session))).rights
+        rights.roles[tenant] = nil
+        return rights == RightsView() ? nil : rights.words.plain
     }
 
     private static let linkWords = "Send this link; it works once, within three days:"
@@ -160,28 +150,28 @@ enum Users {
     private static func name(_ session: Session) -> String {
         session.invocation.argument("USER") ?? ""
     }
+
     private static func title(_ session: Session) -> String { "user/\(name(session))" }
-    private static func path(_ session: Session) -> String {
-        "/v1/users/\(name(session).percentEncoded)"
-    }
 
-    private static func fields(_ session: Session) -> Value {
-        let options = [
-            "role": "role", "cluster_role": "cluster-role", "mail": "mail", "language": "language",
-            "zone": "tz",
-        ]
-        return .object(
-            options.compactMapValues(session.invocation.text).mapValues {
-                $0 == "none" ? .null : .string($0)
-            }
-        )
-    }
-
-    private static func roles(of user: Value) -> String {
-        let own = (user["roles"]?.object ?? [:]).sorted { $0.key < $1.key }.map {
-            "\($1.string ?? "") in \($0)"
+    private static func fields(_ session: Session) -> UserChangeRequest {
+        /// `none` removes what the option sets.
+        func said(_ option: String) -> String?? {
+            session.invocation.text(option).map { $0 == "none" ? nil : $0 }
         }
-        let all = (user["cluster_role"]?.string.map { ["\($0) of the cluster"] } ?? []) + own
+        var fields = UserChangeRequest()
+        fields.role = said("role").map { $0.map(Word.init(text:)) }
+        fields.clusterRole = said("cluster-role").map { $0.map(Word.init(text:)) }
+        fields.profile.mail = said("mail")
+        fields.profile.language = said("language")
+        fields.profile.zone = said("tz")
+        return fields
+    }
+}
+
+extension RightsView {
+    fileprivate var words: String {
+        let own = roles.sorted { $0.key < $1.key }.map { "\($1.text) in \($0)" }
+        let all = (clusterRole.map { ["\($0.text) of the cluster"] } ?? []) + own
         return all.isEmpty ? "without a role" : all.joined(separator: ", ")
     }
 }

@@ -2,6 +2,7 @@
 
 internal import API
 internal import ClusterAccess
+internal import Fields
 internal import Platform
 internal import Synchronization
 package import Vocabulary
@@ -259,7 +260,7 @@ package final class APIClient: Sendable {
             headers.append(("Accept", "application/json, application/problem+json, */*;q=0.5"))
         }
         headers.append(("User-Agent", "rota/\(rotaVersion)"))
-        if settings.isTenantNamed { headers.append(("Rota-Only-Tenant", "1")) }
+        if settings.isTenantNamed { headers.append((Endpoints.onlyTenantHeader.name, "1")) }
         if let token = try settings.token.get() {
             headers.append(("Authorization", "Bearer \(token)"))
         }

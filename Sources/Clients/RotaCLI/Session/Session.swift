@@ -163,11 +163,11 @@ package struct Session: Sendable {
         print(table(items.map(\.content)))
     }
 
-    /// Prints the `member` of `object` alone, so that a script can take it, and says what it is.
-    package func print(_ member: String, of object: Value, as title: String, saying words: String) {
+    /// Prints one `part` of `object` alone, so that a script can take it, and says what it is.
+    func print(alone part: String, of object: Value, as title: String, saying words: String) {
         if let text = settings.format.text(of: object, as: [title]) { return print(text) }
         note(words.plain)
-        print(object.text(member).plain + "\n")
+        print(part.plain + "\n")
     }
 
     /// Whether a question can be asked and answered.

@@ -154,10 +154,7 @@ extension RunFilter {
         }
         guard let cursor = query.page.cursor else { return }
         guard cursor.utf8.count == 26, cursor.utf8.allSatisfy({ $0 > 0x2F && $0 < 0x5B }) else {
-            throw Problem(
-                .badRequest,
-                "cursor=\(String(cursor.prefix(40)).plain) is none; take next of the last page."
-            )
+            throw .noCursor(cursor)
         }
         before = RunID(cursor)
     }

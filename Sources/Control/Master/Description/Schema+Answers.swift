@@ -141,35 +141,4 @@ extension Schema {
     )
     static let drain: Schema = ["name": .text, "draining": .flag, "rev": .text]
     static let key = named("Key", ["id": .integer, "fingerprint": .text, "state": .text])
-
-    static let tenant = named(
-        "Tenant",
-        ["name": .text, "spec": tenantSpec, "status": ["used": .map(.integer)]]
-    )
-    static let user = named(
-        "User",
-        [
-            "name": .text, "mail": .text.orNull, "language": .text.orNull, "zone": .text.orNull,
-            "roles": .map(.role), "cluster_role": .role.orNull, "subject": .text.orNull,
-            "link?": .text, "sessions?": .list(.session), "ended?": .list(.text),
-            "unchanged?": .flag,
-        ]
-    )
-    static let deletedUser: Schema = ["name": .text, "deleted": .flag, "tokens": .list(.token)]
-    static let token = named(
-        "Token",
-        [
-            "id": .text, "name": .text, "tenant": .text, "role": .role, "app": .text.orNull,
-            "expires": .instant.orNull, "created": .instant, "created_by": .text, "token?": .text,
-            "last_used": (["at": .instant, "address": .text] as Schema).orNull,
-        ]
-    )
-    static let auditEntry = named(
-        "AuditEntry",
-        [
-            "id": .integer, "at": .instant, "by": .text, "address": .text, "via": .text,
-            "master": .text, "action": .text, "subject": .text, "tenant": .text,
-            "diff": .list(.text),
-        ]
-    )
 }

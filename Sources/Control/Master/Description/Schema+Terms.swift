@@ -29,10 +29,6 @@ extension Schema {
         "If-Match": .text.saying("The version that a change is based on, or *.", as: "*"),
         "If-None-Match": .words(["*"]).saying("Only if there is no such object yet."),
         "Idempotency-Key": .text.saying("Makes an edit or a start take effect once."),
-        Call.onlyTenantHeader: .text.saying(
-            "Keeps an admin of the cluster to the tenant that the parameter tenant names.",
-            as: "1"
-        ),
         "Rota-New-Tenant": .text.saying("Refuses a change that would make a tenant.", as: "refuse"),
     ]
 

@@ -1,14 +1,15 @@
 // Whether a request about tokens or users is about one tenant.
 
+internal import API
+internal import Fields
 internal import HTTPService
 internal import MemberAPI
 
 extension Call {
-    /// Every route that asks for ``namedTenant`` has this among the headers of its description.
-    static let onlyTenantHeader = "Rota-Only-Tenant"
-
     /// The tenant that the caller has asked for; `nil` if it is only where his client stands.
+    ///
+    /// Every endpoint that goes by it has ``Endpoints/onlyTenantHeader`` among its headers.
     var namedTenant: String? {
-        request.header(Self.onlyTenantHeader) == nil ? nil : request.parameter("tenant")
+        request.header(Endpoints.onlyTenantHeader.name) == nil ? nil : request.parameter("tenant")
     }
 }

@@ -1,5 +1,6 @@
 // Tenants with their defaults, their quotas, and how much of these they use.
 
+internal import API
 internal import HTTPService
 internal import LockLease
 internal import Manifests
@@ -9,58 +10,19 @@ internal import Vocabulary
 
 /// The routes under `/v1/tenants`.
 struct TenantRoutes: Sendable {
-    private static let terms = ["spec": Schema.tenantSpec]
-
     let master: MasterParts
 
     var routes: [Route] {
         [
-            Route(
-                "GET",
-                "/v1/tenants",
-                .signedIn,
-                .does("Lists the caller's tenants", .page(.tenant)),
-                takes: ["limit", "cursor"],
-                list
-            ),
-            Route(
-                "GET",
-                "/v1/tenants/{tenant}",
-                .role(.reader),
-                .does("Shows a tenant", .tenant),
-                show
-            ),
-            Route(
-                "PUT",
-                "/v1/tenants/{tenant}",
-                .to(.editTenant),
-                .does(
-                    "Replaces a tenant's settings; quotas need an admin of the cluster",
-                    .tenant,
-                    terms: Self.terms
-                ),
-                body: ["kind", "name", "spec", "status"],
-                set
-            ),
-            Route(
-                "PATCH",
-                "/v1/tenants/{tenant}",
-                .to(.editTenant),
-                .does(
-                    "Changes some of them, and makes the tenant if need be",
-                    .tenant,
-                    terms: Self.terms
-                ),
-                body: ["spec"],
-                set
-            ),
-            Route(
-                "DELETE",
-                "/v1/tenants/{tenant}",
-                .to(.governTenants),
-                .does("Removes a tenant without jobs and people, and all else of it", .deleted),
-                remove
-            ),
+            Route(Endpoints.tenants, .signedIn, list),
+            Route(Endpoints.tenant, .role(.reader), show),
+            Route(Endpoints.replaceTenant, .to(.editTenant)) { request async throws(Problem) in
+                try await set(request.body.settings, replacing: true, request.call)
+            },
+            Route(Endpoints.patchTenant, .to(.editTenant)) { request async throws(Problem) in
+                try await set(request.body, replacing: false, request.call)
+            },
+            Route(Endpoints.removeTenant, .to(.governTenants), remove),
         ]
     }
 
@@ -69,44 +31,51 @@ struct TenantRoutes: Sendable {
         return Set(all).union(principal.roles.keys).sorted()
     }
 
-    private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let tenants = try call.slice(of: try await names(for: call.principal), by: \.self)
-        var items: [Value] = []
-        for name in tenants.items { items.append(try await view(name)) }
-        return tenants.answer(items)
+    private func list(
+        _ request: APIRequest<Nothing, PageQuery, Nothing>
+    ) async throws(Problem) -> TenantListing {
+        let tenants = request.query.slice(of: try await names(for: request.call.principal)) { $0 }
+        var views: [TenantView] = []
+        for name in tenants.items { views.append(try await view(name)) }
+        return tenants.listing(of: views)
     }
 
-    private func show(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func show(
+        _ request: APIRequest<String, Nothing, Nothing>
+    ) async throws(Problem) -> TenantView {
+        let call = request.call
         guard try await names(for: call.principal).contains(call.tenant) else {
             throw .noTenant(call.tenant)
         }
-        return .json(try await view(call.tenant))
+        return try await view(call.tenant)
     }
 
-    private func set(_ call: Call) async throws(Problem) -> HTTPResponse {
-        try await master.operations.setTenant(
-            try call.document()["spec"] ?? [:],
-            replacing: call.request.method == "PUT",
-            as: master.caller(call)
-        )
-        return .json(try await view(call.tenant))
+    private func set(
+        _ settings: TenantPatchRequest,
+        replacing: Bool,
+        _ call: Call
+    ) async throws(Problem) -> TenantView {
+        let caller = master.caller(call)
+        try await master.operations.setTenant(settings.spec.value, replacing: replacing, as: caller)
+        return try await view(call.tenant)
     }
 
-    private func remove(_ call: Call) async throws(Problem) -> HTTPResponse {
-        try await master.operations.removeTenant(as: master.caller(call))
-        return .json(["name": .string(call.tenant), "deleted": true])
+    private func remove(
+        _ request: APIRequest<String, Nothing, Nothing>
+    ) async throws(Problem) -> DeletedView {
+        try await master.operations.removeTenant(as: master.caller(request.call))
+        return DeletedView(name: request.call.tenant)
     }
 
     /// Starts and the room for logs are counted only under a quota.
-    private func view(_ name: String) async throws(Problem) -> Value {
+    private func view(_ name: String) async throws(Problem) -> TenantView {
         let spec = try await master.editor.tenant(name)
-        var used: [String: Value] = [:]
+        var view = TenantView()
+        view.name = name
+        view.spec = SpecTree(spec.value)
         for quota in Set(spec.quotas.keys).union([.jobs, .running, .tokens]) {
-            used[quota.rawValue] = .of(try await master.editor.use(of: quota, in: name))
+            view.status.used[quota.rawValue] = try await master.editor.use(of: quota, in: name)
         }
-        return [
-            "kind": "tenant", "name": .string(name), "spec": spec.value,
-            "status": ["used": .object(used)],
-        ]
+        return view
     }
 }

@@ -1,5 +1,7 @@
 // Tokens, for their admins.
 
+internal import API
+internal import Fields
 internal import Sealing
 internal import HTTPService
 internal import LockLease
@@ -14,80 +16,51 @@ struct TokenRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route(
-                "GET",
-                "/v1/tokens",
-                .to(.manageTokens),
-                .does(
-                    "Lists tokens, without their texts",
-                    .page(.token),
-                    headers: [Call.onlyTenantHeader]
-                ),
-                takes: ["limit", "cursor"],
-                list
-            ),
-            Route(
-                "POST",
-                "/v1/tokens",
-                .to(.manageTokens),
-                .does("Makes a token, and shows it this once", .token, statuses: [201]),
-                body: ["name", "role", "tenant", "app", "ttl"],
-                create
-            ),
-            Route(
-                "DELETE",
-                "/v1/tokens/{id}",
-                .to(.manageTokens),
-                .does("Takes a token back", .deleted, headers: [Call.onlyTenantHeader]),
-                remove
-            ),
+            Route(Endpoints.tokens, .to(.manageTokens), list),
+            Route(Endpoints.createToken, .to(.manageTokens), replying: create),
+            Route(Endpoints.removeToken, .to(.manageTokens), replying: remove),
         ]
     }
 
-    private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func list(
+        _ request: APIRequest<Nothing, PageQuery, Nothing>
+    ) async throws(Problem) -> TokenListing {
+        let call = request.call
         let all = try await master.operations.tokens(of: call.namedTenant, as: master.caller(call))
-        let tokens = try call.slice(of: all) {
+        let tokens = request.query.slice(of: all) {
             $0.createdAt.unixMilliseconds.ledgerKey + TokenScope.id(of: $0.key.name)
         }
         let keys = tokens.items.map { TokenScope.useKey(of: $0.key.name) }
         let uses = try await Ledger(master.store).values(keys)
-        return tokens.answer(zip(tokens.items, keys).map { Self.view($0, use: uses[$1]) })
+        return tokens.listing(
+            of: zip(tokens.items, keys).map { record, key in
+                var view = TokenView(record)
+                view.lastUse = uses[key].map(TokenView.Use.init(lenient:))
+                return view
+            }
+        )
     }
 
-    private func create(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let scope = try TokenScope(
-            wish: try call.document(),
-            tenant: call.tenant,
-            at: master.clock.now
-        )
+    private func create(
+        _ request: APIRequest<Nothing, Nothing, TokenRequest>
+    ) async throws(Problem) -> Reply<TokenView> {
         let (token, record) = try await master.operations.createToken(
-            scope,
-            as: master.caller(call)
+            request.body.scope(in: request.call.tenant, at: master.clock.now),
+            as: master.caller(request.call)
         )
-        return .json(
-            Self.view(record, use: nil).with(["token": .string(token.text)]),
-            status: 201,
-            headers: record.tags
-        )
+        var view = TokenView(record)
+        view.text = token.text
+        return .json(view, headers: record.tags)
     }
 
-    private func remove(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func remove(
+        _ request: APIRequest<String, Nothing, Nothing>
+    ) async throws(Problem) -> Reply<DeletedView> {
         let record = try await master.operations.removeToken(
-            call.capture("id"),
-            of: call.namedTenant,
-            as: master.caller(call)
+            request.path,
+            of: request.call.namedTenant,
+            as: master.caller(request.call)
         )
-        return .json(["name": .string(call.capture("id")), "deleted": true], headers: record.tags)
-    }
-
-    static func view(_ record: ObjectRecord, use: Value?) -> Value {
-        let scope = TokenScope(record)
-        return [
-            "kind": "token", "id": .string(TokenScope.id(of: record.key.name)),
-            "name": .of(scope?.name), "tenant": .of(scope?.tenant), "role": .of(scope?.role.word),
-            "app": .of(scope?.app), "expires": .of(scope?.expires),
-            "created": .of(record.createdAt), "created_by": .string(record.author),
-            "last_used": use ?? .null,
-        ]
+        return .json(DeletedView(name: request.path), headers: record.tags)
     }
 }

@@ -1,8 +1,9 @@
 // What somebody signs in with, and where he is signed in.
 
+package import API
 internal import Manifests
 internal import Sealing
-package import Vocabulary
+internal import Vocabulary
 
 /// Whose login it is.
 package enum Account: Equatable, Sendable {
@@ -56,14 +57,17 @@ package struct Login: Sendable {
         var address = ""
         var browser = ""
 
-        package var value: Value {
-            [
-                "id": .string(id), "created": .of(created), "expires": .of(expires),
-                "address": .string(address), "browser": .string(browser),
-            ]
+        package var view: SessionView {
+            var view = SessionView()
+            view.id = id
+            view.created = created
+            view.expires = expires
+            view.address = address
+            view.browser = browser
+            return view
         }
 
-        fileprivate var stored: Value { value.with(["issuer": issuer.value]) }
+        fileprivate var stored: Value { view.value.with(["issuer": issuer.value]) }
     }
 
     /// A further session ends the oldest.

@@ -51,6 +51,9 @@ package struct DeletedView: Payload {
 
     package init() {}
 
+    /// Of something that is no object of the list.
+    package init(name: String) { self.name = name }
+
     package init(_ record: ObjectRecord, isTrial: Bool) {
         name = record.key.name
         revision = record.revision

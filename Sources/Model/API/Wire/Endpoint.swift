@@ -90,8 +90,10 @@ package struct EndpointDescription: Sendable {
         case takesBytes
     }
 
+    /// The media type of JSON documents, one in each line.
+    package static let lines = "application/x-ndjson"
     /// The media types of a feed.
-    package static let feed = ["application/x-ndjson", "text/event-stream"]
+    package static let feed = [lines, "text/event-stream"]
 
     package let method: HTTPMethod
     /// `/v1/jobs/{name}:pause`: `{…}` stands for one step, and a verb may follow behind a colon.

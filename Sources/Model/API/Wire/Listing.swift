@@ -78,3 +78,11 @@ extension Field where Owner: Payload {
         .optional("limit", path, help, as: 50, format: .integer(in: 1...PageLimits.items))
     }
 }
+
+extension Problem {
+    /// The refusal of a cursor that no page has given.
+    package static func noCursor(_ text: String) -> Self {
+        let shown = String(text.prefix(40)).plain
+        return Self(.badRequest, "cursor=\(shown) is none; take next of the last page.")
+    }
+}

@@ -112,14 +112,7 @@ extension Value: WireValue {
 
 extension Optional: WireValue where Wrapped: WireValue {
     /// `nil` is `null`.
-    package static var wireFormat: Format<Self> {
-        let format = Wrapped.wireFormat
-        return Format(format.shape.orNull) { value, place in
-            value == .null ? .some(nil) : format.read(value, place).map(Self.some)
-        } write: {
-            $0.map(format.write) ?? .null
-        }
-    }
+    package static var wireFormat: Format<Self> { Wrapped.wireFormat.orNull }
 
     package static var wireExample: Value? { Wrapped.wireExample }
 }
@@ -134,6 +127,15 @@ extension Dictionary: WireValue where Key == String, Value: WireValue {
 }
 
 extension Format {
+    /// The same, where `null` is `nil`.
+    package var orNull: Format<Content?> {
+        Format<Content?>(shape.orNull) { value, place in
+            value == .null ? .some(nil) : read(value, place).map(Optional.some)
+        } write: {
+            $0.map(write) ?? .null
+        }
+    }
+
     /// Any text, as a type that says what it is.
     package static func text(
         _ wrap: @escaping @Sendable (String) -> Content,

@@ -5,7 +5,14 @@ internal import Vocabulary
 
 /// An enum whose cases are words of the API.
 package protocol Worded: CaseIterable, Equatable, Sendable {
+    /// The cases that the API has words for.
+    static var spoken: [Self] { get }
     var word: String { get }
+}
+
+extension Worded {
+    /// All of them.
+    package static var spoken: [Self] { Array(allCases) }
 }
 
 extension Worded where Self: RawRepresentable<String> {
@@ -25,11 +32,15 @@ package struct Word<Known: Worded>: WireValue {
     package init(text: String) { self.text = text }
 
     /// `nil`: this release does not know it.
-    package var known: Known? { Known.allCases.first { $0.word == text } }
+    package var known: Known? { Known.spoken.first { $0.word == text } }
 
-    package static var wireFormat: Format<Self> {
-        let words = Known.allCases.map(\.word)
-        let advice = "one of \(words.joined(separator: ", "))"
+    package static var wireFormat: Format<Self> { format(among: Known.spoken) }
+
+    /// The format that takes only some of the words; `advice` is what a fault offers in their
+    /// place.
+    package static func format(among cases: [Known], advice: String? = nil) -> Format<Self> {
+        let words = cases.map(\.word)
+        let advice = advice ?? "one of \(words.joined(separator: ", "))"
         return Format(.word(words)) { value, place in
             let isKnown = value.string.map(words.contains) ?? false
             guard place.demand(isKnown, of: value, write: advice) else { return nil }

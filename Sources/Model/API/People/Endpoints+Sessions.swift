@@ -1,0 +1,165 @@
+// Sessions, and one's own account.
+
+package import Fields
+package import Vocabulary
+
+extension Endpoints {
+    package static let signIn = Endpoint<Nothing, Nothing, SignInRequest, CallerView>(
+        .post,
+        "/v1/sessions",
+        "Signs in, and sets a cookie",
+        statuses: [201]
+    )
+    package static let sessions = Endpoint<Nothing, Nothing, Nothing, SessionListing>(
+        .get,
+        "/v1/sessions",
+        "Lists one's sessions"
+    )
+    package static let signOut = Endpoint<Nothing, SignOutQuery, Nothing, Nothing>(
+        .delete,
+        "/v1/sessions",
+        "Signs out here, or everywhere",
+        statuses: [204]
+    )
+    package static let endSession = Endpoint<String, Nothing, Nothing, Nothing>(
+        .delete,
+        "/v1/sessions/{id}",
+        "Ends one of one's sessions",
+        statuses: [204]
+    )
+    package static let linkSession = Endpoint<Nothing, Nothing, Nothing, LinkView>(
+        .post,
+        "/v1/sessions:link",
+        "Makes a link that signs in once with this token's rights",
+        statuses: [201]
+    )
+    package static let ownSession = Endpoint<Nothing, Nothing, Nothing, CallerView>(
+        .get,
+        "/v1/sessions/me",
+        "The same as /v1/whoami"
+    )
+    package static let whoami = Endpoint<Nothing, Nothing, Nothing, CallerView>(
+        .get,
+        "/v1/whoami",
+        "Tells who the caller is, and his roles"
+    )
+    package static let changeProfile = Endpoint<Nothing, Nothing, ProfileRequest, CallerView>(
+        .patch,
+        "/v1/whoami",
+        "Changes one's mail, language or zone"
+    )
+    package static let changePassword = Endpoint<Nothing, Nothing, PasswordRequest, Nothing>(
+        .put,
+        "/v1/whoami/password",
+        "Changes one's password, and ends one's other sessions",
+        statuses: [204]
+    )
+}
+
+/// All sessions of one account.
+package typealias SessionListing = Listing<SessionView, Nothing>
+
+/// A browser's session.
+package struct SessionView: Payload {
+    static let exampleID: Value = "c07b5e91d3a24f68b1e9047a5d2c83f6"
+
+    package var id = ""
+    package var created = Instant.epoch
+    package var expires = Instant.epoch
+    package var address = ""
+    package var browser = ""
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("id", \.id, "By which it is ended; it signs nobody in.", as: exampleID),
+        .always("created", \.created, "When it began."),
+        .always("expires", \.expires, "When it ends by itself."),
+        .always("address", \.address, "From where it was begun.", as: "192.0.2.7"),
+        .always("browser", \.browser, "As that names itself.", as: "Firefox"),
+    ])
+}
+
+/// Whoever asks.
+package struct CallerView: Payload {
+    /// What has signed in.
+    package enum Kind: String, Worded { case user, token, member }
+
+    package var name = ""
+    package var kind = Word(Kind.user)
+    package var tenant = ""
+    package var role: Word<Role>?
+    package var rights = RightsView()
+    package var app: String?
+    package var expires: Instant?
+    package var session: String?
+    /// These four are there only for a user, and `null` if he has none.
+    package var mail: String??
+    package var language: String??
+    package var zone: String??
+    package var subject: String??
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        [
+            .always("name", \.name, "As the audit log has it.", as: "ada"),
+            .always("kind", \.kind, "What has signed in."),
+            .always("tenant", \.tenant, "The tenant that the request is about.", as: "shop"),
+            .always("role", \.role, "In that tenant."),
+        ],
+        .fields(of: \.rights),
+        [
+            .always("app", \.app, "The one application that a token reaches.", as: .null),
+            .always("expires", \.expires, "When a token runs out."),
+            .always("session", \.session, "That of this request.", as: SessionView.exampleID),
+            .optional("mail", \.mail, "Of a user: his address.", as: "ada@example.org"),
+            .optional("language", \.language, "Of a user: that of his console.", as: "en"),
+            .optional("zone", \.zone, "Of a user: where he sees times.", as: "Europe/Berlin"),
+            .optional("subject", \.subject, "Of a user: who he is to the provider.", as: .null),
+        ]
+    )
+}
+
+/// A name with its password, a token, or the code of a link.
+package struct SignInRequest: Payload {
+    package var name: String?
+    package var password: String?
+    package var token: String?
+    package var code: String?
+
+    package init() {}
+
+    package static let wireExample: Value? = ["name": "ada", "password": "PASSWORD"]
+
+    package static let table = FieldTable<Self>([
+        .optional("name", \.name, "A user's name.", as: "ada"),
+        .optional("password", \.password, "His; with a `code`, his new one.", as: "PASSWORD"),
+        .optional("token", \.token, "In place of name and password.", as: "rota_TOKEN"),
+        .optional("code", \.code, "From a link.", as: "CODE"),
+    ])
+}
+
+/// Which sessions end.
+package struct SignOutQuery: Payload {
+    package var isEverywhere = false
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .standard("all", \.isEverywhere, "End all sessions, and not only that of this request.")
+    ])
+}
+
+/// A change of one's password.
+package struct PasswordRequest: Payload {
+    package var old = ""
+    package var new = ""
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .standard("old_password", \.old, "The present one.", as: "OLD PASSWORD"),
+        .standard("password", \.new, "The new one.", as: "NEW PASSWORD"),
+    ])
+}

@@ -1,0 +1,172 @@
+// Tokens, for their admins.
+
+package import Fields
+package import Manifests
+package import Vocabulary
+
+extension Endpoints {
+    package static let tokens = Endpoint<Nothing, PageQuery, Nothing, TokenListing>(
+        .get,
+        "/v1/tokens",
+        "Lists tokens, without their texts",
+        headers: [onlyTenantHeader]
+    )
+    package static let createToken = Endpoint<Nothing, Nothing, TokenRequest, TokenView>(
+        .post,
+        "/v1/tokens",
+        "Makes a token, and shows it this once",
+        statuses: [201]
+    )
+    package static let removeToken = Endpoint<String, Nothing, Nothing, DeletedView>(
+        .delete,
+        "/v1/tokens/{id}",
+        "Takes a token back",
+        headers: [onlyTenantHeader]
+    )
+}
+
+/// A page of tokens.
+package typealias TokenListing = Listing<TokenView, Nothing>
+
+/// What a program signs in with; of one that this release cannot read, the rights are `nil`.
+package struct TokenView: Payload {
+    /// When and from where a token was used; the ledger keeps it in this form.
+    package struct Use: Payload {
+        package var time = Instant.epoch
+        package var address = ""
+
+        package init() {}
+
+        package init(at time: Instant, from address: String) {
+            self.time = time
+            self.address = address
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("at", \.time, "When."),
+            .always("address", \.address, "From where.", as: "192.0.2.7"),
+        ])
+    }
+
+    package var kind = ObjectKind.token.rawValue
+    package var id = ""
+    package var name: String?
+    package var tenant: String?
+    package var role: Word<Role>?
+    package var app: String?
+    package var expires: Instant?
+    package var created = Instant.epoch
+    package var author = ""
+    package var lastUse: Use?
+    package var text: String?
+
+    package init() {}
+
+    package init(_ record: ObjectRecord) {
+        let scope = TokenScope(record)
+        id = TokenScope.id(of: record.key.name)
+        name = scope?.name
+        tenant = scope?.tenant
+        role = scope.map { Word($0.role) }
+        app = scope?.app
+        expires = scope?.expires
+        created = record.createdAt
+        author = record.author
+    }
+
+    package static let table = FieldTable<Self>([
+        .always("kind", \.kind, "Always `token`.", as: "token"),
+        .always("id", \.id, "By which it is taken back.", as: "7d1e40b9c2a5"),
+        .always("name", \.name, "Whom or what it is for.", as: "deploys"),
+        .always("tenant", \.tenant, "Its tenant, or `*` for all.", as: "shop"),
+        .always("role", \.role, "What it may do."),
+        .always("app", \.app, "The one application that it reaches.", as: "billing"),
+        .always("expires", \.expires, "When it runs out."),
+        .always("created", \.created, "When it was made."),
+        .always("created_by", \.author, "Who has made it.", as: "ada"),
+        .always("last_used", \.lastUse, "Its last use that was noted."),
+        .optional("token", \.text, "Only when it is made: the token itself.", as: "rota_TOKEN"),
+    ])
+}
+
+/// What a request for a token says.
+package struct TokenRequest: Payload {
+    package var name = ""
+    package var tenant: String?
+    /// `nil`: reader.
+    package var role: Word<Role>?
+    package var app: String?
+    package var lifetime: Duration?
+
+    package init() {}
+
+    /// What is asked for, in `tenant` unless it names one.
+    ///
+    /// - Throws: That such a token cannot be of `tenant`.
+    package func scope(in tenant: String, at now: Instant) throws(Problem) -> TokenScope {
+        var whole = self
+        whole.tenant = self.tenant ?? tenant
+        _ = try Self(checking: whole.value)
+        var scope = TokenScope(
+            name: name,
+            tenant: whole.tenant ?? tenant,
+            role: role?.known ?? .reader
+        )
+        scope.app = app
+        scope.expires = lifetime.map(now.advanced)
+        return scope
+    }
+
+    package static let table = FieldTable<Self>([
+        Field.standard(
+            "name",
+            \.name,
+            "Whom or what it is for.",
+            as: "deploys",
+            format: .text(bytes: StoredForm.tokenNameBytes)
+        )
+        .checked(checkName),
+        .optional("tenant", \.tenant, "Its tenant, or `*` for all.", as: "shop", format: shortText),
+        .optional(
+            "role",
+            \.role,
+            "What it may do; by default `reader`.",
+            format: Word.format(among: Role.ofTokens, advice: Role.inWords)
+        ),
+        Field.optional(
+            "app",
+            \.app,
+            "Limits it to an application's work, or to the jobs `APP` and `APP/…`.",
+            as: "billing",
+            format: shortText
+        )
+        .checked(checkReach),
+        .optional(
+            "ttl",
+            \.lifetime,
+            "How long it is valid.",
+            as: "90d",
+            format: .duration(in: .seconds(1) ... .seconds(3_650 * 86_400))
+        ),
+    ])
+
+    private static let shortText = Format.text(bytes: 127)
+
+    private static func checkName(_ request: Self, _ members: Members<Self>) {
+        guard request.name.isEmpty || request.name != request.name.plain else { return }
+        members.fault(\.name, "say in one line whom the token is for")
+    }
+
+    private static func checkReach(_ request: Self, _ members: Members<Self>) {
+        let isWorker = request.role?.known == .worker
+        if isWorker, request.app == nil || request.tenant == "*" {
+            members.fault(\.app, "a worker's token is for one app of one tenant; name them")
+        }
+        func check(_ name: String?, at path: PartialKeyPath<Self>) {
+            guard let name, !ObjectKey.isValid(name: name) else { return }
+            members.place(of: path).wrong(.string(name), write: "a-z, 0-9 and . _ / -")
+        }
+        check(isWorker ? request.app?.lowercased() : request.app, at: \.app)
+        check(request.tenant == "*" ? nil : request.tenant, at: \.tenant)
+    }
+}

@@ -1,0 +1,176 @@
+// Users, for their admins.
+
+package import Fields
+package import Manifests
+package import Vocabulary
+
+extension Role: Worded {
+    /// That of workers too, which only tokens have.
+    package static var spoken: [Self] { ofTokens }
+}
+
+extension Endpoints {
+    /// Without it, the parameter `tenant` only says where a client stands.
+    package static let onlyTenantHeader = FieldDescription(
+        "Rota-Only-Tenant",
+        .word(["1"]),
+        help: "Keeps an admin of the cluster to the tenant that the parameter `tenant` names."
+    )
+
+    package static let users = Endpoint<Nothing, PageQuery, Nothing, UserListing>(
+        .get,
+        "/v1/users",
+        "Lists users",
+        headers: [onlyTenantHeader]
+    )
+    package static let addUser = Endpoint<Nothing, Nothing, NewUserRequest, UserView>(
+        .post,
+        "/v1/users",
+        "Adds a user, and answers the link that invites him",
+        statuses: [201]
+    )
+    package static let user = Endpoint<String, Nothing, Nothing, UserView>(
+        .get,
+        "/v1/users/{user}",
+        "Shows a user with his sessions"
+    )
+    package static let changeUser = Endpoint<String, Nothing, UserChangeRequest, UserView>(
+        .patch,
+        "/v1/users/{user}",
+        "Changes a user; null removes a field or a role"
+    )
+    package static let removeUser = Endpoint<String, UserRemovalQuery, Nothing, RemovedUserView>(
+        .delete,
+        "/v1/users/{user}",
+        "Removes a user, and lists the tokens that he has made"
+    )
+    package static let linkUser = Endpoint<String, Nothing, Nothing, LinkView>(
+        .post,
+        "/v1/users/{user}:link",
+        "Makes a link by which he chooses a new password",
+        statuses: [201]
+    )
+    package static let signUserOut = Endpoint<String, Nothing, Nothing, Nothing>(
+        .delete,
+        "/v1/users/{user}/sessions",
+        "Signs him out everywhere",
+        statuses: [204]
+    )
+}
+
+/// A page of users.
+package typealias UserListing = Listing<UserView, Nothing>
+
+/// What a user or a token may do; its fields stand among theirs.
+package struct RightsView: Payload {
+    package var roles: [String: Word<Role>] = [:]
+    package var clusterRole: Word<Role>?
+
+    package init() {}
+
+    package init(roles: [String: Role], clusterRole: Role?) {
+        self.roles = roles.mapValues(Word.init)
+        self.clusterRole = clusterRole.map(Word.init)
+    }
+
+    package static let table = FieldTable<Self>([
+        .always("roles", \.roles, "By tenant.", as: ["shop": "operator"]),
+        .always("cluster_role", \.clusterRole, "Counts in every tenant, and for the cluster."),
+    ])
+}
+
+/// A person who may sign in.
+package struct UserView: Payload {
+    package var kind = "user"
+    package var name = ""
+    package var mail: String?
+    package var language: String?
+    package var zone: String?
+    package var rights = RightsView()
+    package var subject: String?
+    package var link: String?
+    package var sessions: [Written<SessionView>]?
+    package var ended: [String] = []
+    package var isUnchanged = false
+
+    package init() {}
+
+    package init(_ user: User) {
+        name = user.name
+        mail = user.mail
+        language = user.language
+        zone = user.zone
+        rights = RightsView(roles: user.roles, clusterRole: user.clusterRole)
+        subject = user.subject
+    }
+
+    package static let table = FieldTable<Self>(
+        [
+            .always("kind", \.kind, "Always `user`.", as: "user"),
+            .always("name", \.name, "By which he signs in.", as: "ada"),
+            .always("mail", \.mail, "His address.", as: "ada@example.org"),
+            .always("language", \.language, "That of his console.", as: "en"),
+            .always("zone", \.zone, "The zone in which he sees times.", as: "Europe/Berlin"),
+        ],
+        .fields(of: \.rights),
+        [
+            .always(
+                "subject",
+                \.subject,
+                "Who he is to the provider of single sign-on.",
+                as: .null
+            ),
+            .optional(
+                "link",
+                \.link,
+                "A new link by which he signs in once.",
+                as: LinkView.address
+            ),
+            .optional("sessions", \.sessions, "Of a single user: his open sessions."),
+            .standard(
+                "ended",
+                \.ended,
+                "After wider rights: which of `password`, `link` and `sessions` have ended.",
+                as: ["link"]
+            ),
+            .standard("unchanged", \.isUnchanged, "True if he was like this already."),
+        ]
+    )
+}
+
+/// A link that signs in once.
+package struct LinkView: Payload {
+    static let address: Value = "https://rota.example.org/sign-in?code=CODE"
+
+    package var link = ""
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("link", \.link, "To be opened in a browser.", as: address)
+    ])
+}
+
+/// What becomes of the tokens of a user who is removed.
+package struct UserRemovalQuery: Payload {
+    package var revokesTokens = false
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .standard("revoke_tokens", \.revokesTokens, "Take back the tokens that he has made.")
+    ])
+}
+
+/// What is left of a user.
+package struct RemovedUserView: Payload {
+    package var user = DeletedView()
+    package var tokens: [TokenView] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        .fields(of: \.user),
+        [.always("tokens", \.tokens, "Those that he has made, whether taken back or not.")]
+    )
+}

@@ -1,0 +1,118 @@
+// What requests may say of a user. In all of them `null` removes, and what is left out stays.
+
+package import CronEval
+package import Fields
+package import Manifests
+internal import Messages
+package import Vocabulary
+
+/// What people may change of themselves.
+package struct ProfileRequest: Payload {
+    package var mail: String??
+    package var language: String??
+    package var zone: String??
+
+    package init() {}
+
+    /// `user` with what this says.
+    ///
+    /// - Throws: That the zone is none of `zones`.
+    package func applied(to user: User, zones: ZoneCatalog) throws(Problem) -> User {
+        if let zone = zone ?? nil, zones.rules(named: zone) == nil {
+            let shown = Value.string(zone).inMessage
+            let advice = "this is \(shown); write a zone such as Asia/Shanghai"
+            throw .field(Self.name(of: \.zone), advice)
+        }
+        var user = user
+        if let mail { user.mail = mail }
+        if let language { user.language = language }
+        if let zone { user.zone = zone }
+        return user
+    }
+
+    package static let table = FieldTable<Self>([
+        .optional(
+            "mail",
+            \.mail,
+            "The user's address.",
+            as: "ada@example.org",
+            format: address.orNull
+        ),
+        .optional(
+            "language",
+            \.language,
+            "That of the console: `en` or `zh`.",
+            as: "en",
+            format: text.only("en or zh") { MessageLanguage(rawValue: $0) != nil }.orNull
+        ),
+        .optional(
+            "zone",
+            \.zone,
+            "The zone in which times are shown.",
+            as: "Europe/Berlin",
+            format: text.orNull
+        ),
+    ])
+
+    private static let text = Format.text(bytes: 254)
+    private static let address = text.only("one address, such as ada@example.org") {
+        $0.split(separator: "@").count == 2 && $0 == $0.plain && !$0.contains(where: \.isWhitespace)
+    }
+}
+
+/// What an admin may change of a user.
+package struct UserChangeRequest: Payload {
+    package var profile = ProfileRequest()
+    package var role: Word<Role>??
+    package var clusterRole: Word<Role>??
+
+    package init() {}
+
+    /// Whether it says nothing but the role in one tenant, if that.
+    package var isRoleAlone: Bool { profile == ProfileRequest() && clusterRole == .none }
+
+    /// `user` with what this says; ``role`` is that in `tenant`.
+    ///
+    /// - Throws: That the zone is none of `zones`.
+    package func applied(
+        to user: User,
+        in tenant: String,
+        zones: ZoneCatalog
+    ) throws(Problem) -> User {
+        var user = try profile.applied(to: user, zones: zones)
+        if let role { user.roles[tenant] = role?.known }
+        if let clusterRole { user.clusterRole = clusterRole?.known }
+        return user
+    }
+
+    package static let table = FieldTable<Self>(
+        .fields(of: \.profile),
+        [
+            .optional("role", \.role, "In the request's tenant.", format: roles.orNull),
+            .optional("cluster_role", \.clusterRole, "In every tenant.", format: roles.orNull),
+        ]
+    )
+
+    private static let roles = Word.format(among: Role.allCases, advice: Role.inWords)
+}
+
+/// A user to be added; without any role he is a reader.
+package struct NewUserRequest: Payload {
+    package var name = ""
+    package var fields = UserChangeRequest()
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        [.standard("name", \.name, "Up to 100 of a-z, 0-9 and `. _ @ + -`.", as: "ada")],
+        .fields(of: \.fields)
+    )
+}
+
+extension Role {
+    /// Those that people can have, as a fault offers them.
+    static var inWords: String {
+        let words = allCases.map(\.word)
+        return "\(words.dropLast().joined(separator: ", ")) or \(words.last ?? "")"
+    }
+}
