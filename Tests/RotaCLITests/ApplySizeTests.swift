@@ -1,7 +1,9 @@
 import Documents
-import RotaCLI
+import Manifests
 import Testing
 import Vocabulary
+
+@testable import RotaCLI
 
 @Suite struct `Manifests that are too much for one apply` {
     /// Each comes after the next, so that the order of their names would not do.
@@ -47,6 +49,44 @@ import Vocabulary
         }
         #expect(names == [["p"], ["j5"], ["j4"], ["j3"], ["j2"], ["j1"]])
         #expect(fake.output.isEmpty)
+    }
+
+    private func job(_ name: String, bytes: Int = 0, after: String? = nil) -> Value {
+        let input = Value.string(String(repeating: "x", count: bytes))
+        let spec: Value = ["shell": ["command": "cat", "input": input], "after": .of(after)]
+        return ["name": .string(name), "spec": spec]
+    }
+
+    @Test func `are split by what a store writes of many small ones`() {
+        let parts = ApplySize.parts(of: (0..<5_000).map { job("j\($0)") })
+        #expect(parts.count == 4 && parts.joined().count == 5_000)
+    }
+
+    @Test func `are split by the jobs that their followers make a store write again`() {
+        let leaders = (1...6).map { job("a\($0)", bytes: 200_000) }
+        let followers = (1...6).map { job("z\($0)", after: "a\($0)") }
+        for part in ApplySize.parts(of: leaders + followers) {
+            let written = part.flatMap { [$0.text("name")] + DeletionOrder.followed(by: $0) }
+            #expect(Set(written).count { $0.hasPrefix("a") } <= 2, "\(written)")
+        }
+    }
+
+    @Test func `are split though they are no jobs`() {
+        let spec: Value = ["description": .string(String(repeating: "x", count: 300_000))]
+        let calendars: [Value] = ["a", "b"].map { ["kind": "calendar", "name": $0, "spec": spec] }
+        #expect(ApplySize.parts(of: calendars) == calendars.map { [$0] })
+    }
+
+    @Test func `are too much by their number alone`() {
+        let most = (0..<Limits.manifestEntries).map { job("j\($0)") }
+        #expect(ApplySize.refusal(of: most) == nil)
+        #expect(ApplySize.refusal(of: most + [job("more")])?.what.contains("are 10001") == true)
+    }
+
+    @Test func `are not split into a folder without a name`() async {
+        let fake = cluster()
+        #expect(await fake.rota("export", "pool", "--split", "") == .usage)
+        #expect(fake.file("/part-1.yaml") == nil)
     }
 
     @Test func `are not split into a folder that has other files`() async {

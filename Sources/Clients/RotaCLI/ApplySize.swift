@@ -7,16 +7,24 @@ internal import Vocabulary
 enum ApplySize {
     /// The size of a part, which etcd takes too as it is set up by default.
     private static let partBytes = 512 << 10
+    /// About what a store writes of an object beside its manifest: keys, uid, author and times.
+    private static let recordBytes = 256
 
     /// Why no master takes `items` in one apply; `nil` if their size is no reason.
     static func refusal(of items: [Value]) -> Failure? {
         let bytes = Wire.bytes(["items": .array(items)]).count
-        guard bytes > Manifest.applyBytes else { return nil }
+        let excess: String
+        if bytes > Manifest.applyBytes {
+            excess = "come to \(bytes) bytes, and one apply takes at most \(Manifest.applyBytes)"
+        } else if items.count > Limits.manifestEntries {
+            excess = "are \(items.count), and one apply takes at most \(Limits.manifestEntries)"
+        } else {
+            return nil
+        }
         let kinds = Manifest.Subject.allCases.map(\.word).joined(separator: ", ")
         return Failure(
             .failed,
-            "The manifests come to \(bytes) bytes, and one apply takes at most "
-                + "\(Manifest.applyBytes)",
+            "The manifests \(excess)",
             why: "Apply them in parts, each by its own rota apply -f and without --prune. Keep to "
                 + "the order \(kinds), and put no job before those in its after.",
             next: "rota export --split FOLDER writes such parts of what a cluster has"
@@ -24,25 +32,36 @@ enum ApplySize {
     }
 
     /// An export in parts that can be applied in turn: none names what a later one brings.
-    ///
-    /// All that is no job stands in the first, since calendars and channels name their like.
     static func parts(of manifests: [Value]) -> [[Value]] {
         let isJob = { (manifest: Value) in Manifest.Subject(of: manifest) == .object(.job) }
         let jobs = Dictionary(manifests.filter(isJob).map { ($0.text("name"), $0) }) { first, _ in
             first
         }
-        var parts = [manifests.filter { !isJob($0) }]
-        var bytes = Wire.bytes(.array(parts[0])).count
+        let sizes = jobs.mapValues(size)
         let followersFirst = DeletionOrder.of(jobs.keys.sorted(by: >), jobs)
-        for job in followersFirst.reversed().compactMap({ jobs[$0] }) {
-            let size = Wire.bytes(job).count
-            if bytes + size > partBytes {
+        var parts: [[Value]] = [[]]
+        var bytes = 0
+        // The jobs that the commit of the last part writes.
+        var written: Set<String> = []
+        func add(_ manifest: Value, costing cost: () -> Int) {
+            if bytes + cost() > partBytes {
                 parts.append([])
                 bytes = 0
+                written = []
             }
-            parts[parts.count - 1].append(job)
-            bytes += size
+            bytes += cost()
+            parts[parts.count - 1].append(manifest)
+        }
+        for manifest in manifests where !isJob(manifest) { add(manifest) { size(of: manifest) } }
+        for name in followersFirst.reversed() {
+            guard let job = jobs[name] else { continue }
+            // A job learns of a new follower, and so is written again with it.
+            let touched = [name] + DeletionOrder.followed(by: job)
+            add(job) { Set(touched).subtracting(written).reduce(0) { $0 + (sizes[$1] ?? 0) } }
+            written.formUnion(touched)
         }
         return parts.filter { !$0.isEmpty }
     }
+
+    private static func size(of manifest: Value) -> Int { Wire.bytes(manifest).count + recordBytes }
 }

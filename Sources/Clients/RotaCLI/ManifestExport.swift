@@ -43,7 +43,10 @@ struct ManifestExport {
 
     /// The files' names sort in the order in which they are to be applied.
     private func write(_ parts: [[Value]], into folder: String) throws(Failure) {
-        guard session.world.files.names(in: folder)?.allSatisfy({ $0.hasPrefix(".") }) ?? true
+        guard !folder.isEmpty else { throw .usage("--split names no folder. Write one like parts") }
+        let files = session.world.files
+        // What cannot be looked into may have anything.
+        guard files.names(in: folder)?.allSatisfy({ $0.hasPrefix(".") }) ?? !files.isFolder(folder)
         else {
             throw Failure(
                 .failed,
