@@ -39,7 +39,7 @@ extension ClusterFeature {
     /// Whether a node without it cannot run `job` as it is written.
     fileprivate func isNeeded(by job: JobSpec) -> Bool {
         switch self {
-        case .flows: job.flow != FlowSpec()
+        case .flows: job.needsFlows
         case .jsonNames: job.hasJSONNames
         case .broughtFiles: !job.brought.isEmpty
         case .runEvents, .runQuotas, .laterQuotas, .remadeTenants: false

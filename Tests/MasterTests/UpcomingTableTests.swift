@@ -61,6 +61,13 @@ import Vocabulary
         #expect(table.names { _ in true } == ["a", "c"])
     }
 
+    @Test func `need more of a node if their task can say that it had nothing to do`() {
+        var skipping = ShellTask(command: "")
+        skipping.skipCodes = [99]
+        let plain = JobNeeds(of: JobSpec(task: .shell(ShellTask(command: ""))))
+        #expect(JobNeeds(of: JobSpec(task: .shell(skipping))) != plain)
+    }
+
     @Test func `are not told of once their time has passed or is in doubt`() {
         var table = UpcomingTable()
         table.put("a", due: at(10), hasCalendar: false)
