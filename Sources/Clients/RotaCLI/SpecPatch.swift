@@ -40,14 +40,13 @@ struct SpecPatch {
     func make(_ edits: [String]) throws(Failure) -> Value {
         var all: [Assignment] = []
         for edit in edits { all += try assignment(of: edit).leaves }
+        let outer = Set(all.flatMap { one in one.path.indices.map { one.path[..<$0] } })
         var patch = Value.object([:])
         for one in all {
-            let hasInner = all.contains {
-                $0.path.count > one.path.count && $0.path.starts(with: one.path)
-            }
+            let hasInner = outer.contains(one.path[...])
             if hasInner, one.value.object != nil { continue }
             let place = hasInner ? try place(ofShort: one) : one.path
-            patch = patch.setting(place[...], to: one.value)
+            patch.set(place[...], to: one.value)
         }
         return patch
     }
@@ -75,7 +74,9 @@ struct SpecPatch {
             return
         }
         var named: String?
-        _ = FileReference.resolving(in: Value.null.setting(path[...], to: value)) { reference in
+        var patch = Value.null
+        patch.set(path[...], to: value)
+        _ = FileReference.resolving(in: patch) { reference in
             named = reference.path
             return nil
         }
@@ -206,11 +207,15 @@ extension Shape {
 
 extension Value {
     /// This mapping with the member at `path` set, mappings on the way made.
-    fileprivate func setting(_ path: ArraySlice<String>, to value: Value) -> Value {
-        guard let first = path.first else { return value }
+    fileprivate mutating func set(_ path: ArraySlice<String>, to value: Value) {
+        guard let first = path.first else {
+            self = value
+            return
+        }
         var members = object ?? [:]
-        let below = members[first] ?? .object([:])
-        members[first] = below.setting(path.dropFirst(), to: value)
-        return .object(members)
+        // So that the mapping has one owner, and is changed without a copy.
+        self = .null
+        members[first, default: [:]].set(path.dropFirst(), to: value)
+        self = .object(members)
     }
 }
