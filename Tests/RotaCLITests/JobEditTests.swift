@@ -113,6 +113,13 @@ import Vocabulary
         )
     }
 
+    @Test func `a line of a script is no conflict, however it begins`() async {
+        let script = "shell: |\n    # CONFLICT handling\n    true\n  owner: li"
+        let fake = await kept("owner: ops", script)
+        #expect(await fake.rota("job", "edit", "etl", "--from-saved") == .done, "\(fake.errors)")
+        #expect(lastChange(fake)?.contains("# CONFLICT handling") == true)
+    }
+
     @Test func `an undecided text stays undecided however it is saved`() async {
         for save in [
             { $0.replacing("\n", with: "\r\n") }, { "\u{FEFF}" + $0 },

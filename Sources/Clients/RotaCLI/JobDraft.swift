@@ -116,7 +116,9 @@ struct JobDraft {
         let bytes = (try? session.world.files.read(path)) ?? []
         // What is no text has been refused by `spec()` before anybody asks.
         let lines = (try? SavedText.lines(of: bytes)) ?? []
-        return lines.map { String($0.trimmed) }.filter { $0.hasPrefix(Self.mark) }
+        // Marks stand above the document; within it, such a line is part of a script.
+        return lines.map { String($0.trimmed) }.prefix { $0.isEmpty || $0.hasPrefix("#") }
+            .filter { $0.hasPrefix(Self.mark) }
     }
 
     private func lead(_ job: Value) -> String {
