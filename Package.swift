@@ -212,7 +212,7 @@ let package = Package(
             "Verdicts",
             in: .control,
             on: [
-                "CronEval", "Gossip", "LockLease", "Manifests", "Membership", "Operations",
+                "API", "CronEval", "Gossip", "LockLease", "Manifests", "Membership", "Operations",
                 "Vocabulary",
             ]
         ),
@@ -220,8 +220,8 @@ let package = Package(
             "JobIndex",
             in: .control,
             on: [
-                "CronEval", "Gossip", "JobList", "LockLease", "Manifests", "Operations", "Platform",
-                "Vocabulary",
+                "API", "CronEval", "Fields", "Gossip", "JobList", "LockLease", "Manifests",
+                "Operations", "Platform", "Vocabulary",
             ]
         ),
         module(
@@ -354,8 +354,8 @@ let package = Package(
         .target(
             name: "ListRace",
             dependencies: [
-                "Vocabulary", "Platform", "Sealing", "Gossip", "HTTPService", "JobList",
-                "LockLease", "MemberAPI", "Membership", "RaceWords", "StoreOpening",
+                "Gossip", "HTTPService", "JobList", "LockLease", "Manifests", "MemberAPI",
+                "Membership", "Platform", "RaceWords", "Sealing", "StoreOpening", "Vocabulary",
             ],
             path: "Benchmarks/ListRace",
             swiftSettings: settings

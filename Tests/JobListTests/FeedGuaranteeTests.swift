@@ -2,6 +2,7 @@
 
 import JobList
 import LockLease
+import Manifests
 import Platform
 import TestSupport
 import Testing

@@ -21,10 +21,7 @@ import Vocabulary
             "SQL/SQLRequest.swift"
         ],
         "time_zone": [
-            // Parameters and answers of the API about schedules and crontabs.
-            "API/ScheduleRoutes.swift", "API/ImportRoutes.swift", "Next/NextRoutes.swift",
-            "Jobs/JobRoutes.swift", "Why/WhyView.swift", "Description/Schema+Terms.swift",
-            "Description/Schema+Answers.swift", "RotaCLI/ScheduleExplaining.swift",
+            // A field of the request that imports a crontab.
             "console/views/import.js",
             // A slip for `tz` in a line of `job next --batch`.
             "RotaCLI/BatchQuestion.swift",

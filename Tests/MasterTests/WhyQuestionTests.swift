@@ -1,4 +1,6 @@
+import API
 import CronEval
+import Fields
 import MemberAPI
 import Operations
 import Platform
@@ -136,7 +138,7 @@ import Vocabulary
 
     private func refusal(_ document: Value) -> String? {
         do throws(Problem) {
-            _ = try BackfillWish(document, at: now)
+            try BackfillWish(BackfillRequest(checking: document)).check(at: now)
             return nil
         } catch {
             return error.detail
@@ -162,7 +164,7 @@ import Vocabulary
             ),
             (
                 ["from": "2026-12-01T00:00:00Z", "to": "2026-12-01T00:00:00Z", "again": "yes"],
-                "again is true or false."
+                #"this is "yes"; write true or false"#
             ),
         ] as [(Value, String)]
     )

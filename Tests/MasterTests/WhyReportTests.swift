@@ -1,3 +1,4 @@
+import API
 import Fields
 import Gossip
 import LockLease

@@ -1,3 +1,4 @@
+import API
 import LockLease
 import Manifests
 import Operations
@@ -81,7 +82,9 @@ import Vocabulary
         _ = try await operations.pause("a", as: .editor)
         _ = try await operations.rollBack("a", to: "1", as: .editor)
         #expect(
-            try await operations.versions(of: "a", as: .editor).items.map { $0["spec"]?["shell"] }
+            try await operations.versions(of: "a", as: .editor).items.map {
+                $0.spec?.value["shell"]
+            }
                 == [
                     "one", "two", "two", "one",
                 ]

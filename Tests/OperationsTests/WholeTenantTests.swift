@@ -106,7 +106,7 @@ extension Workshop {
             manifest("channel", "ops", sealed),
             manifest("policy", "p", ["when": "failed", "channel": "ops"]),
         ]
-        for action in [ManifestStep.Action.create, .unchanged] {
+        for action in [Manifest.Action.create, .unchanged] {
             let steps = try await workshop.operations.apply(manifests, as: .editor).steps
             #expect(steps.map(\.action) == [action, action])
             #expect(steps[0].warnings.first?.contains("write url and secret") == true)

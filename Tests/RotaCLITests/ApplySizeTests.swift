@@ -1,3 +1,4 @@
+import API
 import Documents
 import Manifests
 import Testing
@@ -66,7 +67,9 @@ import Vocabulary
         let leaders = (1...6).map { job("a\($0)", bytes: 200_000) }
         let followers = (1...6).map { job("z\($0)", after: "a\($0)") }
         for part in ApplySize.parts(of: leaders + followers) {
-            let written = part.flatMap { [$0.text("name")] + DeletionOrder.followed(by: $0) }
+            let written = part.flatMap {
+                [$0.text("name")] + DeletionOrder.followed(by: SpecTree($0["spec"] ?? [:]))
+            }
             #expect(Set(written).count { $0.hasPrefix("a") } <= 2, "\(written)")
         }
     }

@@ -167,6 +167,7 @@ def chains(api: API) -> None:
     api("POST /v1/runs/{id}:approve", id=api.running("sign-off"))
     api.running("ship")
     assert api("GET /v1/pools")["items"][0]["spec"]["limit"] == 2
+    assert api("GET /v1/pools/{name}", name="db")["spec"]["limit"] == 2
     api("POST /v1/runs/{id}/tree:kill", id=first)
     eventually(lambda: not api("GET /v1/runs", job="ship", state="running")["items"])
 

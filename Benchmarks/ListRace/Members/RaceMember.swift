@@ -4,6 +4,7 @@ internal import Gossip
 internal import HTTPService
 internal import JobList
 internal import LockLease
+internal import Manifests
 internal import MemberAPI
 internal import Membership
 internal import Platform

@@ -1,5 +1,6 @@
 // Manifests that are too much for one apply.
 
+internal import API
 internal import Manifests
 internal import Vocabulary
 
@@ -12,7 +13,7 @@ enum ApplySize {
 
     /// Why no master takes `items` in one apply; `nil` if their size is no reason.
     static func refusal(of items: [Value]) -> Failure? {
-        let bytes = Wire.bytes(["items": .array(items)]).count
+        let bytes = Wire.bytes(ApplyRequest(items).value).count
         let excess: String
         if bytes > Manifest.applyBytes {
             excess = "come to \(bytes) bytes, and one apply takes at most \(Manifest.applyBytes)"
@@ -34,11 +35,11 @@ enum ApplySize {
     /// An export in parts that can be applied in turn: none names what a later one brings.
     static func parts(of manifests: [Value]) -> [[Value]] {
         let isJob = { (manifest: Value) in Manifest.Subject(of: manifest) == .object(.job) }
-        let jobs = Dictionary(manifests.filter(isJob).map { ($0.text("name"), $0) }) { first, _ in
-            first
-        }
+        let named = manifests.filter(isJob).map { ($0[.name]?.string ?? "", $0) }
+        let jobs = Dictionary(named) { first, _ in first }
+        let after = jobs.mapValues { DeletionOrder.followed(by: SpecTree($0[.spec] ?? [:])) }
         let sizes = jobs.mapValues(size)
-        let followersFirst = DeletionOrder.of(jobs.keys.sorted(by: >), jobs)
+        let followersFirst = DeletionOrder.of(jobs.keys.sorted(by: >), after: after)
         var parts: [[Value]] = [[]]
         var bytes = 0
         // The jobs that the commit of the last part writes.
@@ -56,7 +57,7 @@ enum ApplySize {
         for name in followersFirst.reversed() {
             guard let job = jobs[name] else { continue }
             // A job learns of a new follower, and so is written again with it.
-            let touched = [name] + DeletionOrder.followed(by: job)
+            let touched = [name] + after[name, default: []]
             add(job) { Set(touched).subtracting(written).reduce(0) { $0 + (sizes[$1] ?? 0) } }
             written.formUnion(touched)
         }

@@ -1,5 +1,6 @@
 // Runs for instants of the past.
 
+internal import API
 internal import CommandTable
 internal import Vocabulary
 
@@ -8,142 +9,122 @@ enum Backfilling {
     /// Instants in one request, so that there is progress to tell of.
     private static let part = 500
 
-    private static let words: [(outcome: String, words: String)] = [
-        ("start", "will run"),
-        ("start-again", "will run, though they have run or may have"),
-        ("has-run", "left out: they have run; --again runs them once more"),
-        ("under-way", "left out: under way, or waiting to start"),
-        ("to-come", "left out: the nodes have not decided about them yet"),
-        ("unknown", "left out: no record of them is kept, so they may have run; see --again"),
-    ]
-
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
         let name = given.argument("JOB") ?? ""
-        guard let from = try ScheduleQuestions.bound("from", session.times, session) else {
+        var wish = BackfillRequest()
+        wish.from = try ScheduleQuestions.bound("from", session.times, session)
+        guard wish.from != nil else {
             throw .usage("Say from when: --from 2026-11-20, or --from 2026-11-20T03:00:00+08:00")
         }
-        let to = try ScheduleQuestions.bound("to", session.times, session)
-        var wish: [String: Value] = [
-            "from": .string(from.description),
-            "to": .string((to ?? session.world.clock.now).description), "plan": true,
-        ]
-        if given.flag("again") { wish["again"] = true }
-        wish["limit"] = given.number("limit").map { .integer(Int64($0)) }
-        let plan: Value
+        wish.to =
+            try ScheduleQuestions.bound("to", session.times, session) ?? session.world.clock.now
+        wish.limit = given.number("limit")
+        wish.isAgain = given.flag("again")
+        wish.isPlan = true
+        let plan: Written<BackfillView>
         do throws(Failure) {
             plan = try await send(wish, for: name, session)
         } catch {
             throw await session.suggesting(nearestTo: name, on: error)
         }
-        let starts = plan["starts"]?.integer ?? 0
-        if given.flag("plan") || starts == 0 {
-            let text = session.settings.format.text(of: plan, as: ["job/\(name)"])
-            session.print(text ?? table(plan, session))
+        if given.flag("plan") || plan.starts == 0 {
+            let text = session.settings.format.text(of: plan.value, as: ["job/\(name)"])
+            session.print(text ?? table(plan.content, session))
             return .done
         }
-        if !given.flag("yes") { session.note(table(plan, session).trimmed) }
-        try session.confirm("Run job/\(name) for \(starts.counted("instant")) of the past")
-        wish["plan"] = nil
-        return try await write(wish, plan, for: name, session)
+        if !given.flag("yes") { session.note(table(plan.content, session).trimmed) }
+        try session.confirm("Run job/\(name) for \(plan.starts.counted("instant")) of the past")
+        wish.isPlan = false
+        return try await write(wish, instants: plan.items.count, for: name, session)
     }
 
-    /// Sends the instants of `plan` part by part; what was sent stays if a later part fails, and
-    /// the same command again goes on from there.
+    /// Sends `all` instants part by part; what was sent stays if a later part fails, and the same
+    /// command again goes on from there.
     private static func write(
-        _ wish: [String: Value],
-        _ plan: Value,
+        _ wish: BackfillRequest,
+        instants all: Int,
         for name: String,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
         var wish = wish
-        let all = plan["items"]?.array?.count ?? 0
-        var sum: Value?
+        var sum: Written<BackfillView>?
         while true {
-            let done = sum?["items"]?.array?.count ?? 0
-            wish["limit"] = .integer(Int64(min(part, all - done)))
-            let answer: Value
+            let done = sum?.items.count ?? 0
+            wish.limit = min(part, all - done)
+            var total: Written<BackfillView>
             do throws(Failure) {
-                answer = try await send(wish, for: name, session)
+                total = try await send(wish, for: name, session)
             } catch {
                 if let sum {
-                    let started = sum["starts"]?.integer ?? 0
-                    session.note("\(started.counted("run")) had been asked for")
-                    if let text = session.settings.format.text(of: sum, as: ["job/\(name)"]) {
+                    session.note("\(sum.starts.counted("run")) had been asked for")
+                    if let text = session.settings.format.text(of: sum.value, as: ["job/\(name)"]) {
                         session.print(text)
                     }
                 }
                 throw error
             }
-            let total = sum.map { Self.sum($0, answer) } ?? answer
+            if let sum { total = total.changed { $0.include(earlier: sum.content) } }
             sum = total
-            let count = total["items"]?.array?.count ?? 0
+            let count = total.items.count
             if all > part { session.note("\(count) of \(all) instants") }
             // An answer without an instant would be asked for over and over.
-            if let next = answer["next"]?.string, count < all, count > done {
-                wish["from"] = .string(next)
+            if let next = total.next, count < all, count > done {
+                wish.from = next
                 continue
             }
-            let started = total["starts"]?.integer ?? 0
-            let paused = total["paused"]?.object == nil ? "" : " once it is resumed"
+            let paused = total.pause == nil ? "" : " once it is resumed"
             session.report(
-                "job/\(name) will run for \(started.counted("instant"))\(paused)",
+                "job/\(name) will run for \(total.starts.counted("instant"))\(paused)",
                 revision: nil,
-                object: total,
+                object: total.value,
                 as: ["job/\(name)"]
             )
             return .done
         }
     }
 
-    /// Two parts as one answer: their instants and counts together, all else as it is now.
-    private static func sum(_ first: Value, _ second: Value) -> Value {
-        var members = second.object ?? [:]
-        members["from"] = first["from"]
-        members["items"] = .array((first["items"]?.array ?? []) + (second["items"]?.array ?? []))
-        members["starts"] = .integer(
-            (first["starts"]?.integer ?? 0) + (second["starts"]?.integer ?? 0)
-        )
-        var counts = first["counts"]?.object ?? [:]
-        for (outcome, count) in second["counts"]?.object ?? [:] {
-            counts[outcome] = .integer(
-                (counts[outcome]?.integer ?? 0) + (count.integer ?? 0)
-            )
-        }
-        members["counts"] = .object(counts)
-        return .object(members)
-    }
-
     private static func send(
-        _ wish: [String: Value],
+        _ wish: BackfillRequest,
         for name: String,
         _ session: Session
-    ) async throws(Failure) -> Value {
+    ) async throws(Failure) -> Written<BackfillView> {
         try await session.api.change(
-            "POST",
-            JobEditing.path(name) + ":backfill",
-            body: .object(wish),
+            Endpoints.backfillJob(name, body: wish),
             key: session.world.clock.uniqueKey()
-        ).object
+        ).answer
     }
 
     /// How many instants have which outcome, and from when to when they reach.
-    private static func table(_ plan: Value, _ session: Session) -> String {
-        let items = plan["items"]?.array ?? []
-        guard let first = items.first?["instant"]?.instant,
-            let last = items.last?["instant"]?.instant
-        else { return "job/\(plan.text("job")): nothing was due then\n" }
-        let reach = "\(session.times.iso(first)) … \(session.times.iso(last))"
-        var text = "job/\(plan.text("job").plain)  \(items.count) due in \(reach)\n"
-        for (outcome, words) in Self.words {
-            let count = plan["counts"]?[outcome]?.integer ?? 0
-            if count > 0 { text += "  \(count)".filled(to: 8) + "\(words)\n" }
+    private static func table(_ plan: BackfillView, _ session: Session) -> String {
+        guard let first = plan.items.first?.instant, let last = plan.items.last?.instant else {
+            return "job/\(plan.job.plain): nothing was due then\n"
         }
-        if let next = plan["next"]?.instant {
+        let reach = "\(session.times.iso(first)) … \(session.times.iso(last))"
+        var text = "job/\(plan.job.plain)  \(plan.items.count) due in \(reach)\n"
+        for outcome in BackfillView.Outcome.allCases {
+            let count = plan.counts[outcome.word] ?? 0
+            if count > 0 { text += "  \(count)".filled(to: 8) + "\(outcome.meaning)\n" }
+        }
+        if let next = plan.next {
             text += "  --limit ends it there; the next is \(session.times.iso(next))\n"
         }
-        if plan["paused"]?.object != nil { text += "  paused: nothing starts before it resumes\n" }
+        if plan.pause != nil { text += "  paused: nothing starts before it resumes\n" }
         return text
+    }
+}
+
+extension BackfillView.Outcome {
+    /// What is said behind a number of instants.
+    fileprivate var meaning: String {
+        switch self {
+        case .start: "will run"
+        case .startAgain: "will run, though they have run or may have"
+        case .hasRun: "left out: they have run; --again runs them once more"
+        case .underWay: "left out: under way, or waiting to start"
+        case .toCome: "left out: the nodes have not decided about them yet"
+        case .unknown: "left out: no record of them is kept, so they may have run; see --again"
+        }
     }
 }
 

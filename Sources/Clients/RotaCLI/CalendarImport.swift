@@ -1,7 +1,10 @@
 // Calendars from iCalendar files: holidays, and the days on which they are made up for.
 
+internal import API
 internal import CommandTable
 internal import CronEval
+internal import Fields
+internal import Manifests
 internal import Vocabulary
 
 /// The command `calendar import`.
@@ -39,23 +42,24 @@ enum CalendarImport {
             session.note("note: these days are \(sorting.told.joined(separator: ", "))")
             session.note("      --exclude-matching takes out those with a text only")
         }
-        let days = sorting.days(besides: present.entryCount)
+        let days = sorting.days(besides: present.entries(\.periods).count)
         if let last = days.lastYear {
             session.note(
                 "note: days that move from year to year are listed up to \(last); import the file "
                     + "again before then"
             )
         }
+        let description = CalendarSpec.name(of: \.description)
+        let periods = DayCalendar.name(of: \.periods)
+        let weekdays = DayCalendar.name(of: \.weekdays)
         var spec: [String: Value] = [:]
-        spec["description"] = present["description"] ?? source.name.map { .string($0) }
-        spec["periods"] = present["periods"]
-        spec["weekdays"] =
-            given.flag("workweek") ? ["mon", "tue", "wed", "thu", "fri"] : present["weekdays"]
+        spec[description] = present.value[description] ?? source.name.map { .string($0) }
+        spec[periods] = present.value[periods]
+        spec[weekdays] =
+            given.flag("workweek") ? ["mon", "tue", "wed", "thu", "fri"] : present.value[weekdays]
         spec.merge(days.members) { $1 }
-        return try await ManifestCommands.apply(
-            [["kind": "calendar", "name": .string(name), "spec": .object(spec)]],
-            session
-        )
+        let calendar = Manifest(.object(.calendar), name: name, spec: .object(spec))
+        return try await ManifestCommands.apply([calendar.written], session)
     }
 
     private static func sort(
@@ -93,19 +97,17 @@ enum CalendarImport {
     }
 
     /// What the calendar says now; nothing if there is none.
-    private static func current(_ name: String, _ session: Session) async throws(Failure) -> Value {
+    private static func current(
+        _ name: String,
+        _ session: Session
+    ) async throws(Failure) -> SpecTree<CalendarSpec> {
         do throws(Failure) {
-            return try await session.api.get(Calendars.path(name))["spec"] ?? [:]
+            return try await session.api.get(Endpoints.calendar(name)).spec
         } catch {
             guard error.code == .notFound else { throw error }
-            return [:]
+            return SpecTree()
         }
     }
-}
-
-extension Value {
-    /// How many entries a calendar has that an import leaves alone.
-    fileprivate var entryCount: Int { self["periods"]?.array?.count ?? 0 }
 }
 
 extension Session {

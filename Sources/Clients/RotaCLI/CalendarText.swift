@@ -1,45 +1,33 @@
 // A calendar's document as days, and days as people look at them.
 
+internal import API
 internal import CronEval
+internal import Fields
+internal import Manifests
 internal import Vocabulary
 
-/// Reads the `spec` that masters answer.
-enum CalendarText {
-    private static let weekdays = ["sun", "mon", "tue", "wed", "thu", "fri", "sat"]
+extension SpecTree<CalendarSpec> {
+    /// One of its lists as it is written, with what only a later release knows.
+    func entries(_ path: PartialKeyPath<DayCalendar>) -> [String] {
+        value.texts(DayCalendar.name(of: path))
+    }
 
-    /// The calendar that `spec` describes.
+    /// The days that are in.
     ///
-    /// - Throws: If a newer master says something that this program does not know.
-    static func calendar(_ spec: Value) throws(Failure) -> DayCalendar {
-        var calendar = DayCalendar()
-        for day in texts(spec["weekdays"]) {
-            guard let place = weekdays.firstIndex(of: day) else { throw unknown(day) }
-            calendar.weekdays |= 1 << UInt8(place)
+    /// - Throws: If a newer master says something of them that this program does not know.
+    func days() throws(Failure) -> DaySet {
+        let spec = read()
+        let understood = Self(spec.written)
+        for path: PartialKeyPath<DayCalendar> in [\.weekdays, \.included, \.excluded] {
+            let known = Set(understood.entries(path))
+            guard let text = entries(path).first(where: { !known.contains($0) }) else { continue }
+            throw Failure(
+                .failed,
+                "The calendar has \(text.quoted), which this program does not know",
+                why: "The master is of a newer release."
+            )
         }
-        calendar.included = try days(spec["include"])
-        calendar.excluded = try days(spec["exclude"])
-        return calendar
-    }
-
-    private static func days(_ value: Value?) throws(Failure) -> [CalendarDays] {
-        var days: [CalendarDays] = []
-        for text in texts(value) {
-            guard let entry = try? CalendarDays(parsing: text) else { throw unknown(text) }
-            days.append(entry)
-        }
-        return days
-    }
-
-    static func texts(_ value: Value?) -> [String] {
-        (value?.array ?? []).compactMap(\.string)
-    }
-
-    private static func unknown(_ text: String) -> Failure {
-        Failure(
-            .failed,
-            "The calendar has \(text.quoted), which this program does not know",
-            why: "The master is of a newer release."
-        )
+        return spec.calendar.days
     }
 }
 

@@ -3,57 +3,49 @@
 internal import API
 internal import CommandTable
 internal import CronEval
+internal import Manifests
 internal import Vocabulary
 
 /// Commands about calendars.
 enum Calendars {
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
-        let items = try await session.api.list(
-            "/v1/calendars",
-            limit: session.invocation.number("limit") ?? .max
-        )
-        if let text = session.settings.format.text(ofAll: items, as: OutputFormat.title) {
-            session.print(text)
-            return .done
+        session.print(
+            try await session.api.list(
+                Endpoints.calendars(),
+                limit: session.invocation.number("limit") ?? .max
+            ),
+            as: \.head.title,
+            orSay: "There are no calendars yet.\n"
+                + "  Try: rota calendar import holidays.ics --name holidays"
+        ) { calendars in
+            var table = TextTable([
+                .elastic("NAME"), .fixed("VERSION"), .elastic("DAYS"), .elastic("DESCRIPTION"),
+            ])
+            table.rows = calendars.map { calendar in
+                [
+                    Cell(calendar.head.name, .bold), Cell("\(calendar.head.version)"),
+                    Cell(summary(calendar.spec)), Cell(calendar.spec.read().description),
+                ]
+            }
+            return table
         }
-        guard !items.isEmpty else {
-            session.note("There are no calendars yet.")
-            session.note("  Try: rota calendar import holidays.ics --name holidays")
-            return .done
-        }
-        var table = TextTable([
-            .elastic("NAME"), .fixed("VERSION"), .elastic("DAYS"), .elastic("DESCRIPTION"),
-        ])
-        table.rows = items.map { item in
-            [
-                Cell(item.text("name"), .bold),
-                Cell(item["version"]?.integer.map { "\($0)" } ?? "-"),
-                Cell(summary(item["spec"] ?? .null)),
-                Cell(item["spec"]?.text("description") ?? ""),
-            ]
-        }
-        session.print(table)
         return .done
     }
 
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
-        let object = try await find(session)
-        let spec = object["spec"] ?? .null
-        let today = session.times.now.unixSeconds.floorDivided(by: 86_400)
+        let calendar = try await find(session)
         let page = YearPage(
-            year: session.invocation.number("year") ?? CivilDate(daysSinceEpoch: today).year,
-            days: try CalendarText.calendar(spec).days,
+            year: session.invocation.number("year") ?? session.today.year,
+            days: try calendar.spec.days(),
             paint: session.settings.paint
         )
-        var members = object.object ?? [:]
-        let title = "calendar/\(object.text("name"))"
-        members["year"] = .integer(Int64(page.year))
-        members["days"] = .array(page.dates.map { .string("\($0)") })
-        if let text = session.settings.format.text(of: .object(members), as: [title]) {
-            session.print(text)
-            return .done
-        }
-        session.print(head(object, page, session) + "\n" + page.text)
+        let shown = calendar.value.with([
+            "year": .of(page.year), "days": .of(page.dates.map(\.description)),
+        ])
+        session.print(
+            session.settings.format.text(of: shown, as: [calendar.head.title])
+                ?? head(calendar.content, page, session) + "\n" + page.text
+        )
         return .done
     }
 
@@ -65,8 +57,7 @@ enum Calendars {
             else { throw .usage("DATE is \(text.quoted). Write a day such as 2026-02-17") }
             dates.append(range.lowerBound)
         }
-        let object = try await find(session)
-        let days = try CalendarText.calendar(object["spec"] ?? .null).days
+        let days = try await find(session).spec.days()
         let items = dates.map { (date: $0, isIn: days.contains($0)) }
         let values = items.map { item -> Value in
             ["date": .string("\(item.date)"), "in": .bool(item.isIn)]
@@ -80,44 +71,25 @@ enum Calendars {
         return items.allSatisfy(\.isIn) ? .done : .failed
     }
 
-    static func remove(_ session: Session) async throws(Failure) -> ExitCode {
-        let object = try await find(session)
-        let name = object.text("name")
-        try session.confirm("Delete calendar/\(name)")
-        let (answer, revision) = try await session.api.change(
-            "DELETE",
-            path(name),
-            ifVersion: object["version"]?.integer
-        )
-        session.report(
-            "calendar/\(name) deleted",
-            revision: revision,
-            object: answer,
-            as: ["calendar/\(name)"]
-        )
-        return .done
+    private static func find(_ session: Session) async throws(Failure) -> Written<CalendarView> {
+        try await session.api.get(Endpoints.calendar(session.invocation.argument("NAME") ?? ""))
     }
 
-    static func path(_ name: String) -> String { "/v1/calendars/\(name.percentEncoded)" }
-
-    private static func find(_ session: Session) async throws(Failure) -> Value {
-        try await session.api.get(path(session.invocation.argument("NAME") ?? ""))
-    }
-
-    private static func head(_ object: Value, _ page: YearPage, _ session: Session) -> String {
-        let spec = object["spec"] ?? .null
-        let status = object["status"] ?? .null
-        let jobs = CalendarText.texts(status["jobs"]).joined(separator: ", ")
-        let count = status["job_count"]?.integer ?? 0
-        let further = count - Int64(CalendarText.texts(status["jobs"]).count)
-        let more = further > 0 ? " and \(further) more" : ""
+    private static func head(
+        _ calendar: CalendarView,
+        _ page: YearPage,
+        _ session: Session
+    ) -> String {
+        let spec = calendar.spec
+        let status = calendar.status ?? CalendarView.Status()
+        let further = status.jobCount - status.jobs.count
+        let jobs = status.jobs.joined(separator: ", ") + (further > 0 ? " and \(further) more" : "")
         let lines = [
-            ("calendar", object.text("name")), ("about", spec.text("description")),
-            ("days", summary(spec)),
-            ("jobs", count > 0 ? jobs + more : "none"),
+            ("calendar", calendar.head.name), ("about", spec.read().description),
+            ("days", summary(spec)), ("jobs", status.jobCount > 0 ? jobs : "none"),
             ("year", "\(page.year), \(page.dates.count.counted("day")) of it"),
         ]
-        let periods = CalendarText.texts(spec["periods"]).map { ("period", $0) }
+        let periods = spec.entries(\.periods).map { ("period", $0) }
         return (lines + periods).filter { !$1.isEmpty }.map { key, value in
             let gap = String(repeating: " ", count: max(1, 10 - key.count))
             return session.settings.paint.apply(.dim, key) + gap + value.plain + "\n"
@@ -125,17 +97,15 @@ enum Calendars {
     }
 
     /// `mon tue wed thu fri, 3 included, 7 excluded, 1 period`.
-    private static func summary(_ spec: Value) -> String {
-        let counts = [
-            ("include", "included"), ("exclude", "excluded"),
-        ].compactMap { member, word -> String? in
-            let count = CalendarText.texts(spec[member]).count
-            return count > 0 ? "\(count) \(word)" : nil
-        }
-        let periods = CalendarText.texts(spec["periods"]).count
-        let parts =
-            [CalendarText.texts(spec["weekdays"]).joined(separator: " ")].filter { !$0.isEmpty }
-            + counts + (periods > 0 ? [periods.counted("period")] : [])
+    private static func summary(_ spec: SpecTree<CalendarSpec>) -> String {
+        let included = spec.entries(\.included).count
+        let excluded = spec.entries(\.excluded).count
+        let periods = spec.entries(\.periods).count
+        let parts = [
+            spec.entries(\.weekdays).joined(separator: " "),
+            included > 0 ? "\(included) included" : "", excluded > 0 ? "\(excluded) excluded" : "",
+            periods > 0 ? periods.counted("period") : "",
+        ].filter { !$0.isEmpty }
         return parts.isEmpty ? "none" : parts.joined(separator: ", ")
     }
 }

@@ -1,6 +1,7 @@
 // Which code answers which command.
 
 internal import CommandTable
+internal import Manifests
 internal import Vocabulary
 
 /// What a command does, by its path.
@@ -10,8 +11,8 @@ enum Commands {
     /// Every command of the table but those that need no session; a test compares the two.
     static let all: [String: Action] = [
         "status": Overview.status,
-        "next": Overview.next,
-        "why": Overview.why,
+        "next": Upcoming.next,
+        "why": Upcoming.why,
         "job list": JobReading.list,
         "job history": JobVersions.history,
         "job rollback": JobVersions.rollBack,
@@ -56,7 +57,7 @@ enum Commands {
         "calendar show": Calendars.show,
         "calendar import": CalendarImport.run,
         "calendar test": Calendars.test,
-        "calendar rm": Calendars.remove,
+        "calendar rm": Objects.remove(.calendar),
         "console": Users.console,
         "job graph": Chains.graph, "run tree": Chains.tree, "run approve": Chains.approve,
         "run refuse": Chains.refuse,
@@ -65,13 +66,13 @@ enum Commands {
         "worker undrain": WorkerCommands.setDrain,
         "pool list": Pools.list, "pool set": Pools.set, "pool rm": Pools.remove,
         "channel add": Channels.add, "channel test": Sending.test, "channel list": Channels.list,
-        "channel rm": Channels.remove("channel"), "template list": Channels.listTemplates,
-        "template preview": Channels.preview, "template rm": Channels.remove("template"),
+        "channel rm": Objects.remove(.channel), "template list": Channels.listTemplates,
+        "template preview": Channels.preview, "template rm": Objects.remove(.template),
         "policy list": Channels.listPolicies, "policy simulate": Channels.simulate,
-        "policy rm": Channels.remove("policy"), "message send": Sending.send,
+        "policy rm": Objects.remove(.policy), "message send": Sending.send,
         "message list": Sending.list, "message show": Sending.show, "incident list": Incidents.list,
         "incident ack": Incidents.acknowledge, "silence add": Incidents.silence,
-        "silence list": Incidents.listSilences, "silence rm": Channels.remove("silence"),
+        "silence list": Incidents.listSilences, "silence rm": Incidents.endSilence,
         "watchdog": Channels.watchdog,
         "whoami": Users.whoami,
         "audit list": Audit.list,

@@ -1,5 +1,6 @@
 // Takes over a crontab: told line by line first, then asked, then done.
 
+internal import API
 internal import CommandTable
 internal import CronEval
 internal import Crontab
@@ -20,9 +21,9 @@ enum CrontabImport {
         var gone: [EarlierImport.Job] = []
         var overwritten: [String] = []
         if !plan.jobs.isEmpty {
-            let query = wishes.prefix.isEmpty ? [] : [("q", wishes.prefix)]
-            let present = try await session.api.list("/v1/jobs", query)
-            let fit = EarlierImport(present, wishes).fit(plan.jobs)
+            let query = JobsQuery(containing: wishes.prefix)
+            let present = try await session.api.list(Endpoints.jobs(query: query))
+            let fit = EarlierImport(present.map(\.value), wishes).fit(plan.jobs)
             plan.rename(fit.names)
             gone = fit.gone
             overwritten = try await CrontabSending.tryOut(&plan, session)
@@ -39,9 +40,9 @@ enum CrontabImport {
             gone = []
         }
         try confirm(overwritten, gone, session)
-        let code = try await CrontabSending.add(plan, session)
+        try await CrontabSending.add(plan, session)
         try await CrontabSending.delete(gone, session)
-        return plan.refusedCount > 0 ? .failed : code
+        return plan.refusedCount > 0 ? .failed : .done
     }
 
     // MARK: What is asked for

@@ -1,6 +1,8 @@
 // Brings the jobs of a crontab into the cluster: tried out first, and in portions.
 
+internal import API
 internal import Crontab
+internal import Manifests
 internal import Vocabulary
 
 /// The requests of an import.
@@ -15,13 +17,14 @@ enum CrontabSending {
         _ plan: inout CrontabPlan,
         _ session: Session
     ) async throws(Failure) -> [String] {
+        let trial = ApplyQuery { $0.trial.isTrial = true }
         while !plan.jobs.isEmpty {
             var changed: [String] = []
             var reasons: [Int: String] = [:]
             for batch in batches(of: plan.manifests) {
                 do throws(Failure) {
-                    let answer = try await send(batch.items, [("dry_run", "1")], session).answer
-                    changed += answer.results.filter { $0.action == "update" }.map(\.name)
+                    let answer = try await session.api.change(batch.question(trial)).answer
+                    changed += answer.results.filter { $0.action == .update }.map(\.name)
                 } catch {
                     let found = faults(of: error, in: batch)
                     // Who is not signed in has no faulty lines.
@@ -52,29 +55,25 @@ enum CrontabSending {
     static func add(
         _ plan: CrontabPlan,
         _ session: Session
-    ) async throws(Failure) -> ExitCode {
-        var results: [ApplyAnswer.Result] = []
-        var last: (answer: ApplyAnswer, revision: String?)?
+    ) async throws(Failure) {
+        var all = AppliedView()
+        var last: Changed<AppliedView>?
         for batch in batches(of: plan.manifests) {
-            let sent = try await send(batch.items, [], session)
-            results += sent.answer.results
-            last = sent
+            let change = try await session.api.change(batch.question(ApplyQuery()))
+            all.results += change.answer.results
+            last = change
         }
-        let answer = ApplyAnswer(last?.answer.value ?? .null, results)
-        for failed in answer.failed {
-            session.note("✕ job/\(failed.name): \(failed.problem)".plain)
-        }
+        let changed = all.changed
         let done =
-            "\(answer.changedCount.counted("job")) imported, \(answer.count(of: "unchanged")) "
+            "\(changed.count.counted("job")) imported, \(all.count(of: .unchanged)) "
             + "unchanged, \(plan.refusedInWords)"
         session.report(
             done,
             revision: last?.revision,
-            object: answer.value,
-            as: answer.changed
+            object: last?.answer.value ?? .null,
+            as: changed
         )
-        if answer.changedCount > 0 { session.note("  Take them back: \(plan.undoing)") }
-        return answer.failed.isEmpty ? .done : .failed
+        if !changed.isEmpty { session.note("  Take them back: \(plan.undoing)") }
     }
 
     static func delete(
@@ -82,32 +81,19 @@ enum CrontabSending {
         _ session: Session
     ) async throws(Failure) {
         for job in gone {
-            let (_, revision) = try await session.api.change(
-                "DELETE",
-                JobEditing.path(job.name),
-                ifVersion: job.version
-            )
+            let question = Endpoints.deleteJob(job.name)
+            let revision = try await session.api.change(question, ifVersion: job.version).revision
             session.note("job/\(job.name) deleted" + (revision.map { " · revision \($0)" } ?? ""))
         }
-    }
-
-    private static func send(
-        _ items: [Value],
-        _ query: [(String, String)],
-        _ session: Session
-    ) async throws(Failure) -> (answer: ApplyAnswer, revision: String?) {
-        let (object, revision) = try await session.api.change(
-            "POST",
-            "/v1/apply",
-            query,
-            body: ["items": .array(items)]
-        )
-        return (ApplyAnswer(object), revision)
     }
 
     private struct Batch {
         let start: Int
         var items: [Value] = []
+
+        func question(_ query: ApplyQuery) -> Question<AppliedView> {
+            Endpoints.apply(query: query, body: ApplyRequest(items))
+        }
     }
 
     private static func batches(of manifests: [Value]) -> [Batch] {

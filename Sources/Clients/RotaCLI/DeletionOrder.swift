@@ -1,14 +1,18 @@
 // In which order jobs can be deleted one by one; pure.
 
+internal import API
+internal import Manifests
 internal import Vocabulary
 
 /// Orders jobs for deletion: a master refuses to delete a job that another comes after.
 enum DeletionOrder {
     /// `names` with each job behind its followers among them, and otherwise as they are.
-    static func of(_ names: [String], _ jobs: [String: Value]) -> [String] {
+    ///
+    /// `after`: For each job, those that it comes after.
+    static func of(_ names: [String], after: [String: [String]]) -> [String] {
         var followers: [String: [String]] = [:]
         for name in names {
-            for other in followed(by: jobs[name] ?? .null) {
+            for other in after[name] ?? [] {
                 followers[other, default: []].append(name)
             }
         }
@@ -23,10 +27,8 @@ enum DeletionOrder {
         return order
     }
 
-    /// The names in the `after` of `job`, which is a name, a list, or a map to wanted ends.
-    static func followed(by job: Value) -> [String] {
-        guard let after = job["spec"]?["after"] else { return [] }
-        if let ends = after.object { return ends.keys.sorted() }
-        return (after.array ?? [after]).compactMap(\.string)
+    /// The jobs that one with this `spec` comes after.
+    static func followed(by spec: SpecTree<JobSpec>) -> [String] {
+        spec.read().flow.after.keys.sorted()
     }
 }

@@ -33,13 +33,6 @@ extension Document {
     }
 }
 
-extension JobSpec {
-    /// The zone of a `spec` as a master answers it, which may have fields of a later release.
-    static func timeZone(in spec: Value?) -> String {
-        spec?[name(of: \.timeZone)]?.string ?? blank.timeZone
-    }
-}
-
 extension Shape {
     fileprivate static let numberMark = "(N)"
 

@@ -91,14 +91,14 @@ enum Ending {
         }
         try session.confirm("Kill all of the chain of run \(id)")
         let deadline = Deadline(given.duration("timeout"), session.world.clock)
-        _ = try await Chains.steer("kill", done: "kill is ordered", session)
+        _ = try await Chains.kill(session)
         guard given.flag("wait") else { return .done }
         // The tree shows one run of each job, and any part or earlier attempt may be in doubt.
-        let tree = try await session.api.get(RunReading.path(id) + "/tree")
+        let tree = try await session.api.get(Endpoints.tree(RunID(id)))
         var doubts: [EndInDoubt] = []
-        for job in tree.items("items") where job["state"] != nil {
-            let query = RunFilterQuery { $0.instant = tree["instant"]?.instant }
-            let runs = Endpoints.runsOfJob(job.text("name"), query: query)
+        for job in tree.items where job.state != nil {
+            let query = RunFilterQuery { $0.instant = tree.instant }
+            let runs = Endpoints.runsOfJob(job.name, query: query)
             for run in try await session.api.list(runs) where !run.wentWell {
                 let ended = try await Running.end(of: run.id, deadline, session)
                 if let doubt = EndInDoubt(ended.content) { doubts.append(doubt) }

@@ -1,56 +1,7 @@
 // Filters that add up: `--job a --job b` finds what is of either.
 
 internal import API
-internal import CommandTable
 internal import Vocabulary
-
-/// The filters of one list, each with all values that it was given.
-struct Filters {
-    private let options: [(name: String, values: [String])]
-
-    /// - Parameters:
-    ///   - given: The command line.
-    ///   - names: The API's parameter for each option that filters.
-    init(_ given: Invocation, _ names: [(option: String, parameter: String)]) {
-        options = names.compactMap { option, parameter in
-            let values = given.texts(option)
-            return values.isEmpty ? nil : (parameter, values)
-        }
-    }
-
-    var isEmpty: Bool { options.isEmpty }
-
-    /// The queries whose answers together are everything wanted.
-    ///
-    /// The API takes one value for most filters, so that each combination is a question.
-    var queries: [[(String, String)]] {
-        options.reduce([[]]) { queries, option in
-            queries.flatMap { query in option.values.map { query + [(option.name, $0)] } }
-        }
-    }
-
-    /// All that the queries find at `path`, each once, as `member` tells them apart.
-    func items(
-        at path: String,
-        by member: String,
-        and more: [(String, String)] = [],
-        limit: Int,
-        atEnd: (Value) -> Void = { _ in },
-        _ session: Session
-    ) async throws(Failure) -> [Value] {
-        let queries = queries
-        guard queries.count > 1 else {
-            return try await session.api.list(path, queries[0] + more, limit: limit, atEnd: atEnd)
-        }
-        var found: [Value] = []
-        var seen: Set<String> = []
-        for query in queries {
-            let items = try await session.api.list(path, query + more, limit: limit, atEnd: atEnd)
-            for item in items where seen.insert(item.text(member)).inserted { found.append(item) }
-        }
-        return found
-    }
-}
 
 extension Array where Element: Payload {
     /// Each of these queries with each of `values` at `path`; the same, if there are none.

@@ -1,5 +1,6 @@
 // Which jobs a command is about: by their names, by patterns such as 'web1/*', by labels.
 
+internal import API
 internal import CommandTable
 internal import Vocabulary
 
@@ -65,17 +66,16 @@ enum JobChoice {
                 names.append(word)
                 continue
             }
-            let literal = pattern.literal
-            let query = literal.isEmpty ? [] : [("q", literal)]
-            let found = try await session.api.list("/v1/jobs", query).map { $0.text("name") }
-                .filter(pattern.matches)
+            let alike = Endpoints.jobs(query: JobsQuery(containing: pattern.literal))
+            let found = try await session.api.list(alike).map(\.head.name).filter(pattern.matches)
             guard !found.isEmpty else { throw nothing("No job is called \(word.quoted)") }
             names += found
         }
         if !labels.isEmpty {
-            let jobs = try await session.api.list("/v1/jobs")
+            let jobs = try await session.api.list(Endpoints.jobs())
+                .map { (name: $0.head.name, labels: $0.spec.read().labels) }
             for label in labels {
-                let found = jobs.filter { $0.labels.contains(label) }.map { $0.text("name") }
+                let found = jobs.filter { $0.labels.contains(label) }.map(\.name)
                 guard !found.isEmpty else { throw nothing("No job has the label \(label.quoted)") }
                 names += found
             }
@@ -92,9 +92,4 @@ enum JobChoice {
     private static func nothing(_ what: String) -> Failure {
         Failure(.notFound, what, next: "rota job list")
     }
-}
-
-extension Value {
-    /// The labels of a job that the API answered.
-    var labels: [String] { (self["spec"]?["labels"]?.array ?? []).compactMap(\.string) }
 }

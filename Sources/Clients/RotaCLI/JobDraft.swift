@@ -1,6 +1,8 @@
 // A job's text on its way through the editor, kept with what it was made from.
 
+internal import API
 internal import ClusterAccess
+internal import Manifests
 internal import Vocabulary
 
 /// The text of one job, and the spec it was made from, in two files beside one another.
@@ -16,8 +18,8 @@ struct JobDraft {
     private var base: Value
 
     /// A new text of `job`, in place of one that was kept.
-    init(of job: Value, named name: String, _ session: Session) throws(Failure) {
-        self.init(name, base: job["spec"] ?? .null, session)
+    init(of job: JobView, named name: String, _ session: Session) throws(Failure) {
+        self.init(name, base: job.spec.value, session)
         // An old text must never stand beside a new base: it would seem to take back all between.
         try? session.world.files.remove(path)
         try writeBase()
@@ -64,7 +66,7 @@ struct JobDraft {
         } catch {
             throw Failure(error.code, error.what, why: error.why, next: again)
         }
-        guard manifests.count == 1, let spec = manifests.first?["spec"] else {
+        guard manifests.count == 1, let spec = manifests.first?[.spec] else {
             throw Failure(.failed, "\(path) is not one mapping with a spec", next: again)
         }
         return spec
@@ -75,12 +77,12 @@ struct JobDraft {
     /// Members that only one side changed are as that side has them. Of those that both changed
     /// the text keeps its own value, under a line that tells of the other and that stops
     /// ``checkDecided()``. A text that cannot be read is left for the editor.
-    mutating func takeOver(_ job: Value) throws(Failure) {
-        let theirs = job["spec"] ?? .null
+    mutating func takeOver(_ job: JobView) throws(Failure) {
+        let theirs = job.spec.value
         guard theirs != base, let mine = try? spec() else { return }
         var merge = SpecMerge()
         let merged = merge.merge(base: base, mine: mine, theirs: theirs) ?? .null
-        let author = job.text("updated_by").isEmpty ? "somebody" : job.text("updated_by").plain
+        let author = job.head.author.isEmpty ? "somebody" : job.head.author.plain
         var text = lead(job)
         text += "# \(author) has changed it since; what you left alone is as they made it.\n"
         for line in undecided where !merge.conflicts.contains(where: { $0.isOld(in: line) }) {
@@ -121,8 +123,8 @@ struct JobDraft {
             .filter { $0.hasPrefix(Self.mark) }
     }
 
-    private func lead(_ job: Value) -> String {
-        "# job/\(name), version \(job["version"]?.integer ?? 0). Save to change it.\n"
+    private func lead(_ job: JobView) -> String {
+        "# job/\(name), version \(job.head.version). Save to change it.\n"
     }
 
     private func writeBase() throws(Failure) {

@@ -2,6 +2,8 @@
 
 internal import API
 internal import CommandTable
+internal import Fields
+internal import Manifests
 internal import Platform
 internal import Vocabulary
 
@@ -20,9 +22,9 @@ enum JobEditing {
                     next: "rota apply -f \(path)"
                 )
             }
-            name = name ?? manifest["name"]?.string
+            name = name ?? manifest[.name]?.string
             var beside = BroughtFiles(beside: path, in: session.world)
-            spec = try beside.filling(manifest["spec"] ?? .null)
+            spec = try beside.filling(manifest[.spec] ?? .null)
         } else {
             spec = try SpecDocument.make(given, in: session.world)
         }
@@ -33,19 +35,14 @@ enum JobEditing {
             )
         }
         try check(name)
-        let body: Value = ["name": .string(name), "spec": spec]
-        let (job, revision) = try await session.api.change("POST", "/v1/jobs", body: body)
-        let words = job["status"]?["words"]?.string.map { ", \($0)" } ?? ""
-        session.report(
-            "job/\(name) added\(words)",
-            revision: revision,
-            object: job,
-            as: ["job/\(name)"]
-        )
+        let body = ObjectRequest<JobSpec>(name: name, spec: SpecTree(spec))
+        let change = try await session.api.change(Endpoints.addJob(body: body))
+        let words = change.answer.status.words
+        session.report(job: name, words.isEmpty ? "added" : "added, \(words)", change)
         if let zone = zoneThatIsNotMeant(session) {
             session.note("Its times are in UTC, this machine's in \(zone); --tz says otherwise.")
         }
-        await NodeNotice.tell(spec["where"], session)
+        await NodeNotice.tell(spec[JobSpec.name(of: \.selector)], session)
         return .done
     }
 
@@ -64,114 +61,79 @@ enum JobEditing {
         let edits = session.invocation.arguments("KEY=VALUE")
         let patch = try SpecPatch.ofJobs.make(edits)
         let job = try await session.job(name)
-        let (changed, revision) = try await session.api.change(
-            "PATCH",
-            path(name),
-            body: ["spec": SpecPatch.ofJobs.completing(patch, by: edits, of: job["spec"])],
-            ifVersion: job["version"]?.integer
+        let whole = SpecPatch.ofJobs.completing(patch, by: edits, of: job.spec.value)
+        let change = try await session.api.change(
+            Endpoints.patchJob(name, body: SpecRequest(SpecTree(whole))),
+            ifVersion: job.head.version
         )
-        session.report(
-            "job/\(name) changed",
-            revision: revision,
-            object: changed,
-            as: ["job/\(name)"]
-        )
+        session.report(job: name, "changed", change)
         return .done
     }
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
         let names = try await JobChoice.names(session)
-        var confirmed: [String: Value] = [:]
-        for name in names { confirmed[name] = try await session.job(name) }
-        let followed = Set(confirmed.values.flatMap { DeletionOrder.followed(by: $0) })
+        var confirmed: [String: JobView] = [:]
+        for name in names { confirmed[name] = try await session.job(name).content }
+        let after = confirmed.mapValues { DeletionOrder.followed(by: $0.spec) }
+        let followed = Set(after.values.joined())
         try session.confirm("Delete \(JobChoice.titles(of: names))")
         var report = ChangeReport(of: names.count, session)
         defer { report.finish() }
-        for name in DeletionOrder.of(names, confirmed) {
-            let seen = confirmed[name] ?? .null
-            var version = seen["version"]?.integer
+        for name in DeletionOrder.of(names, after: after) {
+            let seen = confirmed[name] ?? JobView()
+            var version = seen.head.version
             if followed.contains(name) {
                 // Losing a follower gave it a new version. Somebody else's edit still stops us.
                 let current = try await session.job(name)
-                if current["uid"] == seen["uid"], current["spec"] == seen["spec"] {
-                    version = current["version"]?.integer
+                if current.head.uid == seen.head.uid, current.spec == seen.spec {
+                    version = current.head.version
                 }
             }
-            let (job, revision) = try await session.api.change(
-                "DELETE",
-                path(name),
-                ifVersion: version
-            )
-            report.add(
-                "job/\(name) deleted",
-                revision: revision,
-                object: job,
-                as: "job/\(name)"
-            )
+            let change = try await session.api.change(Endpoints.deleteJob(name), ifVersion: version)
+            report.add(job: name, "deleted", change)
         }
         return .done
     }
 
     static func pause(_ session: Session) async throws(Failure) -> ExitCode {
-        var body: [String: Value] = [:]
-        body["reason"] = session.invocation.text("reason").map { .string($0) }
-        if let text = session.invocation.text("until") {
-            guard let until = Instant(rfc3339: text) else {
-                throw .usage(
-                    "--until is \(text.quoted). Write a time such as 2026-11-21T03:00:00Z"
-                )
+        var body = PauseRequest()
+        body.reason = session.invocation.text("reason")
+        body.until = try session.invocation.instant("until")
+        return try await changeEach(by: { Endpoints.pauseJob($0, body: body) }, session) { status in
+            if let held = status.holdsUp {
+                return "paused; that holds up \(held.joined(separator: ", "))"
             }
-            body["until"] = .string(until.description)
+            guard let pause = status.pause, pause.parts.count > 1 else { return "paused" }
+            return "is paused: \(pause.reasons)"
         }
-        return try await act("pause", .object(body), done: "paused", session)
     }
 
     static func resume(_ session: Session) async throws(Failure) -> ExitCode {
-        var body: [String: Value] = [:]
-        body["reason"] = session.invocation.text("reason").map { .string($0) }
-        return try await act("resume", .object(body), done: "resumed", session)
+        let body = ResumeRequest { $0.reason = session.invocation.text("reason") }
+        return try await changeEach(by: { Endpoints.resumeJob($0, body: body) }, session) {
+            status in
+            status.pause.map { "is paused: \($0.reasons)" } ?? "resumed"
+        }
     }
 
-    private static func act(
-        _ verb: String,
-        _ body: Value,
-        done: String,
-        _ session: Session
+    /// Sends each of the chosen jobs its `question`, and tells in `words` what has come of it.
+    private static func changeEach(
+        by question: (String) -> Question<JobView>,
+        _ session: Session,
+        words: (JobView.Status) -> String
     ) async throws(Failure) -> ExitCode {
         let names = try await JobChoice.names(session)
         var report = ChangeReport(of: names.count, session)
         defer { report.finish() }
         for name in names {
-            let job: Value
-            let revision: String?
             do throws(Failure) {
-                (job, revision) = try await session.api.change(
-                    "POST",
-                    path(name) + ":\(verb)",
-                    body: body
-                )
+                let change = try await session.api.change(question(name))
+                report.add(job: name, words(change.answer.status), change)
             } catch {
                 throw await session.suggesting(nearestTo: name, on: error)
             }
-            report.add(
-                "job/\(name) \(paused(job, done))",
-                revision: revision,
-                object: job,
-                as: "job/\(name)"
-            )
         }
         return .done
-    }
-
-    /// `resumed`, or why it still is paused when one of several pauses has ended.
-    private static func paused(_ job: Value, _ done: String) -> String {
-        if let held = job["status"]?["holds_up"]?.array?.compactMap(\.string) {
-            return "\(done); that holds up \(held.joined(separator: ", "))"
-        }
-        guard let pause = job["status"]?["paused"]?.object,
-            done != "paused" || (pause["parts"]?.array?.count ?? 0) > 1
-        else { return done }
-        return "is paused: \(JobReading.reason(of: .object(pause)))"
     }
 
     static func edit(_ session: Session) async throws(Failure) -> ExitCode {
@@ -179,35 +141,29 @@ enum JobEditing {
         let job = try await session.job(name)
         var draft =
             session.invocation.flag("from-saved")
-            ? try JobDraft(keptFor: name, session) : try JobDraft(of: job, named: name, session)
-        try draft.takeOver(job)
+            ? try JobDraft(keptFor: name, session)
+            : try JobDraft(of: job.content, named: name, session)
+        try draft.takeOver(job.content)
         try openEditor(on: draft.path, session)
         // Again, for a text that nobody could read before.
-        try draft.takeOver(job)
-        let spec = try draft.spec()
-        guard spec != job["spec"] else {
+        try draft.takeOver(job.content)
+        let spec = SpecTree<JobSpec>(try draft.spec())
+        guard spec != job.spec else {
             session.note("job/\(name) is unchanged")
             draft.remove()
-            if let text = session.settings.format.text(of: job, as: ["job/\(name)"]) {
+            if let text = session.settings.format.text(of: job.value, as: ["job/\(name)"]) {
                 session.print(text)
             }
             return .done
         }
         try draft.checkDecided()
         do throws(Failure) {
-            let (changed, revision) = try await session.api.change(
-                "PUT",
-                path(name),
-                body: ["name": .string(name), "spec": spec],
-                ifVersion: job["version"]?.integer
+            let change = try await session.api.change(
+                Endpoints.replaceJob(name, body: ObjectRequest(name: name, spec: spec)),
+                ifVersion: job.head.version
             )
             draft.remove()
-            session.report(
-                "job/\(name) changed",
-                revision: revision,
-                object: changed,
-                as: ["job/\(name)"]
-            )
+            session.report(job: name, "changed", change)
         } catch {
             throw Failure(
                 error.code,
@@ -238,8 +194,6 @@ enum JobEditing {
         }
     }
 
-    static func path(_ name: String) -> String { "/v1/jobs/\(name.percentEncoded)" }
-
     private static func check(_ name: String) throws(Failure) {
         guard !ObjectKey.isValid(name: name) else { return }
         throw .usage(
@@ -249,7 +203,26 @@ enum JobEditing {
     }
 }
 
+extension ChangeReport {
+    fileprivate mutating func add(job name: String, _ done: String, _ change: Changed<some Payload>)
+    {
+        let title = "job/\(name)"
+        add("\(title) \(done)", revision: change.revision, object: change.answer.value, as: title)
+    }
+}
+
 extension Session {
+    /// Says what is `done` to the job called `name`.
+    func report(job name: String, _ done: String, _ change: Changed<JobView>) {
+        let title = "job/\(name)"
+        report(
+            "\(title) \(done)",
+            revision: change.revision,
+            object: change.answer.value,
+            as: [title]
+        )
+    }
+
     func write(_ text: String, to path: String) throws(Failure) {
         try Failure.reading { () throws(SystemError) in
             try world.files.write(path, Array(text.utf8), mode: 0o600)

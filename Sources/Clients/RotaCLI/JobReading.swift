@@ -8,53 +8,44 @@ internal import Vocabulary
 enum JobReading {
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
-        let match = Filters(given, [("match", "q"), ("filter", "filter"), ("sort", "sort")])
-        guard match.queries.count == 1 || !given.flag("sort") else {
+        let queries = [JobsQuery()]
+            .varying(\.text, over: given.texts("match"))
+            .varying(\.search.filter, over: given.texts("filter"))
+            .varying(\.search.sort, over: given.texts("sort"))
+        guard queries.count == 1 || !given.flag("sort") else {
             throw .usage("--sort goes with one --match at most")
         }
         let labels = given.texts("label")
         let limit = given.number("limit") ?? .max
-        let found = try await match.items(
-            at: "/v1/jobs",
-            by: "name",
-            limit: labels.isEmpty ? limit : .max,
-            session
+        var jobs = try await session.api.list(
+            each: queries.map { Endpoints.jobs(query: $0) },
+            by: \.head.name,
+            limit: labels.isEmpty ? limit : .max
         )
-        let labelled = found.filter { job in
-            labels.isEmpty || labels.contains(where: job.labels.contains)
+        if !labels.isEmpty {
+            jobs.removeAll { !$0.spec.read().labels.contains(where: labels.contains) }
         }
         // One answer is in order already; several have to be put in order.
-        let sorted =
-            match.queries.count > 1
-            ? labelled.sorted { $0.text("name") < $1.text("name") } : labelled
-        let items = Array(sorted.prefix(limit))
-        if let text = session.settings.format.text(ofAll: items, as: OutputFormat.titles("job")) {
-            session.print(text)
-            return .done
-        }
-        guard !items.isEmpty else {
-            let isAll = match.isEmpty && labels.isEmpty
-            session.note(isAll ? "There are no jobs yet." : "No job matches.")
-            if isAll {
-                session.note("  Try: rota job add hello --every 1m --shell 'echo hello'")
-            }
-            return .done
-        }
-        session.print(table(items, session))
+        if queries.count > 1 { jobs.sort { $0.head.name < $1.head.name } }
+        let isAll = queries == [JobsQuery()] && labels.isEmpty
+        let first =
+            "There are no jobs yet.\n  Try: rota job add hello --every 1m --shell 'echo hello'"
+        session.print(
+            Array(jobs.prefix(limit)),
+            as: \.title,
+            orSay: isAll ? first : "No job matches."
+        ) { table($0, session) }
         return .done
     }
 
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
         let job = try await session.job(session.invocation.argument("JOB") ?? "")
-        if let text = session.settings.format.text(of: job, as: ["job/\(job.text("name"))"]) {
-            session.print(text)
-            return .done
-        }
-        session.print(page(job, session))
+        let text = session.settings.format.text(of: job.value, as: [job.title])
+        session.print(text ?? page(job.content, session))
         return .done
     }
 
-    private static func table(_ jobs: [Value], _ session: Session) -> TextTable {
+    private static func table(_ jobs: [JobView], _ session: Session) -> TextTable {
         let isWide = session.settings.format == .wide
         var table = TextTable(
             [.elastic("NAME"), .fixed("STATE"), .fixed("NEXT"), .fixed("LAST"), .elastic("WORDS")]
@@ -65,18 +56,18 @@ enum JobReading {
                     ] : [])
         )
         for job in jobs {
-            let spec = job["spec"] ?? .null
-            let status = job["status"] ?? .null
+            let status = job.status
             var row = [
-                Cell(job.text("name"), .bold), StateSign.cell(state(of: status)),
-                Cell(session.times.near(status["next"]?.instant)), last(status["last"], session),
-                Cell(status.text("words")),
+                Cell(job.head.name, .bold), StateSign.cell(status.state),
+                Cell(session.times.near(status.next)),
+                Cell(session.times.near(status.last?.claimed)),
+                Cell(status.words),
             ]
             if isWide {
+                let spec = job.spec.read()
                 row += [
-                    Cell(spec["schedule"]?.string ?? "-"), Cell(JobSpec.timeZone(in: spec)),
-                    Cell(job["version"]?.integer.map { "\($0)" } ?? "-"), Cell(job.text("rev")),
-                    Cell(spec.text("owner")),
+                    Cell(spec.schedule ?? "-"), Cell(spec.timeZone), Cell("\(job.head.version)"),
+                    Cell(job.head.revision.description), Cell(spec.owner),
                 ]
             }
             table.rows.append(row)
@@ -84,57 +75,31 @@ enum JobReading {
         return table
     }
 
-    /// Why a job is paused; several pauses have a line each.
-    static func reason(of pause: Value) -> String {
-        pause.text("reason").split(whereSeparator: \.isNewline).joined(separator: "; ")
-    }
-
-    /// One word: paused, running, or how the last run ended.
-    static func state(of status: Value) -> String {
-        if let pause = status["paused"], pause != .null { return "paused" }
-        if let open = status["open_runs"]?.integer, open > 0 { return "running" }
-        return status["last"]?["state"]?.string ?? "new"
-    }
-
-    private static func last(_ run: Value?, _ session: Session) -> Cell {
-        guard let run, run != .null else { return Cell("-") }
-        let at = run["claimed"]?.instant ?? run["instant"]?.instant
-        return Cell(session.times.near(at))
-    }
-
-    private static func page(_ job: Value, _ session: Session) -> String {
-        let status = job["status"] ?? .null
+    private static func page(_ job: JobView, _ session: Session) -> String {
+        let head = job.head
+        let status = job.status
         let paint = session.settings.paint
-        var lines: [(String, String)] = [
-            ("job", job.text("name")), ("state", state(of: status)),
-        ]
-        if let pause = status["paused"], pause != .null {
-            let until =
-                pause["until"]?.instant.map { ", until \(session.times.absolute($0))" } ?? ""
-            let since = pause["since"]?.instant.map { " since \(session.times.absolute($0))" } ?? ""
-            lines.append(("paused", "\(reason(of: pause))\(since)\(until)"))
+        var lines: [(String, String)] = [("job", head.name), ("state", status.state)]
+        if let pause = status.pause {
+            let since = " since \(session.times.absolute(pause.since))"
+            let until = pause.until.map { ", until \(session.times.absolute($0))" } ?? ""
+            lines.append(("paused", pause.reasons + since + until))
         }
-        lines.append(("when", status.text("words")))
-        if let next = status["next"]?.instant {
+        lines.append(("when", status.words))
+        if let next = status.next {
             let near = session.times.isRelative ? " (\(session.times.near(next)))" : ""
             lines.append(("next", session.times.withWeekday(next) + near))
         }
-        if let run = status["last"], run != .null {
-            lines.append(("last", "\(run.text("state"))  \(run.text("id"))"))
-        }
-        let version = job["version"]?.integer.map { "\($0)" } ?? "?"
-        lines.append(("version", "\(version), revision \(job.text("rev"))"))
-        if let updated = job["updated"]?.instant {
-            let author = job.text("updated_by")
-            lines.append(("edited", "\(session.times.absolute(updated)) by \(author)"))
-        }
-        lines += status.texts("warnings").map { ("warning", $0) }
+        if let run = status.last { lines.append(("last", "\(run.state.text)  \(run.id)")) }
+        lines.append(("version", "\(head.version), revision \(head.revision)"))
+        lines.append(("edited", "\(session.times.absolute(head.updated)) by \(head.author)"))
+        lines += status.warnings.map { ("warning", $0) }
         var text = ""
         for (key, value) in lines where !value.isEmpty {
             let gap = String(repeating: " ", count: max(1, 9 - key.count))
             text += paint.apply(.dim, key) + gap + value.plain + "\n"
         }
-        return text + paint.apply(.dim, "spec") + "\n" + indented(job["spec"] ?? .null)
+        return text + paint.apply(.dim, "spec") + "\n" + indented(job.spec.value)
     }
 
     private static func indented(_ spec: Value) -> String {
@@ -143,11 +108,31 @@ enum JobReading {
     }
 }
 
+extension JobView {
+    fileprivate var title: String { "job/\(head.name)" }
+}
+
+extension JobView.Status {
+    /// One word: paused, running, or how the last run ended.
+    fileprivate var state: String {
+        if pause != nil { return "paused" }
+        return openRuns > 0 ? RunState.runningWord : last?.state.text ?? "new"
+    }
+}
+
 extension Session {
     /// The job called `name`; if there is none, the failure names the nearest.
-    func job(_ name: String) async throws(Failure) -> Value {
+    func job(_ name: String) async throws(Failure) -> Written<JobView> {
+        try await get(Endpoints.job(name), aboutJob: name)
+    }
+
+    /// The answer to a `question` about a job; if there is none, the failure names the nearest.
+    func get<Answer>(
+        _ question: Question<Answer>,
+        aboutJob name: String
+    ) async throws(Failure) -> Written<Answer> {
         do throws(Failure) {
-            return try await api.get("/v1/jobs/\(name.percentEncoded)")
+            return try await api.get(question)
         } catch {
             throw await suggesting(nearestTo: name, on: error)
         }
@@ -155,13 +140,10 @@ extension Session {
 
     /// `failure` with the nearest job's name, if it says that there is no such job.
     func suggesting(nearestTo name: String, on failure: Failure) async -> Failure {
+        let alike = Endpoints.jobs(query: JobsQuery(containing: String(name.prefix(3))))
         guard failure.code == .notFound, failure.next.isEmpty,
-            let jobs = try? await api.list(
-                "/v1/jobs",
-                [("q", String(name.prefix(3)))],
-                limit: 1_000
-            ),
-            let near = name.nearest(among: jobs.map { $0.text("name") })
+            let jobs = try? await api.list(alike, limit: PageLimits.items),
+            let near = name.nearest(among: jobs.map(\.head.name))
         else { return failure }
         return Failure(
             .notFound,

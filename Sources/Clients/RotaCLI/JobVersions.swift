@@ -8,51 +8,40 @@ internal import Vocabulary
 enum JobVersions {
     static func history(_ session: Session) async throws(Failure) -> ExitCode {
         let name = session.invocation.argument("JOB") ?? ""
-        let path = "/v1/jobs/\(name.percentEncoded)/versions"
-        var versions: [Value] = []
+        var versions: [Written<JobVersionView>] = []
         var cursor: String?
         // The first page is asked for without parameters, which masters of release 0.2.0 refuse.
         repeat {
-            let page = try await session.api.get(path, cursor.map { [("cursor", $0)] } ?? [])
-            versions += page.items("items")
-            let next = page["next"]?.string
-            cursor = next == cursor ? nil : next
+            let query = PageQuery(limit: nil, cursor: cursor)
+            let page = try await session.api.get(Endpoints.jobVersions(name, query: query))
+            versions += page.items
+            cursor = page.next == cursor ? nil : page.next
         } while cursor != nil
-        if let text = session.settings.format.text(
-            ofAll: versions,
-            as: OutputFormat.titles("version", by: "version")
-        ) {
+        let title = { (version: JobVersionView) in "version/\(version.head.version)" }
+        if let text = session.settings.format.text(ofAll: versions, as: title) {
             session.print(text)
             return .done
         }
         for version in versions {
-            let what =
-                version["deleted"] == true
-                ? "deleted" : "version \(version["version"]?.integer ?? 0)"
+            let head = version.head
+            let what = version.isDeleted ? "deleted" : "version \(head.version)"
             session.printChange(
-                at: version["updated"]?.instant ?? .epoch,
-                "\(what) by \(version.text("updated_by"))",
-                aside: "revision \(version.text("rev"))",
-                diff: version.texts("diff")
+                at: head.updated,
+                "\(what) by \(head.author)",
+                aside: "revision \(head.revision)",
+                diff: version.diff
             )
         }
         return .done
     }
 
     static func rollBack(_ session: Session) async throws(Failure) -> ExitCode {
-        let (name, version) = (
-            session.invocation.argument("JOB") ?? "", session.invocation.argument("VERSION") ?? ""
+        let path = VersionPath(
+            job: session.invocation.argument("JOB") ?? "",
+            version: session.invocation.argument("VERSION") ?? ""
         )
-        let (job, revision) = try await session.api.change(
-            "POST",
-            "/v1/jobs/\(name.percentEncoded)/versions/\(version.percentEncoded):restore"
-        )
-        session.report(
-            "job/\(name) is as in version \(version)",
-            revision: revision,
-            object: job,
-            as: ["job/\(name)"]
-        )
+        let change = try await session.api.change(Endpoints.restoreJob(path))
+        session.report(job: path.job, "is as in version \(path.version)", change)
         return .done
     }
 }

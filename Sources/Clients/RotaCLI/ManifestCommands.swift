@@ -1,7 +1,9 @@
 // Making the list what files say.
 
+internal import API
 internal import ClusterAccess
 internal import CommandTable
+internal import Manifests
 internal import Platform
 internal import Vocabulary
 
@@ -21,166 +23,115 @@ enum ManifestCommands {
 
     /// Shows what `items` would change, asks, and changes it.
     static func apply(_ items: [Value], _ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
-        let body: Value = ["items": .array(items)]
-        let prune = pruning(by: given)
-        let plan = ApplyAnswer(try await dryRun(body, prune, session))
-        if given.flag("plan") { return show(plan, session) }
-        if session.settings.format.isForPeople { session.print(plan.text(session.settings.paint)) }
-        plan.noteWarnings(session)
-        guard plan.failed.isEmpty else {
-            throw Failure(
-                .failed,
-                "Nothing was applied: \(plan.failed.count) of the above cannot be"
-            )
+        let query = ApplyQuery(session.invocation)
+        let plan = try await dryRun(items, pruning: query, session)
+        if session.invocation.flag("plan") { return show(plan, session) }
+        if session.settings.format.isForPeople {
+            session.print(plan.content.text(session.settings.paint))
         }
-        guard plan.changedCount > 0 else {
+        plan.content.noteWarnings(session)
+        let count = plan.content.changed.count
+        guard count > 0 else {
             session.report("nothing to change", revision: nil, object: plan.value, as: [])
             return .done
         }
-        let deleted = plan.count(of: "delete")
+        let deleted = plan.content.count(of: .delete)
         if deleted > 0 || session.canAsk {
             let tail = deleted > 0 ? ", \(deleted) of them deleting" : ""
             let tenant = session.settings.cluster.tenant.map { " to tenant \($0)" } ?? ""
-            try session.confirm("Apply \(plan.changedCount.counted("change"))\(tail)\(tenant)")
+            try session.confirm("Apply \(count.counted("change"))\(tail)\(tenant)")
         }
-        let (object, revision) = try await session.api.change(
-            "POST",
-            "/v1/apply",
-            prune,
-            body: body
+        let change = try await session.api.change(
+            Endpoints.apply(query: query, body: ApplyRequest(items))
         )
-        let answer = ApplyAnswer(object)
+        let changed = change.answer.content.changed
         session.report(
-            "\(answer.changedCount) changed",
-            revision: revision,
-            object: object,
-            as: answer.changed
+            "\(changed.count) changed",
+            revision: change.revision,
+            object: change.answer.value,
+            as: changed
         )
-        if answer.failed.isEmpty { return .done }
-        for failed in answer.failed { session.note("✕ \(failed.title): \(failed.problem)".plain) }
-        return .failed
+        return .done
     }
 
     static func diff(_ session: Session) async throws(Failure) -> ExitCode {
         do throws(Failure) {
-            let body: Value = ["items": .array(try ManifestFiles.read(session))]
-            let prune = pruning(by: session.invocation)
-            return show(ApplyAnswer(try await dryRun(body, prune, session)), session)
+            let items = try ManifestFiles.read(session)
+            return show(
+                try await dryRun(items, pruning: ApplyQuery(session.invocation), session),
+                session
+            )
         } catch {
             throw error.asTrouble
         }
     }
 
-    /// The parameters that say what is to be pruned.
-    private static func pruning(by given: Invocation) -> [(String, String)] {
-        (given.flag("prune") ? [("prune", "1")] : [])
-            + given.texts("prune-kind").map { ("prune_kinds", $0) }
-    }
-
-    /// What the master answers that `body` would change.
+    /// What the master answers that `items` would change.
     static func dryRun(
-        _ body: Value,
-        _ prune: [(String, String)],
+        _ items: [Value],
+        pruning query: ApplyQuery = ApplyQuery(),
         _ session: Session
-    ) async throws(Failure) -> Value {
-        if let refusal = ApplySize.refusal(of: body.items("items")) { throw refusal }
+    ) async throws(Failure) -> Written<AppliedView> {
+        if let refusal = ApplySize.refusal(of: items) { throw refusal }
+        var query = query
+        query.trial.isTrial = true
         do throws(Failure) {
-            let query = prune + [("dry_run", "1")]
-            return try await session.api.change("POST", "/v1/apply", query, body: body).object
+            let question = Endpoints.apply(query: query, body: ApplyRequest(items))
+            return try await session.api.change(question).answer
         } catch {
-            throw error.naming(body["items"]?.array ?? [])
+            throw error.naming(items)
         }
     }
 
-    /// Prints a plan; 0: nothing, 1: something would change, 2: some of it cannot.
-    private static func show(_ plan: ApplyAnswer, _ session: Session) -> ExitCode {
+    /// Prints a plan; 0: nothing would change, 1: something would.
+    private static func show(_ plan: Written<AppliedView>, _ session: Session) -> ExitCode {
+        let changed = plan.content.changed
         session.print(
-            session.settings.format.text(of: plan.value, as: plan.changed)
-                ?? plan.text(session.settings.paint)
+            session.settings.format.text(of: plan.value, as: changed)
+                ?? plan.content.text(session.settings.paint)
         )
-        plan.noteWarnings(session)
-        if !plan.failed.isEmpty { return .usage }
-        return plan.changedCount == 0 ? .done : .failed
+        plan.content.noteWarnings(session)
+        return changed.isEmpty ? .done : .failed
     }
 }
 
-/// What `POST /v1/apply` did or would do.
-struct ApplyAnswer {
-    struct Result {
-        let kind: String
-        let name: String
-        let action: String
-        let diff: [String]
-        let problem: String
-
-        var title: String { "\(kind)/\(name)" }
+extension ApplyQuery {
+    /// With what the options say is to be pruned.
+    fileprivate init(_ given: Invocation) {
+        self.init()
+        prunesJobs = given.flag("prune")
+        prunedKinds = given.texts("prune-kind").map(Word.init(text:))
     }
+}
 
-    let value: Value
-    let results: [Result]
-
-    /// The results of several answers, of which `value` is the last.
-    init(_ value: Value, _ results: [Result]) {
-        self.value = value
-        self.results = results
-    }
-
-    init(_ value: Value) {
-        self.value = value
-        results = (value["results"]?.array ?? []).map { result in
-            let problem = result["problem"] ?? .null
-            let detail = Failure.reason(in: problem)
-            return Result(
-                kind: result.text("kind"),
-                name: result.text("name"),
-                action: result.text("action"),
-                diff: (result["diff"]?.array ?? []).compactMap(\.string),
-                problem: detail.isEmpty ? problem.text("title") : detail
-            )
-        }
-    }
-
-    var failed: [Result] { results.filter { $0.action == "failed" } }
-    /// The titles of what changes.
-    var changed: [String] {
-        results.filter { ["create", "update", "delete"].contains($0.action) }.map(\.title)
-    }
-    var changedCount: Int { changed.count }
-
-    func count(of action: String) -> Int { results.filter { $0.action == action }.count }
-
+extension AppliedView {
     func noteWarnings(_ session: Session) {
-        for result in value.items("results") {
-            let title = "\(result.text("kind"))/\(result.text("name"))"
-            session.noteWarnings(result.texts("warnings"), about: title)
-        }
+        for result in results { session.noteWarnings(result.warnings, about: result.title) }
     }
 
-    /// `+ job/a`, `~ job/b  timeout 10m → 20m`, `- job/c`, `✕ job/d  why`, `= 41 unchanged`.
-    func text(_ paint: Paint) -> String {
+    /// `+ job/a`, `~ job/b  timeout 10m → 20m`, `- job/c`, `= 41 unchanged`.
+    fileprivate func text(_ paint: Paint) -> String {
         let width = results.map(\.title.count).max() ?? 0
         var text = ""
         for result in results {
-            let look: (sign: String, style: Paint.Style)
-            switch result.action {
-            case "create": look = ("+", .good)
-            case "update": look = ("~", .warning)
-            case "delete": look = ("-", .bad)
-            case "failed": look = ("✕", .bad)
-            case _: continue
+            let sign: String
+            switch result.action.known {
+            case .create?: sign = paint.apply(.good, "+")
+            case .update?: sign = paint.apply(.warning, "~")
+            case .delete?: sign = paint.apply(.bad, "-")
+            case .unchanged?: continue
+            case nil: sign = paint.apply(.warning, "?")
             }
-            let details = result.action == "failed" ? [result.problem] : result.diff
-            var line = "  \(paint.apply(look.style, look.sign)) \(result.title.plain)"
-            if let first = details.first, !first.isEmpty {
+            var line = "  \(sign) \(result.title.plain)"
+            if let first = result.diff.first, !first.isEmpty {
                 line += String(repeating: " ", count: width - result.title.count + 2) + first.plain
             }
             text += line + "\n"
-            for more in details.dropFirst() {
+            for more in result.diff.dropFirst() {
                 text += String(repeating: " ", count: width + 6) + more.plain + "\n"
             }
         }
-        let unchanged = count(of: "unchanged")
+        let unchanged = count(of: .unchanged)
         return unchanged > 0 ? text + "  = \(unchanged) unchanged\n" : text
     }
 }

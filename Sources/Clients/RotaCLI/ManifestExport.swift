@@ -70,8 +70,8 @@ struct ManifestExport {
         switch subject {
         case .tenant: try await addSettings()
         case .object(let kind):
-            let objects = try await session.api.list("/v1/\(kind.plural)")
-            manifests += objects.sorted { $0.text("name") < $1.text("name") }
+            let objects = try await session.api.objects(of: kind)
+            manifests += objects.sorted { $0.head.name < $1.head.name }
                 .map { manifest(of: $0, kind) }
         }
     }
@@ -80,35 +80,33 @@ struct ManifestExport {
     /// them.
     private mutating func addSettings() async throws(Failure) {
         var name = session.settings.cluster.tenant
-        if name == nil { name = try await session.api.get("/v1/whoami")["tenant"]?.string }
-        guard let name else { return }
-        let tenant: Value
+        if name == nil { name = try await session.api.get(Endpoints.whoami()).tenant }
+        guard let name, !name.isEmpty else { return }
+        let tenant: SpecTree<TenantSpec>
         do throws(Failure) {
-            tenant = try await session.api.get("/v1/tenants/\(name.percentEncoded)")
+            tenant = try await session.api.get(Endpoints.tenant(name)).spec
         } catch {
             // A tenant that is not there has nothing, as its lists say too.
             guard error.code == .notFound else { throw error }
             return
         }
-        settings = TenantSpec(lenient: tenant["spec"] ?? [:])
+        settings = tenant.read()
         if !settings.quotas.isEmpty {
             session.note(
                 "Not exported: quotas. To see them: rota tenant show \(name.plain) -o yaml"
             )
         }
-        let own = (tenant["spec"]?.object ?? [:]).filter {
+        let own = (tenant.value.object ?? [:]).filter {
             $0 != TenantSpec.quotasField && $1 != "" && $1 != [:]
         }
         if !own.isEmpty { manifests.append(Manifest(.tenant, name: nil, spec: .object(own))) }
     }
 
-    private func manifest(of object: Value, _ kind: ManifestKind) -> Manifest {
-        let spec = object["spec"] ?? .null
-        var manifest = Manifest(.object(kind), name: object.text("name"), spec: spec)
+    private func manifest(of object: Written<AnyObjectView>, _ kind: ManifestKind) -> Manifest {
+        let spec = object.spec
+        var manifest = Manifest(.object(kind), name: object.head.name, spec: spec)
         // So that nothing starts elsewhere that was stopped.
-        if let pause = object["status"]?["paused"], pause != .null {
-            manifest.pause = Pause(lenient: pause)
-        }
+        if kind == .job { manifest.pause = JobView(lenient: object.value).status.pause?.pause }
         // A job that is older than a default would get it when it is made afresh.
         manifest.takesTenantDefaults = manifest.spec(under: settings, replacing: nil) == spec
         if PingUUID.text(in: spec) == PingUUID.mark {

@@ -50,16 +50,16 @@ enum PrintedNames {
         }
     }
 
-    /// Every kind has a list, and not every kind a route for one object; jobs are too many to list.
+    /// Masters of release 0.2.0 show no single pool, and jobs are too many to list.
     private static func exists(
         _ name: String,
         of kind: ManifestKind,
         _ session: Session
     ) async -> Bool {
         guard kind != .job else {
-            return (try? await session.api.get(JobEditing.path(name))) != nil
+            return (try? await session.api.get(Endpoints.job(name))) != nil
         }
-        let objects = (try? await session.api.list("/v1/\(kind.plural)")) ?? []
-        return objects.contains { $0.text("name") == name }
+        let objects = (try? await session.api.objects(of: kind)) ?? []
+        return objects.contains { $0.head.name == name }
     }
 }

@@ -164,9 +164,9 @@ enum CompletionAnswer {
         let session = try Session(plain, world: world)
         switch kind {
         case "job":
-            let query = typed.isEmpty ? [] : [("q", typed)]
-            return try await session.api.list("/v1/jobs", query, limit: limit).map { job in
-                CompletionWord(job.text("name"), job["status"]?.text("words") ?? "")
+            let alike = Endpoints.jobs(query: JobsQuery(containing: typed))
+            return try await session.api.list(alike, limit: limit).map { job in
+                CompletionWord(job.head.name, job.status.words)
             }
         case "node":
             return try await session.api.list("/v1/nodes", limit: limit).map { node in
@@ -178,8 +178,8 @@ enum CompletionAnswer {
             }
         case _:
             guard let kind = ManifestKind(rawValue: kind) else { return [] }
-            return try await session.api.list("/v1/\(kind.plural)", limit: limit).map { object in
-                CompletionWord(object.text("name"), object["spec"]?.text("description") ?? "")
+            return try await session.api.objects(of: kind, limit: limit).map { object in
+                CompletionWord(object.head.name, object.purpose)
             }
         }
     }

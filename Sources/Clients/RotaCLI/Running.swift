@@ -72,7 +72,7 @@ enum Running {
             }
             if given.flag("graph") || isPart {
                 return try await Chains.attend(
-                    id.text,
+                    id,
                     only: given.flag("graph") ? nil : name,
                     deadline,
                     session
@@ -86,9 +86,7 @@ enum Running {
     }
 
     static func retry(_ session: Session) async throws(Failure) -> ExitCode {
-        if session.invocation.flag("graph") {
-            return try await Chains.steer("retry", done: "will be run again", session)
-        }
+        if session.invocation.flag("graph") { return try await Chains.retry(session) }
         let id = session.invocation.run
         let start = try await session.api.change(
             Endpoints.retryRun(RunID(id)),
@@ -125,15 +123,13 @@ enum Running {
             } catch {
                 guard error.code == .notFound else { throw error }
                 // This throws if the job is deleted; if not, the master is too old to list starts.
-                _ = try await asking.get(JobEditing.path(job))
+                _ = try await asking.get(Endpoints.job(job))
             }
             switch finding {
             case .run(let id): return id
             case .nothing:
-                let graph = try await asking.get(
-                    JobEditing.path(job) + "/graph",
-                    [("at", instant.description)]
-                )
+                let query = GraphQuery(at: instant)
+                let graph = try await asking.get(Endpoints.graph(job, query: query))?.content
                 if let graph, try Chains.isOverWithoutRun(job, in: graph, session) { return nil }
             case .start, .unknown: break
             }

@@ -1,5 +1,6 @@
 // What a schedule does, in words: of an expression, or of a job as the cluster has it.
 
+internal import API
 internal import CommandTable
 internal import CronEval
 internal import Fields
@@ -8,6 +9,24 @@ internal import Vocabulary
 
 /// The command `job explain`.
 enum ScheduleExplaining {
+    /// What is told of one schedule.
+    private struct Explanation {
+        var schedule: ScheduleView
+        var calendar: CalendarUse?
+        /// What programs get.
+        var value: Value
+
+        /// Warnings are for `job next`, which tells them.
+        init(_ schedule: Written<ScheduleView>, calendar: CalendarUse? = nil) {
+            self.schedule = schedule.content
+            self.calendar = calendar
+            var members = schedule.value.object ?? [:]
+            members[ScheduleView.name(of: \.warnings)] = nil
+            members[ScheduleRules.name(of: \.calendar)] = calendar?.written
+            value = .object(members)
+        }
+    }
+
     private static let count = 5
 
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
@@ -19,71 +38,56 @@ enum ScheduleExplaining {
         return .done
     }
 
-    /// Explains an expression without asking anybody; the same members as a master answers.
-    private static func local(_ text: String, _ session: Session) throws(Failure) -> Value {
+    /// Explains an expression without asking anybody.
+    private static func local(_ text: String, _ session: Session) throws(Failure) -> Explanation {
         let schedule = try ScheduleQuestions.schedule(text, session)
         let now = session.world.clock.now
-        let explanation = schedule.explanation(at: now)
-        let example =
-            schedule.delay == .zero ? [] : ["The delay is an example: every job has its own"]
-        return [
-            "sentence": .string(explanation.sentence), "words": .string(schedule.words),
-            "time_zone": .string(schedule.zoneName), "never": .bool(schedule.neverFires),
-            "items": .array(
-                schedule.fires(after: now).prefix(count).map { .string($0.description) }
-            ),
-            "notes": .array((explanation.notes + example).map { .string($0) }),
-        ]
+        var view = ScheduleView(schedule, at: now)
+        view.items = Array(schedule.fires(after: now).prefix(count))
+        if schedule.delay != .zero {
+            view.notes.append("The delay is an example: every job has its own")
+        }
+        return Explanation(Written(view))
     }
 
-    private static func job(_ name: String, _ session: Session) async throws(Failure) -> Value {
+    private static func job(_ name: String, _ session: Session) async throws(Failure) -> Explanation
+    {
         if let odd = ScheduleQuestions.ruleOptions.first(where: session.invocation.flag) {
             throw .usage("--\(odd) goes with an expression. A job has its own")
         }
         let job = try await session.job(name)
-        let spec = job["spec"] ?? .null
-        guard let schedule = spec["schedule"] else {
-            return ["sentence": "only by hand", "items": [], "notes": []]
+        let spec = job.spec.read()
+        guard spec.schedule != nil else {
+            return Explanation(
+                Written(reading: ["sentence": "only by hand", "items": [], "notes": []])
+            )
         }
-        var question: [String: Value] = [
-            "schedule": schedule, "n": .integer(Int64(count)), "seed": job["uid"] ?? "",
-        ]
-        for name in [JobSpec.name(of: \.timeZone)] + ScheduleRules.table.names {
-            question[name] = spec[name]
-        }
-        var answer =
-            try await session.api.change(
-                "POST",
-                "/v1/schedules:preview",
-                body: .object(question)
-            ).object.object ?? [:]
-        answer["warnings"] = nil
-        answer["calendar"] = spec["calendar"]
-        return .object(answer)
+        var body = ScheduleRequest()
+        body.schedule = spec.schedule
+        body.timeZone = spec.timeZone
+        body.rules = spec.rules
+        body.seed = job.head.uid.text
+        body.count = count
+        let preview = try await session.api.change(Endpoints.previewSchedule(body: body))
+        return Explanation(preview.answer, calendar: spec.rules.calendar)
     }
 
-    private static func print(_ answer: Value, of title: String, _ session: Session) {
-        if let text = session.settings.format.text(of: answer, as: [title]) {
+    private static func print(_ explanation: Explanation, of title: String, _ session: Session) {
+        if let text = session.settings.format.text(of: explanation.value, as: [title]) {
             return session.print(text)
         }
-        session.print(answer.text("sentence").plain + "\n")
-        if let use = answer["calendar"]?.object {
-            let only = use["only"]?.string.map { ["only on days of \($0)"] } ?? []
-            let except = (use["except"]?.array ?? []).compactMap(\.string).map { "not on \($0)" }
-            session.print("  \((only + except).joined(separator: ", "))\n".plainLine)
+        let schedule = explanation.schedule
+        session.print(schedule.sentence.plain + "\n")
+        if let use = explanation.calendar {
+            let only = use.only.map { ["only on days of \($0)"] } ?? []
+            let except = use.except.map { "not on \($0)" }
+            session.print("  \((only + except).joined(separator: ", ").plain)\n")
         }
-        let times = session.times(in: answer["time_zone"]?.string ?? "UTC")
-        for fire in (answer["items"]?.array ?? []).compactMap(\.instant) {
+        let times = session.times(in: schedule.timeZone)
+        for fire in schedule.items {
             let text = session.invocation.flag("iso") ? times.iso(fire) : times.withWeekday(fire)
             session.print("  \(text)\n")
         }
-        for note in (answer["notes"]?.array ?? []).compactMap(\.string) {
-            session.print("note: \(note.plain)\n")
-        }
+        for note in schedule.notes { session.print("note: \(note.plain)\n") }
     }
-}
-
-extension String {
-    /// ``plain``, but for the newline at its end.
-    fileprivate var plainLine: String { String(dropLast()).plain + "\n" }
 }

@@ -1,5 +1,6 @@
 // When something is due: of a job, of an expression, or of many expressions at once.
 
+internal import API
 internal import CommandTable
 internal import CronEval
 internal import Platform
@@ -129,22 +130,15 @@ enum ScheduleQuestions {
 
     private static func job(_ name: String, _ session: Session) async throws(Failure) {
         let given = session.invocation
-        var query = [("n", "\(given.number("count") ?? 10)")]
-        for name in ["from", "to"] {
-            if let bound = try bound(name, session.times, session) {
-                query.append((name, bound.description))
-            }
-        }
-        let answer: Value
-        do throws(Failure) {
-            answer = try await session.api.get(JobEditing.path(name) + "/next", query)
-        } catch {
-            throw await session.suggesting(nearestTo: name, on: error)
-        }
-        let found = (answer["items"]?.array ?? []).compactMap(\.instant)
+        var query = InstantsQuery()
+        query.count = given.number("count") ?? 10
+        query.from = try bound("from", session.times, session)
+        query.to = try bound("to", session.times, session)
+        let question = Endpoints.instantsOfJob(name, query: query)
+        let found = try await session.get(question, aboutJob: name).items
         if found.isEmpty { session.note("Nothing is due.") }
         let job = try await session.job(name)
-        let zone = session.invocation.text("tz") ?? JobSpec.timeZone(in: job["spec"])
+        let zone = session.invocation.text("tz") ?? job.spec.read().timeZone
         print(found, session.times(in: zone), session)
     }
 

@@ -1,6 +1,7 @@
 // The change feed: every later change in order, then live, resumable on any node.
 
 internal import LockLease
+package import Manifests
 internal import Platform
 internal import Synchronization
 package import Vocabulary
@@ -20,16 +21,6 @@ package struct FeedFilter: Equatable, Sendable {
     package func matches(_ key: ObjectKey) -> Bool {
         kinds.contains(key.kind) && tenants?.contains(key.tenant) != false
     }
-}
-
-/// How much a watcher wants to hear of what lies behind.
-package enum FeedMode: String, CaseIterable, Sendable {
-    /// Every change, each once; as far back as the log goes.
-    case every
-    /// The newest state of everything that changed, deletions included; as far back as tombstones
-    /// go, which is much further. What was changed twice comes once, in the place of its last
-    /// change, so that an older revision may come with less than all of its changes.
-    case latest
 }
 
 /// One thing a watcher is told.

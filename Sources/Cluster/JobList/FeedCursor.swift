@@ -1,6 +1,7 @@
 // One watcher's place in the list's history.
 
 internal import LockLease
+internal import Manifests
 internal import Platform
 internal import Synchronization
 package import Vocabulary

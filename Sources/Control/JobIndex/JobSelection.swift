@@ -1,19 +1,16 @@
 // One page out of many jobs, in any order, without sorting them all.
 
+package import API
 package import Vocabulary
 
 /// Keeps the first jobs behind a cursor while all are handed to it; pure.
 package struct JobSelection {
-    package enum Order: String, CaseIterable {
-        case name, next, last, updated
-    }
-
     private struct Place {
         let time: Int64
         let key: ObjectKey
     }
 
-    package let order: Order
+    package let order: JobOrder
     private let sort: String
     private let isDescending: Bool
     private let limit: Int
@@ -26,7 +23,7 @@ package struct JobSelection {
     /// `sort`: An order's name; with `-` before it, backwards.
     package init(sort: String, cursor: String?, limit: Int) throws(Problem) {
         isDescending = sort.hasPrefix("-")
-        guard let order = Order(rawValue: String(sort.dropFirst(isDescending ? 1 : 0))) else {
+        guard let order = JobOrder(rawValue: String(sort.dropFirst(isDescending ? 1 : 0))) else {
             throw Problem(
                 .badRequest,
                 "sort is \(sort.quoted); write name, next, last or updated, or as in -next."

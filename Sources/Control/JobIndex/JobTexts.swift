@@ -1,6 +1,9 @@
 // Jobs as they were last sent, since most of a list is the same when it is asked for again.
 
+package import API
 package import CronEval
+internal import Fields
+internal import Manifests
 internal import Synchronization
 package import Vocabulary
 
@@ -29,6 +32,8 @@ package final class JobTexts: Sendable {
     }
 
     private static let limit = 2_000
+    /// The fields of a spec with which a job is not kept.
+    private static let fleeting = [ScheduleRules.name(of: \.calendar), TaskKind.ping.rawValue]
 
     private let texts = Mutex<[UID: (source: Source, span: Range<Instant>, bytes: [UInt8])]>([:])
 
@@ -47,16 +52,14 @@ package final class JobTexts: Sendable {
     /// is a ping job, which not everybody sees alike.
     package func keep(
         _ bytes: [UInt8],
-        _ view: Value,
+        _ view: JobView,
         of job: UID,
         from source: Source,
         at now: Instant
     ) {
-        let status = view["status"]
-        let ends =
-            [status?["next"]] + (status?["paused"]?["parts"]?.array ?? []).map { $0["until"] }
-        let end = ends.compactMap { $0?.instant }.reduce(now.advanced(by: .seconds(5)), min)
-        let mayBeKept = view["spec"]?["calendar"] == nil && view["spec"]?["ping"] == nil
+        let ends = [view.status.next] + (view.status.pause?.parts ?? []).map(\.until)
+        let end = ends.compactMap(\.self).reduce(now.advanced(by: .seconds(5)), min)
+        let mayBeKept = Self.fleeting.allSatisfy { view.spec.value[$0] == nil }
         guard mayBeKept, now < end, bytes.count < 16_384 else { return }
         texts.withLock { texts in
             if texts.count >= Self.limit { texts = [:] }

@@ -3,6 +3,7 @@
 internal import CronEval
 package import Gossip
 package import JobList
+internal import Manifests
 package import Operations
 internal import Platform
 package import Vocabulary

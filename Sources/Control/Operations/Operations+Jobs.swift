@@ -1,5 +1,7 @@
 // Jobs: made, replaced, changed in part, deleted.
 
+internal import API
+internal import Fields
 internal import LockLease
 internal import Manifests
 package import Vocabulary
@@ -100,7 +102,7 @@ extension Operations {
     func putJob(
         _ name: String,
         _ value: Value,
-        restoring former: Value? = nil,
+        restoring former: JobVersionView? = nil,
         expecting expectation: ObjectExpectation,
         as caller: Caller,
         _ intent: Intent
@@ -117,9 +119,8 @@ extension Operations {
         let spec = try await editor.spec(value, replacing: present, tenant: key.tenant)
         if case .version = expecting { _ = try await editor.record(key) }
         let moment = await clock.moment()
-        let pause = former?["pause"].map {
-            Pause(reason: $0.text("reason"), since: moment, until: $0["until"]?.instant)
-        }
+        var pause = former?.pause.map(Pause.init(lenient:))
+        pause?.since = moment
         let job =
             if let present, expecting != .absent {
                 Editor.job(present, replacedBy: spec, at: moment)

@@ -32,7 +32,7 @@ extension Operations {
         _ intent: Intent = .once
     ) async throws(Problem) -> ObjectRecord {
         try caller.demand(.pauseJob)
-        if let end { try demandToCome(end, written: end.description) }
+        if let end { try demandToCome(end) }
         return try await rebased(expectation) { () async throws(Problem) in
             let moment = await clock.moment()
             do throws(Problem) {
@@ -67,11 +67,11 @@ extension Operations {
     }
 
     /// Refuses a pause that would be over already; `text` is its end as the caller wrote it.
-    package func demandToCome(_ end: Instant, written text: String) throws(Problem) {
+    private func demandToCome(_ end: Instant) throws(Problem) {
         guard end <= clock.now else { return }
         throw Problem(
             .fieldInvalid,
-            "until is \(text), which is past, so that nothing would be paused.",
+            "until is \(end), which is past, so that nothing would be paused.",
             faults: [.init(pointer: "#/until", detail: "write an instant to come")]
         )
     }

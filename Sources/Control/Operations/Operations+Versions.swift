@@ -1,5 +1,7 @@
 // What a job has been, and going back to it.
 
+package import API
+internal import Fields
 internal import LockLease
 internal import Manifests
 package import Vocabulary
@@ -7,14 +9,13 @@ package import Vocabulary
 extension Operations {
     /// A page of the kept versions of a job, also of a deleted one, newest first.
     ///
-    /// Each is an ``ObjectDocument`` with the `diff` to the one before it. All are older than the
-    /// version `cursor`.
+    /// All are older than the version `cursor`.
     package func versions(
         of name: String,
         before cursor: Int64 = .max,
         limit: Int = PageLimits.items,
         as caller: Caller
-    ) async throws(Problem) -> ListPage<Value> {
+    ) async throws(Problem) -> ListPage<Written<JobVersionView>> {
         let found = try await tenancy.objectOrTombstone(caller.job(name))
         let record = if let found { found } else { try await editor.record(caller.job(name)) }
         let present = record.version.rawValue
@@ -23,17 +24,16 @@ extension Operations {
             limit: limit
         )
         let all = former.documents + (present < cursor ? [ObjectDocument.value(of: record)] : [])
-        var page = ListPage<Value>(limit: limit)
+        var page = ListPage<Written<JobVersionView>>(limit: limit)
         // The oldest of a part is shown by the next page, which has the one before it.
         for index in all.indices.dropFirst(former.isAll ? 0 : 1).reversed() {
-            let isEdit = index > 0 && all[index]["spec"] != nil
             // The UUID lets one ping, which is a start.
             let shown = caller.may(.startJob) ? all[index] : PingUUID.hidden(in: all[index])
-            let diff = isEdit ? EditTrail.diff(from: all[index - 1], to: all[index]) : []
-            let number = all[index]["version"]?.integer ?? 0
-            guard page.add(shown.with(["diff": .of(diff)]), cursor: "\(number)") else {
-                return page
+            var version = JobVersionView(lenient: shown)
+            if index > 0, version.spec != nil {
+                version.diff = EditTrail.diff(from: all[index - 1], to: all[index])
             }
+            guard page.add(version, cursor: "\(version.head.version)") else { return page }
         }
         if !former.isAll { page.next = page.cursors.last }
         return page
@@ -73,10 +73,10 @@ extension Operations {
         _ number: String,
         of name: String,
         as caller: Caller
-    ) async throws(Problem) -> Value {
+    ) async throws(Problem) -> JobVersionView {
         let end = Int64(number).map { min($0, .max - 1) + 1 } ?? 0
         let found = try await versions(of: name, before: end, limit: 1, as: caller).items.first {
-            $0["version"] == .of(Int(number)) && $0["spec"] != nil
+            $0.head.version == Int64(number) && $0.spec != nil
         }
         guard let found else {
             throw Problem(
@@ -85,7 +85,7 @@ extension Operations {
                 hint: "rota job history \(name)"
             )
         }
-        return found
+        return found.content
     }
 
     /// Gives a job the spec of a former version, as a new version; its pause stays as it is.
@@ -103,7 +103,7 @@ extension Operations {
         return try await rebased(expectation) { () async throws(Problem) in
             try await putJob(
                 name,
-                former["spec"] ?? [:],
+                former.spec?.value ?? [:],
                 restoring: former,
                 expecting: expectation,
                 as: caller,

@@ -1,5 +1,6 @@
 // Why an instant was skipped, by which setting, and what to write to have it otherwise.
 
+package import API
 internal import LockLease
 internal import Manifests
 internal import Vocabulary

@@ -1,5 +1,6 @@
 // The answer to "why", from facts: pure, so that each sentence has a test.
 
+package import API
 internal import LockLease
 internal import Manifests
 package import Vocabulary

@@ -1,5 +1,6 @@
 // The bounds of everything a job may say.
 
+internal import LockLease
 internal import Vocabulary
 
 /// Bounds on what people write; beyond them a document is refused with a sentence.
@@ -36,6 +37,8 @@ package enum Limits {
     package static let tagBytes = 256
     package static let nodes = 1_000
     package static let manifestEntries = 10_000
+    /// How many days of sums can be asked for: as many as stores keep.
+    package static let daysOfTotals = RunTotals.keptDays
     /// A stored body: command, input, request body and the rest, with room for escapes.
     package static let storedBodyBytes = 16 << 20
     /// The bodies that one commit writes and replaces, together.

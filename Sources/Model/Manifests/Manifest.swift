@@ -30,6 +30,15 @@ package struct Manifest: Equatable, Sendable {
         }
     }
 
+    /// What applying manifests does to one object.
+    package enum Action: String, CaseIterable, Sendable {
+        case create
+        case update
+        case unchanged
+        /// No manifest names it.
+        case delete
+    }
+
     /// The fields that people write.
     package enum Key: String, CaseIterable, Sendable {
         case kind, name, pause, spec, tenant, version

@@ -101,6 +101,8 @@ package enum ManifestKind: String, CaseIterable, Sendable {
     package var referents: [Self] { described.referents }
     /// Whether couriers go by its objects.
     package var isMessageRule: Bool { described.isMessageRule }
+    /// What its `spec` is read as.
+    package var specType: any NamedSpec.Type { described.spec }
     /// What its `spec` may be.
     package var shape: Shape { described.spec.shape }
 
@@ -125,6 +127,16 @@ package enum ManifestKind: String, CaseIterable, Sendable {
     /// What a `spec` names, as far as this release can read it.
     package func references(in spec: Value) -> [Reference] {
         referents.isEmpty ? [] : described.spec.init(lenient: spec).references
+    }
+}
+
+/// A type that is the `spec` of some manifests.
+package protocol NamedSpec: Document {}
+
+extension NamedSpec {
+    /// What those manifests are about.
+    package static var subject: Manifest.Subject {
+        ManifestKind.allCases.first { $0.specType == Self.self }.map { .object($0) } ?? .tenant
     }
 }
 

@@ -32,11 +32,21 @@ package enum ObjectDocument {
         ]
         if record.isDeleted {
             fields["deleted"] = true
-        } else if let body = try? JSON.parse(record.body, limit: Limits.storedBodyBytes) {
-            for name in ["spec", "pause"] { fields[name] = body[name] }
+        } else if let body = body(of: record) {
+            for key in [Manifest.Key.spec, .pause] { fields[key.rawValue] = body[key] }
             let missing = record.key.kind == .channel ? Channel.missingSecrets(inStored: body) : []
             if !missing.isEmpty { fields["status"] = [missingSecrets: .of(missing)] }
         }
         return .object(fields)
+    }
+
+    /// Its spec as it is stored, whether this release understands it or not.
+    package static func spec(of record: ObjectRecord) -> Value? { body(of: record)?[.spec] }
+
+    /// The same for a job's pause.
+    package static func pause(of record: ObjectRecord) -> Value? { body(of: record)?[.pause] }
+
+    private static func body(of record: ObjectRecord) -> Value? {
+        record.isDeleted ? nil : try? Value(stored: record.body)
     }
 }

@@ -40,7 +40,7 @@ package struct Reference: Hashable, Sendable {
 }
 
 /// The spec of a kind of object.
-protocol ObjectSpec: Document {
+protocol ObjectSpec: NamedSpec {
     /// Every object that it names.
     var references: [Reference] { get }
 }

@@ -56,7 +56,7 @@ package struct TenantSpec: Equatable, Sendable {
     /// manifest twice, changes nothing.
     package func completing(_ spec: Value, replacing present: ObjectRecord?) -> Value {
         guard !defaults.isEmpty, var fields = spec.object else { return spec }
-        let old = present.flatMap { ObjectDocument.value(of: $0)["spec"] }
+        let old = present.flatMap { ObjectDocument.spec(of: $0) }
         for (name, value) in defaults where fields[name] ?? .null == .null {
             let isSaidOtherwise =
                 name == JobSpec.name(of: \.timeZone)

@@ -1,5 +1,7 @@
 // Takes over the jobs of another scheduler: told field by field first, then applied.
 
+internal import API
+internal import Manifests
 internal import Platform
 internal import CommandTable
 internal import CronEval
@@ -49,8 +51,8 @@ enum ForeignImport {
         guard !places.isEmpty else { return }
         for place in places { spared[place].acceptLossOfImage() }
         let items = spared.filter { $0.refusal == nil }.map(\.manifest)
-        let plan = try await ManifestCommands.dryRun(["items": .array(items)], [], session)
-        let known = Set(ApplyAnswer(plan).results.filter(\.keepsTask).map(\.name))
+        let plan = try await ManifestCommands.dryRun(items, session)
+        let known = Set(plan.results.filter(\.keepsTask).map(\.name))
         for place in places where known.contains(jobs[place].name) { jobs[place] = spared[place] }
     }
 
@@ -168,11 +170,11 @@ enum ForeignImport {
     }
 }
 
-extension ApplyAnswer.Result {
+extension AppliedView.Result {
     /// Whether the job is there, and stays the same in what it runs, with what, and where.
     fileprivate var keepsTask: Bool {
         let changed = diff.map { line in line.prefix { $0 != "." && $0 != ":" } }
-        return action == "unchanged"
-            || action == "update" && Set(changed).isDisjoint(with: ["shell", "secrets", "where"])
+        return action == .unchanged
+            || action == .update && Set(changed).isDisjoint(with: ["shell", "secrets", "where"])
     }
 }

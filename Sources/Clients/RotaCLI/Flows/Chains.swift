@@ -1,51 +1,53 @@
 // Chains, seen and steered, and approvals.
 
+internal import API
 internal import CommandTable
 internal import Vocabulary
 
 /// Commands about several jobs at one instant.
 enum Chains {
     static func graph(_ session: Session) async throws(Failure) -> ExitCode {
-        let given = session.invocation
-        show(
-            try await session.api.get(
-                JobEditing.path(given.argument("JOB") ?? "") + "/graph",
-                given.text("at").map { [("at", $0)] } ?? []
-            ),
-            session
-        )
+        let name = session.invocation.argument("JOB") ?? ""
+        let query = GraphQuery(at: try session.invocation.instant("at"))
+        show(try await session.api.get(Endpoints.graph(name, query: query)), session)
         return .done
     }
 
     static func tree(_ session: Session) async throws(Failure) -> ExitCode {
-        show(try await session.api.get(RunReading.path(session.invocation.run) + "/tree"), session)
+        show(try await session.api.get(Endpoints.tree(RunID(session.invocation.run))), session)
         return .done
     }
 
-    /// `run retry --graph` and `run kill --graph`.
-    static func steer(
-        _ verb: String,
+    /// `run retry --graph`.
+    static func retry(_ session: Session) async throws(Failure) -> ExitCode {
+        let question = Endpoints.retryChain(RunID(session.invocation.run))
+        return try await steer(question, to: "retry", done: "will be run again", session)
+    }
+
+    /// `run kill --graph`, once it is confirmed.
+    static func kill(_ session: Session) async throws(Failure) -> ExitCode {
+        let question = Endpoints.killChain(RunID(session.invocation.run))
+        return try await steer(question, to: "kill", done: "kill is ordered", session)
+    }
+
+    private static func steer(
+        _ question: Question<SteeredView>,
+        to verb: String,
         done: String,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
         let given = session.invocation
-        let (answer, _) = try await session.api.change(
-            "POST",
-            RunReading.path(given.run) + "/tree:\(verb)"
-        )
-        let jobs = (answer["jobs"]?.array ?? []).compactMap(\.string)
+        let answer = try await session.api.change(question).answer
         guard !given.flag("wait") else {
-            return try await attend(
-                given.run,
-                Deadline(given.duration("timeout"), session.world.clock),
-                session
-            )
+            let deadline = Deadline(given.duration("timeout"), session.world.clock)
+            return try await attend(RunID(given.run), deadline, session)
         }
+        let jobs = answer.jobs
         session.report(
             jobs.isEmpty
                 ? "there is nothing to \(verb)" : "\(done): \(jobs.joined(separator: ", "))",
             revision: nil,
-            object: answer,
+            object: answer.value,
             as: jobs.map { "job/\($0)" }
         )
         return .done
@@ -53,21 +55,18 @@ enum Chains {
 
     /// Waits until the instant of a run is over in `job`, or in all of its chain.
     static func attend(
-        _ run: String,
+        _ run: RunID,
         only job: String? = nil,
         _ deadline: Deadline,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
         var asking = PatientAsking(session, deadline)
         while true {
-            if let tree = try await asking.get(RunReading.path(run) + "/tree") {
-                let states = (tree["items"]?.array ?? []).filter {
-                    job == nil || $0.text("name") == job
-                }.map { $0.text("state") }
-                if Set(states).isDisjoint(with: ["waiting", RunState.runningWord]) {
+            if let tree = try await asking.get(Endpoints.tree(run)) {
+                let steps = tree.items.filter { job == nil || $0.name == job }
+                if !steps.contains(where: \.goesOn) {
                     show(tree, session)
-                    return states.compactMap(RunState.init).allSatisfy(\.wentWell)
-                        ? .done : .runFailed
+                    return steps.compactMap(\.end).allSatisfy(\.wentWell) ? .done : .runFailed
                 }
             }
             try await asking.pause(.milliseconds(250), while: "it goes on: rota run tree \(run)")
@@ -80,52 +79,53 @@ enum Chains {
     /// - Throws: Why it has failed without a run, or that its start was cancelled.
     static func isOverWithoutRun(
         _ job: String,
-        in graph: Value,
+        in graph: GraphView,
         _ session: Session
     ) throws(Failure) -> Bool {
-        let step = graph.items("items").first { $0.text("name") == job } ?? .null
-        if ["waiting", RunState.runningWord].contains(step.text("state")) { return false }
+        let step = graph.items.first { $0.name == job }
+        if step?.goesOn == true { return false }
         // A run that the graph shows is an earlier attempt.
-        guard step["run"] == .null, let state = RunState(rawValue: step.text("state")) else {
+        guard let step, step.run == .some(nil), let state = step.end else {
             throw Failure(
                 .runFailed,
                 "job/\(job) did not run: its start was cancelled before a node claimed it",
                 next: "rota job run \(job)"
             )
         }
-        let words = "job/\(job) \(state.rawValue) without a run: \(step.text("note"))"
+        let words = "job/\(job) \(state.rawValue) without a run: \(step.note ?? "")"
         guard state.wentWell else { throw Failure(.runFailed, words) }
-        session.report(words, revision: nil, object: step, as: ["job/\(job)"])
+        session.report(words, revision: nil, object: step.value, as: ["job/\(job)"])
         return true
     }
 
     static func approve(_ session: Session) async throws(Failure) -> ExitCode {
-        try await answer("approve", session)
+        try await answer(by: Endpoints.approveRun, done: "approved", session)
     }
 
     static func refuse(_ session: Session) async throws(Failure) -> ExitCode {
-        try await answer("refuse", session)
+        try await answer(by: Endpoints.refuseRun, done: "refused", session)
     }
 
-    private static func answer(_ verb: String, _ session: Session) async throws(Failure) -> ExitCode
-    {
+    private static func answer(
+        by endpoint: Endpoint<RunID, Nothing, ApprovalRequest, RunView>,
+        done: String,
+        _ session: Session
+    ) async throws(Failure) -> ExitCode {
         let id = session.invocation.run
-        let (run, _) = try await session.api.change(
-            "POST",
-            RunReading.path(id) + ":\(verb)",
-            body: ["reason": .of(session.invocation.text("reason"))]
-        )
-        session.report("run \(id) is \(verb)d", revision: nil, object: run, as: ["run/\(id)"])
+        let body = ApprovalRequest { $0.reason = session.invocation.text("reason") }
+        let run = try await session.api.change(endpoint(RunID(id), body: body)).answer
+        session.report("run \(id) is \(done)", revision: nil, object: run.value, as: ["run/\(id)"])
         return .done
     }
 
-    private static func show(_ graph: Value, _ session: Session) {
-        let picture = GraphPicture(graph)
+    private static func show(_ graph: Written<GraphView>, _ session: Session) {
+        let picture = GraphPicture(graph.content)
         let titles = picture.jobs.map { "job/\($0.name)" }
         switch session.invocation.text("output") {
         case "dot": session.print(picture.dot)
         case "svg": session.print(picture.svg)
-        case _: session.print(session.settings.format.text(of: graph, as: titles) ?? picture.text)
+        case _:
+            session.print(session.settings.format.text(of: graph.value, as: titles) ?? picture.text)
         }
     }
 }

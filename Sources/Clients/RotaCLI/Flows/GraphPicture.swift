@@ -1,8 +1,9 @@
 // A graph of jobs for a terminal, for Graphviz and for a browser; pure.
 
+internal import API
 internal import Vocabulary
 
-/// Draws what `/v1/jobs/NAME/graph` answers.
+/// Draws a ``GraphView``.
 struct GraphPicture {
     struct Job {
         let name: String
@@ -13,25 +14,26 @@ struct GraphPicture {
         let row: Int
     }
 
+    /// What a job waits for unless it says otherwise; a picture does not spell it out.
+    private static let usualEnd = WantedEnd.succeeded.word
+
     let jobs: [Job]
     private let instant: String
 
-    init(_ graph: Value) {
+    init(_ graph: GraphView) {
         // Names have no signs of markup; this holds whatever answers.
         func safe(_ text: String) -> String { text.plain.filter { !"<>&\"\\".contains($0) } }
-        instant = graph.text("instant").plain
-        jobs = (graph["items"]?.array ?? []).map { item in
-            let run = item["run"] ?? .null
+        instant = graph.instant?.description ?? ""
+        jobs = graph.items.map { item in
+            let run = item.run ?? nil
+            let notes = [run?.id.text, item.note, run?.reason, item.schedule]
             return Job(
-                name: safe(item.text("name")),
-                after: (item["after"]?.object ?? [:]).map { (safe($0), safe($1.string ?? "")) }
-                    .sorted { $0 < $1 },
-                state: safe(item.text("state")),
-                notes: [
-                    run.text("id"), item.text("note"), run.text("reason"), item.text("schedule"),
-                ].map(\.plain).filter { !$0.isEmpty },
-                column: Int(item["column"]?.integer ?? 0),
-                row: Int(item["row"]?.integer ?? 0)
+                name: safe(item.name),
+                after: item.after.map { (safe($0), safe($1.text)) }.sorted { $0 < $1 },
+                state: safe(item.state?.text ?? ""),
+                notes: notes.compactMap { $0?.plain }.filter { !$0.isEmpty },
+                column: item.column,
+                row: item.row
             )
         }
     }
@@ -58,7 +60,7 @@ struct GraphPicture {
             let (twig, stem) =
                 name == nil
                 ? ("", "") : job.name == children.last?.name ? ("└ ", "  ") : ("├ ", "│ ")
-            let terms = job.after.map { $1 == "succeeded" ? $0 : "\($0) \($1)" }
+            let terms = job.after.map { $1 == Self.usualEnd ? $0 : "\($0) \($1)" }
             let note =
                 terms.isEmpty || terms == [name] ? "" : " (after \(terms.joined(separator: ", ")))"
             return [(indent + twig + job.name + note, job)]
@@ -77,7 +79,7 @@ struct GraphPicture {
             ["\"\(job.name)\" [fillcolor=\"\(job.colour)\"]"]
                 + job.after.map { name, end in
                     "\"\(name)\" -> \"\(job.name)\""
-                        + (end == "succeeded" ? "" : " [label=\"\(end)\" style=dashed]")
+                        + (end == Self.usualEnd ? "" : " [label=\"\(end)\" style=dashed]")
                 }
         }
         let all = ["rankdir=LR", "node [shape=box style=\"rounded,filled\"]"] + lines
@@ -94,7 +96,7 @@ struct GraphPicture {
                 guard let from = jobs.first(where: { $0.name == name }).map(corner) else {
                     continue
                 }
-                let (start, dashes) = (from.x + width, end == "succeeded" ? "none" : "4")
+                let (start, dashes) = (from.x + width, end == Self.usualEnd ? "none" : "4")
                 edges += """
                     <path d="M\(start) \(from.y + 22) C\(x - 35) \(from.y + 22) \
                     \(x - 35) \(y + 22) \(x) \(y + 22)" \

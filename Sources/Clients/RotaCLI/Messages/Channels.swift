@@ -15,23 +15,14 @@ enum Channels {
             spec[field] = given.text(field).map(Value.string)
         }
         if given.flag("to") { spec["to"] = .of(given.texts("to")) }
-        var items: [Value] = [["kind": "channel", "name": .string(name), "spec": .object(spec)]]
-        do throws(Failure) {
-            let plan = try await session.api.change(
-                "POST",
-                "/v1/apply",
-                [("dry_run", "1")],
-                body: ["items": .array(items)]
-            )
-            if ApplyAnswer(plan.object).count(of: "update") > 0 {
-                try session.confirm("Replace channel/\(name)")
-            }
-        } catch { throw error.naming(items) }
+        var manifests = [Manifest(.object(.channel), name: name, spec: .object(spec))]
+        let plan = try await ManifestCommands.dryRun(manifests.map(\.written), session)
+        if plan.content.count(of: .update) > 0 { try session.confirm("Replace channel/\(name)") }
         if !given.flag("to"),
             ["telegram", "twilio-sms", "twilio-call"].contains(given.text("type"))
         {
             session.note("Without --to, no policy is made for it.")
-        } else if try await session.api.list("/v1/policies").isEmpty {
+        } else if try await session.api.objects(of: .policy).isEmpty {
             if (try? session.confirm("Tell \(name) when a job fails, is lost or does not start"))
                 != nil
             {
@@ -42,12 +33,12 @@ enum Channels {
                     policy["to"] = "{{owner}}"
                     session.note("Without --to, alerts go to each job's owner.")
                 }
-                items.append(["kind": "policy", "name": .string(name), "spec": .object(policy)])
+                manifests.append(Manifest(.object(.policy), name: name, spec: .object(policy)))
             } else {
                 session.note("No policy sends alerts there. For one: the same with --yes")
             }
         }
-        return try await apply(items, next: "Try it: rota channel test \(name)", session)
+        return try await apply(manifests, next: "Try it: rota channel test \(name)", session)
     }
 
     /// The ping is a job, so it stops whenever jobs do, for whatever reason.
@@ -60,30 +51,27 @@ enum Channels {
             "misfire": "skip",
         ]
         return try await apply(
-            [["kind": "job", "name": "rota/watchdog", "spec": spec]],
+            [Manifest(.object(.job), name: "rota/watchdog", spec: spec)],
             next: "See its pings: rota job show rota/watchdog",
             session
         )
     }
 
     private static func apply(
-        _ items: [Value],
+        _ manifests: [Manifest],
         next: String,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
-        let (answer, revision) = try await session.api.change(
-            "POST",
-            "/v1/apply",
-            body: ["items": .array(items)]
-        )
-        let titles = items.map(OutputFormat.title)
+        let body = ApplyRequest(manifests.map(\.written))
+        let change = try await session.api.change(Endpoints.apply(body: body))
+        let titles = manifests.map(\.title)
         session.report(
             titles.joined(separator: " and ") + " saved",
-            revision: revision,
-            object: answer,
+            revision: change.revision,
+            object: change.answer.value,
             as: titles
         )
-        ApplyAnswer(answer).noteWarnings(session)
+        change.answer.content.noteWarnings(session)
         session.note(next)
         return .done
     }
@@ -109,31 +97,24 @@ enum Channels {
         next: String,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
-        let objects = try await session.api.list("/v1/\(kind.plural)")
+        let objects = try await session.api.objects(of: kind)
         session.print(
             objects,
-            as: OutputFormat.title,
+            as: \.head.title,
             under: ["NAME"] + fields.map { $0.uppercased() },
             orSay: "There are no \(kind.plural). Add one: \(next)"
         ) { object in
-            [object.text("name")]
-                + fields.map { object["spec"]?[$0]?.allTexts.joined(separator: ", ") ?? "" }
+            [object.head.name]
+                + fields.map { object.spec[$0]?.allTexts.joined(separator: ", ") ?? "" }
         }
         for object in objects {
-            let missing = object["status"]?.texts(ObjectDocument.missingSecrets) ?? []
+            let missing = object.status?.missingSecrets ?? []
             session.noteWarnings(
                 missing.map { "it sends nothing until its \($0) is written again" },
-                about: OutputFormat.title(of: object)
+                about: object.head.title
             )
         }
         return .done
-    }
-
-    /// The command that deletes one of `kind`.
-    static func remove(_ kind: String) -> @Sendable (Session) async throws(Failure) -> ExitCode {
-        { session async throws(Failure) in
-            try await session.delete(kind, session.invocation.argument("NAME") ?? "")
-        }
     }
 
     static func preview(_ session: Session) async throws(Failure) -> ExitCode {

@@ -49,6 +49,12 @@ enum Incidents {
         return try await ask(Endpoints.addSilence(body: body), session)
     }
 
+    static func endSilence(_ session: Session) async throws(Failure) -> ExitCode {
+        let id = session.invocation.argument("NAME") ?? ""
+        try await session.delete("silence/\(id)", by: Endpoints.endSilence(id))
+        return .done
+    }
+
     private static func quiet(_ session: Session) -> QuietRequest {
         QuietRequest { quiet in
             quiet.length = session.invocation.duration("for")

@@ -107,17 +107,3 @@ extension TenantView {
     /// As they were written, with those that this release does not know.
     fileprivate var defaults: Value? { spec.value[TenantSpec.name(of: \.defaults)] }
 }
-
-extension Session {
-    /// Asks, and deletes the object, user or token `name`.
-    func delete(_ kind: String, _ name: String) async throws(Failure) -> ExitCode {
-        try confirm("Delete \(kind)/\(name)")
-        let (object, revision) = try await api.change(
-            "DELETE",
-            "/v1/\(kind.plural)/\(name.percentEncoded)"
-        )
-        let title = "\(kind)/\(name)"
-        report("\(title) deleted", revision: revision, object: object, as: [title])
-        return .done
-    }
-}

@@ -1,6 +1,7 @@
 // How every command deletes something.
 
 internal import API
+internal import Manifests
 internal import Vocabulary
 
 extension Session {
@@ -10,16 +11,20 @@ extension Session {
     ///   - title: Such as `user/ada`.
     ///   - belongings: What goes with it, in words.
     ///   - question: The request that deletes it.
+    ///   - version: That which it still has to have.
     ///   - client: Another one than the session's.
+    /// - Returns: What the master has answered.
+    /// - Throws: That nobody has said yes, or the master's refusal.
     @discardableResult
     func delete<Answer>(
         _ title: String,
         with belongings: String? = nil,
         by question: Question<Answer>,
+        ifVersion version: Int64? = nil,
         at client: APIClient? = nil
     ) async throws(Failure) -> Answer {
         try confirm("Delete \(title)" + (belongings.map { " with \($0)" } ?? ""))
-        let change = try await (client ?? api).change(question)
+        let change = try await (client ?? api).change(question, ifVersion: version)
         report(
             "\(title) deleted",
             revision: change.revision,
@@ -27,5 +32,17 @@ extension Session {
             as: [title]
         )
         return change.answer.content
+    }
+
+    /// The same for an object of the list; where versions count, only as it was before the
+    /// question.
+    func delete(_ kind: ManifestKind, _ name: String) async throws(Failure) {
+        let endpoints = Endpoints.objects(of: kind)
+        let seen = kind.isEditedByVersion ? try await api.get(endpoints.show(name)) : nil
+        try await delete(
+            "\(kind.rawValue)/\(name)",
+            by: endpoints.delete(name),
+            ifVersion: seen?.head.version
+        )
     }
 }

@@ -4,6 +4,7 @@ internal import Documents
 package import HTTPService
 package import JobList
 internal import LockLease
+package import Manifests
 internal import Platform
 internal import Synchronization
 package import Vocabulary

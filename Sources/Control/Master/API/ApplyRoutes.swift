@@ -1,5 +1,6 @@
 // Many edits at once, declaratively: `rota apply`.
 
+internal import API
 internal import HTTPService
 internal import Manifests
 internal import MemberAPI
@@ -10,31 +11,25 @@ internal import Vocabulary
 struct ApplyRoutes: Sendable {
     let master: MasterParts
 
-    var routes: [Route] {
-        [
-            Route(
-                "POST",
-                "/v1/apply",
-                .to(.applyManifests),
-                .does("Applies manifests, all or none", .applied),
-                takes: [.trial, .toggle("prune"), .words("prune_kinds")],
-                body: ["items"],
-                apply
-            )
-        ]
-    }
+    var routes: [Route] { [Route(Endpoints.apply, .to(.applyManifests), replying: apply)] }
 
-    private func apply(_ call: Call) async throws(Problem) -> HTTPResponse {
-        guard let items = try call.manifest()["items"]?.array else { throw .noManifests }
+    private func apply(
+        _ request: APIRequest<Nothing, ApplyQuery, ApplyRequest>
+    ) async throws(Problem) -> Reply<AppliedView> {
+        let call = request.call
+        let query = request.query
+        guard let manifests = request.body.manifests else { throw .noManifests }
+        let applied: AppliedManifests
         do throws(Problem) {
-            let applied = try await master.operations.apply(
-                items,
-                pruning: prunedKinds(call),
+            applied = try await master.operations.apply(
+                manifests,
+                pruning: Set(
+                    query.prunedKinds.compactMap(\.known) + (query.prunesJobs ? [.job] : [])
+                ),
                 as: master.caller(call),
-                try call.intent()
+                try call.intent(query.trial)
             )
-            return answer(applied, call)
-        } catch .namesNo(.job) where call.toggle("prune") {
+        } catch .namesNo(.job) where query.prunesJobs {
             throw Problem(
                 .fieldInvalid,
                 "items names no job, so that prune=1 would delete every job of \(call.tenant).",
@@ -42,41 +37,25 @@ struct ApplyRoutes: Sendable {
                 faults: Problem.namesNo(.job).faults
             )
         }
+        var view = AppliedView(applied)
+        view.isTrial = query.trial.isTrial
+        return .json(view, headers: [applied.revision.header])
     }
+}
 
-    private func prunedKinds(_ call: Call) throws(Problem) -> Set<ManifestKind> {
-        var kinds: Set<ManifestKind> = call.toggle("prune") ? [.job] : []
-        for word in call.words("prune_kinds") {
-            guard let kind = ManifestKind(rawValue: word) else {
-                let all = ManifestKind.allCases.map(\.rawValue).joined(separator: ", ")
-                throw Problem(
-                    .badRequest,
-                    "prune_kinds=\(word) is no kind of object.",
-                    hint: "Write some of \(all)"
-                )
+extension AppliedView {
+    fileprivate init(_ applied: AppliedManifests) {
+        self.init()
+        revision = applied.revision
+        results = applied.steps.map { step in
+            Result { result in
+                result.kind = step.subject.word
+                result.name = step.name
+                result.action = Word(step.action)
+                result.diff = step.diff
+                result.warnings = step.warnings
             }
-            kinds.insert(kind)
         }
-        return kinds
-    }
-
-    private func answer(_ applied: AppliedManifests, _ call: Call) -> HTTPResponse {
-        let results = applied.steps.map { step -> Value in
-            Value.sparse(["warnings": .of(step.warnings)]).with([
-                "kind": .string(step.subject.word), "name": .string(step.name),
-                "action": .string(step.action.rawValue), "diff": .of(step.diff),
-            ])
-        }
-        let counts = Dictionary(grouping: applied.steps, by: \.action.rawValue).mapValues {
-            Value.integer(Int64($0.count))
-        }
-        let revision = applied.revision.description
-        return .json(
-            [
-                "rev": .string(revision), "dry_run": .bool(call.isTrial),
-                "results": .array(results), "summary": .object(counts),
-            ],
-            headers: [(name: "Rota-Revision", value: revision)]
-        )
+        summary = Dictionary(grouping: results, by: \.action.text).mapValues(\.count)
     }
 }

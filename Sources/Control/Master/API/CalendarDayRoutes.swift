@@ -1,5 +1,6 @@
 // The days of a calendar before it is saved: from a spec, a file or an address.
 
+internal import API
 internal import CronEval
 internal import HTTPClient
 internal import HTTPService
@@ -14,37 +15,13 @@ struct CalendarDayRoutes: Sendable {
     private static let innerNetworks = """
         deny 127.0.0.0/8 10.0.0.0/8 172.16.0.0/12 192.168.0.0/16 100.64.0.0/10 ::1 fc00::/7
         """
-    private static let years = 1970...2199
 
     let master: MasterParts
 
     var routes: [Route] {
         [
-            Route(
-                "POST",
-                "/v1/calendars:preview",
-                .role(.reader),
-                .does(
-                    "Lists the days that a calendar has in one year",
-                    ["items": .list(.text)],
-                    terms: ["spec": .calendarSpec, "year": .number(Self.years)]
-                ),
-                takes: ["year"],
-                body: ["spec"],
-                preview
-            ),
-            Route(
-                "POST",
-                "/v1/calendars:read",
-                .to(.editCalendar),
-                .does(
-                    "Reads the days of an iCalendar text, or of one at an address",
-                    ["spec": .calendarSpec, "notes": .list(.text)]
-                ),
-                takes: [.toggle("days_off")],
-                body: ["text", "url"],
-                read
-            ),
+            Route(Endpoints.previewCalendar, .role(.reader), preview),
+            Route(Endpoints.readCalendar, .to(.editCalendar), read),
         ]
     }
 
@@ -52,29 +29,29 @@ struct CalendarDayRoutes: Sendable {
         CivilDate(daysSinceEpoch: master.clock.now.unixSeconds / 86_400)
     }
 
-    private func preview(_ call: Call) throws(Problem) -> HTTPResponse {
-        let year = try call.number("year", default: today.year, in: Self.years)
-        let spec = try call.document()["spec"] ?? [:]
+    private func preview(
+        _ request: APIRequest<Nothing, YearQuery, SpecRequest<CalendarSpec>>
+    ) throws(Problem) -> DaysView {
+        let year = request.query.year ?? today.year
         let days: DaySet
         do throws(DocumentFaults) {
-            days = try CalendarDocument.decodeSpec(spec).calendar.days
+            days = try CalendarDocument.decodeSpec(request.body.spec.value).calendar.days
         } catch {
             throw Problem(error)
         }
         let dates = (1...12).flatMap { month in
             (1...31).compactMap { CivilDate(year: year, month: month, day: $0) }
         }
-        return .json(["items": .of(dates.filter(days.contains).map(\.description))])
+        return DaysView { $0.items = dates.filter(days.contains) }
     }
 
-    private func read(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let document = try call.document()
-        let text = try call.text("text", of: document, example: "BEGIN:VCALENDAR …")
-        let url = try call.text("url", of: document, example: "https://example.org/holidays.ics")
+    private func read(
+        _ request: APIRequest<Nothing, ICalendarQuery, ICalendarRequest>
+    ) async throws(Problem) -> ICalendarView {
         let (field, bytes) =
-            switch (text, url) {
+            switch (request.body.text, request.body.url) {
             case (let text?, nil): ("text", Array(text.utf8))
-            case (nil, let url?): ("url", try await fetch(url, for: call.principal))
+            case (nil, let url?): ("url", try await fetch(url, for: request.call.principal))
             case _: throw .field("text", "send either text or url")
             }
         let file: ICalendar
@@ -83,14 +60,14 @@ struct CalendarDayRoutes: Sendable {
         }
         let sorting = CalendarSorting(
             file.events,
-            isWorkCalendar: call.toggle("days_off"),
+            isWorkCalendar: request.query.areDaysOff,
             today: today
         )
         guard !sorting.isEmpty else { throw .field(field, "no event lasts a whole day") }
-        return .json([
-            "spec": .object(sorting.days(besides: 0).members),
-            "notes": .of(file.notes.map { "\($0)" }),
-        ])
+        return ICalendarView { view in
+            view.spec = SpecTree(.object(sorting.days(besides: 0).members))
+            view.notes = file.notes.map { "\($0)" }
+        }
     }
 
     private func fetch(_ url: String, for principal: Principal) async throws(Problem) -> [UInt8] {

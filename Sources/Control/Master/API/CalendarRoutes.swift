@@ -1,5 +1,6 @@
 // Calendars: list, show, put, patch, remove.
 
+internal import API
 internal import JobIndex
 internal import JobList
 internal import CronEval
@@ -13,178 +14,118 @@ internal import Vocabulary
 
 /// The routes under `/v1/calendars`.
 struct CalendarRoutes: Sendable {
-    /// So many jobs are named where a calendar is in use.
-    private static let namedJobs = 5
-    private static let body = BodyRule(
-        ["kind", "name", "spec", "tenant", "version"] + ObjectDocument.readOnlyFields
-    )
-
     let master: MasterParts
 
     var routes: [Route] {
         [
-            Route(
-                "GET",
-                "/v1/calendars",
-                .role(.reader),
-                .does(
-                    "Lists or watches calendars",
-                    .page(.calendar, ["rev": .text]),
-                    media: RouteDescription.feed
-                ),
-                takes: [.tenants, "limit", "cursor", .toggle("watch"), "since", "mode"],
-                list
-            ),
-            Route(
-                "GET",
-                "/v1/calendars/{name}",
-                .role(.reader),
-                .does("Shows a calendar", .calendar, statuses: [200, 304]),
-                show
-            ),
-            Route(
-                "PUT",
-                "/v1/calendars/{name}",
-                .to(.editCalendar),
-                .does(
-                    "Replaces or adds a calendar",
-                    .calendar,
-                    statuses: [200, 201],
-                    terms: ["spec": .calendarSpec]
-                ),
-                takes: [.trial],
-                body: Self.body,
-                replace
-            ),
-            Route(
-                "PATCH",
-                "/v1/calendars/{name}",
-                .to(.editCalendar),
-                .does(
-                    "Changes some fields of a calendar",
-                    .calendar,
-                    terms: ["spec": .calendarSpec]
-                ),
-                takes: [.trial],
-                body: ["spec"],
-                patch
-            ),
-            Route(
-                "DELETE",
-                "/v1/calendars/{name}",
-                .to(.editCalendar),
-                .does("Deletes a calendar that no job uses", .deleted),
-                takes: [.trial],
-                remove
-            ),
+            Route(Endpoints.calendars, .role(.reader), replying: list),
+            Route(Endpoints.calendar, .role(.reader), replying: show),
+            Route(Endpoints.replaceCalendar, .to(.editCalendar), replying: replace),
+            Route(Endpoints.patchCalendar, .to(.editCalendar), replying: patch),
+            Route(Endpoints.deleteCalendar, .to(.editCalendar), replying: remove),
         ]
     }
 
-    private func key(_ call: Call) -> ObjectKey {
-        ObjectKey(tenant: call.tenant, kind: .calendar, name: call.capture("name"))
+    private func key(_ request: APIRequest<String, some Payload, some Payload>) -> ObjectKey {
+        ObjectKey(tenant: request.call.tenant, kind: .calendar, name: request.path)
     }
 
     // MARK: Reading
 
-    private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
-        if call.toggle("watch") {
-            return try await FeedAnswer.make(for: call, feed: master.feed, kinds: [.calendar])
+    private func list(
+        _ request: APIRequest<Nothing, CalendarsQuery, Nothing>
+    ) async throws(Problem) -> Reply<CalendarListing> {
+        let call = request.call
+        if request.query.watch.isWatching {
+            return .other(
+                try await FeedAnswer.make(for: call, feed: master.feed, kinds: [.calendar])
+            )
         }
         try await ReadYourWrites.wait(for: call, feed: master.feed)
-        let page = try await master.replica.page(
+        let records = try await master.replica.page(
             of: .calendar,
             in: call.listedTenant,
-            after: ListCursor.key(call, .calendar),
-            limit: try call.number("limit", default: 50, in: 1...1_000)
+            after: ListCursor.key(request.query.page, call, .calendar),
+            limit: request.query.page.limit ?? 50
         )
-        return .json([
-            "items": .array(page.map { Self.view($0, status: .null) }),
-            "next": page.last.map { .string(ListCursor.text($0.key, call)) } ?? .null,
-            "rev": .string(await master.replica.position().revision.description),
-        ])
+        var listing = CalendarListing(all: records.map(CalendarView.init))
+        listing.next = records.last.map { ListCursor.text($0.key, call) }
+        listing.more = ListRevisionView(await master.replica.position().revision)
+        return .json(listing)
     }
 
-    /// A calendar; of one that cannot be read, what is stored, and why not.
-    private static func view(_ record: ObjectRecord, status: Value) -> Value {
-        do throws(DocumentFaults) {
-            let spec = try CalendarDocument.decodeBody(record.body).spec
-            return Views.calendar(record, spec, status: status)
-        } catch {
-            var members = ObjectDocument.value(of: record).object ?? [:]
-            members["unreadable"] = .string(error.description)
-            members["status"] = status
-            return .object(members)
-        }
-    }
-
-    private func show(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let record = try await master.editor.record(key(call))
-        guard !(try Conditions(call.request)).isKnown(record) else { return .unchanged(record) }
+    private func show(
+        _ request: APIRequest<String, Nothing, Nothing>
+    ) async throws(Problem) -> Reply<CalendarView> {
+        let record = try await master.editor.record(key(request))
+        let conditions = try Conditions(request.call.request)
+        guard !conditions.isKnown(record) else { return .unchanged(record) }
         return .json(try await view(record), headers: record.tags)
     }
 
-    private func view(_ record: ObjectRecord) async throws(Problem) -> Value {
-        let users = try await master.calendars.jobs(using: record.key).map(\.name)
-        let status: Value = [
-            "job_count": .integer(Int64(users.count)),
-            "jobs": .array(users.prefix(Self.namedJobs).map { .string($0) }),
-        ]
-        return Self.view(record, status: status)
+    private func view(_ record: ObjectRecord) async throws(Problem) -> CalendarView {
+        var view = CalendarView(record)
+        let users = try await master.calendars.jobs(using: record.key)
+        view.status = CalendarView.Status(usedBy: users.map(\.name))
+        return view
     }
 
     // MARK: Changing
 
-    private func replace(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let basis = try call.basis()
-        let document = try call.document()
-        try call.checkTenant(of: document)
+    private func replace(
+        _ request: APIRequest<String, TrialQuery, ObjectRequest<CalendarSpec>>
+    ) async throws(Problem) -> Reply<CalendarView> {
+        let call = request.call
+        let basis = try call.basis(orVersion: request.body.version)
+        try call.checkTenant(request.body.tenant)
         let calendar: WrittenObject
         do throws(Problem) {
             calendar = try await master.operations.putCalendar(
-                call.capture("name"),
-                document["spec"] ?? [:],
+                request.path,
+                request.body.spec.value,
                 expecting: basis,
                 as: master.caller(call),
-                try call.intent()
+                try call.intent(request.query)
             )
         } catch {
-            throw error.naming(headersFor: key(call))
+            throw error.naming(headersFor: key(request))
         }
-        return try await answer(calendar, call)
+        return try await reply(with: calendar, request.query)
     }
 
-    private func patch(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let conditions = try Conditions(call.request).demanded()
+    private func patch(
+        _ request: APIRequest<String, TrialQuery, SpecRequest<CalendarSpec>>
+    ) async throws(Problem) -> Reply<CalendarView> {
+        let call = request.call
         let calendar = try await master.operations.patchCalendar(
-            call.capture("name"),
-            with: try call.document()["spec"] ?? [:],
-            expecting: conditions.expectation,
+            request.path,
+            with: request.body.spec.value,
+            expecting: try Conditions(call.request).demanded().expectation,
             as: master.caller(call),
-            try call.intent()
+            try call.intent(request.query)
         )
-        return try await answer(calendar, call)
+        return try await reply(with: calendar, request.query)
     }
 
-    private func answer(
-        _ calendar: WrittenObject,
-        _ call: Call
-    ) async throws(Problem) -> HTTPResponse {
-        .changed(
-            try await view(calendar.record),
-            call,
-            status: calendar.isNew ? 201 : 200,
-            headers: calendar.record.tags
-        )
+    private func reply(
+        with calendar: WrittenObject,
+        _ query: TrialQuery
+    ) async throws(Problem) -> Reply<CalendarView> {
+        var view = try await view(calendar.record)
+        view.isTrial = query.isTrial
+        return .changed(view, query, status: calendar.status, headers: calendar.record.tags)
     }
 
-    private func remove(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let conditions = try Conditions(call.request).demanded()
+    private func remove(
+        _ request: APIRequest<String, TrialQuery, Nothing>
+    ) async throws(Problem) -> Reply<DeletedView> {
+        let call = request.call
         let record = try await master.operations.removeCalendar(
-            call.capture("name"),
-            expecting: conditions.expectation,
+            request.path,
+            expecting: try Conditions(call.request).demanded().expectation,
             as: master.caller(call),
-            try call.intent()
+            try call.intent(request.query)
         )
-        return .deleted(record, call)
+        return .deleted(record, request.query)
     }
 }

@@ -1,6 +1,5 @@
 // What several routes read from a request.
 
-internal import CronEval
 internal import Documents
 internal import HTTPService
 internal import JobList
@@ -43,32 +42,21 @@ extension Call {
         return duration
     }
 
-    /// In which language schedules are to be put into words.
-    func language() throws(Problem) -> Language {
-        let code = request.parameter("language") ?? Language.english.rawValue
-        guard let language = Language(rawValue: code) else {
-            throw Problem(.badRequest, "language is \(code.quoted); write en or zh.")
-        }
-        return language
-    }
-
-    /// What a PUT is based on: `If-Match`, or else the `version` in what a GET has answered.
-    func basis() throws(Problem) -> ObjectExpectation {
+    /// What a PUT is based on: `If-Match`, or else the `version` that a GET has answered.
+    func basis(orVersion version: Int64?) throws(Problem) -> ObjectExpectation {
         let conditions = try Conditions(request)
-        if conditions.isUnsaid, let version = try document()["version"]?.integer {
-            return .versions([Version(version)])
-        }
+        if conditions.isUnsaid, let version { return .versions([Version(version)]) }
         return try conditions.demanded().expectation
     }
 
-    /// Refuses a document that names another tenant than the request is about.
-    func checkTenant(of document: Value, at pointer: String = "#") throws(Problem) {
-        guard let value = document["tenant"], value != .string(tenant) else { return }
+    /// Refuses a body that names another tenant than the request is about.
+    func checkTenant(_ named: String?) throws(Problem) {
+        guard let named, named != tenant else { return }
         throw Problem(
             .fieldInvalid,
-            "tenant is \(value.string ?? "no text"), and the request is about \(tenant).",
-            hint: "Leave tenant out, or ask with --tenant \(value.string ?? tenant)",
-            faults: [.init(pointer: "\(pointer)/tenant", detail: "the request says \(tenant)")]
+            "tenant is \(named), and the request is about \(tenant).",
+            hint: "Leave tenant out, or ask with --tenant \(named)",
+            faults: [.init(pointer: "#/tenant", detail: "the request says \(tenant)")]
         )
     }
 

@@ -1,5 +1,6 @@
 // What all routes that change the list have in common.
 
+internal import API
 internal import HTTPService
 internal import LockLease
 internal import MemberAPI
@@ -28,8 +29,11 @@ extension MasterParts {
 
 extension Call {
     /// Whether the change is to be made, and as which request.
-    func intent() throws(Problem) -> Intent {
-        isTrial ? .trial : .change(try requestID())
+    func intent() throws(Problem) -> Intent { try intent(TrialQuery(isTrial: isTrial)) }
+
+    /// The same by the `query` of an endpoint.
+    func intent(_ query: TrialQuery) throws(Problem) -> Intent {
+        query.isTrial ? .trial : .change(try requestID())
     }
 }
 
@@ -40,16 +44,37 @@ extension Access {
     }
 }
 
-extension JobRoutes {
-    /// Answers a job that an operation has changed.
-    func changed(
-        _ record: ObjectRecord,
-        _ call: Call,
-        status: Int = 200
-    ) async throws(Problem) -> HTTPResponse {
-        let job = try await view(record, for: call.principal)
-        return .changed(job, call, status: status, headers: record.tags)
+extension Reply {
+    /// The answer to a change; that to a trial has no state to go on from, and makes nothing.
+    static func changed(
+        _ answer: Answer,
+        _ query: TrialQuery,
+        status: Int = 200,
+        headers: [(name: String, value: String)]
+    ) -> Self {
+        query.isTrial ? .json(answer) : .json(answer, status: status, headers: headers)
     }
+
+    /// The reader has it already.
+    static func unchanged(_ record: ObjectRecord) -> Self {
+        .other(HTTPResponse(status: 304, headers: record.tags))
+    }
+}
+
+extension Reply<DeletedView> {
+    /// What is left of a deleted object.
+    static func deleted(_ record: ObjectRecord, _ query: TrialQuery) -> Self {
+        .changed(
+            DeletedView(record, isTrial: query.isTrial),
+            query,
+            headers: [record.revision.header]
+        )
+    }
+}
+
+extension WrittenObject {
+    /// That of the answer to the request which has written it.
+    var status: Int { isNew ? 201 : 200 }
 }
 
 extension HTTPResponse {
@@ -65,29 +90,16 @@ extension HTTPResponse {
         members["dry_run"] = true
         return .json(.object(members))
     }
+}
 
-    /// What is left of a deleted object.
-    static func deleted(_ record: ObjectRecord, _ call: Call) -> Self {
-        let revision = record.revision.description
-        return .changed(
-            ["name": .string(record.key.name), "deleted": true, "rev": .string(revision)],
-            call,
-            headers: [(name: "Rota-Revision", value: revision)]
-        )
-    }
-
-    /// The reader has it already.
-    static func unchanged(_ record: ObjectRecord) -> Self {
-        Self(status: 304, headers: record.tags)
-    }
+extension Revision {
+    /// Tells a client which revision its later reads are to wait for.
+    var header: (name: String, value: String) { (name: "Rota-Revision", value: description) }
 }
 
 extension ObjectRecord {
     /// By what a client names this state later.
     var tags: [(name: String, value: String)] {
-        [
-            (name: "ETag", value: "\"\(version)\""),
-            (name: "Rota-Revision", value: revision.description),
-        ]
+        [(name: "ETag", value: "\"\(version)\""), revision.header]
     }
 }

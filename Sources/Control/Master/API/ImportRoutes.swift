@@ -1,5 +1,6 @@
 // Texts of other forms, for clients that cannot read them by themselves.
 
+internal import API
 internal import JobList
 internal import Crontab
 internal import Documents
@@ -16,85 +17,44 @@ struct ImportRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route(
-                "POST",
-                "/v1/import:crontab",
-                .to(.applyManifests),
-                .does(
-                    "Makes a crontab's lines jobs; a second import doubles nothing",
-                    .crontabPlan
-                ),
-                takes: [.trial],
-                body: ["text", "prefix", "time_zone", "user", "user_field", "where"],
-                crontab
-            ),
-            Route(
-                "POST",
-                "/v1/manifests:convert",
-                .signedIn,
-                .does(
-                    "Answers a manifest as it is, in JSON or YAML by Accept",
-                    .mapping,
-                    media: ["application/yaml"]
-                ),
-                body: ["kind", "name", "spec"]
-            ) { call throws(Problem) in .json(try call.document()) },
+            Route(Endpoints.importCrontab, .to(.applyManifests), replying: crontab),
+            Route(Endpoints.convertManifest, .signedIn) { $0.body },
         ]
     }
 
-    private func crontab(_ call: Call) async throws(Problem) -> HTTPResponse {
-        var plan = try plan(call)
+    private func crontab(
+        _ request: APIRequest<Nothing, TrialQuery, CrontabRequest>
+    ) async throws(Problem) -> Reply<CrontabView> {
+        let call = request.call
+        var plan = try plan(request.body)
         plan.rename(
             EarlierImport(try await jobs(like: plan, call), plan.wishes).fit(plan.jobs).names
         )
         let applied = try await master.operations.apply(
             plan.manifests,
             as: master.caller(call),
-            try call.intent()
+            try call.intent(request.query)
         )
-        let actions = Dictionary(applied.steps.map { ($0.name, $0.action.rawValue) }) { $1 }
-        let lines = plan.lines.map { line in
-            let outcome: Value =
-                switch line.outcome {
-                case .noted(let note): ["action": "note", "notes": .of([note])]
-                case .refused(let why): ["action": "refuse", "notes": .of([why])]
-                case .job(let name, let words, let notes):
-                    [
-                        "action": .of(actions[name]), "job": .string(name), "words": .string(words),
-                        "notes": .of(notes),
-                    ]
-                }
-            return outcome.with(["line": .of(line.number), "text": .string(line.text)])
-        }
-        return .changed(
-            [
-                "lines": .array(lines), "items": .array(plan.manifests),
-                "refused": .of(plan.refusedCount),
-            ],
-            call,
-            headers: [("Rota-Revision", applied.revision.description)]
-        )
+        var view = CrontabView(plan, applied)
+        view.isTrial = request.query.isTrial
+        return .changed(view, request.query, headers: [applied.revision.header])
     }
 
-    private func plan(_ call: Call) throws(Problem) -> CrontabPlan {
-        let document = try call.document()
-        guard let text = document["text"]?.string else {
+    private func plan(_ request: CrontabRequest) throws(Problem) -> CrontabPlan {
+        guard let text = request.text else {
             throw .field("text", "send the crontab, as crontab -l prints it")
         }
-        guard let hasUsers = (document["user_field"] ?? false).bool else {
-            throw .field("user_field", "write true or false")
-        }
-        var wishes = CrontabWishes()
-        wishes.prefix = try call.text("prefix", of: document, example: "web1/") ?? ""
-        wishes.zone = try call.text("time_zone", of: document, example: "Europe/Berlin")
-        wishes.user = try call.text("user", of: document, example: "backup")
-        wishes.members["where"] = document["where"]
-        if hasUsers, wishes.user != nil {
+        if request.hasUserField, request.user != nil {
             throw .field("user", "each line names its own; leave this out")
         }
+        var wishes = CrontabWishes()
+        wishes.prefix = request.prefix
+        wishes.zone = request.timeZone
+        wishes.user = request.user
+        wishes.members = request.sharedFields
         return try CrontabPlan(
             reading: text,
-            layout: hasUsers ? .system : .user,
+            layout: request.hasUserField ? .system : .user,
             wishes,
             zones: master.zones,
             within: CrontabPlan.Bounds(
@@ -114,5 +74,33 @@ struct ImportRoutes: Sendable {
             if matches(job) { jobs.append(job) }
         }
         return jobs
+    }
+}
+
+extension CrontabView {
+    fileprivate init(_ plan: CrontabPlan, _ applied: AppliedManifests) {
+        self.init()
+        let actions = Dictionary(applied.steps.map { ($0.name, $0.action) }) { $1 }
+        manifests = plan.manifests
+        refused = plan.refusedCount
+        lines = plan.lines.map { line in
+            var view = Line()
+            view.number = line.number
+            view.text = line.text
+            switch line.outcome {
+            case .noted(let note):
+                view.outcome = Word(.note)
+                view.notes = [note]
+            case .refused(let why):
+                view.outcome = Word(.refuse)
+                view.notes = [why]
+            case .job(let name, let words, let notes):
+                view.outcome = Word(.job(actions[name] ?? .unchanged))
+                view.job = name
+                view.words = words
+                view.notes = notes
+            }
+            return view
+        }
     }
 }

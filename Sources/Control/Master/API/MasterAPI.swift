@@ -40,7 +40,7 @@ enum MasterAPI {
             VersionRoutes(master: master).routes, AttentionRoutes(master: master).routes,
             ImportRoutes(master: master).routes,
             LoadRoutes(master: master).routes, CalendarDayRoutes(master: master).routes,
-            FlowRoutes(master: master).routes, PoolRoutes(master: master).routes,
+            FlowRoutes(master: master).routes, objectRoutes(master),
             MessageRoutes(master: master).routes, MessageRuleRoutes(master: master).routes,
             IncidentRoutes(master: master).routes, WorkerRoutes(master: master).routes,
             ConsoleRoutes(sessions: master.sessions).routes,

@@ -1,5 +1,6 @@
 // Schedules before there is a job: what a text means and when it would fire.
 
+internal import API
 internal import CronEval
 internal import Documents
 internal import HTTPService
@@ -13,47 +14,26 @@ internal import Vocabulary
 struct ScheduleRoutes: Sendable {
     let master: MasterParts
 
-    var routes: [Route] {
-        [
-            Route(
-                "POST",
-                "/v1/schedules:preview",
-                .role(.reader),
-                .does("Explains a schedule", .preview),
-                takes: ["language"],
-                body: [
-                    "schedule", "time_zone", "n", "after", "seed", "jitter", "dst", "calendar",
-                ],
-                preview
-            )
-        ]
-    }
+    var routes: [Route] { [Route(Endpoints.previewSchedule, .role(.reader), preview)] }
 
-    private func preview(_ call: Call) async throws(Problem) -> HTTPResponse {
-        var document = try call.document()
-        if let list = document["schedule"]?.array, !list.isEmpty {
-            let texts = list.map { ($0["cron"] ?? $0).string ?? "" }
-            document = document.with([
-                "schedule": .string(texts.joined(separator: Schedule.separator))
-            ])
-        }
-        guard let text = try call.text("schedule", of: document, example: "\"*/5 * * * *\"") else {
+    private func preview(
+        _ request: APIRequest<Nothing, LanguageQuery, ScheduleRequest>
+    ) async throws(Problem) -> ScheduleView {
+        let body = request.body
+        guard let text = body.schedule else {
             throw Problem(.fieldInvalid, "Send a schedule, as in {\"schedule\": \"*/5 * * * *\"}.")
         }
-        let count = try Self.count(document["n"])
-        let zone = try call.text("time_zone", of: document, example: "\"Europe/Berlin\"") ?? "UTC"
-        let seed = try call.text("seed", of: document, example: "a job's uid") ?? "preview"
-        let after = try after(call, document) ?? master.clock.now
-        let rules = try await rules(document, tenant: call.tenant)
+        let after = try body.after.map(Self.instant) ?? master.clock.now
+        let calendar = try await calendar(body.rules.calendar, tenant: request.call.tenant)
         let schedule: Schedule
         do throws(ScheduleError) {
             schedule = try Schedule(
                 parsing: text,
-                zone: zone,
+                zone: body.timeZone,
                 in: master.zones,
-                seed: seed,
-                rules: rules.rules,
-                calendar: rules.calendar
+                seed: body.seed ?? "preview",
+                rules: body.rules,
+                calendar: calendar
             )
         } catch {
             throw Problem(
@@ -63,57 +43,29 @@ struct ScheduleRoutes: Sendable {
                 faults: [.init(pointer: "#/schedule", detail: error.description)]
             )
         }
-        let language = try call.language()
-        let explanation = schedule.explanation(at: after, in: language)
-        return .json([
-            "words": .string(schedule.words(in: language)), "time_zone": .string(schedule.zoneName),
-            "never": .bool(schedule.neverFires),
-            "warnings": .array(schedule.warnings.map { .string("\($0)") }),
-            "sentence": .string(explanation.sentence),
-            "notes": .array(explanation.notes.map { .string($0) }),
-            "items": .array(schedule.upcoming(count, after: after).map { .string($0.description) }),
-        ])
+        var view = ScheduleView(schedule, at: after, in: request.query.language)
+        view.items = schedule.upcoming(
+            max(1, min(PageLimits.items, body.count ?? 10)),
+            after: after
+        )
+        return view
     }
 
-    /// How many instants are wanted; more than a thousand are never told.
-    private static func count(_ value: Value?) throws(Problem) -> Int {
-        guard let value, value != .null else { return 10 }
-        guard let number = value.integer else {
-            let detail = "write a whole number from 1 to 1000"
-            throw Problem(
-                .fieldInvalid,
-                "n is no number.",
-                faults: [.init(pointer: "#/n", detail: detail)]
-            )
-        }
-        return Int(max(1, min(1_000, number)))
+    private static func instant(_ text: String) throws(Problem) -> Instant {
+        if let instant = Instant(rfc3339: text) { return instant }
+        throw Problem(
+            .badRequest,
+            "\(text) is no instant; write RFC 3339, as in 2026-12-01T06:00:00Z.",
+            faults: [.init(pointer: "#/after", detail: "no RFC 3339 instant")]
+        )
     }
 
-    private func after(_ call: Call, _ document: Value) throws(Problem) -> Instant? {
-        let example = "2026-12-01T06:00:00Z"
-        guard let text = try call.text("after", of: document, example: example) else { return nil }
-        guard let instant = Instant(rfc3339: text) else {
-            throw Problem(
-                .badRequest,
-                "\(text) is no instant; write RFC 3339, as in \(example).",
-                faults: [.init(pointer: "#/after", detail: "no RFC 3339 instant")]
-            )
-        }
-        return instant
-    }
-
-    /// Jitter, policy and calendars as a spec says them; the calendars must be there.
-    private func rules(
-        _ document: Value,
+    /// What `use` comes to; the calendars must be there.
+    private func calendar(
+        _ use: CalendarUse?,
         tenant: String
-    ) async throws(Problem) -> (rules: ScheduleRules, calendar: CalendarRule?) {
-        let rules: ScheduleRules
-        do throws(DocumentFaults) {
-            rules = try JobDocument.decodeRules(document)
-        } catch {
-            throw Problem(error, pointer: "#")
-        }
-        guard let use = rules.calendar else { return (rules, nil) }
+    ) async throws(Problem) -> CalendarRule? {
+        guard let use else { return nil }
         let found = try await master.editor.calendars(use, tenant: tenant)
         if let missing = use.names.first(where: { found[$0] == nil }) {
             throw Problem(
@@ -123,6 +75,6 @@ struct ScheduleRoutes: Sendable {
                 faults: [.init(pointer: "#/calendar", detail: "there is no calendar \(missing)")]
             )
         }
-        return (rules, use.rule(use.names.compactMap { found[$0] }))
+        return use.rule(use.names.compactMap { found[$0] })
     }
 }

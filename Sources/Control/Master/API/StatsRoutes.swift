@@ -1,5 +1,6 @@
 // Runs in numbers, by day and by job.
 
+internal import API
 internal import HTTPService
 internal import LockLease
 internal import Manifests
@@ -11,71 +12,72 @@ internal import Vocabulary
 struct StatsRoutes: Sendable {
     let master: MasterParts
 
-    var routes: [Route] {
-        [
-            Route(
-                "GET",
-                "/v1/stats",
-                .role(.reader),
-                .does("Sums of the last days, or of each job on one day", .page(.totals)),
-                takes: ["job", "days", "day", "limit", "cursor"],
-                list
-            )
-        ]
-    }
+    var routes: [Route] { [Route(Endpoints.stats, .role(.reader), list)] }
 
-    private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let others = call.request.parameter("day") == nil ? ["limit", "cursor"] : ["job", "days"]
-        guard others.allSatisfy({ call.request.parameter($0) == nil }) else {
+    private func list(
+        _ request: APIRequest<Nothing, StatsQuery, Nothing>
+    ) async throws(Problem) -> TotalsListing {
+        let query = request.query
+        let tenant = request.call.tenant
+        guard query.day == nil ? query.page == PageQuery() : query.job == nil && query.days == nil
+        else {
             throw Problem(
                 .badRequest,
                 "Ask for days and job, or for one day with limit and cursor."
             )
         }
         try await master.ask { store async throws(StoreError) in try await store.addUpRuns() }
-        if let day = call.request.parameter("day") { return try await jobs(on: day, call) }
-        let job = call.request.parameter("job")
-        let count = try call.number("days", default: 7, in: 1...RunTotals.keptDays)
-        let days = (0..<count).map {
+        if let day = query.day { return try await jobs(on: day, of: tenant, query.page) }
+        let days = (0..<(query.days ?? 7)).map {
             RunTotals.day(of: master.clock.now.advanced(by: .seconds(-86_400 * $0)))
         }
-        let keys = days.map { RunTotals.key(on: $0, tenant: call.tenant, job: job) }
+        let keys = days.map { RunTotals.key(on: $0, tenant: tenant, job: query.job) }
         let sums = try await master.ask { store async throws(StoreError) in
             try await store.ledger(keys: keys)
         }
-        return .page(zip(days, keys).map { Self.view(RunTotals(sums[$1]), $0, job) })
+        return Listing(
+            all: zip(days, keys).map { TotalsView(RunTotals(sums[$1]), on: $0, of: query.job) }
+        )
     }
 
-    private func jobs(on text: String, _ call: Call) async throws(Problem) -> HTTPResponse {
-        guard let day = Instant(rfc3339: text + "T00:00:00Z").map(RunTotals.day) else {
-            throw Problem(.badRequest, "day=\(text.plain) is no day; write it as in 2026-12-01.")
-        }
-        let prefix = RunTotals.key(on: day, tenant: call.tenant, job: "")
-        let limit = try call.number("limit", default: 100, in: 1...1_000)
+    private func jobs(
+        on day: CivilDate,
+        of tenant: String,
+        _ page: PageQuery
+    ) async throws(Problem) -> TotalsListing {
+        let prefix = RunTotals.key(on: day, tenant: tenant, job: "")
+        let limit = page.limit ?? 100
         var range = LedgerRange(under: prefix)
-        range.after += call.cursor ?? ""
+        range.after += page.cursor ?? ""
         let sums = try await master.ask { store async throws(StoreError) in
             try await store.ledger(in: range, limit: limit)
         }
         let items = sums.map {
-            Self.view(RunTotals($0.value), day, String($0.key.dropFirst(prefix.count)))
+            TotalsView(RunTotals($0.value), on: day, of: String($0.key.dropFirst(prefix.count)))
         }
-        let next = items.count == limit ? items.last?.text("job") : nil
-        return ListSlice(items, next: next) { $0.text("job") }.answer(items)
+        let next = items.count == limit ? items.last?.job : nil
+        return ListSlice(items, next: next) { $0.job ?? "" }.listing(of: items)
     }
+}
 
-    private static func view(_ totals: RunTotals, _ day: CivilDate, _ job: String?) -> Value {
-        func view(_ times: RunTotals.Times) -> Value {
-            [
-                "sum": .integer(times.sum), "mean": .integer(times.sum / max(1, times.count)),
-                "max": .integer(times.longest),
-            ]
-        }
-        return [
-            "day": .string(day.description), "job": .of(job),
-            "runs": .integer(totals.duration.count), "failures": .integer(totals.failures),
-            "skipped": .integer(totals.skipped), "duration_ms": view(totals.duration),
-            "late_ms": view(totals.lateness),
-        ]
+extension TotalsView {
+    fileprivate init(_ totals: RunTotals, on day: CivilDate, of job: String?) {
+        self.init()
+        self.day = day
+        self.job = job
+        runs = totals.duration.count
+        failures = totals.failures
+        skipped = totals.skipped
+        duration = Times(totals.duration)
+        lateness = Times(totals.lateness)
+    }
+}
+
+extension TotalsView.Times {
+    fileprivate init(_ times: RunTotals.Times) {
+        self.init()
+        sum = times.sum
+        mean = times.sum / max(1, times.count)
+        longest = times.longest
     }
 }

@@ -1,7 +1,5 @@
 // What requests may say: a parameter or field of one name means one thing.
 
-internal import JobIndex
-internal import LockLease
 internal import Manifests
 internal import MemberAPI
 internal import Vocabulary
@@ -15,17 +13,12 @@ extension Schema {
     private static let objects: [String: Schema] = [
         "name": .text.saying("A name; in a path, write a slash in it as %2F.", as: "report"),
         "tenant": .text.saying("Whose things; lists take * for all.", as: "default"),
-        "id": .text, "kind": .text, "spec": jobSpec, "items": .list(manifest),
+        "id": .text, "items": .list(.mapping),
         "version": .integer.saying("A version of the object.", as: 1),
-        "uid": .text, "rev": .text, "created": .instant, "updated": .instant, "updated_by": .text,
-        "status": .mapping.saying("What GET has answered; it is ignored."),
         "revoke_tokens": .flag.saying("Take back the tokens that the user has made."),
         "dry_run": .flag.saying("Change nothing, and answer what would happen."),
-        "prune": .flag.saying("Delete the jobs that no manifest names."),
         "reason": .text.saying("Why.", as: "moving the disk"),
         "parameters": .mapping.saying("Their values by name."),
-        "again": .flag.saying("Also instants that have run."),
-        "plan": .flag.saying("The same as dry_run."),
         "If-Match": .text.saying("The version that a change is based on, or *.", as: "*"),
         "If-None-Match": .words(["*"]).saying("Only if there is no such object yet."),
         "Idempotency-Key": .text.saying("Makes an edit or a start take effect once."),
@@ -36,20 +29,12 @@ extension Schema {
         "limit": .number(1...1_000), "n": .number(1...1_000),
         "cursor": .text.saying("The last page's next."),
         "q": .text.saying("A text to look for.", as: "report"),
-        "filter": .text.saying("Terms that must all hold.", as: "state:failed label:etl next<1h"),
-        "sort": .words(JobSelection.Order.allCases.flatMap { [$0.rawValue, "-" + $0.rawValue] }),
-        "fields": .text.saying("Only these of each job.", as: "name,status.next"),
-        "count": .flag.saying("Adds total."),
-        "runs": .number(0...50).saying("Adds so many of the newest runs."),
         "job": .text.saying("Only this job's.", as: "report"), "node": .text, "label": .text,
         "state": .text.saying("States of runs.", as: "failed,lost"),
-        "each": .flag.saying("Every start of a job, and not only its next."),
-        "per_job": .number(1...1_000),
         "watch": .flag.saying("Answer a feed."),
         "follow": .flag.saying("Go on until the run ends."),
         "since": .text.saying("The rev behind which a feed goes on."),
         "mode": .words(["every", "latest"]),
-        "prune_kinds": .text.saying("The kinds to prune, besides jobs.", as: "policy,channel"),
         "topics": .text.saying("What a feed tells of.", as: "jobs,runs,nodes"),
         "offset": .integer.saying("In bytes; below zero, from the end."),
         "stream": .words(["both", "out", "err"]), "letters": .words(["exact", "any"]),
@@ -62,14 +47,8 @@ extension Schema {
         "from": .instant.saying("The first moment.", as: "2026-12-01T00:00:00Z"),
         "to": .instant.saying("The last moment.", as: "2026-12-02T00:00:00Z"),
         "at": .instant, "instant": .instant, "until": .instant, "after": .instant,
-        "day": Schema(["type": "string", "format": "date"]),
-        "days": .number(1...RunTotals.keptDays),
         "wait": .text.saying("How long to wait for the run's id.", as: "2s"), "grace": .duration,
         "ttl": .duration, "deadline": .duration.saying("Runs that are left then are killed."),
-        "schedule": .text.saying("Cron text.", as: "*/5 * * * *"),
-        "time_zone": .text.saying("An IANA zone.", as: "Europe/Berlin"),
-        "seed": .text.saying("A job's uid, for H and jitter."), "jitter": .text, "dst": .mapping,
-        "calendar": .text.or(.mapping),
     ]
 
     private static let people: [String: Schema] = [
@@ -86,11 +65,6 @@ extension Schema {
     ]
 
     private static let imports: [String: Schema] = [
-        "text": .text.saying("The file's text.", as: "0 6 * * * echo report"),
-        "url": .text.saying("Where the file is."),
-        "days_off": .flag.saying("Its events take days out of the calendar."),
-        "prefix": .text.saying("Before each name."), "where": ofJob(\.selector),
-        "user_field": .flag.saying("Each line names its user, as in /etc/crontab."),
         "backup": .mapping, "format": .integer, "release": .text, "objects": .text, "ledger": .text,
         "past": .text, "logs": .list(.mapping), "missing": .list(.mapping),
         "counts": .map(.integer),

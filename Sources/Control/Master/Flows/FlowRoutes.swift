@@ -8,46 +8,21 @@ internal import Vocabulary
 
 /// `/v1/jobs/{name}/graph`, `/v1/runs/{id}/tree`, `:approve` and `:refuse`.
 struct FlowRoutes: Sendable {
-    private static let steered: Schema = ["jobs": .list(.text)]
-
     let master: MasterParts
 
     var routes: [Route] {
         [
-            Route(
-                "GET",
-                "/v1/jobs/{name}/graph",
-                .role(.reader),
-                .does(
-                    "Shows the jobs around one, at its chain's newest instant or another",
-                    .graph
-                ),
-                takes: ["at"]
-            ) { call async throws(Problem) in
-                try await graph(call.capture("name"), at: call.instant("at"), call)
+            Route(Endpoints.graph, .role(.reader)) { request async throws(Problem) in
+                try await graph(request.path, at: request.query.at, request.call)
             },
-            Route(
-                "GET",
-                "/v1/runs/{id}/tree",
-                .role(.reader),
-                .does("The same at the instant of a run", .graph),
-                tree
-            ),
-            Route(
-                "POST",
-                "/v1/runs/{id}/tree:retry",
-                .to(.retryRun),
-                .does("Runs again what has failed in its chain, and what follows", Self.steered),
-                retry
-            ),
-            Route(
-                "POST",
-                "/v1/runs/{id}/tree:kill",
-                .to(.killRun),
-                .does("Ends its instant in the whole chain", Self.steered),
-                kill
-            ),
-            answer("approve", "Has an approval succeed"), answer("refuse", "Has an approval fail"),
+            Route(Endpoints.tree, .role(.reader)) { request async throws(Problem) in
+                let run = try await master.logs.run(of: request.call)
+                return try await graph(run.name.name, at: run.key.instant, request.call)
+            },
+            Route(Endpoints.retryChain, .to(.retryRun), retry),
+            Route(Endpoints.killChain, .to(.killRun), kill),
+            answering(Endpoints.approveRun, approving: true),
+            answering(Endpoints.refuseRun, approving: false),
         ]
     }
 
@@ -55,55 +30,42 @@ struct FlowRoutes: Sendable {
         _ name: String,
         at instant: Instant?,
         _ call: Call
-    ) async throws(Problem) -> HTTPResponse {
+    ) async throws(Problem) -> GraphView {
         let graph = try await master.operations.graph(around: name, as: master.caller(call))
-        return .json(
-            try await GraphView(master: master, graph: graph).value(around: name, at: instant)
+        return try await GraphViewer(master: master, graph: graph).view(around: name, at: instant)
+    }
+
+    private func retry(
+        _ request: APIRequest<RunID, Nothing, Nothing>
+    ) async throws(Problem) -> SteeredView {
+        let caller = master.caller(request.call)
+        return SteeredView(
+            jobs: try await master.operations.retryChain(of: request.path, as: caller)
         )
     }
 
-    private func tree(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let run = try await master.logs.run(of: call)
-        return try await graph(run.name.name, at: run.key.instant, call)
+    private func kill(
+        _ request: APIRequest<RunID, Nothing, Nothing>
+    ) async throws(Problem) -> SteeredView {
+        let caller = master.caller(request.call)
+        return SteeredView(
+            jobs: try await master.operations.killChain(of: request.path, as: caller)
+        )
     }
 
-    private func retry(_ call: Call) async throws(Problem) -> HTTPResponse {
-        .json([
-            "jobs": .of(
-                try await master.operations.retryChain(of: id(call), as: master.caller(call))
-            )
-        ])
-    }
-
-    private func kill(_ call: Call) async throws(Problem) -> HTTPResponse {
-        .json([
-            "jobs": .of(
-                try await master.operations.killChain(of: id(call), as: master.caller(call))
-            )
-        ])
-    }
-
-    private func answer(_ verb: String, _ words: String) -> Route {
-        Route(
-            "POST",
-            "/v1/runs/{id}:\(verb)",
-            .to(.approveRun),
-            .does(words, .run),
-            body: ["reason"]
-        ) { call async throws(Problem) in
-            let reason = try call.text("reason", of: call.document(), example: "\"checked\"") ?? ""
-            return .json(
-                RunView(
-                    try await master.operations.answer(
-                        id(call),
-                        approving: verb == "approve",
-                        reason: reason,
-                        as: master.caller(call)
-                    )
-                ).value
+    private func answering(
+        _ endpoint: Endpoint<RunID, Nothing, ApprovalRequest, RunView>,
+        approving: Bool
+    ) -> Route {
+        Route(endpoint, .to(.approveRun)) { request async throws(Problem) in
+            RunView(
+                try await master.operations.answer(
+                    request.path,
+                    approving: approving,
+                    reason: request.body.reason ?? "",
+                    as: master.caller(request.call)
+                )
             )
         }
     }
-
-    private func id(_ call: Call) -> RunID { RunID(call.capture("id").uppercased()) }
 }

@@ -1,5 +1,6 @@
 // Past instants that are to run after all.
 
+internal import API
 internal import HTTPService
 internal import LockLease
 internal import MemberAPI
@@ -10,102 +11,54 @@ internal import Vocabulary
 struct BackfillRoutes: Sendable {
     let master: MasterParts
 
-    var routes: [Route] {
-        [
-            Route(
-                "POST",
-                "/v1/jobs/{name}:backfill",
-                .to(.backfillJob),
-                .does("Runs past instants after all", .backfill, statuses: [200, 201]),
-                takes: [.trial],
-                body: BodyRule(BackfillWish.fields),
-                backfill
-            )
-        ]
-    }
+    var routes: [Route] { [Route(Endpoints.backfillJob, .to(.backfillJob), replying: backfill)] }
 
-    private func backfill(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let document = try call.document()
-        let wish = try BackfillWish(document, at: master.clock.now)
-        // `plan` in the body, or `dry_run` as every change has it.
-        let isPlan = try BackfillWish.flag("plan", document) || call.isTrial
+    private func backfill(
+        _ request: APIRequest<String, TrialQuery, BackfillRequest>
+    ) async throws(Problem) -> Reply<BackfillView> {
+        let call = request.call
+        let wish = try BackfillWish(request.body)
+        let isPlan = request.body.isPlan || request.query.isTrial
         let id = try call.requestID()
         let backfill = try await master.operations.backfill(
-            call.capture("name"),
+            request.path,
             wish,
             expecting: try Conditions(call.request).expectation,
             as: master.caller(call),
             isPlan ? .trial : .change(id)
         )
-        return .json(answer(wish, backfill, isPlan: isPlan), status: isPlan ? 200 : 201)
-    }
-
-    private func answer(_ wish: BackfillWish, _ backfill: Backfill, isPlan: Bool) -> Value {
-        var counts: [String: Value] = [:]
-        for verdict in BackfillVerdict.allCases {
-            counts[verdict.word] = .integer(Int64(backfill.items.count { $0.verdict == verdict }))
-        }
-        return [
-            "job": .string(backfill.job.name), "plan": .bool(isPlan),
-            "from": .string(wish.from.description),
-            "to": .string(wish.to.description),
-            "starts": .integer(Int64(backfill.items.count { $0.verdict.isStart })),
-            "counts": .object(counts),
-            "items": .array(
-                backfill.items.map {
-                    [
-                        "instant": .string($0.instant.description),
-                        "outcome": .string($0.verdict.word),
-                    ]
-                }
-            ),
-            "next": .of(backfill.next), "paused": Views.pause(backfill.pause),
-        ]
+        var view = BackfillView(backfill, of: wish)
+        view.isPlan = isPlan
+        return .json(view, status: isPlan ? 200 : 201)
     }
 }
 
-extension BackfillWish {
-    fileprivate static let fields = ["from", "to", "limit", "again", "plan"]
-
-    /// What a backfill's body says, but for `plan`.
-    init(_ document: Value, at now: Instant) throws(Problem) {
-        let (from, to) = (try Self.instant("from", document), try Self.instant("to", document))
-        var limit: Int?
-        if let value = document["limit"] {
-            guard let number = value.integer else { throw Self.wrongLimit }
-            limit = Int(number)
+extension BackfillView {
+    fileprivate init(_ backfill: Backfill, of wish: BackfillWish) {
+        self.init()
+        job = backfill.job.name
+        from = wish.from
+        to = wish.to
+        starts = backfill.items.count(where: \.verdict.isStart)
+        for verdict in BackfillVerdict.allCases {
+            counts[verdict.outcome.word] = backfill.items.count { $0.verdict == verdict }
         }
-        let isAgain = try Self.flag("again", document)
-        self.init(from: from, to: to, limit: limit, isAgain: isAgain)
-        try check(at: now)
-    }
-
-    private static func instant(_ name: String, _ document: Value) throws(Problem) -> Instant {
-        guard let text = document[name]?.string, let instant = Instant(rfc3339: text) else {
-            throw fault(name, "\(name) is an instant, as in 2026-12-01T06:00:00Z")
-        }
-        return instant
-    }
-
-    fileprivate static func flag(_ name: String, _ document: Value) throws(Problem) -> Bool {
-        switch document[name] {
-        case nil: return false
-        case .bool(let flag)?: return flag
-        case _?: throw fault(name, "\(name) is true or false")
-        }
+        items = backfill.items.map { Written(Item($0.instant, $0.verdict.outcome)) }
+        next = backfill.next
+        pause = backfill.pause.map(PauseView.init)
     }
 }
 
 extension BackfillVerdict {
-    /// As in the API.
-    var word: String {
+    /// Stores keep verdicts by their numbers, and the API tells them by these words.
+    fileprivate var outcome: BackfillView.Outcome {
         switch self {
-        case .starts: "start"
-        case .startsAgain: "start-again"
-        case .hasRun: "has-run"
-        case .isUnderWay: "under-way"
-        case .isToCome: "to-come"
-        case .isUnknown: "unknown"
+        case .starts: .start
+        case .startsAgain: .startAgain
+        case .hasRun: .hasRun
+        case .isUnderWay: .underWay
+        case .isToCome: .toCome
+        case .isUnknown: .unknown
         }
     }
 }

@@ -1,5 +1,6 @@
 // Jobs, changed: add, replace, patch, delete.
 
+internal import API
 internal import LockLease
 internal import Manifests
 internal import HTTPService
@@ -9,116 +10,84 @@ internal import Vocabulary
 
 /// The routes under `/v1/jobs` that change something.
 struct JobChangeRoutes: Sendable {
-    private static let body = BodyRule(
-        ["kind", "name", "spec", "tenant", "version"] + ObjectDocument.readOnlyFields
-    )
-
     let master: MasterParts
 
     var routes: [Route] {
         [
-            Route(
-                "POST",
-                "/v1/jobs",
-                .to(.editJob),
-                .does("Adds a job", .job, statuses: [200, 201]),
-                takes: [.trial],
-                body: Self.body,
-                add
-            ),
-            Route(
-                "PUT",
-                "/v1/jobs/{name}",
-                .to(.editJob),
-                .does("Replaces or adds a job", .job, statuses: [200, 201]),
-                takes: [.trial],
-                body: Self.body,
-                replace
-            ),
-            Route(
-                "PATCH",
-                "/v1/jobs/{name}",
-                .to(.editJob),
-                .does("Changes some fields of a job", .job),
-                takes: [.trial],
-                body: ["spec"],
-                patch
-            ),
-            Route(
-                "DELETE",
-                "/v1/jobs/{name}",
-                .to(.editJob),
-                .does("Deletes a job", .deleted),
-                takes: [.trial],
-                remove
-            ),
+            Route(Endpoints.addJob, .to(.editJob), replying: add),
+            Route(Endpoints.replaceJob, .to(.editJob), replying: replace),
+            Route(Endpoints.patchJob, .to(.editJob), replying: patch),
+            Route(Endpoints.deleteJob, .to(.editJob), replying: remove),
         ]
     }
 
-    private func add(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let document = try call.manifest()
-        guard let name = document["name"]?.string else {
+    private func add(
+        _ request: APIRequest<Nothing, TrialQuery, ObjectRequest<JobSpec>>
+    ) async throws(Problem) -> Reply<JobView> {
+        let call = request.call
+        guard let name = request.body.name else {
             throw Problem(
                 .fieldInvalid,
                 "The body has no name.",
                 faults: [.init(pointer: "#/name", detail: "write {\"name\": …, \"spec\": {…}}")]
             )
         }
-        try call.checkTenant(of: document)
+        try call.checkTenant(request.body.tenant)
         let job = try await master.operations.addJob(
             name,
-            document["spec"] ?? [:],
+            request.body.spec.value,
             as: master.caller(call),
-            try call.intent()
+            try call.intent(request.query)
         )
-        return try await answer(job, call)
+        return try await master.reply(withJob: job.record, to: request, status: job.status)
     }
 
-    private func replace(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let basis = try call.basis()
-        let (document, name) = (try call.manifest(), call.capture("name"))
-        try call.checkTenant(of: document)
+    private func replace(
+        _ request: APIRequest<String, TrialQuery, ObjectRequest<JobSpec>>
+    ) async throws(Problem) -> Reply<JobView> {
+        let call = request.call
+        let basis = try call.basis(orVersion: request.body.version)
+        try call.checkTenant(request.body.tenant)
         let job: WrittenObject
         do throws(Problem) {
             job = try await master.operations.replaceJob(
-                name,
-                with: document["spec"] ?? [:],
+                request.path,
+                with: request.body.spec.value,
                 expecting: basis,
                 as: master.caller(call),
-                try call.intent()
+                try call.intent(request.query)
             )
         } catch {
-            let key = ObjectKey(tenant: call.tenant, kind: .job, name: name)
+            let key = ObjectKey(tenant: call.tenant, kind: .job, name: request.path)
             throw error.naming(headersFor: key)
         }
-        return try await answer(job, call)
+        return try await master.reply(withJob: job.record, to: request, status: job.status)
     }
 
-    private func answer(_ job: WrittenObject, _ call: Call) async throws(Problem) -> HTTPResponse {
-        try await JobRoutes(master: master)
-            .changed(job.record, call, status: job.isNew ? 201 : 200)
-    }
-
-    private func patch(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let conditions = try Conditions(call.request).demanded()
+    private func patch(
+        _ request: APIRequest<String, TrialQuery, SpecRequest<JobSpec>>
+    ) async throws(Problem) -> Reply<JobView> {
+        let call = request.call
         let record = try await master.operations.patchJob(
-            call.capture("name"),
-            with: try call.manifest()["spec"] ?? [:],
-            expecting: conditions.expectation,
+            request.path,
+            with: request.body.spec.value,
+            expecting: try Conditions(call.request).demanded().expectation,
             as: master.caller(call),
-            try call.intent()
+            try call.intent(request.query)
         )
-        return try await JobRoutes(master: master).changed(record, call)
+        return try await master.reply(withJob: record, to: request)
     }
 
-    private func remove(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let conditions = try Conditions(call.request).demanded()
+    private func remove(
+        _ request: APIRequest<String, TrialQuery, Nothing>
+    ) async throws(Problem) -> Reply<DeletedView> {
+        let call = request.call
         let record = try await master.operations.removeJob(
-            call.capture("name"),
-            expecting: conditions.expectation,
+            request.path,
+            expecting: try Conditions(call.request).demanded().expectation,
             as: master.caller(call),
-            try call.intent()
+            try call.intent(request.query)
         )
-        return .deleted(record, call)
+        return .deleted(record, request.query)
     }
 }

@@ -1,5 +1,6 @@
 // Where a page of a list begins.
 
+internal import API
 internal import MemberAPI
 internal import Vocabulary
 
@@ -9,8 +10,8 @@ enum ListCursor {
         call.isForAllTenants ? "\(key.tenant):\(key.name)" : key.name
     }
 
-    static func key(_ call: Call, _ kind: ObjectKind) -> ObjectKey? {
-        guard let text = call.cursor else { return nil }
+    static func key(_ page: PageQuery, _ call: Call, _ kind: ObjectKind) -> ObjectKey? {
+        guard let text = page.cursor else { return nil }
         // No name has a colon.
         guard call.isForAllTenants, let colon = text.lastIndex(of: ":") else {
             return ObjectKey(tenant: call.tenant, kind: kind, name: text)

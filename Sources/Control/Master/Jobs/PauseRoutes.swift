@@ -1,5 +1,6 @@
 // Pauses and their ends.
 
+internal import API
 internal import Manifests
 internal import HTTPService
 internal import MemberAPI
@@ -8,81 +9,46 @@ internal import Vocabulary
 
 /// `POST /v1/jobs/{name}:pause` and `:resume`.
 struct PauseRoutes: Sendable {
-    private static let exampleInstant = "2026-12-01T06:00:00Z"
-
     let master: MasterParts
 
     var routes: [Route] {
         [
-            Route(
-                "POST",
-                "/v1/jobs/{name}:pause",
-                .to(.pauseJob),
-                .does("Pauses a job", .job),
-                takes: [.trial],
-                body: ["reason", "until"],
-                pause
-            ),
-            Route(
-                "POST",
-                "/v1/jobs/{name}:resume",
-                .to(.resumeJob),
-                .does("Ends a job's pauses, or one of them", .job),
-                takes: [.trial],
-                body: ["reason"],
-                resume
-            ),
+            Route(Endpoints.pauseJob, .to(.pauseJob), replying: pause),
+            Route(Endpoints.resumeJob, .to(.resumeJob), replying: resume),
         ]
     }
 
-    private func pause(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func pause(
+        _ request: APIRequest<String, TrialQuery, PauseRequest>
+    ) async throws(Problem) -> Reply<JobView> {
+        let call = request.call
+        let name = request.path
         let record = try await master.operations.pause(
-            call.capture("name"),
-            reason: try reason(call) ?? "",
-            until: try end(call),
+            name,
+            reason: request.body.reason ?? "",
+            until: request.body.until,
             expecting: try Conditions(call.request).expectation,
             as: master.caller(call),
-            try call.intent()
+            try call.intent(request.query)
         )
-        let job = try await JobRoutes(master: master).view(record, for: call.principal)
-        guard let status = job["status"], status["followers"] != nil,
-            let graph = try? await master.operations.graph(
-                around: record.key.name,
-                as: master.caller(call)
-            )
-        else { return .changed(job, call, headers: record.tags) }
-        let held = status.with(["holds_up": .of(graph.followers(of: record.key.name))])
-        return .changed(job.with(["status": held]), call, headers: record.tags)
+        return try await master.reply(withJob: record, to: request) { job in
+            guard !job.status.followers.isEmpty else { return }
+            let graph = try? await master.operations.graph(around: name, as: master.caller(call))
+            job.status.holdsUp = graph?.followers(of: name)
+        }
     }
 
-    private func resume(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func resume(
+        _ request: APIRequest<String, TrialQuery, ResumeRequest>
+    ) async throws(Problem) -> Reply<JobView> {
+        let call = request.call
         let record = try await master.operations.resume(
-            call.capture("name"),
-            from: try reason(call),
+            request.path,
+            from: request.body.reason,
             expecting: try Conditions(call.request).expectation,
             as: master.caller(call),
-            try call.intent()
+            try call.intent(request.query)
         )
-        return try await JobRoutes(master: master).changed(record, call)
-    }
-
-    private func reason(_ call: Call) throws(Problem) -> String? {
-        try call.text("reason", of: try call.document(), example: "\"moving the disk\"")
-    }
-
-    private func end(_ call: Call) throws(Problem) -> Instant? {
-        let document = try call.document()
-        guard let text = try call.text("until", of: document, example: Self.exampleInstant) else {
-            return nil
-        }
-        guard let end = Instant(rfc3339: text) else {
-            throw Problem(
-                .fieldInvalid,
-                "until is \(text); write RFC 3339, as in \(Self.exampleInstant).",
-                faults: [.init(pointer: "#/until", detail: "no RFC 3339 instant")]
-            )
-        }
-        try master.operations.demandToCome(end, written: text)
-        return end
+        return try await master.reply(withJob: record, to: request)
     }
 }

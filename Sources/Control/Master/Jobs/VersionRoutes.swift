@@ -1,5 +1,6 @@
 // What a job has been.
 
+internal import API
 internal import HTTPService
 internal import LockLease
 internal import Manifests
@@ -9,79 +10,51 @@ internal import Vocabulary
 
 /// The routes under `/v1/jobs/{name}/versions`.
 struct VersionRoutes: Sendable {
-    private static let path = "/v1/jobs/{name}/versions"
-
     let master: MasterParts
 
     var routes: [Route] {
         [
-            Route(
-                "GET",
-                Self.path,
-                .role(.reader),
-                .does("Lists a job's kept versions, newest first", .page(.version)),
-                takes: ["limit", "cursor"],
-                list
-            ),
-            Route(
-                "GET",
-                Self.path + "/{version}",
-                .role(.reader),
-                .does("Shows a job as it was", .version),
-                show
-            ),
-            Route(
-                "POST",
-                Self.path + "/{version}:restore",
-                .to(.editJob),
-                .does(
-                    "Gives a job, also a deleted one, that version's spec",
-                    .job,
-                    statuses: [200, 201]
-                ),
-                takes: [.trial],
-                restore
-            ),
+            Route(Endpoints.jobVersions, .role(.reader), list),
+            Route(Endpoints.jobVersion, .role(.reader)) { request async throws(Problem) in
+                try await master.operations.version(
+                    request.path.version,
+                    of: request.path.job,
+                    as: master.caller(request.call)
+                )
+            },
+            Route(Endpoints.restoreJob, .to(.editJob), replying: restore),
         ]
     }
 
-    private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func list(
+        _ request: APIRequest<String, PageQuery, Nothing>
+    ) async throws(Problem) -> JobVersionListing {
         var before = Int64.max
-        if call.cursor != nil {
-            before = Int64(try call.number("cursor", default: 0, in: 0...Int.max))
+        if let cursor = request.query.cursor {
+            guard let version = Int64(cursor), version >= 0 else { throw .noCursor(cursor) }
+            before = version
         }
-        return .page(
+        return Listing(
             try await master.operations.versions(
-                of: call.capture("name"),
+                of: request.path,
                 before: before,
-                limit: call.pageLimit(),
-                as: master.caller(call)
+                limit: request.query.limit ?? PageLimits.items,
+                as: master.caller(request.call)
             )
         )
     }
 
-    private func show(_ call: Call) async throws(Problem) -> HTTPResponse {
-        .json(
-            try await master.operations.version(
-                call.capture("version"),
-                of: call.capture("name"),
-                as: master.caller(call)
-            )
-        )
-    }
-
-    private func restore(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func restore(
+        _ request: APIRequest<VersionPath, TrialQuery, Nothing>
+    ) async throws(Problem) -> Reply<JobView> {
+        let call = request.call
         let job = try await master.operations.rollBack(
-            call.capture("name"),
-            to: call.capture("version"),
+            request.path.job,
+            to: request.path.version,
             expecting: try Conditions(call.request).expectation,
             as: master.caller(call),
-            try call.intent()
+            try call.intent(request.query)
         )
-        return try await JobRoutes(master: master).changed(
-            job.record,
-            call,
-            status: job.isNew ? 201 : 200
-        )
+        return try await master.reply(withJob: job.record, to: request, status: job.status)
     }
 }

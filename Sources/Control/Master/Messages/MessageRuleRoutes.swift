@@ -1,14 +1,13 @@
-// Channels, templates and policies; manifests make and change them.
+// Templates and policies, tried out.
 
 internal import API
 internal import HTTPService
-internal import Manifests
 internal import MemberAPI
 internal import Messages
 internal import Operations
 internal import Vocabulary
 
-/// The routes under `/v1/channels`, `/v1/templates` and `/v1/policies`.
+/// The routes that tell what templates and policies would make of runs.
 struct MessageRuleRoutes: Sendable {
     let master: MasterParts
 
@@ -16,67 +15,6 @@ struct MessageRuleRoutes: Sendable {
         [
             Route(Endpoints.previewTemplate, .role(.reader), preview),
             Route(Endpoints.simulatePolicies, .role(.reader), simulate),
-        ] + ManifestKind.allCases.filter(\.isMessageRule).flatMap(routes)
-    }
-
-    private func routes(of described: ManifestKind) -> [Route] {
-        let kind = described.objectKind
-        let plural = described.plural
-        let object: Schema = [
-            "kind": .text, "name": .text, "version": .integer,
-            "spec": .spec(of: .object(described)),
-            "status?": [ObjectDocument.missingSecrets: .list(.text)],
-        ]
-        return [
-            Route(
-                "GET",
-                "/v1/\(plural)",
-                .role(.reader),
-                .does("Lists \(plural)", .page(object)),
-                takes: ["limit", "cursor"]
-            ) { call async throws(Problem) in
-                try await ReadYourWrites.wait(for: call, feed: master.feed)
-                return .page(
-                    try await master.replica.documents(
-                        of: kind,
-                        in: call.tenant,
-                        after: call.cursor,
-                        limit: call.pageLimit()
-                    )
-                )
-            },
-            Route(
-                "GET",
-                "/v1/\(plural)/{name}",
-                .role(.reader),
-                .does("Shows a \(kind.rawValue)", object)
-            ) { call async throws(Problem) in
-                .json(
-                    ObjectDocument.value(
-                        of: try await master.editor.record(
-                            ObjectKey(tenant: call.tenant, kind: kind, name: call.capture("name"))
-                        )
-                    )
-                )
-            },
-            Route(
-                "DELETE",
-                "/v1/\(plural)/{name}",
-                .to(.applyManifests),
-                .does("Deletes a \(kind.rawValue) that nothing uses", .deleted),
-                takes: [.trial]
-            ) { call async throws(Problem) in
-                .deleted(
-                    try await master.operations.remove(
-                        kind,
-                        call.capture("name"),
-                        expecting: Conditions(call.request).expectation,
-                        as: master.caller(call),
-                        call.intent()
-                    ),
-                    call
-                )
-            },
         ]
     }
 

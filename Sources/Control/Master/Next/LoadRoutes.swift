@@ -1,5 +1,6 @@
 // When many jobs start at once.
 
+internal import API
 internal import JobIndex
 internal import HTTPService
 internal import JobList
@@ -12,37 +13,22 @@ internal import Vocabulary
 struct LoadRoutes: Sendable {
     /// After that the answer says that it is not complete.
     private static let patience = Duration.seconds(2)
-    private static let minutes = 1...1_440
 
     let master: MasterParts
 
     var routes: [Route] {
-        [
-            Route(
-                "GET",
-                "/v1/load",
-                .role(.reader),
-                .does(
-                    "Counts the coming starts in n parts of some minutes each",
-                    [
-                        "complete": .flag,
-                        "items": .list(["from": .instant, "starts": .integer, "jobs": .list(.text)]
-                        ),
-                    ],
-                    terms: ["minutes": .number(Self.minutes)]
-                ),
-                takes: ["from", "minutes", "n"],
-                load
-            )
-        ]
+        [Route(Endpoints.load, .role(.reader), load)]
     }
 
-    private func load(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func load(
+        _ request: APIRequest<Nothing, StartLoadQuery, Nothing>
+    ) async throws(Problem) -> StartLoadView {
+        let call = request.call
         let now = master.clock.now
         var table = LoadTable(
-            from: try call.instant("from") ?? now,
-            step: .seconds(60) * (try call.number("minutes", default: 15, in: Self.minutes)),
-            count: try call.number("n", default: 96, in: 1...1_000)
+            from: request.query.from ?? now,
+            step: .seconds(60) * request.query.minutes,
+            count: request.query.count
         )
         let deadline = SystemClock.monotonic.advanced(by: Self.patience)
         var (order, _, isComplete) = await master.upcoming.order(
@@ -60,9 +46,15 @@ struct LoadRoutes: Sendable {
             }
             isComplete = SystemClock.monotonic < deadline
         }
-        let items: [Value] = table.parts.map {
-            ["from": .of($0.span.lowerBound), "starts": .of($0.starts), "jobs": .of($0.jobs)]
+        var load = StartLoadView()
+        load.isComplete = isComplete
+        load.items = table.parts.map { part in
+            StartLoadView.Part { view in
+                view.from = part.span.lowerBound
+                view.starts = part.starts
+                view.jobs = part.jobs
+            }
         }
-        return .json(["items": .array(items), "complete": .bool(isComplete)])
+        return load
     }
 }

@@ -1,5 +1,6 @@
 // What starts next, over all jobs of a tenant.
 
+internal import API
 internal import JobIndex
 internal import Verdicts
 internal import Membership
@@ -23,16 +24,7 @@ struct NextRoutes: Sendable {
     let master: MasterParts
 
     var routes: [Route] {
-        [
-            Route(
-                "GET",
-                "/v1/next",
-                .role(.reader),
-                .does("Lists the next starts of all jobs", .nextStarts),
-                takes: ["limit", "q", "label", "node", "until", .toggle("each"), "per_job"],
-                next
-            )
-        ]
+        [Route(Endpoints.upcoming, .role(.reader), next)]
     }
 
     /// What is wanted of the jobs.
@@ -44,6 +36,15 @@ struct NextRoutes: Sendable {
         var until: Instant?
         /// With how many of its instants a job comes.
         var perJob: Int
+
+        init(_ query: UpcomingQuery) throws(Problem) {
+            limit = query.limit ?? 20
+            text = try JobFilter(query.text).needle
+            label = query.label?.lowercased()
+            node = query.node
+            until = query.until
+            perJob = query.perJob ?? (query.isEach ? PageLimits.items : 1)
+        }
 
         func wants(_ record: ObjectRecord, _ job: Job) -> Bool {
             label.map { label in job.spec.labels.contains { $0.lowercased() == label } } ?? true
@@ -60,39 +61,32 @@ struct NextRoutes: Sendable {
         var number = 1
     }
 
-    private func next(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func next(
+        _ request: APIRequest<Nothing, UpcomingQuery, Nothing>
+    ) async throws(Problem) -> UpcomingView {
+        let call = request.call
         try await ReadYourWrites.wait(for: call, feed: master.feed)
-        let parameter = { (name: String) in call.request.parameter(name) }
-        let filter = Filter(
-            limit: try call.number("limit", default: 20, in: 1...1_000),
-            text: try JobFilter(parameter("q")).needle,
-            label: parameter("label")?.lowercased(),
-            node: parameter("node").map(NodeName.init),
-            until: try call.instant("until"),
-            perJob: try call.number(
-                "per_job",
-                default: call.toggle("each") ? 1_000 : 1,
-                in: 1...1_000
-            )
-        )
+        let filter = try Filter(request.query)
         let now = master.clock.now
         let deadline = SystemClock.monotonic.advanced(by: Self.patience)
         let found = await master.upcoming.order(of: call.tenant, after: now, until: deadline)
         let (items, isAll) = await items(found.order, filter, tenant: call.tenant)
-        return .json([
-            "items": .array(items), "jobs": .integer(Int64(found.jobs)),
-            "complete": .bool(found.isComplete && isAll), "now": .string(now.description),
-        ])
+        return UpcomingView { view in
+            view.items = items.map(Written.init)
+            view.jobs = found.jobs
+            view.isComplete = found.isComplete && isAll
+            view.answered = now
+        }
     }
 
     private func items(
         _ order: UpcomingTable.Order,
         _ filter: Filter,
         tenant: String
-    ) async -> (items: [Value], isAll: Bool) {
+    ) async -> (items: [UpcomingView.Start], isAll: Bool) {
         var order = order
         var looked = 0
-        var items: [Value] = []
+        var items: [UpcomingView.Start] = []
         let members = master.gossip.members
         /// Later instants of jobs that have been told of, the soonest last.
         var later: [Row] = []
@@ -155,15 +149,16 @@ struct NextRoutes: Sendable {
         later.insert(next, at: index)
     }
 
-    private static func view(_ row: Row, _ placement: Placement) -> Value {
+    private static func view(_ row: Row, _ placement: Placement) -> UpcomingView.Start {
         let able = placement.able
-        return [
-            "job": .string(row.record.key.name), "instant": .string(row.due.description),
-            "words": .string(Views.words(of: row.job, row.schedule)),
-            "time_zone": .string(row.schedule.zoneName),
-            "node": able.first.map { .string($0.text) } ?? .null,
-            "nodes": .array(able.prefix(5).map { .string($0.text) }),
-            "not": .string(able.isEmpty ? placement.words.whoNot : ""),
-        ]
+        return UpcomingView.Start { start in
+            start.job = row.record.key.name
+            start.instant = row.due
+            start.words = row.job.spec.words(for: row.schedule)
+            start.timeZone = row.schedule.zoneName
+            start.node = able.first
+            start.nodes = Array(able.prefix(5))
+            start.obstacle = able.isEmpty ? placement.words.whoNot : ""
+        }
     }
 }

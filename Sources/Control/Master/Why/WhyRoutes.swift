@@ -1,5 +1,6 @@
 // Why a job did, did not, or will not start.
 
+internal import API
 internal import Verdicts
 internal import Manifests
 internal import Membership
@@ -20,20 +21,14 @@ struct WhyRoutes: Sendable {
     let master: MasterParts
 
     var routes: [Route] {
-        [
-            Route(
-                "GET",
-                "/v1/jobs/{name}/why",
-                .role(.reader),
-                .does("Tells what became of an instant", .verdict),
-                takes: ["at", "language"],
-                why
-            )
-        ]
+        [Route(Endpoints.why, .role(.reader), why)]
     }
 
-    private func why(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let (record, job) = try await find(call)
+    private func why(
+        _ request: APIRequest<String, WhyQuery, Nothing>
+    ) async throws(Problem) -> VerdictView {
+        let call = request.call
+        let (record, job) = try await find(request.path, in: call.tenant)
         let now = master.clock.now
         let first = try await first(of: record, job)
         let steps = try await stepInstants(of: first.record, first.job)
@@ -47,7 +42,7 @@ struct WhyRoutes: Sendable {
         let byHand = steps.last.flatMap {
             $0 > timeline.instant(atOrBefore: now) ?? .epoch ? $0 : nil
         }
-        let asked = try call.instant("at") ?? byHand
+        let asked = request.query.at ?? byHand
         let waiting = try await waiting(record.uid)
         var others = waiting.map(\.key.instant) + steps
         if let asked {
@@ -55,7 +50,7 @@ struct WhyRoutes: Sendable {
             others += found.map(\.key.instant)
         }
         let question = WhyQuestion(asked, at: now, along: timeline, besides: others)
-        let clock = timeline.clock(at: question.at, of: job, in: try call.language())
+        let clock = timeline.clock(at: question.at, of: job, in: request.query.wording.language)
         var facts = WhyFacts(of: record, job, at: question.at, by: clock, now: now)
         (facts.calling, facts.waiting) = (question.calling, waiting)
         (facts.before, facts.after) = (question.before, question.after)
@@ -69,7 +64,7 @@ struct WhyRoutes: Sendable {
         }
         try await addFlow(of: record, to: &facts)
         try await addQuotas(call, to: &facts)
-        return .json(WhyView.document(facts, WhyReport(facts), of: record))
+        return VerdictView(facts, of: record.uid)
     }
 
     /// The job whose instants this one has.
@@ -104,11 +99,8 @@ struct WhyRoutes: Sendable {
         let pool = try await master.editor.record(
             ObjectKey(tenant: record.key.tenant, kind: .pool, name: name)
         )
-        facts.pool = try await PoolRoutes(master: master).views(of: [pool]).first.map { view in
-            let (limit, used) = (
-                view["spec"]?["limit"]?.integer, view["status"]?["running"]?.integer
-            )
-            return "\(name) has \(used ?? 0) of \(limit ?? 0) places taken"
+        facts.pool = try await master.views(ofPools: [pool]).first.map { view in
+            "\(name) has \(view.status?.running ?? 0) of \(view.spec.read().limit) places taken"
         }
     }
 
@@ -125,12 +117,15 @@ struct WhyRoutes: Sendable {
     }
 
     /// The job, or what is left of a deleted one.
-    private func find(_ call: Call) async throws(Problem) -> (record: ObjectRecord, job: Job) {
+    private func find(
+        _ name: String,
+        in tenant: String
+    ) async throws(Problem) -> (record: ObjectRecord, job: Job) {
         do throws(Problem) {
-            return try await master.editor.job(call.capture("name"), tenant: call.tenant)
+            return try await master.editor.job(name, tenant: tenant)
         } catch {
             guard error.kind == .notFound else { throw error }
-            let key = ObjectKey(tenant: call.tenant, kind: .job, name: call.capture("name"))
+            let key = ObjectKey(tenant: tenant, kind: .job, name: name)
             let record = try await master.operations.tenancy.objectOrTombstone(key)
             guard let record else { throw error }
             return (record, Job(spec: JobSpec(task: .shell(ShellTask(command: "")))))

@@ -1,7 +1,6 @@
 // One page of the list after another.
 
 package import JobList
-internal import Manifests
 package import Vocabulary
 
 extension Replica {
@@ -21,24 +20,25 @@ extension Replica {
         }
     }
 
-    /// The documents of a tenant's objects of a kind, from the name behind `cursor` on.
-    package nonisolated func documents(
+    /// A tenant's objects of a kind, from the name behind `cursor` on, as many as a page may have.
+    package nonisolated func page(
         of kind: ObjectKind,
         in tenant: String,
-        after cursor: String?,
+        behind cursor: String?,
         limit: Int
-    ) async throws(Problem) -> ListPage<Value> {
-        var documents = ListPage<Value>(limit: limit)
+    ) async throws(Problem) -> ListPage<ObjectRecord> {
+        var found = ListPage<ObjectRecord>(limit: limit)
         var after = cursor.map { ObjectKey(tenant: tenant, kind: kind, name: $0) }
         repeat {
             let records = try await page(of: kind, in: tenant, after: after, limit: limit + 1)
             for record in records {
-                guard documents.add(ObjectDocument.value(of: record), cursor: record.key.name)
-                else { return documents }
+                guard found.add(record, bytes: record.body.count, cursor: record.key.name) else {
+                    return found
+                }
             }
             after = records.last?.key
         } while after != nil
-        return documents
+        return found
     }
 
     /// Hands over every object of a kind in a tenant, in the order of their names.

@@ -1,5 +1,6 @@
 // What the manifests of one request come to, beside what there is.
 
+internal import API
 internal import Documents
 internal import Fields
 internal import LockLease
@@ -159,7 +160,7 @@ struct ManifestReader {
             key.name,
             .update,
             diff: SpecDiff.lines(
-                from: ObjectDocument.value(of: present)["spec"] ?? [:],
+                from: ObjectDocument.spec(of: present) ?? [:],
                 to: JobDocument.encodeSpec(spec)
             ) + (pause.map { ["paused: \(PauseParts($0).words)"] } ?? []),
             warnings: spec.warnings(ofJob: present.uid),
@@ -197,7 +198,7 @@ struct ManifestReader {
             key.name,
             .update,
             diff: SpecDiff.lines(
-                from: ObjectDocument.value(of: present)["spec"] ?? [:],
+                from: ObjectDocument.spec(of: present) ?? [:],
                 to: CalendarDocument.encodeSpec(spec)
             ),
             edit: Editor.put(body, as: key, expecting: .version(present.version))
@@ -227,7 +228,7 @@ struct ManifestReader {
             ) : nil
         let spec = secrets?.spec ?? checked
         let unseen = secrets?.isChanged == true ? ["a sealed value is new"] : []
-        let old = present.flatMap { ObjectDocument.value(of: $0)["spec"] }
+        let old = present.flatMap { ObjectDocument.spec(of: $0) }
         let warnings = secrets?.warnings ?? []
         if old == spec, unseen.isEmpty {
             return ManifestStep(kind, key.name, .unchanged, warnings: warnings, edit: nil)

@@ -6,17 +6,9 @@ internal import Vocabulary
 
 /// One object that manifests are about, and what becomes of it.
 package struct ManifestStep: Equatable, Sendable {
-    package enum Action: String, Sendable {
-        case create
-        case update
-        case unchanged
-        /// No manifest names it.
-        case delete
-    }
-
     package let subject: Manifest.Subject
     package let name: String
-    package let action: Action
+    package let action: Manifest.Action
     /// Field by field, for people.
     package let diff: [String]
     /// What it may say, and probably should not.
@@ -26,7 +18,7 @@ package struct ManifestStep: Equatable, Sendable {
     init(
         _ kind: ManifestKind,
         _ name: String,
-        _ action: Action,
+        _ action: Manifest.Action,
         diff: [String] = [],
         warnings: [String] = [],
         edit: ObjectEdit?
@@ -40,7 +32,7 @@ package struct ManifestStep: Equatable, Sendable {
     }
 
     /// The step of a tenant's settings, which are no object of the list.
-    init(tenant: String, _ action: Action, diff: [String], warning: String?) {
+    init(tenant: String, _ action: Manifest.Action, diff: [String], warning: String?) {
         subject = .tenant
         name = tenant
         self.action = action

@@ -28,7 +28,7 @@ struct SettingsChange {
         let wanted =
             manifest.spec[TenantSpec.quotasField] ?? .null == .null
             ? written.with(quotas: stored.spec.quotas) : written
-        func step(_ action: ManifestStep.Action, warning: String? = nil) -> ManifestStep {
+        func step(_ action: Manifest.Action, warning: String? = nil) -> ManifestStep {
             let diff = SpecDiff.lines(from: stored.spec.value, to: new.value)
             return ManifestStep(tenant: stored.name, action, diff: diff, warning: warning)
         }

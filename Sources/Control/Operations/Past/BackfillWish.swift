@@ -1,5 +1,7 @@
 // Which past instants are to run after all.
 
+package import API
+internal import Fields
 package import Vocabulary
 
 /// A stretch of the past, and how much of it is wanted.
@@ -7,7 +9,7 @@ package struct BackfillWish: Equatable, Sendable {
     /// More than this have to be asked for by number.
     package static let unasked = 1_000
     /// At most so many at once.
-    package static let most = 10_000
+    package static let most = BackfillRequest.mostInstants
 
     package let from: Instant
     /// The last instant that counts.
@@ -24,6 +26,17 @@ package struct BackfillWish: Equatable, Sendable {
         self.isAgain = isAgain
     }
 
+    /// What `request` asks for.
+    ///
+    /// - Throws: That it lacks an end of its stretch.
+    package init(_ request: BackfillRequest) throws(Problem) {
+        guard let from = request.from, let to = request.to else {
+            let name = BackfillRequest.name(of: request.from == nil ? \.from : \.to)
+            throw Self.fault(name, "\(name) is an instant, as in 2026-12-01T06:00:00Z")
+        }
+        self.init(from: from, to: to, limit: request.limit, isAgain: request.isAgain)
+    }
+
     /// Refuses what is no stretch of the past, and more than anybody gets.
     package func check(at now: Instant) throws(Problem) {
         guard from <= to else {
@@ -32,15 +45,13 @@ package struct BackfillWish: Equatable, Sendable {
         guard to <= now else {
             throw Self.fault("to", "to is \(to), which is still to come; it is \(now) now")
         }
-        guard limit.map((1...Self.most).contains) ?? true else { throw Self.wrongLimit }
-    }
-
-    package static var wrongLimit: Problem {
-        fault("limit", "limit is a number from 1 to \(most)")
+        guard limit.map((1...Self.most).contains) ?? true else {
+            throw Self.fault("limit", "limit is a number from 1 to \(Self.most)")
+        }
     }
 
     /// The refusal of the field `name`.
-    package static func fault(_ name: String, _ detail: String) -> Problem {
+    private static func fault(_ name: String, _ detail: String) -> Problem {
         Problem(
             .fieldInvalid,
             "\(detail).",

@@ -4,15 +4,6 @@ package import Fields
 package import Manifests
 package import Vocabulary
 
-/// A type that is the `spec` of some manifests.
-package protocol NamedSpec: Document {
-    static var subject: Manifest.Subject { get }
-}
-
-extension JobSpec: NamedSpec {
-    package static var subject: Manifest.Subject { .object(.job) }
-}
-
 /// A spec, or a merge patch of one, as it was written.
 ///
 /// It stays a tree on its way: a master checks it after it has merged it and filled in the tenant's
@@ -21,6 +12,9 @@ package struct SpecTree<Spec: NamedSpec>: WireValue {
     package var value: Value
 
     package init(_ value: Value = [:]) { self.value = value }
+
+    /// A short one that a master takes.
+    static var example: Self { Self(Spec.subject.exampleSpec) }
 
     /// What this release can read of it; each call reads it anew.
     package func read() -> Spec { Spec(lenient: value) }
@@ -38,9 +32,10 @@ package struct SpecTree<Spec: NamedSpec>: WireValue {
 
 extension Manifest.Subject {
     /// The same serves requests, merge patches and answers, so it requires no field.
-    package var specInAPI: Shape {
-        .named(word.prefix(1).uppercased() + word.dropFirst() + "Spec", .patch(of: spec))
-    }
+    package var specInAPI: Shape { .named(typeName + "Spec", .patch(of: spec)) }
+
+    /// What descriptions call its objects.
+    var typeName: String { word.prefix(1).uppercased() + word.dropFirst() }
 
     /// A short spec that a master takes.
     package var exampleSpec: Value { specInAPI.example ?? [:] }

@@ -4,9 +4,7 @@ package import Fields
 package import Manifests
 package import Vocabulary
 
-extension TenantSpec: NamedSpec {
-    package static var subject: Manifest.Subject { .tenant }
-}
+extension TenantSpec: NamedSpec {}
 
 extension Endpoints {
     package static let tenants = Endpoint<Nothing, PageQuery, Nothing, TenantListing>(

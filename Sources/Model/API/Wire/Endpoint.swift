@@ -88,6 +88,8 @@ package struct EndpointDescription: Sendable {
         case listsAllTenants
         /// Its body is no JSON document, and whoever serves it reads the bytes.
         case takesBytes
+        /// A parameter can leave out any fields of the items of its answer.
+        case selectsFields
     }
 
     /// The media type of JSON documents, one in each line.
@@ -119,7 +121,9 @@ package struct EndpointDescription: Sendable {
     /// `nil`: it takes no document.
     package var body: Shape? { bodyType.shape }
     /// `nil`: it answers no document.
-    package var answer: Shape? { answerType.shape }
+    package var answer: Shape? {
+        traits.contains(.selectsFields) ? answerType.shape?.withPartialItems : answerType.shape
+    }
 
     /// The names in the braces of its pattern, in their order.
     package var captures: [String] {
@@ -135,4 +139,21 @@ package struct EndpointDescription: Sendable {
 
 extension Payload {
     fileprivate static var shape: Shape? { Self.self == Nothing.self ? nil : format.shape }
+}
+
+extension Shape {
+    /// The same page, whose items may also be any part of what they are.
+    fileprivate var withPartialItems: Self {
+        if case .named(let name, let page) = self { return .named(name, page.withPartialItems) }
+        return .mapping(
+            fields.map { field in
+                guard case .list(let item, let count) = field.shape else { return field }
+                let items = Self.list(
+                    of: .oneOf([item, .map(of: .data, count: .max)]),
+                    count: count
+                )
+                return FieldDescription(field.name, items, field.presence, help: field.help)
+            }
+        )
+    }
 }

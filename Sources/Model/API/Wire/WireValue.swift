@@ -78,6 +78,19 @@ extension Duration: WireValue {
     }
 }
 
+extension CivilDate: WireValue {
+    package static var wireFormat: Format<Self> {
+        let shape = Shape.phrase(forms: ["2026-12-01"], pattern: #"^\d{4}-\d\d-\d\d$"#)
+        return .parsed(shape, advice: "a day such as 2026-12-01") { text in
+            Instant(rfc3339: text + "T00:00:00Z").map {
+                CivilDate(daysSinceEpoch: $0.unixSeconds.floorDivided(by: 86_400))
+            }
+        } text: {
+            $0.description
+        }
+    }
+}
+
 extension RunID: WireValue {
     package static var wireFormat: Format<Self> { .text(Self.init, \.text) }
     package static var wireExample: Value? { "01JD8ZQ4V0R6T3N5K7M9P2XWYB" }

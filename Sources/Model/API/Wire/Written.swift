@@ -27,6 +27,17 @@ package struct Written<Content: Payload>: WireValue {
         self.value = value
     }
 
+    /// The same after a `change`; fields that it leaves alone stay as they came, known or not.
+    package func changed(by change: (inout Content) -> Void) -> Self {
+        var changed = content
+        change(&changed)
+        let old = content.value
+        let new = changed.value
+        var members = value.object ?? [:]
+        for name in Content.table.names where old[name] != new[name] { members[name] = new[name] }
+        return Self(changed, .object(members))
+    }
+
     /// A property of the payload.
     package subscript<Property>(dynamicMember path: KeyPath<Content, Property>) -> Property {
         content[keyPath: path]

@@ -22,20 +22,6 @@ package enum JobDocument {
         try Reading.result(zones: zones, at: pointer) { JobSpec.format.read(value, $0) }
     }
 
-    /// Reads the rules of a schedule, such as `jitter` and `dst`, from a mapping.
-    ///
-    /// Of the mapping's other fields nothing is said; `pointer` says where it stands.
-    ///
-    /// - Throws: All faults at once.
-    package static func decodeRules(
-        _ value: Value,
-        at pointer: String = "#"
-    ) throws(DocumentFaults) -> ScheduleRules {
-        let known = ScheduleRules.table.known
-        let rules = value.object.map { Value.object($0.filter { known.contains($0.key) }) }
-        return try Reading.result(at: pointer) { ScheduleRules.format.read(rules ?? value, $0) }
-    }
-
     /// Reads the pause that a manifest asks for, from `instant` on: `reason` and `until`, or
     /// neither.
     ///

@@ -35,7 +35,7 @@ package enum PingUUID {
     /// `spec` with the UUID of the job that it replaces, if it has the mark and that job has one.
     package static func restored(in spec: Value, from present: ObjectRecord?) -> Value {
         guard text(in: spec) == mark, let present,
-            let uuid = text(in: ObjectDocument.value(of: present)["spec"])
+            let uuid = text(in: ObjectDocument.spec(of: present))
         else { return spec }
         return setting(uuid, in: spec)
     }

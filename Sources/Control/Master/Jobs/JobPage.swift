@@ -1,5 +1,7 @@
 // One page of the list of jobs.
 
+internal import API
+internal import Fields
 internal import JobIndex
 internal import Membership
 internal import Gossip
@@ -13,7 +15,9 @@ internal import Operations
 internal import Vocabulary
 
 /// Answers `GET /v1/jobs`: finds the jobs, and asks the store once about the runs of them all.
-struct JobListing {
+///
+/// It writes the bytes of a ``JobListing`` by itself, since those of most jobs are at hand.
+struct JobPage {
     private struct Found {
         var page: ListPage<ObjectRecord>
         var total: Int?
@@ -21,29 +25,32 @@ struct JobListing {
 
     /// So many jobs are looked at for a page by `q`; where few match, it is short and has a `next`.
     private static let lookLimit = 5_000
-    private static let fields =
-        ["kind", "tenant", "name", "version", "spec", "unreadable"] + ObjectDocument.readOnlyFields
+    private static let fields = JobView.table.names.filter { $0 != TrialQuery.name }
 
     let master: MasterParts
     let call: Call
+    let query: JobsQuery
 
     func answer() async throws(Problem) -> HTTPResponse {
-        let limit = try call.pageLimit(default: 50)
-        let filter = try JobFilter(call.request.parameter("q"))
-        let isSearch =
-            ["filter", "sort"].contains { call.request.parameter($0) != nil }
-            || call.toggle("count")
+        let limit = query.page.limit ?? 50
+        let filter = try JobFilter(query.text)
         let revision = await master.replica.position().revision
-        let found = isSearch ? try await search(limit) : try await browse(filter, limit)
+        let found =
+            query.search.needsAllJobs ? try await search(limit) : try await browse(filter, limit)
         let page = try await texts(of: found.page)
-        var rest: [String: Value] = ["next": .of(page.next), "rev": .string(revision.description)]
-        rest["total"] = found.total.map { .of($0) }
-        var bytes = Array(#"{"items":["#.utf8)
+        var listing = JobListing()
+        listing.next = page.next
+        listing.more.list = ListRevisionView(revision)
+        listing.more.total = found.total
+        // The items sort first among its fields, so the first bracket that closes is theirs.
+        let frame = JSON.bytes(listing.value)
+        let start = frame.prefix { $0 != UInt8(ascii: "]") }
+        var bytes = Array(start)
         for (index, text) in page.items.enumerated() {
             if index > 0 { bytes += ",".utf8 }
             bytes += text
         }
-        bytes += Array("],".utf8) + JSON.bytes(.object(rest)).dropFirst() + [0x0A]
+        bytes += frame[start.endIndex...] + [0x0A]
         return HTTPResponse(
             status: 200,
             headers: [("Content-Type", "application/json")],
@@ -54,7 +61,7 @@ struct JobListing {
     /// By name, straight from this master's copy.
     private func browse(_ filter: JobFilter, _ limit: Int) async throws(Problem) -> Found {
         var page = ListPage<ObjectRecord>(limit: limit)
-        var after = ListCursor.key(call, .job)
+        var after = ListCursor.key(query.page, call, .job)
         var looked = 0
         reading: while looked < Self.lookLimit {
             let records = try await master.replica.page(
@@ -82,24 +89,24 @@ struct JobListing {
     /// - Complexity: O(jobs), in memory.
     private func search(_ limit: Int) async throws(Problem) -> Found {
         let now = master.clock.now
-        var query = try JobQuery(call.request.parameter("filter") ?? "", at: now)
-        if let text = call.request.parameter("q") { query.demand(text: text) }
+        var terms = try JobQuery(query.search.filter ?? "", at: now)
+        if let text = query.text { terms.demand(text: text) }
         var selection = try JobSelection(
-            sort: call.request.parameter("sort") ?? "name",
-            cursor: call.cursor,
+            sort: query.search.sort ?? JobOrder.name.rawValue,
+            cursor: query.page.cursor,
             limit: limit
         )
         let jobs = try await master.upcoming.summaries(
             of: call.listedTenant,
-            withNext: query.needsNext || selection.order == .next,
+            withNext: terms.needsNext || selection.order == .next,
             at: now
         )
         let last =
-            query.needsRuns || selection.order == .last ? try await master.lastRuns(of: jobs) : [:]
+            terms.needsRuns || selection.order == .last ? try await master.lastRuns(of: jobs) : [:]
         var open = RunFilter()
         open.tenant = call.listedTenant
         let running = Dictionary(
-            grouping: query.needsRuns ? try await master.openRuns(open) : [],
+            grouping: terms.needsRuns ? try await master.openRuns(open) : [],
             by: \.key.job
         )
         for job in jobs.lazy.flatMap(\.values) {
@@ -108,7 +115,7 @@ struct JobListing {
                 last: last[job.uid] ?? nil,
                 running: running[job.uid]?.map(\.node) ?? []
             )
-            if query.wants(facts) { selection.add(facts) }
+            if terms.wants(facts) { selection.add(facts) }
         }
         var page = ListPage<ObjectRecord>(next: selection.next)
         for (key, cursor) in zip(selection.keys, selection.cursors) {
@@ -122,7 +129,9 @@ struct JobListing {
 
     /// As many of `jobs` as fit once their status and runs are added.
     private func texts(of jobs: ListPage<ObjectRecord>) async throws(Problem) -> ListPage<[UInt8]> {
-        let paths = call.words("fields").map { $0.split(separator: ".").map(String.init)[...] }
+        let paths = (query.search.fields ?? []).map {
+            $0.split(separator: ".").map(String.init)[...]
+        }
         if let wrong = paths.first(where: { !Self.fields.contains($0.first ?? "") }) {
             throw Problem(
                 .badRequest,
@@ -130,19 +139,18 @@ struct JobListing {
                 hint: "fields=name,spec.schedule,status.next"
             )
         }
-        let count = try call.number("runs", default: 0, in: 0...50)
-        let language = try call.language()
+        let viewer = JobViewer(master: master, viewer: call.principal, detail: query.search.detail)
         var texts = ListPage<[UInt8]>(next: jobs.next)
         guard !jobs.items.isEmpty else { return texts }
-        let recent = try await master.recentRuns(of: jobs.items, count: count)
+        let recent = try await master.recentRuns(of: jobs.items, count: viewer.runCount)
         let now = master.clock.now
         for (record, cursor) in zip(jobs.items, jobs.cursors) {
             let source = JobTexts.Source(
                 revision: record.revision,
                 runs: recent.runs[record.uid] ?? [],
                 lost: recent.lost,
-                runCount: count,
-                language: language
+                runCount: viewer.runCount,
+                language: viewer.detail.wording.language
             )
             if paths.isEmpty,
                 let known = master.jobTexts.text(of: record.uid, from: source, at: now)
@@ -150,15 +158,8 @@ struct JobListing {
                 guard texts.add(known, bytes: known.count, cursor: cursor) else { break }
                 continue
             }
-            let view = await JobRoutes(master: master).view(
-                record,
-                recent,
-                for: call.principal,
-                runCount: count,
-                in: language,
-                at: now
-            )
-            let bytes = JSON.bytes(paths.isEmpty ? view : view.keeping(paths))
+            let view = await viewer.view(record, recent, at: now)
+            let bytes = JSON.bytes(paths.isEmpty ? view.value : view.value.keeping(paths))
             if paths.isEmpty {
                 master.jobTexts.keep(bytes, view, of: record.uid, from: source, at: now)
             }

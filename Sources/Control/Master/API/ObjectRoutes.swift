@@ -1,0 +1,75 @@
+// Objects that only manifests make and change: list, show, delete.
+
+internal import API
+internal import HTTPService
+internal import JobList
+internal import Manifests
+internal import MemberAPI
+internal import Operations
+internal import Vocabulary
+
+/// The routes of one kind of object.
+struct ObjectRoutes<View: Payload>: Sendable {
+    let master: MasterParts
+    let endpoints: ObjectEndpoints<View>
+    /// One for each of some objects of one tenant.
+    let views: @Sendable ([ObjectRecord]) async throws(Problem) -> [View]
+
+    var routes: [Route] {
+        [
+            Route(endpoints.list, .role(.reader), list),
+            Route(endpoints.show, .role(.reader), show),
+            Route(endpoints.delete, .to(.applyManifests), replying: remove),
+        ]
+    }
+
+    private var kind: ObjectKind { endpoints.kind.objectKind }
+
+    private func list(
+        _ request: APIRequest<Nothing, PageQuery, Nothing>
+    ) async throws(Problem) -> Listing<View, Nothing> {
+        try await ReadYourWrites.wait(for: request.call, feed: master.feed)
+        let page = try await master.replica.page(
+            of: kind,
+            in: request.call.tenant,
+            behind: request.query.cursor,
+            limit: request.query.limit ?? PageLimits.items
+        )
+        return ListSlice(page.items, next: page.next, cursor: \.key.name)
+            .listing(of: try await views(page.items))
+    }
+
+    private func show(_ request: APIRequest<String, Nothing, Nothing>) async throws(Problem) -> View
+    {
+        let key = ObjectKey(tenant: request.call.tenant, kind: kind, name: request.path)
+        return try await views([master.editor.record(key)])[0]
+    }
+
+    private func remove(
+        _ request: APIRequest<String, TrialQuery, Nothing>
+    ) async throws(Problem) -> Reply<DeletedView> {
+        let call = request.call
+        let record = try await master.operations.remove(
+            kind,
+            request.path,
+            expecting: try Conditions(call.request).expectation,
+            as: master.caller(call),
+            try call.intent(request.query)
+        )
+        return .deleted(record, request.query)
+    }
+}
+
+extension MasterAPI {
+    /// Those of every kind that has no routes of its own, so that a new kind needs no line here.
+    static func objectRoutes(_ master: MasterParts) -> [Route] {
+        func routes<Spec: NamedSpec>(of kind: ManifestKind, _: Spec.Type) -> [Route] {
+            ObjectRoutes(master: master, endpoints: ObjectEndpoints(kind)) { records in
+                records.map(ObjectView<Spec, ObjectStatus>.init)
+            }.routes
+        }
+        let pools = ObjectRoutes(master: master, endpoints: Endpoints.pools, views: master.views)
+        let others = ManifestKind.allCases.filter { !$0.isEditedByVersion && $0 != .pool }
+        return pools.routes + others.flatMap { routes(of: $0, $0.specType) }
+    }
+}

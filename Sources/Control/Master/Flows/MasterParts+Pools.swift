@@ -1,0 +1,32 @@
+// Pools and their use.
+
+internal import API
+internal import JobIndex
+internal import LockLease
+internal import Manifests
+internal import MemberAPI
+internal import Vocabulary
+
+extension MasterParts {
+    /// Pools of one tenant, each with how many runs it has and how many starts wait.
+    func views(ofPools pools: [ObjectRecord]) async throws(Problem) -> [PoolView] {
+        guard let tenant = pools.first?.key.tenant else { return [] }
+        let jobs = try await upcoming.summaries(of: tenant, withNext: false, at: clock.now).first
+        var open = RunFilter()
+        open.tenant = tenant
+        let runs = try await openRuns(open)
+        let starts = try await ask { store async throws(StoreError) in
+            try await store.waitingTriggers(in: tenant, limit: .max)
+        }
+        let running = Dictionary(grouping: runs) { jobs?[$0.name.name]?.pool }
+        let waiting = Dictionary(grouping: starts) { jobs?[$0.name.name]?.pool }
+        return pools.map { pool in
+            var view = PoolView(pool)
+            view.status = PoolStatus { status in
+                status.running = running[pool.key.name]?.count ?? 0
+                status.waiting = waiting[pool.key.name]?.count ?? 0
+            }
+            return view
+        }
+    }
+}

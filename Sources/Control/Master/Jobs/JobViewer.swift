@@ -1,0 +1,83 @@
+// Jobs as one caller sees them.
+
+internal import API
+internal import CronEval
+internal import Fields
+internal import JobIndex
+internal import LockLease
+internal import Manifests
+internal import MemberAPI
+internal import Operations
+internal import Vocabulary
+
+/// Adds to a job's record what the master knows of its runs and its schedule.
+struct JobViewer {
+    let master: MasterParts
+    let viewer: Principal
+    var detail = JobDetailQuery()
+
+    /// How many of the newest runs each view is to list.
+    var runCount: Int { detail.runCount ?? 0 }
+
+    func view(_ record: ObjectRecord) async throws(Problem) -> JobView {
+        let recent = try await master.recentRuns(of: [record], count: runCount)
+        return await view(record, recent, at: master.clock.now)
+    }
+
+    /// Of a job that cannot be read, what is stored, and why not.
+    func view(_ record: ObjectRecord, _ recent: RecentRuns, at now: Instant) async -> JobView {
+        var view = JobView()
+        view.head = ObjectHead(record)
+        view.status = await status(ofRuns: recent.runs[record.uid] ?? [], lost: recent.lost)
+        do throws(DocumentFaults) {
+            let job = try JobDocument.decodeBody(record.body)
+            let schedule = await master.schedule(of: record, job)
+            let pause = job.pause(at: now)
+            view.spec = SpecTree(job.spec.written)
+            view.status.pause = pause.map { Written(PauseView($0)) }
+            view.status.followers = job.links.followers.keys.sorted()
+            view.status.next = pause == nil ? schedule?.next(after: now) : nil
+            view.status.words = job.spec.words(for: schedule, in: detail.wording.language)
+            view.status.warnings = job.spec.warnings(ofJob: record.uid)
+        } catch {
+            view.spec = SpecTree(ObjectDocument.spec(of: record) ?? .null)
+            view.unreadable = error.description
+            view.status.pause = ObjectDocument.pause(of: record).map(Written.init(reading:))
+            view.status.words = "cannot be read: \(error.faults.first?.detail ?? "")"
+        }
+        if !viewer.seesPingUUIDs(in: record.key.tenant) {
+            view.spec.value = PingUUID.hidden(inSpec: view.spec.value)
+        }
+        return view
+    }
+
+    /// `runs`: Newest first.
+    private func status(ofRuns runs: [RunRecord], lost: Set<RunID>) async -> JobView.Status {
+        let views = runs.prefix(max(1, runCount)).map { RunView($0, isLost: lost.contains($0.id)) }
+        var status = JobView.Status()
+        status.openRuns = runs.count(where: \.state.isOpen)
+        status.last = views.first
+        if let last = runs.first, last.cause.isPart,
+            let failed = try? await master.store.speaking(for: last), failed != last
+        {
+            status.last = RunView(failed)
+        }
+        if runCount > 0 { status.runs = views.map(JobView.BriefRun.init) }
+        return status
+    }
+}
+
+extension MasterParts {
+    /// Answers the job that an operation has changed, or would have; `complete` adds to its view.
+    func reply(
+        withJob record: ObjectRecord,
+        to request: APIRequest<some PathSteps, TrialQuery, some Payload>,
+        status: Int = 200,
+        complete: (inout JobView) async -> Void = { _ in }
+    ) async throws(Problem) -> Reply<JobView> {
+        var job = try await JobViewer(master: self, viewer: request.call.principal).view(record)
+        job.isTrial = request.query.isTrial
+        await complete(&job)
+        return .changed(job, request.query, status: status, headers: record.tags)
+    }
+}

@@ -1,0 +1,43 @@
+// A verdict as programs see it.
+
+internal import API
+internal import LockLease
+internal import Verdicts
+internal import Vocabulary
+
+extension VerdictView {
+    /// What the `facts` come to for the job with this `uid`.
+    init(_ facts: WhyFacts, of uid: UID) {
+        self.init()
+        let report = WhyReport(facts)
+        job = facts.name
+        self.uid = uid
+        at = facts.at
+        verdict = Word(report.verdict)
+        lateMilliseconds = report.lateness?.milliseconds
+        setting = report.setting
+        lines = report.lines
+        mends = report.mends
+        runs = facts.runs.map { run in
+            let isLost =
+                run.state == .lost || run.state.isOpen && !facts.living.contains(run.session)
+            return RunView(run, isLost: isLost)
+        }
+        skip = facts.skip.map(Skip.init)
+        era.schedule = facts.clock.schedule
+        era.timeZone = facts.clock.zone
+        era.isPaused = facts.clock.isPaused
+        era.until = facts.clock.until
+        isDeleted = facts.isDeleted
+        before = facts.before
+        after = facts.after
+        next = facts.next
+        places = facts.placement.places.enumerated().map { rank, place in
+            Place { view in
+                view.node = place.node
+                view.rank = rank
+                view.obstacle = place.obstacle
+            }
+        }
+    }
+}

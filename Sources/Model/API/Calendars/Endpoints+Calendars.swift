@@ -1,0 +1,167 @@
+// Calendars: list, show, change, and their days before they are saved.
+
+package import Fields
+package import Manifests
+package import Vocabulary
+
+extension Endpoints {
+    package static let calendars = Endpoint<Nothing, CalendarsQuery, Nothing, CalendarListing>(
+        .get,
+        ManifestKind.calendar.pathOfAll,
+        "Lists or watches calendars",
+        media: EndpointDescription.feed,
+        [.listsAllTenants]
+    )
+    package static let calendar = Endpoint<String, Nothing, Nothing, CalendarView>(
+        .get,
+        ManifestKind.calendar.pathOfOne,
+        "Shows a calendar",
+        statuses: [200, 304]
+    )
+    package static let replaceCalendar = Endpoint<
+        String, TrialQuery, ObjectRequest<CalendarSpec>, CalendarView
+    >(.put, ManifestKind.calendar.pathOfOne, "Replaces or adds a calendar", statuses: [200, 201])
+    package static let patchCalendar = Endpoint<
+        String, TrialQuery, SpecRequest<CalendarSpec>, CalendarView
+    >(.patch, ManifestKind.calendar.pathOfOne, "Changes some fields of a calendar")
+    package static let deleteCalendar = objects(of: .calendar).delete
+    package static let previewCalendar = Endpoint<
+        Nothing, YearQuery, SpecRequest<CalendarSpec>, DaysView
+    >(.post, "/v1/calendars:preview", "Lists the days that a calendar has in one year")
+    package static let readCalendar = Endpoint<
+        Nothing, ICalendarQuery, ICalendarRequest, ICalendarView
+    >(.post, "/v1/calendars:read", "Reads the days of an iCalendar text, or of one at an address")
+}
+
+/// A page of calendars; the one behind the last is empty.
+package typealias CalendarListing = Listing<CalendarView, ListRevisionView>
+
+/// Which calendars a list is to show.
+package struct CalendarsQuery: Payload {
+    package var page = PageQuery()
+    package var watch = WatchQuery()
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(.fields(of: \.page), .fields(of: \.watch))
+}
+
+/// One calendar.
+package struct CalendarView: Payload {
+    /// Who goes by it.
+    package struct Status: Payload {
+        private static let namedJobs = 5
+
+        package var jobCount = 0
+        package var jobs: [String] = []
+
+        package init() {}
+
+        package init(usedBy names: [String]) {
+            jobCount = names.count
+            jobs = Array(names.prefix(Self.namedJobs))
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("job_count", \.jobCount, "How many jobs name it."),
+            .always("jobs", \.jobs, "The first \(namedJobs) of them.", as: ["report"]),
+        ])
+    }
+
+    package var head = ObjectHead()
+    package var spec = SpecTree<CalendarSpec>(.null)
+    package var unreadable: String?
+    package var status: Status?
+    package var isTrial = false
+
+    package init() {}
+
+    /// Without a status; of one that cannot be read, what is stored, and why not.
+    package init(_ record: ObjectRecord) {
+        head = ObjectHead(record)
+        do throws(DocumentFaults) {
+            spec = SpecTree(try CalendarDocument.decodeBody(record.body).spec.written)
+        } catch {
+            spec = SpecTree(ObjectDocument.spec(of: record) ?? .null)
+            unreadable = error.description
+        }
+    }
+
+    package static let table = FieldTable<Self>(
+        .fields(of: \.head),
+        [
+            .storedSpec(\.spec),
+            .unreadable(\.unreadable),
+            .always("status", \.status, "Who goes by it; null in lists."),
+            .trial(\.isTrial),
+        ]
+    )
+}
+
+/// Which year of a calendar is wanted.
+package struct YearQuery: Payload {
+    package var year: Int?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional(
+            "year",
+            \.year,
+            "This year by default.",
+            as: 2026,
+            format: .integer(in: 1970...2199)
+        )
+    ])
+}
+
+/// One year of a calendar.
+package struct DaysView: Payload {
+    package var items: [CivilDate] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([.always("items", \.items, "The days that are in.")]
+    )
+}
+
+/// What the events of an iCalendar file stand for.
+package struct ICalendarQuery: Payload {
+    package var areDaysOff = false
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .standard("days_off", \.areDaysOff, "Its events take days out of the calendar.")
+    ])
+}
+
+/// An iCalendar file, by its text or by its address.
+package struct ICalendarRequest: Payload {
+    package var text: String?
+    package var url: String?
+
+    package init() {}
+
+    package static var wireExample: Value? {
+        Self { $0.url = "https://example.org/holidays.ics" }.value
+    }
+
+    package static let table = FieldTable<Self>([
+        .optional("text", \.text, "The file itself."),
+        .optional("url", \.url, "Where the master fetches it, instead of `text`."),
+    ])
+}
+
+/// The days of an iCalendar file.
+package struct ICalendarView: Payload {
+    package var spec = SpecTree<CalendarSpec>()
+    package var notes: [String] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("spec", \.spec, "Its days as `include` and `exclude`."),
+        .always("notes", \.notes, "What of the file was passed over, for people.", as: []),
+    ])
+}

@@ -1,0 +1,101 @@
+// A graph of jobs, with what became of one instant.
+
+package import Fields
+package import Vocabulary
+
+extension WantedEnd: Worded {}
+
+/// How far one job of a chain is at one instant.
+package enum StepState: Worded {
+    /// For the jobs before it, or for a node.
+    case waiting
+    /// It is under way or over, be it with several runs or with none.
+    case run(RunState)
+    /// The jobs before it have not ended as it wants.
+    case notRun
+
+    package static let allCases = [.waiting] + RunState.allCases.map(Self.run) + [.notRun]
+
+    package var word: String {
+        switch self {
+        case .waiting: TriggerView.waiting
+        case .run(let state): state.word
+        case .notRun: "not-run"
+        }
+    }
+}
+
+/// What `rota job graph`, `rota run tree` and the console draw.
+package struct GraphView: Payload {
+    package var instant: Instant?
+    package var instants: [Instant] = []
+    package var isOver = false
+    package var items: [Written<Step>] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("instant", \.instant, "What the states are of; null if the chain never began."),
+        .always("instants", \.instants, "The last hundred instants of the chain, oldest first."),
+        .always("over", \.isOver, "True if no job of the chain waits or runs at this instant."),
+        .always("items", \.items, "The jobs, each behind those that it comes after."),
+    ])
+}
+
+extension GraphView {
+    /// One job in its place; only those of the chain that was asked for have a state.
+    package struct Step: Payload {
+        package var name = ""
+        package var after: [String: Word<WantedEnd>] = [:]
+        package var first: String?
+        package var schedule: String?
+        package var column = 0
+        package var row = 0
+        package var state: Word<StepState>?
+        package var note: String?
+        /// `nil` if it has no state, and `.some(nil)` if it has no run at the instant.
+        package var run: RunView??
+        package var results: [String: String]?
+        package var parts: Parts?
+
+        package init() {}
+
+        /// Whether more will come of it at the instant.
+        package var goesOn: Bool { [.waiting, .run(.open)].contains(state?.known) }
+
+        /// `nil`: it goes on, was not run, or is of another chain.
+        package var end: RunState? {
+            guard case .run(let end)? = state?.known, !end.isOpen else { return nil }
+            return end
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("name", \.name, "That of the job.", as: "report"),
+            .always("after", \.after, "How each job before it must end.", as: ["load": "ended"]),
+            .always("first", \.first, "The job with which its chain begins.", as: "load"),
+            .always("schedule", \.schedule, "Its own, if it has one.", as: "30 6 * * *"),
+            .always("column", \.column, "Where to draw it, from 0 at the left."),
+            .always("row", \.row, "Where to draw it, from 0 at the top."),
+            .optional("state", \.state, "How far it is at the instant."),
+            .optional("note", \.note, "What it waits for, or why it was not run.", as: ""),
+            .optional("run", \.run, "Its newest run then; of parts, one that ended as the whole."),
+            .optional("results", \.results, "What `::set` has said.", as: ["rows": "1200"]),
+            .optional("parts", \.parts, "How far its parts are, if it has any."),
+        ])
+    }
+
+    /// The parts of one instant, counted.
+    package struct Parts: Payload {
+        package var count = 0
+        package var ended = 0
+        package var failed = 0
+
+        package init() {}
+
+        package static let table = FieldTable<Self>([
+            .always("count", \.count, "How many there are."),
+            .always("ended", \.ended, "How many of them are over."),
+            .always("failed", \.failed, "How many of those have not gone well."),
+        ])
+    }
+}

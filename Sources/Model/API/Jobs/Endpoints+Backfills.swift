@@ -1,0 +1,105 @@
+// Past instants that are to run after all.
+
+package import Fields
+package import Vocabulary
+
+extension Endpoints {
+    package static let backfillJob = Endpoint<String, TrialQuery, BackfillRequest, BackfillView>(
+        .post,
+        "/v1/jobs/{name}:backfill",
+        "Runs past instants after all",
+        statuses: [200, 201]
+    )
+}
+
+/// A stretch of the past, and how much of it is to run.
+package struct BackfillRequest: Payload {
+    /// The highest `limit`.
+    package static let mostInstants = 10_000
+
+    package var from: Instant?
+    package var to: Instant?
+    package var limit: Int?
+    package var isAgain = false
+    package var isPlan = false
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional("from", \.from, "The first instant that counts.").demanded,
+        .optional("to", \.to, "The last instant that counts; it has to be past.").demanded,
+        .optional(
+            "limit",
+            \.limit,
+            "Only the oldest so many; without it, a long stretch is refused.",
+            as: 100,
+            format: Int.wireFormat.described(as: .integer(1...mostInstants))
+        ),
+        .standard("again", \.isAgain, "Also instants that have run, or may have."),
+        .standard("plan", \.isPlan, "The same as the parameter `dry_run`."),
+    ])
+}
+
+/// What a backfill has done, or would do.
+package struct BackfillView: Payload {
+    /// What becomes of one instant.
+    package enum Outcome: String, Worded {
+        case start
+        case startAgain = "start-again"
+        case hasRun = "has-run"
+        case underWay = "under-way"
+        case toCome = "to-come"
+        case unknown
+    }
+
+    /// One instant that was due.
+    package struct Item: Payload {
+        package var instant = Instant.epoch
+        package var outcome = Word(Outcome.unknown)
+
+        package init() {}
+
+        package init(_ instant: Instant, _ outcome: Outcome) {
+            self.instant = instant
+            self.outcome = Word(outcome)
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("instant", \.instant, "When it was due."),
+            .always("outcome", \.outcome, "It runs for `start` and `start-again` only."),
+        ])
+    }
+
+    package var job = ""
+    package var isPlan = false
+    package var from = Instant.epoch
+    package var to = Instant.epoch
+    package var starts = 0
+    /// By the words of ``Outcome``.
+    package var counts: [String: Int] = [:]
+    package var items: [Written<Item>] = []
+    package var next: Instant?
+    package var pause: PauseView?
+
+    package init() {}
+
+    /// Takes in the part before this one: their instants and counts together, all else as it is.
+    package mutating func include(earlier part: Self) {
+        from = part.from
+        starts += part.starts
+        counts.merge(part.counts, uniquingKeysWith: +)
+        items = part.items + items
+    }
+
+    package static let table = FieldTable<Self>([
+        .job(\.job),
+        .always("plan", \.isPlan, "True if nothing was started."),
+        .always("from", \.from, "As it was asked for."),
+        .always("to", \.to, "As it was asked for."),
+        .always("starts", \.starts, "How many of the instants run."),
+        .always("counts", \.counts, "How many instants have each outcome.", as: ["start": 1]),
+        .always("items", \.items, "The instants, oldest first."),
+        .always("next", \.next, "The `from` to go on with, if `limit` has cut the stretch."),
+        .always("paused", \.pause, "The job's pause, during which none of them starts."),
+    ])
+}

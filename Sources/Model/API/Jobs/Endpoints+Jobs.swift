@@ -1,0 +1,177 @@
+// Jobs: list, show, add, change, pause, delete.
+
+package import Fields
+internal import Manifests
+package import Vocabulary
+
+extension Endpoints {
+    package static let jobs = Endpoint<Nothing, JobsQuery, Nothing, JobListing>(
+        .get,
+        ManifestKind.job.pathOfAll,
+        "Lists or watches jobs",
+        media: EndpointDescription.feed,
+        [.listsAllTenants, .selectsFields]
+    )
+    package static let job = Endpoint<String, JobDetailQuery, Nothing, JobView>(
+        .get,
+        ManifestKind.job.pathOfOne,
+        "Shows a job",
+        statuses: [200, 304],
+        media: ["application/yaml"]
+    )
+    package static let addJob = Endpoint<Nothing, TrialQuery, ObjectRequest<JobSpec>, JobView>(
+        .post,
+        ManifestKind.job.pathOfAll,
+        "Adds a job",
+        statuses: [200, 201]
+    )
+    package static let replaceJob = Endpoint<String, TrialQuery, ObjectRequest<JobSpec>, JobView>(
+        .put,
+        ManifestKind.job.pathOfOne,
+        "Replaces or adds a job",
+        statuses: [200, 201]
+    )
+    package static let patchJob = Endpoint<String, TrialQuery, SpecRequest<JobSpec>, JobView>(
+        .patch,
+        ManifestKind.job.pathOfOne,
+        "Changes some fields of a job"
+    )
+    package static let deleteJob = objects(of: .job).delete
+    package static let pauseJob = Endpoint<String, TrialQuery, PauseRequest, JobView>(
+        .post,
+        "/v1/jobs/{name}:pause",
+        "Pauses a job"
+    )
+    package static let resumeJob = Endpoint<String, TrialQuery, ResumeRequest, JobView>(
+        .post,
+        "/v1/jobs/{name}:resume",
+        "Ends a job's pauses, or one of them"
+    )
+}
+
+/// A page of jobs.
+package typealias JobListing = Listing<JobView, JobCountView>
+
+/// Says of a page of jobs which list it is of, and how many there are.
+package struct JobCountView: Payload {
+    package var list = ListRevisionView()
+    package var total: Int?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        .fields(of: \.list),
+        [.optional("total", \.total, "With `filter`, `sort` or `count`: how many jobs match.")]
+    )
+}
+
+/// What a list of jobs can be sorted by.
+package enum JobOrder: String, CaseIterable, Sendable {
+    case name, next, last, updated
+}
+
+/// Which jobs a list is to show, and what of them.
+package struct JobsQuery: Payload {
+    package var text: String?
+    package var search = JobSearchQuery()
+    package var watch = WatchQuery()
+    package var page = PageQuery()
+
+    package init() {}
+
+    /// The jobs that have `text` in them; all, if it is empty.
+    package init(containing text: String) { self.text = text.isEmpty ? nil : text }
+
+    package static let table = FieldTable<Self>(
+        [.optional("q", \.text, "Only jobs that have this text in them.", as: "report")],
+        .fields(of: \.search),
+        .fields(of: \.watch),
+        .fields(of: \.page)
+    )
+}
+
+/// What a page of jobs can do, and a watch cannot.
+package struct JobSearchQuery: Payload {
+    package var filter: String?
+    package var sort: String?
+    package var fields: [String]?
+    package var isCounted: Bool?
+    package var detail = JobDetailQuery()
+
+    package init() {}
+
+    /// Whether all jobs have to be looked at for it.
+    package var needsAllJobs: Bool { filter != nil || sort != nil || isCounted == true }
+
+    package static let table = FieldTable<Self>(
+        [
+            .optional(
+                "filter",
+                \.filter,
+                "Terms that must all hold.",
+                as: "state:failed label:etl next<1h"
+            ),
+            .optional(
+                "sort",
+                \.sort,
+                "The order, `name` by default; with `-` before it, backwards.",
+                format: String.wireFormat.described(
+                    as: .word(JobOrder.allCases.flatMap { [$0.rawValue, "-" + $0.rawValue] })
+                )
+            ),
+            .optional("fields", \.fields, "Only these of each job.", as: ["name", "status.next"]),
+            .optional("count", \.isCounted, "Adds `total` to the answer."),
+        ],
+        .fields(of: \.detail)
+    )
+}
+
+/// How much is to be said of a job.
+package struct JobDetailQuery: Payload {
+    package var runCount: Int?
+    package var wording = LanguageQuery()
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        [
+            .optional(
+                "runs",
+                \.runCount,
+                "Adds so many of the newest runs as `status.runs`.",
+                as: 5,
+                format: .integer(in: 0...50)
+            )
+        ],
+        .fields(of: \.wording)
+    )
+}
+
+/// Why, and for how long, a job is to pause.
+package struct PauseRequest: Payload {
+    package var reason: String?
+    package var until: Instant?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional(
+            "reason",
+            \.reason,
+            "Why; pauses with different reasons stand side by side.",
+            as: "moving the disk"
+        ),
+        .optional("until", \.until, "When it ends by itself; without it, when it is resumed."),
+    ])
+}
+
+/// Which pause of a job is to end.
+package struct ResumeRequest: Payload {
+    package var reason: String?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional("reason", \.reason, "Only the pause with this reason.", as: "moving the disk")
+    ])
+}

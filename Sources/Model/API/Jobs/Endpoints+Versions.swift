@@ -1,0 +1,74 @@
+// What a job has been, and going back to it.
+
+package import Fields
+internal import Manifests
+package import Vocabulary
+
+extension Endpoints {
+    package static let jobVersions = Endpoint<String, PageQuery, Nothing, JobVersionListing>(
+        .get,
+        "/v1/jobs/{name}/versions",
+        "Lists a job's kept versions, newest first"
+    )
+    package static let jobVersion = Endpoint<VersionPath, Nothing, Nothing, JobVersionView>(
+        .get,
+        "/v1/jobs/{name}/versions/{version}",
+        "Shows a job as it was"
+    )
+    package static let restoreJob = Endpoint<VersionPath, TrialQuery, Nothing, JobView>(
+        .post,
+        "/v1/jobs/{name}/versions/{version}:restore",
+        "Gives a job, also a deleted one, that version's spec",
+        statuses: [200, 201]
+    )
+}
+
+/// One version of one job.
+package struct VersionPath: PathSteps {
+    package static let stepCount = 2
+
+    package let job: String
+    /// As it was typed; what is no number is a version that is not kept.
+    package let version: String
+
+    package init(job: String, version: String) {
+        self.job = job
+        self.version = version
+    }
+
+    package init(steps: [String]) { self.init(job: steps.first ?? "", version: steps.last ?? "") }
+
+    package var steps: [String] { [job, version] }
+}
+
+/// A page of a job's versions.
+package typealias JobVersionListing = Listing<JobVersionView, Nothing>
+
+/// A job as it was after one edit.
+package struct JobVersionView: Payload {
+    package var head = ObjectHead()
+    package var spec: SpecTree<JobSpec>?
+    /// As it was stored, be it by another release.
+    package var pause: Value?
+    package var isDeleted = false
+    package var diff: [String] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        .fields(of: \.head),
+        [
+            .optional("spec", \.spec, "What it said; a deletion has none."),
+            .optional("pause", \.pause, "The pause that it had.", format: Pause.format.asWritten),
+            .standard("deleted", \.isDeleted, "True if this edit has deleted it.", as: true),
+            .diff(\.diff),
+        ]
+    )
+}
+
+extension Field where Owner: Payload {
+    /// The field `diff` of an answer about an edit of a spec.
+    static func diff(_ path: Path<[String]>) -> Self {
+        .always("diff", path, "What changes, a line for each field.", as: ["timeout: 10m → 20m"])
+    }
+}

@@ -1,0 +1,151 @@
+// A job as people and programs see it.
+
+package import Fields
+internal import Manifests
+package import Vocabulary
+
+/// One job with what is going on with it.
+package struct JobView: Payload {
+    package var head = ObjectHead()
+    package var spec = SpecTree<JobSpec>(.null)
+    package var unreadable: String?
+    package var status = Status()
+    package var isTrial = false
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        .fields(of: \.head),
+        [
+            .storedSpec(\.spec),
+            .unreadable(\.unreadable),
+            .always("status", \.status, "What the cluster says of it now."),
+            .trial(\.isTrial),
+        ]
+    )
+}
+
+extension JobView {
+    /// When a job is due, and how its runs have gone.
+    package struct Status: Payload {
+        package var words = ""
+        package var next: Instant?
+        /// Of a job that cannot be read, it is written as it is stored.
+        package var pause: Written<PauseView>?
+        package var openRuns = 0
+        package var last: RunView?
+        package var runs: [BriefRun]?
+        package var followers: [String] = []
+        package var holdsUp: [String]?
+        package var warnings: [String] = []
+
+        package init() {}
+
+        package static let table = FieldTable<Self>([
+            .scheduleWords(\.words),
+            .always("next", \.next, "When it is next due; null while it is paused, or if never."),
+            .always("paused", \.pause, "Its pause, if one lasts."),
+            .always("open_runs", \.openRuns, "How many of its runs are under way."),
+            .always("last", \.last, "Its newest run; of parts, one that says why they failed."),
+            .optional("runs", \.runs, "With the parameter `runs`: the newest, newest first."),
+            .standard("followers", \.followers, "The jobs that come after it.", as: ["mail"]),
+            .optional(
+                "holds_up",
+                \.holdsUp,
+                "In the answer to a pause: all jobs that wait for it, directly or not.",
+                as: ["mail"]
+            ),
+            .warnings(\.warnings),
+        ])
+    }
+
+    /// As much of a run as a row of them shows.
+    package struct BriefRun: Payload {
+        package var id = RunID("")
+        package var state = Word<RunState>(text: "")
+        package var claimed = Instant.epoch
+        package var durationMilliseconds: Int64?
+
+        package init() {}
+
+        package init(_ run: RunView) {
+            id = run.id
+            state = run.state
+            claimed = run.claimed
+            durationMilliseconds = run.durationMilliseconds
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("id", \.id, "That of the run."),
+            .always("state", \.state, "What has become of it.", as: "failed"),
+            .always("claimed", \.claimed, "When it was started."),
+            .always("duration_ms", \.durationMilliseconds, "From start to end.", as: 1_250),
+        ])
+    }
+}
+
+/// Why and until when a job is paused.
+///
+/// Only `since` is described as required: a stored pause may have no more.
+package struct PauseView: Payload {
+    /// One of several pauses that stand side by side.
+    package struct Part: Payload {
+        package var reason = ""
+        package var until: Instant?
+
+        package init() {}
+
+        init(_ part: PauseParts.Part) {
+            reason = part.reason
+            until = part.until
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("reason", \.reason, "By which it is resumed alone.", as: "moving the disk"),
+            .always("until", \.until, "When it ends by itself; null: when it is resumed."),
+        ])
+    }
+
+    package var reason = ""
+    package var since = Instant.epoch
+    package var until: Instant?
+    package var parts: [Part] = []
+
+    package init() {}
+
+    package init(_ pause: Pause) {
+        reason = pause.reason
+        since = pause.since
+        until = pause.until
+        parts = PauseParts(pause).all.map(Part.init)
+    }
+
+    /// As a job has it.
+    package var pause: Pause { Pause(reason: reason, since: since, until: until) }
+
+    /// The reasons of all its parts in one line.
+    package var reasons: String {
+        reason.split(whereSeparator: \.isNewline).joined(separator: "; ")
+    }
+
+    package static let table = FieldTable<Self>(
+        [.always("since", \.since, "When it began.")],
+        [
+            Field.standard("reason", \.reason, "Why, a line for each part.", as: "moving the disk"),
+            Field.standard("until", \.until, "When its last part ends; null: when it is resumed."),
+            Field.standard("parts", \.parts, "The pauses that it is made of, oldest first."),
+        ].map { $0.written { _ in true } }
+    )
+}
+
+extension Field where Owner: Payload {
+    /// The field `warnings` of an answer about a spec.
+    static func warnings(_ path: Path<[String]>) -> Self {
+        .standard(
+            "warnings",
+            path,
+            "What the spec may say, and probably should not.",
+            as: ["ping: its uuid is its uid, so every reader can ping this job"]
+        )
+    }
+}

@@ -1,0 +1,110 @@
+// Crontabs, for clients that cannot read them by themselves.
+
+package import Fields
+package import Manifests
+package import Vocabulary
+
+extension Endpoints {
+    package static let importCrontab = Endpoint<Nothing, TrialQuery, CrontabRequest, CrontabView>(
+        .post,
+        "/v1/import:crontab",
+        "Makes a crontab's lines jobs; a second import doubles nothing"
+    )
+}
+
+/// A crontab, and what its jobs are to have.
+package struct CrontabRequest: Payload {
+    private static let selectorField = JobSpec.name(of: \.selector)
+
+    package var text: String?
+    package var prefix = ""
+    package var timeZone: String?
+    package var user: String?
+    package var hasUserField = false
+    /// A tree, which is checked with each job.
+    private var selector: Value?
+
+    package init() {}
+
+    /// The fields that the spec of each job is to have.
+    package var sharedFields: [String: Value] { selector.map { [Self.selectorField: $0] } ?? [:] }
+
+    package static var wireExample: Value? {
+        Self { request in
+            request.text = "0 6 * * * echo report"
+            request.prefix = "web1/"
+        }.value
+    }
+
+    package static let table = FieldTable<Self>([
+        .optional("text", \.text, "The crontab, as `crontab -l` prints it.").demanded,
+        .standard("prefix", \.prefix, "What stands before the name of each job."),
+        .optional(zoneField, \.timeZone, "That of lines without `CRON_TZ`; UTC by default."),
+        .optional("user", \.user, "As whom the commands run."),
+        .standard("user_field", \.hasUserField, "Each line names its user, as in /etc/crontab."),
+        .optional(
+            selectorField,
+            \.selector,
+            "Which nodes may run the jobs.",
+            format: .data.described(as: JobSpec.shape(ofField: selectorField))
+        ),
+    ])
+}
+
+/// What has become of a crontab, or would.
+package struct CrontabView: Payload {
+    /// What becomes of a line.
+    package enum Outcome: Worded {
+        case job(Manifest.Action)
+        /// It is no job, and there is something to know of it.
+        case note
+        case refuse
+
+        package static let allCases =
+            Manifest.Action.allCases.filter { $0 != .delete }.map(Self.job) + [.note, .refuse]
+
+        package var word: String {
+            switch self {
+            case .job(let action): action.word
+            case .note: "note"
+            case .refuse: "refuse"
+            }
+        }
+    }
+
+    /// One line that is more than a comment.
+    package struct Line: Payload {
+        package var number = 0
+        package var text = ""
+        package var outcome = Word(Outcome.note)
+        package var job: String?
+        package var words: String?
+        package var notes: [String] = []
+
+        package init() {}
+
+        package static let table = FieldTable<Self>([
+            .always("line", \.number, "Its number, from 1."),
+            .always("text", \.text, "As it stands there.", as: "0 6 * * * echo report"),
+            .always("action", \.outcome, "What is done to its job, or that it has none."),
+            .optional("job", \.job, "The name of its job.", as: "web1/echo"),
+            .optional("words", \.words, "When that is due.", as: "at 06:00 every day"),
+            .always("notes", \.notes, "What differs from cron, or why it is refused.", as: []),
+        ])
+    }
+
+    package var lines: [Line] = []
+    /// Never `nil` from a master.
+    package var manifests: [Value]?
+    package var refused = 0
+    package var isTrial = false
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("lines", \.lines, "In the order of the crontab."),
+        .manifests(\.manifests, "Those of its jobs."),
+        .always("refused", \.refused, "How many lines cannot become jobs.", as: 0),
+        .trial(\.isTrial),
+    ])
+}

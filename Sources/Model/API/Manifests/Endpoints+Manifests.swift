@@ -1,0 +1,145 @@
+// Many edits at once, declaratively: `rota apply`.
+
+package import Fields
+package import Manifests
+package import Vocabulary
+
+extension Endpoints {
+    package static let apply = Endpoint<Nothing, ApplyQuery, ApplyRequest, AppliedView>(
+        .post,
+        "/v1/apply",
+        "Applies manifests, all or none"
+    )
+    package static let convertManifest = Endpoint<Nothing, Nothing, ManifestDraft, ManifestDraft>(
+        .post,
+        "/v1/manifests:convert",
+        "Answers a manifest as it is, in JSON or YAML by Accept",
+        media: ["application/yaml"]
+    )
+}
+
+extension Manifest.Action: Worded {}
+
+/// What is to become of the objects that no manifest names.
+package struct ApplyQuery: Payload {
+    package var prunesJobs = false
+    package var prunedKinds: [Word<ManifestKind>] = []
+    package var trial = TrialQuery()
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        [
+            .standard("prune", \.prunesJobs, "Delete the jobs that no manifest names."),
+            .standard(
+                "prune_kinds",
+                \.prunedKinds,
+                "Delete the objects of these kinds that no manifest names.",
+                as: ["policy", "channel"]
+            ),
+        ],
+        .fields(of: \.trial)
+    )
+}
+
+/// Manifests that are to take effect together.
+package struct ApplyRequest: Payload {
+    /// Trees, so that a fault is told at the manifest that has it.
+    package var manifests: [Value]?
+
+    package init() {}
+
+    package init(_ manifests: [Value]) { self.manifests = manifests }
+
+    package static let table = FieldTable<Self>([.manifests(\.manifests, "In any order.")])
+}
+
+/// What manifests have done, or would do.
+package struct AppliedView: Payload {
+    /// What becomes of one object.
+    package struct Result: Payload {
+        package var kind = ""
+        package var name = ""
+        package var action = Word(Manifest.Action.unchanged)
+        package var diff: [String] = []
+        package var warnings: [String] = []
+
+        package init() {}
+
+        /// As in `job/etl`.
+        package var title: String { "\(kind)/\(name)" }
+
+        package static let table = FieldTable<Self>([
+            .always("kind", \.kind, "As its manifest says it.", as: "job"),
+            .always("name", \.name, "That of the object, or of the tenant.", as: "report"),
+            .always("action", \.action, "What is done to it.", as: "update"),
+            .diff(\.diff),
+            .warnings(\.warnings),
+        ])
+    }
+
+    package var revision = Revision.zero
+    package var isTrial = false
+    package var results: [Result] = []
+    /// By the words of actions.
+    package var summary: [String: Int] = [:]
+
+    package init() {}
+
+    /// The titles of what changes.
+    package var changed: [String] { results.filter { $0.action != .unchanged }.map(\.title) }
+
+    /// To how many objects `action` is done.
+    package func count(of action: Manifest.Action) -> Int { results.count { $0.action == action } }
+
+    package static let table = FieldTable<Self>([
+        .always("rev", \.revision, "The revision of the list that has it all."),
+        Field.trial(\.isTrial).demanded,
+        .always("results", \.results, "One for each manifest, and for each object that is pruned."),
+        .always("summary", \.summary, "How many results have each action.", as: ["update": 1]),
+    ])
+}
+
+/// A manifest that somebody is still writing; nothing of it is checked.
+package struct ManifestDraft: Payload {
+    package var kind: Value?
+    package var name: Value?
+    package var spec: Value?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        [
+            Field.optional("kind", \.kind, "Anything; it is answered as it is.", as: "job"),
+            Field.optional("name", \.name, "Anything; it is answered as it is.", as: "report"),
+            Field.optional("spec", \.spec, "Anything, too.", as: SpecTree<JobSpec>.wireExample),
+        ].map(\.readingNull)
+    )
+}
+
+extension Field where Owner: Payload {
+    /// The field `items` with manifests, which stay as they were written.
+    static func manifests(_ path: Path<[Value]?>, _ help: String) -> Self {
+        let example = Manifest(.standard, name: "report", spec: SpecTree<JobSpec>.example.value)
+        let format = Format<[Value]>.list(of: .data.described(as: Manifest.inAPI), count: .max)
+        return Self.optional("items", path, help, as: [example.written], format: format).demanded
+    }
+}
+
+extension Manifest {
+    /// The fields of every kind; which `spec` goes with which `kind` is told by their names.
+    fileprivate static let inAPI = Shape.named(
+        "Manifest",
+        .mapping(
+            shape.mergedFields.map { field in
+                guard field.name == Key.spec.rawValue else { return field }
+                return FieldDescription(
+                    field.name,
+                    .oneOf(Subject.allCases.map(\.specInAPI)),
+                    field.presence,
+                    help: "That of its kind, such as JobSpec for a job."
+                )
+            }
+        )
+    )
+}

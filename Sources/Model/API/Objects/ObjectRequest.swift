@@ -1,0 +1,75 @@
+// The bodies that make and change one object.
+
+package import Fields
+package import Manifests
+package import Vocabulary
+
+/// A whole object; what a GET has answered can be sent back as it is.
+package struct ObjectRequest<Spec: NamedSpec>: Payload {
+    package var name: String?
+    package var spec = SpecTree<Spec>()
+    package var tenant: String?
+    package var version: Int64?
+    private var kind: String?
+    private var readOnly: [String: Value] = [:]
+
+    package init() {}
+
+    package init(name: String, spec: SpecTree<Spec>) {
+        self.name = name
+        self.spec = spec
+    }
+
+    package static var schemaName: String? { Spec.subject.typeName + "Request" }
+
+    package static var wireExample: Value? { Self(name: "report", spec: .example).value }
+
+    package static var table: FieldTable<Self> {
+        FieldTable(
+            [
+                .optional("kind", \.kind, "The path says it; it is passed over.", format: .orNone),
+                .optional("name", \.name, "Needed where the path has none.", format: .orNone),
+                .sentSpec(\.spec, "All that it is to be."),
+                .optional("tenant", \.tenant, "If it is given, it has to be that of the request."),
+                .optional("version", \.version, "For a PUT without `If-Match`.", format: .orNone),
+            ],
+            ObjectDocument.readOnlyFields.map { name in
+                .optional(name, \.readOnly[name], "The cluster writes this; it is passed over.")
+            }
+        )
+    }
+}
+
+/// A spec, or some fields of one, for an object that the path names or that is not kept.
+package struct SpecRequest<Spec: NamedSpec>: Payload {
+    package var spec = SpecTree<Spec>()
+
+    package init() {}
+
+    package init(_ spec: SpecTree<Spec>) { self.spec = spec }
+
+    package static var schemaName: String? { Spec.subject.typeName + "SpecRequest" }
+
+    package static var table: FieldTable<Self> {
+        FieldTable([.sentSpec(\.spec, "For a PATCH, only what changes; `null` removes a field.")])
+    }
+}
+
+extension Field where Owner: Payload {
+    /// A spec that is `null` is refused by its kind; it must not pass for an empty one.
+    fileprivate static func sentSpec<Spec>(_ path: Path<SpecTree<Spec>>, _ help: String) -> Self {
+        Self.standard("spec", path, help).readingNull.written { _ in true }
+    }
+}
+
+extension Format where Content: WireValue {
+    /// That of the type, where a value of another type counts as left out.
+    fileprivate static var orNone: Self {
+        let format = Content.wireFormat
+        return Self(
+            format.shape,
+            read: { value, _ in format.read(value, Place("#", in: .lenient)) },
+            write: format.write
+        )
+    }
+}

@@ -1,0 +1,106 @@
+// Objects that only manifests make and change, and objects of any kind.
+
+package import Fields
+package import Manifests
+package import Vocabulary
+
+/// The answer about an object that has no more than a spec, and perhaps a status.
+package struct ObjectView<Spec: NamedSpec, Status: Payload>: Payload {
+    package var head = ObjectHead()
+    package var spec = SpecTree<Spec>(.null)
+    package var status: Status?
+
+    package init() {}
+
+    /// With the status that follows from its stored body alone.
+    package init(_ record: ObjectRecord) { self.init(lenient: ObjectDocument.value(of: record)) }
+
+    package static var schemaName: String? { Spec.subject.typeName }
+
+    package static var table: FieldTable<Self> {
+        FieldTable(
+            .fields(of: \.head),
+            [
+                .storedSpec(\.spec),
+                .optional("status", \.status, "What the cluster has to say of it, if anything."),
+            ]
+        )
+    }
+}
+
+/// What an object lacks for its work.
+package struct ObjectStatus: Payload {
+    package var missingSecrets: [String] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .standard(
+            ObjectDocument.missingSecrets,
+            \.missingSecrets,
+            "The fields of a channel that have to be written again before it sends anything.",
+            as: ["url"]
+        )
+    ])
+}
+
+/// A pool with its use.
+package typealias PoolView = ObjectView<PoolSpec, PoolStatus>
+
+/// How much of a pool is taken.
+package struct PoolStatus: Payload {
+    package var running = 0
+    package var waiting = 0
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("running", \.running, "How many runs of its jobs are under way."),
+        .always("waiting", \.waiting, "How many starts of its jobs wait."),
+    ])
+}
+
+/// What a client reads of an object whose kind it does not know beforehand.
+package struct AnyObjectView: Payload {
+    /// That of every kind that has one.
+    private static let descriptionField = JobSpec.name(of: \.description)
+
+    package var head = ObjectHead()
+    package var spec = Value.null
+    package var status: ObjectStatus?
+
+    package init() {}
+
+    /// What it is for, as its spec says; empty if that does not.
+    package var purpose: String { spec.text(Self.descriptionField) }
+
+    package static let table = FieldTable<Self>(
+        .fields(of: \.head),
+        [
+            .standard("spec", \.spec, "That of its kind."),
+            .optional("status", \.status, "What statuses of all kinds may say."),
+        ]
+    )
+}
+
+extension ObjectHead {
+    /// As in `pool/db`.
+    package var title: String { "\(kind)/\(name)" }
+}
+
+extension Field where Owner: Payload {
+    /// The field `spec` of an answer, whose property is `null` by default.
+    static func storedSpec<Spec>(_ path: Path<SpecTree<Spec>>) -> Self {
+        .standard("spec", path, "As it is stored; left out if nothing of it can be read.")
+    }
+
+    /// The field `unreadable` of an answer.
+    static func unreadable(_ path: Path<String?>) -> Self {
+        .optional(
+            "unreadable",
+            path,
+            "Why this master cannot read all of the spec, as when a later release has written it.",
+            as: "#/spec/colour: there is no field colour"
+        )
+    }
+}

@@ -1,0 +1,165 @@
+// What is due next: of one job, of all, and how many at once.
+
+package import Fields
+package import Vocabulary
+
+extension Endpoints {
+    package static let instantsOfJob = Endpoint<String, InstantsQuery, Nothing, InstantsView>(
+        .get,
+        "/v1/jobs/{name}/next",
+        "Tells when a job is due"
+    )
+    package static let upcoming = Endpoint<Nothing, UpcomingQuery, Nothing, UpcomingView>(
+        .get,
+        "/v1/next",
+        "Lists the next starts of all jobs"
+    )
+    package static let load = Endpoint<Nothing, StartLoadQuery, Nothing, StartLoadView>(
+        .get,
+        "/v1/load",
+        "Counts the coming starts in n parts of some minutes each"
+    )
+}
+
+/// Which instants of a job are wanted.
+package struct InstantsQuery: Payload {
+    package var count: Int?
+    package var from: Instant?
+    package var to: Instant?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional("n", \.count, "At most so many; 10 by default.", as: 5, format: .pageSize),
+        .optional("from", \.from, "The first moment that counts; now by default."),
+        .optional("to", \.to, "The last moment that counts."),
+    ])
+}
+
+/// When one job is due.
+package struct InstantsView: Payload {
+    package var items: [Instant] = []
+    package var words = ""
+    package var timeZone: String?
+    package var pause: PauseView?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("items", \.items, "The instants of its schedule, whether it is paused or not."),
+        .scheduleWords(\.words),
+        .optional(zoneField, \.timeZone, "That of its schedule, if it has one.", as: "UTC"),
+        .always("paused", \.pause, "Its pause, if one lasts."),
+    ])
+}
+
+/// Which of the next starts are wanted.
+package struct UpcomingQuery: Payload {
+    package var limit: Int?
+    package var text: String?
+    package var label: String?
+    package var node: NodeName?
+    package var until: Instant?
+    package var isEach = false
+    package var perJob: Int?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .limit(\.limit, "At most so many starts; 20 by default."),
+        .optional("q", \.text, "Only of jobs that have this text in their name.", as: "report"),
+        .optional("label", \.label, "Only of jobs with this label.", as: "nightly"),
+        .optional("node", \.node, "Only those at which this node goes first."),
+        .optional("until", \.until, "Only those that are due then or earlier."),
+        .standard("each", \.isEach, "Every start of a job, and not only its next."),
+        .optional("per_job", \.perJob, "At most so many of each job.", as: 3, format: .pageSize),
+    ])
+}
+
+/// The next starts of all jobs.
+package struct UpcomingView: Payload {
+    /// One instant of one job.
+    package struct Start: Payload {
+        package var job = ""
+        package var instant = Instant.epoch
+        package var words = ""
+        package var timeZone = ""
+        package var node: NodeName?
+        package var nodes: [NodeName] = []
+        package var obstacle = ""
+
+        package init() {}
+
+        package static let table = FieldTable<Self>([
+            .job(\.job),
+            .always("instant", \.instant, "When it is due."),
+            .scheduleWords(\.words),
+            .timeZone(\.timeZone),
+            .always("node", \.node, "The node that goes first; null if none can run it."),
+            .always("nodes", \.nodes, "The first five that can run it, in their order."),
+            .always("not", \.obstacle, "Why none of the nodes can run it, or empty.", as: ""),
+        ])
+    }
+
+    package var items: [Written<Start>] = []
+    package var jobs = 0
+    package var isComplete = true
+    package var answered = Instant.epoch
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("items", \.items, "The soonest first."),
+        .always("jobs", \.jobs, "How many jobs the master has looked at so far."),
+        .always("complete", \.isComplete, "False if jobs not yet looked at may come before these."),
+        .always("now", \.answered, "When the master has answered."),
+    ])
+}
+
+/// Into which parts the coming time is to be divided.
+package struct StartLoadQuery: Payload {
+    package var from: Instant?
+    package var minutes = 15
+    package var count = 96
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional("from", \.from, "When the first part begins; now by default."),
+        .standard("minutes", \.minutes, "How long a part is.", format: .integer(in: 1...1_440)),
+        .standard("n", \.count, "How many parts there are.", format: .pageSize),
+    ])
+}
+
+/// How many starts are due in each part of the coming time.
+package struct StartLoadView: Payload {
+    /// Some minutes.
+    package struct Part: Payload {
+        package var from = Instant.epoch
+        package var starts = 0
+        package var jobs: [String] = []
+
+        package init() {}
+
+        package static let table = FieldTable<Self>([
+            .always("from", \.from, "When it begins."),
+            .always("starts", \.starts, "How many starts are due in it."),
+            .always("jobs", \.jobs, "The first of the jobs that start in it.", as: ["report"]),
+        ])
+    }
+
+    package var items: [Part] = []
+    package var isComplete = true
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("items", \.items, "The parts, in the order of time."),
+        .always("complete", \.isComplete, "False if there was no time to count all jobs."),
+    ])
+}
+
+extension Format<Int> {
+    /// As many as one page can have.
+    fileprivate static var pageSize: Self { .integer(in: 1...PageLimits.items) }
+}

@@ -1,0 +1,30 @@
+import RotaCLI
+import Testing
+
+@Suite struct `Of a later release's answer` {
+    @Test func `an unknown action is shown, and counts as a change`() async {
+        let plan = #"{"results":[{"kind":"job","name":"a","action":"rename","diff":["to b"]}]}"#
+        let fake = FakeWorld(
+            files: ["/a.yaml": "name: a\nspec: {shell: date}\n"],
+            answer: Canned.routes(["POST /v1/apply": Canned.json(plan)])
+        )
+        #expect(await fake.rota(line: "diff -f /a.yaml") == .failed)
+        #expect(fake.output == "  ? job/a  to b\n")
+    }
+
+    @Test(arguments: [#""weekdays":["mon","octidi"]"#, #""exclude":["12-25","easter"]"#])
+    func `a day that cannot be read stops a calendar's test`(days: String) async {
+        let calendar = Canned.json(#"{"name":"a","spec":{\#(days)}}"#)
+        let fake = FakeWorld(answer: Canned.routes(["GET /v1/calendars/a": calendar]))
+        #expect(await fake.rota(line: "calendar test a 2026-12-24") == .failed)
+        #expect(fake.errors.contains("which this program does not know"))
+    }
+
+    @Test func `a job shows its schedules and its zone beside an unknown field`() async {
+        let spec = #"{"schedule":["@daily","0 6 * * *"],"time_zone":"Asia/Tokyo","later":1}"#
+        let jobs = Canned.json(Canned.list(#"{"name":"a","spec":\#(spec)}"#))
+        let fake = FakeWorld(answer: Canned.routes(["GET /v1/jobs?": jobs]))
+        await fake.rota(line: "job list -o wide")
+        for text in ["@daily", "0 6 * * *", "Asia/Tokyo"] { #expect(fake.output.contains(text)) }
+    }
+}
