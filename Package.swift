@@ -54,11 +54,11 @@ func program(_ name: String, on dependencies: [Target.Dependency]) -> Target {
     )
 }
 
-func benchmarkProgram(_ name: String, of module: String) -> Target {
+func tool(_ name: String, of module: String, in folder: String = "Benchmarks") -> Target {
     .executableTarget(
         name: name,
         dependencies: [.byName(name: module)],
-        path: "Benchmarks/\(name)",
+        path: "\(folder)/\(name)",
         swiftSettings: settings
     )
 }
@@ -166,7 +166,10 @@ let package = Package(
         module(
             "API",
             in: .model,
-            on: ["CronEval", "Documents", "Fields", "Manifests", "Messages", "Vocabulary"]
+            on: [
+                "CronEval", "Documents", "Fields", "Gossip", "Manifests", "Messages", "Vocabulary",
+                "Workers",
+            ]
         ),
         module("Crontab", in: .features, on: ["CronEval", "Fields", "Manifests", "Vocabulary"]),
         module(
@@ -265,9 +268,9 @@ let package = Package(
             "HostSetup",
             in: .cluster,
             on: [
-                "Certificates", "ClusterAccess", "CommandTable", "Documents", "HTTPClient",
-                "LockLease", "MemberAPI", "Membership", "Platform", "Sealing", "StoreOpening",
-                "Vocabulary",
+                "API", "Certificates", "ClusterAccess", "CommandTable", "Documents", "Fields",
+                "HTTPClient", "LockLease", "MemberAPI", "Membership", "Platform", "Sealing",
+                "StoreOpening", "Vocabulary",
             ]
         ),
 
@@ -275,10 +278,11 @@ let package = Package(
         module(
             "PeerNode",
             on: [
-                "CommandTable", "Compat", "Courier", "CronEval", "Documents", "Gossip",
-                "HTTPClient", "HTTPService", "HostSetup", "JobList", "LockLease", "LogSink",
-                "Manifests", "MemberAPI", "Membership", "Messages", "Operations", "Platform",
-                "Runner", "Scheduler", "Sealing", "StoreOpening", "Vocabulary", "Workers",
+                "API", "CommandTable", "Compat", "Courier", "CronEval", "Documents", "Fields",
+                "Gossip", "HTTPClient", "HTTPService", "HostSetup", "JobList", "LockLease",
+                "LogSink", "Manifests", "MemberAPI", "Membership", "Messages", "Operations",
+                "Platform", "Runner", "Scheduler", "Sealing", "StoreOpening", "Vocabulary",
+                "Workers",
             ]
         ),
         module(
@@ -297,7 +301,7 @@ let package = Package(
             in: .clients,
             on: [
                 "API", "ClusterAccess", "CommandTable", "CronEval", "Crontab", "Documents",
-                "Fields", "HTTPClient", "Imports", "Manifests", "Messages", "Platform",
+                "Fields", "Gossip", "HTTPClient", "Imports", "Manifests", "Messages", "Platform",
                 "Vocabulary",
             ]
         ),
@@ -319,7 +323,7 @@ let package = Package(
             path: "Benchmarks/CronJudge",
             swiftSettings: settings + optimised
         ),
-        benchmarkProgram("cron-judge", of: "CronJudge"),
+        tool("cron-judge", of: "CronJudge"),
 
         // What the race programs below have in common.
         .target(
@@ -336,7 +340,7 @@ let package = Package(
             path: "Benchmarks/StoreRace",
             swiftSettings: settings
         ),
-        benchmarkProgram("store-race", of: "StoreRace"),
+        tool("store-race", of: "StoreRace"),
 
         // Clusters of small processes that race against other people's gossip.
         .target(
@@ -348,7 +352,7 @@ let package = Package(
             path: "Benchmarks/GossipRace",
             swiftSettings: settings
         ),
-        benchmarkProgram("gossip-race", of: "GossipRace"),
+        tool("gossip-race", of: "GossipRace"),
 
         // Whole lists between processes, beside bare loops.
         .target(
@@ -360,7 +364,7 @@ let package = Package(
             path: "Benchmarks/ListRace",
             swiftSettings: settings
         ),
-        benchmarkProgram("list-race", of: "ListRace"),
+        tool("list-race", of: "ListRace"),
 
         // The scheduler's index with millions of jobs.
         .target(
@@ -372,7 +376,7 @@ let package = Package(
             path: "Benchmarks/SchedulerRace",
             swiftSettings: settings
         ),
-        benchmarkProgram("scheduler-race", of: "SchedulerRace"),
+        tool("scheduler-race", of: "SchedulerRace"),
 
         // Whole clusters that run jobs, beside other schedulers and a bare loop of spawns.
         .target(
@@ -384,7 +388,7 @@ let package = Package(
             path: "Benchmarks/RunRace",
             swiftSettings: settings
         ),
-        benchmarkProgram("run-race", of: "RunRace"),
+        tool("run-race", of: "RunRace"),
 
         // What tests of several modules need.
         .target(
@@ -422,24 +426,14 @@ let package = Package(
             path: "Tests/CronProof",
             swiftSettings: settings
         ),
-        .executableTarget(
-            name: "prove-cron",
-            dependencies: ["CronProof"],
-            path: "Tests/prove-cron",
-            swiftSettings: settings
-        ),
+        tool("prove-cron", of: "CronProof", in: "Tests"),
         .target(
             name: "GossipSimulator",
             dependencies: ["Gossip", "Vocabulary"],
             path: "Tests/GossipSimulator",
             swiftSettings: settings + optimised
         ),
-        .executableTarget(
-            name: "simulate-gossip",
-            dependencies: ["GossipSimulator"],
-            path: "Tests/simulate-gossip",
-            swiftSettings: settings
-        ),
+        tool("simulate-gossip", of: "GossipSimulator", in: "Tests"),
         .target(
             name: "ClusterSimulator",
             dependencies: [
@@ -449,12 +443,7 @@ let package = Package(
             path: "Tests/ClusterSimulator",
             swiftSettings: settings + optimised
         ),
-        .executableTarget(
-            name: "simulate-cluster",
-            dependencies: ["ClusterSimulator"],
-            path: "Tests/simulate-cluster",
-            swiftSettings: settings
-        ),
+        tool("simulate-cluster", of: "ClusterSimulator", in: "Tests"),
 
         .testTarget(
             name: "ClusterTests",
@@ -478,7 +467,10 @@ let package = Package(
         ),
         tests(of: "Vocabulary"),
         tests(of: "Fields", on: ["Vocabulary"]),
-        tests(of: "API", on: ["CronEval", "Fields", "Manifests", "Messages", "Vocabulary"]),
+        tests(
+            of: "API",
+            on: ["CronEval", "Fields", "Gossip", "Manifests", "Messages", "Vocabulary", "Workers"]
+        ),
         tests(of: "Workers", on: ["Vocabulary"]),
         tests(
             of: "RotaWorker",
@@ -563,19 +555,19 @@ let package = Package(
         tests(
             of: "MemberAPI",
             on: [
-                "Vocabulary", "Platform", "HTTPService", "Documents", "Gossip", "LockLease",
-                "LogSink", "Manifests", "JobList", "ListFixtures", "LogFixtures", "Certificates",
-                "HTTPClient", "Membership",
+                "API", "Certificates", "Documents", "Fields", "Gossip", "HTTPClient", "HTTPService",
+                "JobList", "ListFixtures", "LockLease", "LogFixtures", "LogSink", "Manifests",
+                "Membership", "Platform", "Vocabulary",
             ],
             exclude: ["Golden"]
         ),
         tests(
             of: "PeerNode",
             on: [
-                "Vocabulary", "Platform", "HTTPService", "Documents", "CronEval", "Gossip",
-                "LockLease", "LogSink", "Scheduler", "Manifests", "JobList", "Runner",
-                "RunnerFixtures", "Membership", "MemberAPI", "Courier", "Messages", "Operations",
-                "StoreOpening",
+                "API", "Courier", "CronEval", "Documents", "Gossip", "HTTPService", "JobList",
+                "LockLease", "LogSink", "Manifests", "MemberAPI", "Membership", "Messages",
+                "Operations", "Platform", "Runner", "RunnerFixtures", "Scheduler", "StoreOpening",
+                "Vocabulary",
             ]
         ),
         tests(

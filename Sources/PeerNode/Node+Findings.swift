@@ -1,5 +1,6 @@
 // What a node says of its own health, to systemd and to `rota doctor`.
 
+internal import API
 internal import MemberAPI
 internal import Membership
 internal import Platform

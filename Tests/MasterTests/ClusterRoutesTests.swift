@@ -1,3 +1,4 @@
+import API
 import JobList
 import Documents
 import Foundation
@@ -67,7 +68,7 @@ struct `Members as a master tells of them` {
         (1_001, "out"), (-1_001, "out"),
     ])
     func `have clocks that are well, off, or out of the race`(milliseconds: Int, word: String) {
-        #expect(MemberSight.clock(.milliseconds(milliseconds)) == word)
+        #expect(MemberSight.clock(.milliseconds(milliseconds)).word == word)
     }
 
     @Test func `are forgotten by a new key only when they are gone`() async throws {

@@ -9,16 +9,22 @@ import Vocabulary
 
 /// What the compiler cannot see in a table of fields.
 @Suite(.tags(.integration), .timeLimit(.minutes(2))) struct `Every endpoint` {
+    /// Those that no master serves.
+    private static let ofNodes = [
+        Endpoints.nodeStatus.about, Endpoints.jobFeed.about, Endpoints.callback.about,
+        Endpoints.pollWork.about, Endpoints.reportWork.about, Endpoints.declareJobs.about,
+    ]
+
     private let endpoints: [EndpointDescription]
 
     init() async throws {
         let yard = try await ClusterYard()
-        endpoints = MasterAPI.routes(yard.master.parts).compactMap(\.endpoint)
+        endpoints = MasterAPI.routes(yard.master.parts).compactMap(\.endpoint) + Self.ofNodes
         try await yard.end()
     }
 
     private var payloads: [any Payload.Type] {
-        endpoints.flatMap { [$0.queryType, $0.bodyType, $0.answerType] }
+        endpoints.flatMap { [$0.queryType, $0.bodyType, $0.answerType] + $0.lineTypes }
     }
 
     @Test func `has a step for each pair of braces in its pattern`() {

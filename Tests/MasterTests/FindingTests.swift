@@ -1,3 +1,4 @@
+import API
 import Gossip
 import MemberAPI
 import Testing

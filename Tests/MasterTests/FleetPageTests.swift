@@ -1,3 +1,4 @@
+import API
 import HTTPService
 import LockLease
 import MemberAPI
@@ -26,17 +27,19 @@ struct `Pages of members and starts` {
         try await yard.end()
     }
 
-    @Test func `of members end at their bytes, and without a limit at nothing else`() throws {
-        func page(of members: [Value]) throws -> ListPage<Value> {
-            let request = HTTPRequest(method: "GET", path: "/")
-            return try Call(request: request, principal: .anonymous, tenant: "", captures: [:])
-                .page(ofMembers: members)
+    @Test func `of members end at their bytes, and without a limit at nothing else`() {
+        func page(of names: [String], troubles: [String] = []) -> ListPage<Written<MemberView>> {
+            let members = names.map { name in
+                MemberView { member in
+                    member.news.name = NodeName(name)
+                    member.troubles = troubles
+                }
+            }
+            return PageQuery().page(of: members)
         }
-        let large = try page(
-            of: ["a", "b", "c"].map { ["name": $0, "troubles": [.string(third)]] }
-        )
+        let large = page(of: ["a", "b", "c"], troubles: [third])
         #expect(large.items.count == 2 && large.next == "b")
-        let many = try page(of: (1_000..<2_500).map { ["name": .string("n\($0)")] })
+        let many = page(of: (1_000..<2_500).map { "n\($0)" })
         #expect(many.items.count == 1_500 && many.next == nil)
     }
 

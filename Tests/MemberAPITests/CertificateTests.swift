@@ -1,3 +1,4 @@
+import API
 import Certificates
 import Foundation
 import HTTPClient

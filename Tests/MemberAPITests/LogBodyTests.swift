@@ -1,5 +1,6 @@
 // Parts, streams and gaps of a log as a response.
 
+import API
 import Foundation
 import LogFixtures
 import LogSink

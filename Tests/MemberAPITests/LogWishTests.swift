@@ -1,5 +1,6 @@
 // Which part of a log is asked for.
 
+import API
 import HTTPService
 import Testing
 
@@ -16,9 +17,7 @@ import Testing
             query: [(name: "offset", value: "\(offset)")],
             headers: headers
         )
-        return try LogWish(
-            Call(request: request, principal: .anonymous, tenant: "default", captures: [:])
-        )
+        return LogWish(try LogQuery(query: request.query), of: request)
     }
 
     @Test func `a stream of events goes on where its reader was cut off`() throws {

@@ -1,5 +1,6 @@
 // The feed of several topics, without HTTP.
 
+import API
 import Documents
 import HTTPService
 import JobList
@@ -38,7 +39,7 @@ import Vocabulary
         let principal = Principal(name: "test", tenant: tenant, role: .admin)
         let call = Call(request: request, principal: principal, tenant: "default", captures: [:])
         let feed = TopicFeed(feed: ChangeFeed(replica), store: store) { members }
-        let response = try await feed.answer(call)
+        let response = try await feed.answer(call, topics: call.words("topics"))
         guard case .stream(let body) = response.body else { return [] }
         defer { body.cancel() }
         var events: [Value] = []
@@ -118,7 +119,7 @@ import Vocabulary
         #expect(changes.next([node]).isEmpty)
         var draining = node
         draining.isDraining = true
-        #expect(changes.next([draining]).map(\.view?["draining"]) == [.bool(true)])
+        #expect(changes.next([draining]).map(\.view?.isDraining) == [true])
         #expect(changes.next([]).map(\.view) == [nil])
     }
 

@@ -1,3 +1,4 @@
+import API
 import Fields
 import LockLease
 import Manifests
@@ -159,7 +160,7 @@ import Vocabulary
             greatestLiving: 0,
             as: worker
         )
-        #expect(omitted.items("results").first?["kept"] == ["after", "pool", "priority"])
+        #expect(omitted.results.first?.kept == ["after", "pool", "priority"])
         let flow = try await shop.operations.editor.job(name, tenant: "acme").job.spec.flow
         #expect(flow.after == ["payroll": .succeeded])
         #expect(flow.pool == "db" && flow.priority == 3)

@@ -1,3 +1,4 @@
+import API
 import LockLease
 import Manifests
 import Testing
@@ -27,7 +28,7 @@ import Vocabulary
             build: build,
             greatestLiving: 0,
             as: worker
-        )
+        ).value
     }
 
     private func spec(_ name: String) async throws -> JobSpec {

@@ -1,5 +1,6 @@
 // What these are to catch: a runner from before an upgrade that is taken for one of today.
 
+import API
 import Foundation
 import LockLease
 import MemberAPI

@@ -18,15 +18,17 @@ NEVER_GRANTED = {
     "POST /v1/cluster/invitations": "a testnet has no certificates",
     "POST /v1/cluster/members:join": "a testnet has no certificates",
 }
+NEVER_GRANTED_BY_NODES = {"POST /v1/runs/{id}/callback/{token}": "it answers no document"}
 CALENDAR = "BEGIN:VCALENDAR\nBEGIN:VEVENT\nDTSTART;VALUE=DATE:20301003\nSUMMARY:Unity\nEND:VEVENT\nEND:VCALENDAR\n"
 
 
 class API:
     """Requests by an operation's name, such as "GET /v1/jobs/{name}". Notes every answer that differs from the description."""
 
-    def __init__(self, cluster: Cluster) -> None:
+    def __init__(self, cluster: Cluster, node: str | None = None) -> None:
         self.cluster = cluster
-        self.description = cluster.ask("GET", "openapi.json")
+        self.url = cluster.url_of(node) if node else cluster.url
+        self.description = requests.get(self.url + "/v1/openapi.json", timeout=60).json()
         self.operations = {
             f"{method.upper()} {path}": operation
             for path, methods in self.description["paths"].items()
@@ -47,7 +49,7 @@ class API:
         path = re.sub(r"{(\w+)}", lambda match: quote(str(query.pop(match[1])), safe=""), template)
         headers = {"If-None-Match": "*"} if method == "PUT" else {"If-Match": "*"}
         # As a stream, since a feed never ends.
-        answer = session.request(method, self.cluster.url + path, json=body, params=query, headers=headers, stream=True, timeout=90)
+        answer = session.request(method, self.url + path, json=body, params=query, headers=headers, stream=True, timeout=90)
         self.faults += [f"{operation}: {answer.status_code}: {fault}" for fault in self.differences(operation, answer)]
         if answer.ok:
             self.granted.add(operation)
@@ -188,6 +190,32 @@ def workers(api: API) -> None:
         api("POST /v1/apps/{app}:" + verb, app="billing")
 
 
+def node(api: API) -> None:
+    """A node has a description of its own."""
+    there = API(api.cluster, "n1")
+    validate(there.description)
+    worker = requests.Session()
+    worker.headers["Authorization"] = f"Bearer {api.cluster.worker_token('mail')}"
+    me = {"app": "mail", "worker": "web2/1/a", "build": 2}
+    eventually(lambda: there.send("POST /v1/work:report", me, worker, {}).ok)
+    jobs = {"items": [{"name": "send", "spec": {"worker": {"handler": "send", "payload": {"to": "ada"}}}}]}
+    for build in 2, 1:
+        there("POST /v1/apply", jobs, worker, **{"from": "mail", "build": build})
+    api("POST /v1/jobs/{name}/runs", name="send")
+    offer = eventually(lambda: there("POST /v1/work:poll", me | {"handlers": ["send"], "wait_ms": 5000}, worker)["runs"])[0]
+    for state in "started", "succeeded":
+        told = {"run": offer["run"], "fence": offer["fence"], "state": state, "text": "sent\n"}
+        there("POST /v1/work:report", me | {"runs": [told]}, worker)
+    there("GET /v1/runs/{id}/log", id=api.ended(offer["run"]))
+    there("GET /v1/runs/{id}/log:search", id=offer["run"], q="sent")
+    for operation in there.operations:
+        if operation.startswith("GET") and "{" not in operation:
+            there(operation)
+    refusals(there)
+    api.faults += [f"at a node: {fault}" for fault in there.faults]
+    api.faults += [f"at a node: {name} was not tried" for name in there.operations.keys() - there.granted - NEVER_GRANTED_BY_NODES.keys()]
+
+
 def people(api: API) -> None:
     api("PUT /v1/tenants/{tenant}", {"spec": {"description": "A shop"}}, tenant="shop")
     api("PATCH /v1/tenants/{tenant}", {"spec": {"description": "The shop"}}, tenant="shop")
@@ -287,7 +315,7 @@ def main() -> None:
         try:
             jobs(api)
             messages(api, Providers())
-            for visit in runs, chains, people, workers, lists, restore, deletions, members, refusals:
+            for visit in runs, chains, people, workers, node, lists, restore, deletions, members, refusals:
                 visit(api)
         finally:
             print(*dict.fromkeys(api.faults), sep="\n")

@@ -1,20 +1,20 @@
 // Changing the keys that gossip is sealed with: add, use, take the old one away.
 
+internal import API
 internal import CommandTable
 internal import Vocabulary
 
 /// Commands about the cluster's keys; each says which comes next.
 enum ClusterKeys {
-    private static let path = "/v1/cluster/keys"
     /// How long a new key may take to reach everybody before the command says who lacks it.
     private static let patience = 40
     private static let pause = Duration.milliseconds(250)
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
-        let ring = try await session.api.get(path)
-        let keys = ring["items"]?.array ?? []
-        let titles = keys.map(OutputFormat.titles("key", by: "id"))
-        if let text = session.settings.format.text(of: ring, as: titles) {
+        let ring = try await session.api.get(Endpoints.keys())
+        let keys = ring.items.map(\.content)
+        let titles = keys.map { "key/\($0.head.id)" }
+        if let text = session.settings.format.text(of: ring.value, as: titles) {
             session.print(text)
             return .done
         }
@@ -28,48 +28,48 @@ enum ClusterKeys {
         return .done
     }
 
-    private static func row(_ key: Value, _ session: Session) -> [Cell] {
-        let lacking = names(key["lacking"])
-        let held = names(key["held_by"]).count
+    private static func row(_ key: KeyView, _ session: Session) -> [Cell] {
+        let held = key.holders.count
         let style: Paint.Style? =
-            switch key.text("state") {
-            case "used": .good
-            case "waiting": .warning
-            case _: .dim
+            switch key.head.state.known {
+            case .used: .good
+            case .waiting: .warning
+            case .retired, nil: .dim
             }
         return [
-            Cell(number(key), .bold), Cell(key.text("fingerprint")),
-            Cell(key.text("state"), style),
-            Cell(key["added"]?.instant.map { session.times.iso($0) } ?? "-"),
-            Cell(key.text("by").isEmpty ? "-" : key.text("by")),
-            Cell("\(held) of \(held + lacking.count)"), Cell(lacking.joined(separator: ",")),
+            Cell("\(key.head.id)", .bold), Cell(key.head.fingerprint),
+            Cell(key.head.state.text, style),
+            Cell(key.added.map { session.times.iso($0) } ?? "-"),
+            Cell(key.author.isEmpty ? "-" : key.author),
+            Cell("\(held) of \(held + key.lacking.count)"),
+            Cell(names(key.lacking).joined(separator: ",")),
         ]
     }
 
     /// What to type after looking at the list; `nil` if there is nothing to do.
-    private static func nextStep(_ keys: [Value]) -> String? {
-        if let waiting = keys.first(where: { $0.text("state") == "waiting" }) {
-            let lacking = names(waiting["lacking"])
+    private static func nextStep(_ keys: [KeyView]) -> String? {
+        if let waiting = keys.first(where: { $0.head.state == .waiting }) {
+            let lacking = names(waiting.lacking)
             guard lacking.isEmpty else {
                 return "see to \(lacking.joined(separator: ", ")), then rota cluster key list"
             }
-            return "rota cluster key use \(number(waiting))"
+            return "rota cluster key use \(waiting.head.id)"
         }
-        guard let retired = keys.first(where: { $0.text("state") == "retired" }) else { return nil }
-        return "rota cluster key rm \(number(retired)), once members that are away are back"
+        guard let retired = keys.first(where: { $0.head.state == .retired }) else { return nil }
+        return "rota cluster key rm \(retired.head.id), once members that are away are back"
     }
 
     static func add(_ session: Session) async throws(Failure) -> ExitCode {
-        let forget = session.invocation.texts("forget").map { Value.string($0) }
-        let body: Value = forget.isEmpty ? [:] : ["forget": .array(forget)]
-        let (key, _) = try await session.api.change("POST", path, body: body)
-        let id = number(key)
+        var body = KeyRequest()
+        body.forgotten = session.invocation.texts("forget").map { NodeName($0) }
+        let key = try await session.api.change(Endpoints.addKey(body: body)).answer
+        let id = key.head.id
         let lacking = try await waited(for: id, session)
-        let made = key["new"]?.bool == false ? "waits already" : "is made"
+        let made = key.isNew ? "is made" : "waits already"
         session.report(
-            "key/\(id) \(made): \(key.text("fingerprint"))",
+            "key/\(id) \(made): \(key.head.fingerprint)",
             revision: nil,
-            object: key,
+            object: key.value,
             as: ["key/\(id)"]
         )
         if lacking.isEmpty {
@@ -84,14 +84,13 @@ enum ClusterKeys {
 
     /// Who has not got the key after some seconds.
     private static func waited(
-        for id: String,
+        for id: Int,
         _ session: Session
     ) async throws(Failure) -> [String] {
         var lacking: [String] = []
         for attempt in 0..<patience {
             if attempt > 0 { await session.world.clock.wait(pause) }
-            let keys = try await session.api.get(path)["items"]?.array ?? []
-            lacking = names(keys.first { number($0) == id }?["lacking"])
+            lacking = names(try await all(session).first { $0.head.id == id }?.lacking ?? [])
             if lacking.isEmpty { break }
         }
         return lacking
@@ -99,18 +98,17 @@ enum ClusterKeys {
 
     static func use(_ session: Session) async throws(Failure) -> ExitCode {
         let id = try keyNumber(session)
-        let (key, _) = try await session.api.change("POST", "\(path)/\(id):use", body: [:])
-        session.report("key/\(id) is in use", revision: nil, object: key, as: ["key/\(id)"])
-        let keys = try await session.api.get(path)["items"]?.array ?? []
-        if let next = nextStep(keys) { session.note("Next: \(next)") }
+        let key = try await session.api.change(Endpoints.useKey(id)).answer
+        session.report("key/\(id) is in use", revision: nil, object: key.value, as: ["key/\(id)"])
+        if let next = nextStep(try await all(session)) { session.note("Next: \(next)") }
         return .done
     }
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
         let id = try keyNumber(session)
         try session.confirm("Take key \(id) away, so that nothing sealed with it is read any more")
-        let (ring, _) = try await session.api.change("DELETE", "\(path)/\(id)")
-        session.report("key/\(id) is gone", revision: nil, object: ring, as: ["key/\(id)"])
+        let key = try await session.api.change(Endpoints.removeKey(id)).answer
+        session.report("key/\(id) is gone", revision: nil, object: key.value, as: ["key/\(id)"])
         session.note(
             "Hosts to be set up from now on need a later key file: "
                 + "the file `keys` in any member's data folder."
@@ -129,11 +127,9 @@ enum ClusterKeys {
         return "\(number)"
     }
 
-    private static func number(_ key: Value) -> String {
-        key["id"]?.integer.map { "\($0)" } ?? "?"
+    private static func all(_ session: Session) async throws(Failure) -> [KeyView] {
+        try await session.api.get(Endpoints.keys()).items.map(\.content)
     }
 
-    private static func names(_ value: Value?) -> [String] {
-        (value?.array ?? []).compactMap { $0.string?.plain }
-    }
+    private static func names(_ members: [NodeName]) -> [String] { members.map(\.text.plain) }
 }

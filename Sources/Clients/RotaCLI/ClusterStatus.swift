@@ -1,35 +1,37 @@
 // Is every member well?
 
+internal import API
+internal import Gossip
 internal import Vocabulary
 
 /// The command `cluster status`.
 enum ClusterStatus {
     static func show(_ session: Session) async throws(Failure) -> ExitCode {
         let cluster = try await allMembers(session)
-        let members = cluster["items"]?.array ?? []
+        let members = cluster.items.map(\.content)
         let troubles = members.flatMap { member in
-            (member["troubles"]?.array ?? []).compactMap(\.string).map { (member, $0) }
+            member.troubles.map { (name: member.name.text.plain, words: $0.plain) }
         }
         let code: ExitCode = troubles.isEmpty ? .done : .failed
         let format = session.settings.format
         let isByMember = format == .name || format == .jsonl
         let text =
             isByMember
-            ? format.text(ofAll: members, as: OutputFormat.titles("node"))
-            : format.text(of: cluster, as: [])
+            ? format.text(ofAll: cluster.items, as: \.title)
+            : format.text(of: cluster.value, as: [])
         if let text {
             session.print(text)
             return code
         }
-        session.print(headline(cluster, members, troubles.count, session) + "\n")
+        session.print(headline(cluster.more, members, troubles.count, session) + "\n")
         let breadth: MemberTable.Breadth = session.settings.format == .wide ? .whole : .brief
         session.print(MemberTable(breadth, clocks: true).table(members))
         if !troubles.isEmpty {
             session.print("\n" + session.settings.paint.apply(.bold, "NEEDS YOU") + "\n")
-            let width = troubles.map { $0.0.text("name").plain.displayWidth }.max() ?? 0
-            let lines = troubles.map { member, trouble in
+            let width = troubles.map { $0.name.displayWidth }.max() ?? 0
+            let lines = troubles.map { trouble in
                 "  " + session.settings.paint.apply(.warning, "!") + " "
-                    + member.text("name").plain.filled(to: width) + "  \(trouble.plain)\n"
+                    + trouble.name.filled(to: width) + "  \(trouble.words)\n"
             }
             session.print(lines.joined())
         }
@@ -39,32 +41,35 @@ enum ClusterStatus {
     /// The list of members with the items of all its pages.
     ///
     /// Masters of release 0.2.0 have one page, and refuse `limit`.
-    private static func allMembers(_ session: Session) async throws(Failure) -> Value {
-        let path = "/v1/cluster/members"
-        var page = try await session.api.get(path)
-        var items = page.items("items")
+    private static func allMembers(
+        _ session: Session
+    ) async throws(Failure) -> Written<MemberListing> {
+        var page = try await session.api.get(Endpoints.members())
+        var items = page.items
         var cursor = ""
-        while let next = page["next"]?.string, next > cursor {
+        while let next = page.next, next > cursor {
             cursor = next
-            page = try await session.api.get(path, [("cursor", next)])
-            items += page.items("items")
+            page = try await session.api.get(
+                Endpoints.members(query: PageQuery(limit: nil, cursor: next))
+            )
+            items += page.items
         }
-        return page.with(["items": .array(items)])
+        return page.changed { $0.items = items }
     }
 
     private static func headline(
-        _ cluster: Value,
-        _ members: [Value],
+        _ observer: ObserverView,
+        _ members: [MemberView],
         _ troubles: Int,
         _ session: Session
     ) -> String {
-        let states = ["alive", "suspect", "failed", "left"].compactMap { state -> String? in
-            let count = members.count { $0.text("state") == state }
-            return count == 0 ? nil : "\(count) \(state)"
+        let states = MemberState.allCases.compactMap { state -> String? in
+            let count = members.count { $0.state == state }
+            return count == 0 ? nil : "\(count) \(state.word)"
         }
         let facts = [
-            states.joined(separator: ", "), "as \(cluster.text("seen_by")) sees it",
-            "revision \(cluster.text("revision"))", "key \(cluster["use"]?.integer ?? 0)",
+            states.joined(separator: ", "), "as \(observer.name) sees it",
+            "revision \(observer.revision)", "key \(observer.usedKey)",
         ]
         let verdict = troubles == 0 ? "all are well" : troubles.counted("trouble")
         return facts.joined(separator: " · ").plain + " · "

@@ -10,7 +10,7 @@ enum Commands {
 
     /// Every command of the table but those that need no session; a test compares the two.
     static let all: [String: Action] = [
-        "status": Overview.status,
+        "status": Status.show,
         "next": Upcoming.next,
         "why": Upcoming.why,
         "job list": JobReading.list,

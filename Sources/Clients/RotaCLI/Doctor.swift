@@ -1,30 +1,26 @@
 // Every check, with what mends it.
 
+internal import API
 internal import CommandTable
+internal import Fields
 internal import Vocabulary
 
 /// The command `doctor`.
 enum Doctor {
-    /// The worst comes last, where it stays on the screen.
-    private static let statuses: [(word: String, style: Paint.Style)] = [
-        ("OK", .good), ("WARN", .warning), ("FAIL", .bad),
-    ]
-
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
         let isLocal = session.invocation.flag("local") || session.invocation.flag("config-folder")
         let findings = isLocal ? try ofThisHost(session) : try await ofCluster(session)
-        let text = session.settings.format.text(
-            ofAll: findings,
-            as: OutputFormat.titles("check", by: "check")
-        )
-        session.print(text ?? report(findings, session.settings))
-        return findings.contains { $0["status"] == "FAIL" } ? .failed : .done
+        let text = session.settings.format.text(ofAll: findings) { "check/\($0.check.text)" }
+        session.print(text ?? report(findings.map(\.content), session.settings))
+        return findings.contains { $0.status == .fail } ? .failed : .done
     }
 
-    private static func ofCluster(_ session: Session) async throws(Failure) -> [Value] {
+    private static func ofCluster(
+        _ session: Session
+    ) async throws(Failure) -> [Written<FindingView>] {
         if session.canAsk { session.note("Asking every member …") }
         do {
-            return try await session.patientAPI.get("/v1/cluster/checks")["items"]?.array ?? []
+            return try await session.patientAPI.get(Endpoints.checks()).items
         } catch {
             guard error.code == .unreachable else { throw error }
             throw Failure(
@@ -36,15 +32,16 @@ enum Doctor {
         }
     }
 
-    private static func ofThisHost(_ session: Session) throws(Failure) -> [Value] {
-        let findings = ["master", "node"].flatMap { role -> [Value] in
+    private static func ofThisHost(_ session: Session) throws(Failure) -> [Written<FindingView>] {
+        let findings = ["master", "node"].flatMap { role -> [Written<FindingView>] in
             var words = ["doctor"]
             if let folder = session.invocation.text("config-folder") {
                 let path = "\(folder)/\(role).conf"
                 guard session.world.files.mode(of: path) != nil else { return [] }
                 words += ["--config", path]
             }
-            return Wire.value(session.world.output("rota-\(role)", words))?["items"]?.array ?? []
+            let output = Wire.value(session.world.output("rota-\(role)", words))
+            return HostFindingsView(lenient: output ?? .null).items
         }
         guard !findings.isEmpty else {
             throw Failure(
@@ -58,27 +55,38 @@ enum Doctor {
     }
 
     /// One line for all members that have the same finding.
-    private static func report(_ findings: [Value], _ settings: Settings) -> String {
+    private static func report(_ findings: [FindingView], _ settings: Settings) -> String {
         var lines: [String] = []
         var counts: [String] = []
-        for (status, style) in statuses {
-            let groups = Dictionary(grouping: findings.filter { $0.text("status") == status }) {
-                finding in
-                ["check", "detail", "mend"].map { finding.text($0).plain }
+        // The worst comes last, where it stays on the screen.
+        for status in FindingView.Status.allCases {
+            let groups = Dictionary(grouping: findings.filter { $0.status == status }) {
+                [$0.check.text, $0.detail, $0.mend].map(\.plain)
             }
             for (words, group) in groups.sorted(by: { $0.key.lexicographicallyPrecedes($1.key) }) {
-                let names = group.map { $0.text("member").plain }.filter { !$0.isEmpty }
-                let isBrief = status == "OK" && names.count > 3 && settings.format != .wide
+                let names = group.map { $0.member.plain }.filter { !$0.isEmpty }
+                let isBrief = status == .ok && names.count > 3 && settings.format != .wide
                 let who = isBrief ? "\(names.count) members" : names.joined(separator: ", ")
                 let head =
-                    settings.paint.apply(style, status.filled(to: 6)) + words[0].filled(to: 13)
+                    settings.paint.apply(status.style, status.word.filled(to: 6))
+                    + words[0].filled(to: 13)
                 lines.append(
                     head + words[1] + (who.isEmpty ? "" : settings.paint.apply(.dim, " (\(who))"))
                 )
                 if !words[2].isEmpty { lines.append("".filled(to: 19) + "Try: " + words[2]) }
             }
-            counts.append("\(groups.count) \(status)")
+            counts.append("\(groups.count) \(status.word)")
         }
         return (lines + ["", counts.joined(separator: ", ")]).joined(separator: "\n") + "\n"
+    }
+}
+
+extension FindingView.Status {
+    fileprivate var style: Paint.Style {
+        switch self {
+        case .ok: .good
+        case .warn: .warning
+        case .fail: .bad
+        }
     }
 }

@@ -1,5 +1,6 @@
 // Inviting a host, and being invited.
 
+internal import API
 internal import ClusterAccess
 internal import CommandTable
 internal import Vocabulary
@@ -7,21 +8,16 @@ internal import Vocabulary
 /// The command `cluster invite`, and what `context add` does with an invitation.
 enum Invitations {
     static func invite(_ session: Session) async throws(Failure) -> ExitCode {
-        var wish: [String: Value] = [:]
-        for name in ["role", "ttl"] {
-            wish[name] = session.invocation.text(name).map { .string($0) }
-        }
-        let made = try await session.api.change(
-            "POST",
-            "/v1/cluster/invitations",
-            body: .object(wish)
-        ).object
-        if let text = session.settings.format.text(of: made, as: [made.text("invitation")]) {
+        var body = InvitationRequest()
+        body.role = session.invocation.text("role").map(Word.init(text:))
+        body.lifetime = session.invocation.duration("ttl")
+        let made = try await session.api.change(Endpoints.invite(body: body)).answer
+        if let text = session.settings.format.text(of: made.value, as: [made.text]) {
             session.print(text)
             return .done
         }
-        if let end = made["expires"]?.string {
-            if made["one_host"] == true {
+        if let end = made.expires {
+            if made.isForOneHost {
                 session.note(
                     "! The store is SQLite, which other machines cannot reach. A fleet needs"
                 )
@@ -29,13 +25,13 @@ enum Invitations {
                     "  PostgreSQL or etcd; rota cluster backup and restore move you there."
                 )
             }
-            session.note("Run this as root on each new host, before \(end.plain). Keep it secret.")
+            session.note("Run this as root on each new host, before \(end). Keep it secret.")
         } else {
             session.note(
                 "Run this on the other machine, with a token from rota-master token create."
             )
         }
-        session.print(made.text("command").plain + "\n")
+        session.print(made.command.plain + "\n")
         return .done
     }
 
@@ -49,7 +45,7 @@ enum Invitations {
             let invitation = try Invitation(text)
             let call = APICall(
                 method: "GET",
-                url: invitation.url + Invitation.authorityPath,
+                url: invitation.url + Endpoints.authority().path,
                 headers: [],
                 body: [],
                 timeout: .seconds(15),

@@ -1,11 +1,14 @@
 // One page of a log, as a member has answered it.
 
+internal import API
 internal import Platform
 internal import Vocabulary
 
-/// Objects, one a line; one that has a size in `n` is followed by so many printed bytes.
+/// Objects, one a line; that of a stretch is followed by its printed bytes.
 struct LogAnswer: Sendable {
-    private(set) var parts: [(value: Value, bytes: ArraySlice<UInt8>)] = []
+    private(set) var parts: [(entry: LogEntry, bytes: ArraySlice<UInt8>)] = []
+    /// `nil` if the answer was cut.
+    private(set) var foot: LogFoot?
     private let size: Int
 
     /// Whether most of it is what the run printed, rather than words about that.
@@ -16,19 +19,26 @@ struct LogAnswer: Sendable {
         var place = 0
         while place < body.count {
             let end = body.firstIndex(of: 0x0A, in: place..<body.count) ?? body.count
-            let value = Wire.value(Array(body[place..<end])) ?? .null
-            let (start, size) = (min(end + 1, body.count), value.count("n") ?? 0)
+            let entry = Wire.value(Array(body[place..<end])).flatMap(LogEntry.init)
+            let start = min(end + 1, body.count)
+            let size = if case .stretch(let size) = entry { size } else { 0 }
             guard (0...body.count - start).contains(size) else { return }
-            parts.append((value, body[start..<start + size]))
+            if let entry { parts.append((entry, body[start..<start + size])) }
+            if case .end(let closing) = entry { foot = LogFoot(closing) }
             place = start + size
         }
     }
+}
 
-    /// Where to read on, and where the log ends; `nil` if the answer was cut.
-    var foot: (next: Int64, end: Int64)? {
-        guard let last = parts.last(where: { $0.value["next"] != nil })?.value,
-            let next = last["next"]?.integer, let end = last["end"]?.integer
-        else { return nil }
-        return (next, end)
+/// Where to read on, and where the log ends.
+struct LogFoot: Sendable {
+    let next: Int64
+    let end: Int64
+
+    /// `nil` for the end of a log that was followed.
+    init?(_ closing: LogEndView) {
+        guard case .offset(let end) = closing.end else { return nil }
+        next = closing.next
+        self.end = end
     }
 }

@@ -62,16 +62,15 @@ enum LogReading {
         for other in ["follow", "lines"] where session.invocation.flag(other) {
             throw .usage("--grep and --\(other) exclude each other. Give one of them")
         }
-        let answer = try await session.api.get(
-            RunReading.path(id) + "/log:search",
-            [("q", text), ("limit", "\(hitLimit)")]
-        )
+        var query = LogSearchQuery()
+        query.text = text
+        query.limit = hitLimit
+        let answer = try await session.api.get(Endpoints.searchLog(RunID(id), query: query))
         let writer = LogWriter(session, holding: nil, LogForm(session.settings.format))
-        let hits = answer["hits"]?.array ?? []
-        for hit in hits { writer.take(hit) }
-        writer.take(answer)
+        let hits = answer.hits
+        writer.take(answer.content)
         writer.finish()
-        let count = Int(answer["count"]?.integer ?? 0)
+        let count = answer.count
         if let words = writer.summary(ofHits: hits.count, of: count) { session.note(words) }
         if count > hits.count, writer.wanted != nil {
             let option = session.invocation.flag("stderr") ? "--stderr" : "--stdout"
@@ -120,13 +119,11 @@ enum LogReading {
         func fetch(from offset: Int64, limit: Int) -> Task<Result<[UInt8], Failure>, Never> {
             Task {
                 do throws(Failure) {
-                    return .success(
-                        try await session.api.text(
-                            RunReading.path(id) + "/log",
-                            [("offset", "\(offset)"), ("limit", "\(limit)")] + writer.streamQuery,
-                            preferring: writer.takesStretches ? "application/vnd.rota.log" : nil
-                        )
-                    )
+                    var query = writer.query(from: offset)
+                    query.limit = limit
+                    let question = Endpoints.log(RunID(id), query: query)
+                    let type = writer.takesStretches ? LogEntry.stretchesType : nil
+                    return .success(try await session.api.bytes(question, preferring: type))
                 } catch { return .failure(error) }
             }
         }
@@ -172,11 +169,10 @@ struct LogFollower: Sendable {
                 next: "rota run logs \(run) -f"
             )
             do throws(Failure) {
-                let answer = try await session.api.stream(
-                    RunReading.path(run) + "/log",
-                    [("follow", "1"), ("offset", "\(writer.resumeOffset)")] + writer.streamQuery,
-                    until: deadline
-                ) { bytes in
+                var query = writer.query(from: writer.resumeOffset)
+                query.follows = true
+                let question = Endpoints.log(RunID(run), query: query)
+                let answer = try await session.api.stream(question, until: deadline) { bytes in
                     writer.take(cutter.withLock { $0.take(bytes) })
                 }
                 if answer != nil { writer.take(cutter.withLock { $0.finish() }) }

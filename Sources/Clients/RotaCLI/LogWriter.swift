@@ -1,5 +1,6 @@
 // Prints lines of logs, as text for people or as objects for programs.
 
+internal import API
 internal import CommandTable
 internal import Platform
 internal import Synchronization
@@ -24,11 +25,6 @@ enum LogForm: Sendable {
 
 /// Prints a log's lines, each once, whatever is sent again after a cut.
 final class LogWriter: Sendable {
-    struct Foot: Sendable {
-        let next: Int64
-        let end: Int64
-    }
-
     private struct State {
         /// The offset of the last line, and how many lines had it: empty lines may share one.
         var lastOffset: Int64 = -1
@@ -39,7 +35,7 @@ final class LogWriter: Sendable {
         /// How many of them were of a stream that is printed.
         var shown = 0
         var hasEnded = false
-        var foot: Foot?
+        var foot: LogFoot?
         var hasToldMissing = false
         var hasPrinted = false
         /// The last line that was printed has no newline yet.
@@ -52,7 +48,8 @@ final class LogWriter: Sendable {
     private let form: LogForm
     /// Whether somebody looks at it: then what is no text is shown as such, and lines end.
     private let isSeen: Bool
-    private let streams: Set<String>
+    /// Empty: all.
+    private let streams: [LogLineView.Stream]
     private let state: Mutex<State>
 
     /// With `holding`, only the last so many lines before ``release()`` are printed.
@@ -60,18 +57,23 @@ final class LogWriter: Sendable {
         self.session = session
         self.form = form
         isSeen = session.world.terminal.isTerminal(form == .errors ? .errors : .output)
-        var streams: Set<String> = []
-        if session.invocation.flag("stdout") { streams.insert("out") }
-        if session.invocation.flag("stderr") { streams.insert("err") }
+        var streams: [LogLineView.Stream] = []
+        if session.invocation.flag("stdout") { streams.append(.out) }
+        if session.invocation.flag("stderr") { streams.append(.err) }
         self.streams = streams
         state = Mutex(State(holding: holding))
     }
 
     /// The one stream that is printed, if it is only one.
-    var wanted: String? { streams.count == 1 ? streams.first : nil }
+    var wanted: LogStreams? { streams == [.out] ? .out : streams == [.err] ? .err : nil }
 
-    /// Has the master leave out what would not be printed.
-    var streamQuery: [(String, String)] { wanted.map { [("stream", $0)] } ?? [] }
+    /// Asks for the log from `offset` on, and has the master leave out what would not be printed.
+    func query(from offset: Int64) -> LogQuery {
+        LogQuery { query in
+            query.offset = Int(offset)
+            query.streams = Word(wanted ?? .both)
+        }
+    }
 
     /// What there is to say of a search that answered `hits` of `count` lines, on any stream.
     func summary(ofHits hits: Int, of count: Int) -> String? {
@@ -84,14 +86,14 @@ final class LogWriter: Sendable {
             return "(of \(count) lines with this text, on any stream, only the first \(hits) were "
                 + "looked at: \(shown) of them \(shown == 1 ? "is" : "are") shown)"
         }
-        let name = wanted == "err" ? "standard error" : "standard output"
+        let name = wanted == .err ? "standard error" : "standard output"
         let others = count == 1 ? "1 other has" : "\(count) others have"
         return shown > 0 ? nil : "No line of \(name) has this text; \(others)."
     }
 
     var count: Int { state.withLock { $0.count } }
     var hasEnded: Bool { state.withLock { $0.hasEnded } }
-    var foot: Foot? { state.withLock { $0.foot } }
+    var foot: LogFoot? { state.withLock { $0.foot } }
 
     /// Where to read on; the line there was printed and is passed over.
     var resumeOffset: Int64 {
@@ -108,38 +110,43 @@ final class LogWriter: Sendable {
     }
 
     func take(_ page: LogAnswer) {
-        var values: [Value] = []
-        for (value, bytes) in page.parts {
+        var entries: [LogEntry] = []
+        for (entry, bytes) in page.parts {
             guard !bytes.isEmpty else {
-                values.append(value)
+                entries.append(entry)
                 continue
             }
-            take(values: exchange(&values, with: []))
+            take(entries: exchange(&entries, with: []))
             session.world.terminal.write(Array(bytes), to: .output)
             state.withLock { $0.isLineOpen = bytes.last != 0x0A }
         }
-        take(values: values)
+        take(entries: entries)
     }
 
     /// Takes lines of `application/x-ndjson`, and prints what comes of them together; what is none
     /// of the API's is passed over.
-    func take(_ lines: [[UInt8]]) { take(values: lines.compactMap(Wire.value)) }
-
-    private func take(values: [Value]) {
-        var texts: [[UInt8]] = []
-        for value in values where value.object != nil {
-            if value["o"] == nil, !texts.isEmpty {
-                // What is said of the log comes behind the lines before it.
-                print(texts)
-                texts = []
-            }
-            if let text = shown(value) { texts.append(text) }
-        }
-        print(texts)
+    func take(_ lines: [[UInt8]]) {
+        take(entries: lines.compactMap(Wire.value).compactMap(LogEntry.init))
     }
 
-    func take(_ value: Value) {
-        if let text = shown(value) { print([text]) }
+    func take(_ found: LogHitsView) {
+        take(entries: found.hits.map(LogEntry.line))
+        state.withLock { note(missing: found.missing, in: &$0) }
+    }
+
+    private func take(entries: [LogEntry]) {
+        var texts: [[UInt8]] = []
+        for entry in entries {
+            switch entry {
+            case .line(let line): if let text = shown(line) { texts.append(text) }
+            case .stretch: break
+            case .end(let closing):
+                // What is said of the log comes behind the lines before it.
+                print(exchange(&texts, with: []))
+                state.withLock { note(closing, in: &$0) }
+            }
+        }
+        print(texts)
     }
 
     private func print(_ texts: [[UInt8]]) {
@@ -165,17 +172,14 @@ final class LogWriter: Sendable {
     }
 
     /// What is to be printed of a line, if anything is now.
-    private func shown(_ value: Value) -> [UInt8]? {
+    private func shown(_ line: Written<LogLineView>) -> [UInt8]? {
         state.withLock { state -> [UInt8]? in
-            guard let offset = value["o"]?.integer else {
-                note(value, in: &state)
+            guard accepts(line.offset, in: &state) else { return nil }
+            guard streams.isEmpty || streams.contains(where: { line.stream == $0 }) else {
                 return nil
             }
-            guard accepts(offset, in: &state) else { return nil }
-            let stream = value.text("s")
-            guard streams.isEmpty || streams.contains(stream) else { return nil }
             state.shown += 1
-            let text = line(value, stream, &state)
+            let text = text(of: line, &state)
             guard let limit = state.holding else { return text }
             state.held.append(text)
             if state.held.count > 2 * limit + 64 {
@@ -205,18 +209,17 @@ final class LogWriter: Sendable {
         print(texts)
     }
 
-    private func note(_ value: Value, in state: inout State) {
-        if value["end"]?.bool == true { state.hasEnded = true }
-        if let next = value["next"]?.integer, let end = value["end"]?.integer {
-            state.foot = Foot(next: next, end: end)
-        }
-        if !state.hasToldMissing, let missing = value["missing"]?.array, missing.count == 2,
-            let from = missing[0].integer, let until = missing[1].integer, until > from
-        {
-            state.hasToldMissing = true
-            let size = (until - from).counted("byte")
-            session.note("(left out by the log's limit: \(size) in the middle)")
-        }
+    private func note(_ closing: LogEndView, in state: inout State) {
+        if closing.end == .reached(true) { state.hasEnded = true }
+        if let foot = LogFoot(closing) { state.foot = foot }
+        note(missing: closing.missing, in: &state)
+    }
+
+    private func note(missing: Range<Int64>?, in state: inout State) {
+        guard !state.hasToldMissing, let missing, !missing.isEmpty else { return }
+        state.hasToldMissing = true
+        let size = missing.count.counted("byte")
+        session.note("(left out by the log's limit: \(size) in the middle)")
     }
 
     private func accepts(_ offset: Int64, in state: inout State) -> Bool {
@@ -236,36 +239,36 @@ final class LogWriter: Sendable {
         return true
     }
 
-    private func line(_ value: Value, _ stream: String, _ state: inout State) -> [UInt8] {
+    private func text(of line: Written<LogLineView>, _ state: inout State) -> [UInt8] {
         switch form {
-        case .items: return Array(Wire.json(value).utf8)
-        case .lines: return Array((Wire.json(value) + "\n").utf8)
-        case .documents: return Array(("---\n" + Wire.yaml(value)).utf8)
-        case .output, .errors: return printed(value, stream, &state)
+        case .items: return Array(Wire.json(line.value).utf8)
+        case .lines: return Array((Wire.json(line.value) + "\n").utf8)
+        case .documents: return Array(("---\n" + Wire.yaml(line.value)).utf8)
+        case .output, .errors: return printed(line.content, &state)
         }
     }
 
     /// The bytes as the task printed them, into a file or a pipe; to people a line for each.
-    private func printed(_ value: Value, _ stream: String, _ state: inout State) -> [UInt8] {
+    private func printed(_ line: LogLineView, _ state: inout State) -> [UInt8] {
         let settings = session.settings
         let paint = form == .errors ? settings.errorPaint : settings.paint
-        var bytes = Array(value.text("l").utf8)
-        if !isSeen, let printed = value["b"]?.string.map({ Array($0.utf8) }) {
+        var bytes = Array(line.text.utf8)
+        if !isSeen, let printed = line.base64.map({ Array($0.utf8) }) {
             bytes = Base64Codec.bytes(printed[...]) ?? bytes
         }
-        if stream == "note" {
+        if line.stream == .note {
             // An empty one only ends the line before it.
             guard !bytes.isEmpty else {
                 defer { state.isLineOpen = false }
                 return state.isLineOpen ? [0x0A] : []
             }
-            bytes = Array(paint.apply(.dim, "-- \(value.text("l"))").utf8)
+            bytes = Array(paint.apply(.dim, "-- \(line.text)").utf8)
         }
         let hasTime = session.invocation.flag("timestamps")
-        if hasTime, let at = value["t"]?.instant {
+        if hasTime, let at = line.time {
             bytes = Array((paint.apply(.dim, session.times.iso(at)) + " ").utf8) + bytes
         }
-        state.isLineOpen = value["open"]?.bool == true && !isSeen && !hasTime
+        state.isLineOpen = line.isOpen && !isSeen && !hasTime
         return state.isLineOpen ? bytes : bytes + [0x0A]
     }
 }

@@ -40,8 +40,8 @@ enum PrintedNames {
         }
         switch word.kind {
         case "node":
-            let nodes = (try? await session.api.list("/v1/nodes")) ?? []
-            return nodes.contains { $0.text("name") == word.word }
+            let nodes = (try? await session.api.list(Endpoints.nodes())) ?? []
+            return nodes.contains { $0.name.text == word.word }
         case "context":
             let file = try? ContextFile.read(in: session.world)
             return file?.contexts[word.word] != nil

@@ -169,8 +169,8 @@ enum CompletionAnswer {
                 CompletionWord(job.head.name, job.status.words)
             }
         case "node":
-            return try await session.api.list("/v1/nodes", limit: limit).map { node in
-                CompletionWord(node.text("name"), node.text("state"))
+            return try await session.api.list(Endpoints.nodes(), limit: limit).map { node in
+                CompletionWord(node.name.text, node.state.text)
             }
         case "run":
             return try await session.api.list(Endpoints.runs(), limit: 50).map { run in

@@ -5,10 +5,6 @@ package import Vocabulary
 
 /// `rota://HOST:PORT/FINGERPRINT/TICKET`.
 package struct Invitation: Equatable, Sendable {
-    /// Where a master shows its authority to anybody.
-    package static let authorityPath = "/v1/cluster/authority"
-    /// Where a master takes a ticket.
-    package static let joinPath = "/v1/cluster/members:join"
     private static let scheme = "rota://"
 
     /// Of a master, `host:port`.
@@ -18,7 +14,7 @@ package struct Invitation: Equatable, Sendable {
     /// 128 bits of the hash of the authority's PEM.
     private let fingerprint: String
 
-    /// `authority`: The text that ``authorityPath`` answers.
+    /// `authority`: The text that `GET /v1/cluster/authority` answers.
     package init(address: String, authority: String, ticket: Ticket?) {
         self.address = address
         self.ticket = ticket

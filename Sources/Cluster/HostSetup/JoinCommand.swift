@@ -1,8 +1,10 @@
 // `rota-node join` and `rota-master join`: a further host, by an invitation.
 
+internal import API
 internal import ClusterAccess
 package import CommandTable
 internal import Documents
+internal import Fields
 internal import HTTPClient
 internal import LockLease
 internal import Membership
@@ -53,14 +55,14 @@ package enum JoinCommand {
         }
         var host = try HostInstaller(invocation, for: program)
         let answer = try await redeem(ticket, of: invitation, for: try host.names)
-        var secrets = try ClusterSecrets(answer["secrets"] ?? .null)
+        var secrets = try ClusterSecrets(answer.secrets)
         secrets.storeURL = host.givenStore ?? secrets.storeURL
         try demandNoOtherCluster(than: secrets.ring, in: host.plan.layout)
         try await host.asMember {
-            try await demandStore(answer["store_id"]?.string, at: secrets.storeURL)
+            try await demandStore(answer.storeID, at: secrets.storeURL)
         }
         print("✓ the master at \(invitation.address) and the store answer")
-        host.chooseAddress(seen: answer["seen_at"]?.string ?? "")
+        host.chooseAddress(seen: answer.seenAt)
         try host.makeFolders()
         try host.write(secrets)
         try host.start()
@@ -71,28 +73,34 @@ package enum JoinCommand {
         _ ticket: Ticket,
         of invitation: Invitation,
         for names: [NodeName]
-    ) async throws -> Value {
+    ) async throws -> AdmissionView {
         let client = HTTPClient()
         var first = HTTPCall(
-            url: invitation.url + Invitation.authorityPath,
+            url: invitation.url + Endpoints.authority().path,
             maximumResponse: 1 << 20,
             proxy: .none
         )
         first.identity.trustsAnybody = true
-        var call = HTTPCall(method: "POST", url: invitation.url + Invitation.joinPath, proxy: .none)
+        var request = JoinRequest()
+        request.ticket = ticket.text
+        request.names = names
+        let join = Endpoints.join(body: request)
+        var call = HTTPCall(
+            method: join.method.rawValue,
+            url: invitation.url + join.path,
+            proxy: .none
+        )
         call.identity.authorityText = try invitation.authority(
             in: try await client.send(first).body
         )
-        call.body = JSON.bytes([
-            "ticket": .string(ticket.text), "names": .array(names.map { .string($0.text) }),
-        ])
+        call.body = JSON.bytes(request.value)
         let answer = try await client.send(call)
         let value = (try? JSON.parse(answer.body)) ?? .null
         guard answer.status == 200 else {
             let detail = value["detail"]?.string ?? "The master answers \(answer.status)."
             throw MemberError((detail + (value["hint"]?.string.map { " Try: \($0)" } ?? "")).plain)
         }
-        return value
+        return AdmissionView(lenient: value)
     }
 
     private static func demandNoOtherCluster(than ring: KeyRing, in layout: HostLayout) throws {
@@ -109,7 +117,7 @@ package enum JoinCommand {
     }
 
     /// A host with a store of its own would start every run a second time.
-    private static func demandStore(_ id: String?, at url: String) async throws {
+    private static func demandStore(_ id: String, at url: String) async throws {
         let advice =
             url.hasPrefix("sqlite:")
             ? "SQLite carries one host. Move to PostgreSQL or etcd: rota cluster backup --help"

@@ -1,5 +1,6 @@
 // One daemon's part of `rota doctor --local`.
 
+internal import API
 package import CommandTable
 internal import Documents
 internal import LockLease
@@ -26,7 +27,7 @@ package enum LocalDoctor {
         as program: MemberProgram,
         read: (Invocation) throws -> MemberSettings
     ) async -> Int32 {
-        let items: [Value]
+        let items: [Written<FindingView>]
         do {
             items = try await program.withSettings(invocation, for: program.options) { given in
                 guard let user = user(of: given) else { return notSetUp(program) }
@@ -39,9 +40,9 @@ package enum LocalDoctor {
             let faults = "\(error)".split(separator: "\n").map {
                 Finding.fail(.settings, String($0), mend: mend)
             }
-            items = faults.values(of: program.name)
+            items = faults.views(of: program.name)
         }
-        Terminal.write(JSON.bytes(["items": .array(items)]) + [0x0A], to: .output)
+        Terminal.write(JSON.bytes(HostFindingsView(items).value) + [0x0A], to: .output)
         return 0
     }
 
@@ -53,19 +54,19 @@ package enum LocalDoctor {
         return HostUser.ownID == 0 ? HostUser.owner(of: folder) ?? .own : .own
     }
 
-    private static func notSetUp(_ program: MemberProgram) -> [Value] {
+    private static func notSetUp(_ program: MemberProgram) -> [Written<FindingView>] {
         let finding = Finding.warn(
             .settings,
             "it is not set up on this host",
             mend: "rota-master init, or the line from rota cluster invite"
         )
-        return ([finding] + Finding.ofHost(folder: "/var/lib")).values(of: program.name)
+        return ([finding] + Finding.ofHost(folder: "/var/lib")).views(of: program.name)
     }
 
     private static func examine(
         _ settings: MemberSettings,
         _ program: MemberProgram
-    ) async throws -> [Value] {
+    ) async throws -> [Written<FindingView>] {
         let name = settings.name.text
         let keeper = try CertificateKeeper.of(settings, log: DaemonLog(name: name, lowest: .error))
         let keys = GossipKeys(
@@ -91,7 +92,7 @@ package enum LocalDoctor {
         ),
             let own = MemberDoctor.findings(in: answer)
         {
-            return (findings + [.ok(.members, "it runs")]).values(of: name) + own
+            return (findings + [.ok(.members, "it runs")]).views(of: name) + own
         } else {
             findings.append(
                 .fail(
@@ -105,6 +106,6 @@ package enum LocalDoctor {
             Finding.ofHost(folder: settings.dataFolder)
             + Finding.certificates(keeper, at: SystemClock.wall)
         findings.append(await .store { try openStore(settings.storeURL, isThere: true) })
-        return findings.values(of: name)
+        return findings.views(of: name)
     }
 }

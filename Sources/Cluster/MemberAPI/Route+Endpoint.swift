@@ -46,6 +46,7 @@ extension Route {
     ) {
         let about = endpoint.about
         let captures = about.captures
+        let takesBytes = about.traits.contains(.takesBytes)
         self.init(
             about.method.rawValue,
             about.pattern,
@@ -58,7 +59,7 @@ extension Route {
                 call: call,
                 path: Path(steps: captures.map(call.capture)),
                 query: try Query(query: call.request.query),
-                body: try Body(of: call, isStrict: access.isStrict)
+                body: takesBytes ? Body() : try Body(of: call, isStrict: access.isStrict)
             )
             switch try await reply(request) {
             case .other(let response): return response

@@ -8,7 +8,7 @@ internal import Manifests
 internal import Messages
 internal import Operations
 internal import Platform
-package import Vocabulary
+internal import Vocabulary
 internal import Workers
 
 /// A limit as `GET /v1` and `docs/limits.md` state it; a test compares the page with the list.
@@ -34,9 +34,9 @@ package struct StatedLimit: Equatable, Sendable {
             .flatMap(\.self)
     }
 
-    /// `limits` as a mapping of names to amounts.
-    package static func value(of limits: [Self]) -> Value {
-        .object(Dictionary(limits.map { ($0.name, Value.of($0.amount)) }) { first, _ in first })
+    /// The amounts of `limits` by their names.
+    package static func amounts(of limits: [Self]) -> [String: Int] {
+        Dictionary(limits.map { ($0.name, $0.amount) }) { first, _ in first }
     }
 
     private static let connections = HTTPServerSettings().maximumConnections

@@ -2,7 +2,7 @@
 
 package import Gossip
 package import Operations
-package import Vocabulary
+internal import Vocabulary
 
 /// Leaves out of members' tags what they tell of other tenants: their names, and their apps.
 ///
@@ -19,9 +19,9 @@ package struct TagFilter: Sendable {
         tenants = caller.clusterRole == nil ? [caller.tenant] : nil
     }
 
-    /// The tags of `member` that the caller may see, as a mapping.
-    package func tags(of member: Member) -> Value {
-        guard let tenants else { return .object(member.tags.mapValues(Value.string)) }
+    /// The tags of `member` that the caller may see.
+    package func tags(of member: Member) -> [String: String] {
+        guard let tenants else { return member.tags }
         var visible = member.tags.filter { tag, value in
             AppName(tag: tag, value: value).map { tenants.contains($0.tenant) } ?? true
         }
@@ -31,6 +31,6 @@ package struct TagFilter: Sendable {
                 separator: ","
             )
         }
-        return .object(visible.mapValues(Value.string))
+        return visible
     }
 }

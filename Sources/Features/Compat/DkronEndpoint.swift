@@ -246,7 +246,7 @@ struct DkronEndpoint: Endpoint {
         [
             "id": .string(member.name.text), "Name": .string(member.name.text),
             "Addr": .string(SocketAddress.split(member.httpAddress)?.host ?? ""),
-            "Tags": TagFilter(for: caller).tags(of: member),
+            "Tags": .object(TagFilter(for: caller).tags(of: member).mapValues(Value.string)),
             "Status": member.isPresent ? 1 : 4,
         ]
     }

@@ -1,5 +1,6 @@
 // What a node serves over HTTP: its health, the watch feed, and the logs of its runs.
 
+internal import API
 internal import Membership
 internal import JobList
 internal import CronEval
@@ -28,36 +29,28 @@ struct NodeAPI: Sendable {
     }
 
     private var routes: [Route] {
+        let shared =
+            [.health, .readiness(checks), node.events.route] + LogRoutes(node.origin).routes
+        return shared + ownRoutes + memberRoutes + WorkRoutes(node: node).routes
+    }
+
+    private var ownRoutes: [Route] {
         [
-            Route("GET", "/healthz", .open) { _ in HTTPResponse.text("ok\n") }.counted(as: .none),
-            Route("GET", "/readyz", .open) { call async throws(Problem) in
-                try await ready(call)
-            }.counted(as: .probe),
-            Route("GET", "/metrics", .role(.reader)) { _ in
-                HTTPResponse.text(await NodeMetrics.text(of: node))
+            .metrics { await NodeMetrics.text(of: node) },
+            .openAPI { OpenAPI.document(of: routes, terms: [:]) },
+            Route(Endpoints.nodeStatus, .role(.reader)) { _ in await status() },
+            Route(Endpoints.jobFeed, .role(.reader)) { request async throws(Problem) in
+                .other(try await FeedAnswer.make(for: request.call, feed: node.feed, kinds: [.job]))
             },
+            Route(Endpoints.callback, .open, replying: callback),
+        ]
+    }
+
+    /// What only other members call; it is no part of the API.
+    private var memberRoutes: [Route] {
+        [
             MemberRoute.route(node.settings.member.name, node.keys.keys, node.gossip),
             node.doctor.route { await node.findings() },
-            Route("GET", "/v1/node", .role(.reader)) { _ in
-                HTTPResponse.json(await status())
-            },
-            Route(
-                "GET",
-                "/v1/events",
-                .role(.reader),
-                takes: [.tenants, "since", "mode", .words("topics")]
-            ) { call async throws(Problem) in
-                try await node.events.answer(call)
-            },
-            // A node shows the list only as it moves, whether that is said or not.
-            Route(
-                "GET",
-                "/v1/jobs",
-                .role(.reader),
-                takes: [.tenants, .toggle("watch"), "since", "mode"]
-            ) { call async throws(Problem) in
-                try await FeedAnswer.make(for: call, feed: node.feed, kinds: [.job])
-            },
             Route("GET", "/v1/member/runs/{id}/log", .cluster) { call async throws(Problem) in
                 try await log(call, node.logs)
             },
@@ -80,37 +73,34 @@ struct NodeAPI: Sendable {
             Route("POST", "/v1/copies/{id}", .cluster, body: .bytes) { call async throws(Problem) in
                 try await takeCopy(call)
             },
-            Route("POST", "/v1/runs/{id}/callback/{token}", .open, body: .bytes) {
-                call async throws(Problem) in
-                try await callback(call)
-            },
-        ] + LogRoutes(node.origin).routes + [node.restoredLogs.route]
-            + [DeliveryRelay(node: node).route] + WorkRoutes(node: node).routes
+            node.restoredLogs.route,
+            DeliveryRelay(node: node).route,
+        ]
     }
 
     /// Whether this node takes part: its session is trusted and its list has been loaded.
-    private func ready(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func checks() async throws(Problem) -> [String] {
         let checks = await node.checks()
         let failing = checks.filter { !$0.isGood }.map(\.name)
         guard failing.isEmpty else {
             throw Problem(.unavailable, "Not ready: \(failing.joined(separator: ", ")).")
         }
-        let lines = checks.map { "[+]\($0.name) ok" }
-        return .text((lines + ["ready\n"]).joined(separator: "\n"))
+        return checks.map(\.name)
     }
 
     /// The end of a run's asynchronous work; the token in the path is all that a caller has.
-    private func callback(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func callback(
+        _ request: APIRequest<CallbackPath, Nothing, CallbackRequest>
+    ) async throws(Problem) -> Reply<Nothing> {
         let outcome: CallbackOutcome
         do throws(CallbackOutcome.Flaw) {
-            outcome = try CallbackOutcome(body: call.request.body)
+            outcome = try CallbackOutcome(body: request.call.request.body)
         } catch {
             throw Problem(.badRequest, "The body does not say how it ended: \(error.detail)")
         }
-        let run = RunID(call.capture("id"))
-        let token = call.capture("token")
-        switch await node.runner.callback(run, token: token, outcome: outcome) {
-        case true?: return HTTPResponse.text("noted\n")
+        let path = request.path
+        switch await node.runner.callback(path.run, token: path.token, outcome: outcome) {
+        case true?: return .other(.text("noted\n"))
         // The same for every wrong token, so that nobody learns which runs there are.
         case false?: throw Problem(.notFound, "No run waits for this callback.")
         case nil:
@@ -118,19 +108,18 @@ struct NodeAPI: Sendable {
         }
     }
 
-    private func status() async -> Value {
+    private func status() async -> NodeStatusView {
         let status = await node.dispatcher.status
-        return [
-            "name": .string(node.settings.member.name.text),
-            "version": .string(rotaVersion),
-            "revision": .string(await node.replica.position().revision.description),
-            "jobs": .integer(Int64(status.jobs)),
-            "open_runs": .integer(Int64(status.openRuns)),
-            "slots": .integer(Int64(status.slots)),
-            "draining": .bool(status.isDraining),
-            "unreported": .integer(Int64(await node.completions.count)),
-            "tzdata": .string(node.zones.release),
-        ]
+        var view = NodeStatusView()
+        view.name = node.settings.member.name
+        view.revision = await node.replica.position().revision
+        view.jobs = status.jobs
+        view.openRuns = status.openRuns
+        view.slots = status.slots
+        view.isDraining = status.isDraining
+        view.unreported = await node.completions.count
+        view.zoneData = node.zones.release
+        return view
     }
 
     /// One page of a log; with `wait`, once there is more than `offset` or the log is complete.

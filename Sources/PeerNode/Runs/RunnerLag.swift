@@ -1,5 +1,6 @@
 // How a runner that has outlived its node differs from one that the node would start now.
 
+internal import API
 internal import MemberAPI
 internal import Vocabulary
 

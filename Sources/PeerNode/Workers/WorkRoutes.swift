@@ -1,5 +1,6 @@
 // What workers call at a node.
 
+internal import API
 internal import Documents
 internal import Gossip
 internal import HTTPClient
@@ -23,16 +24,14 @@ final class WorkRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route("POST", "/v1/work:poll", .worker, body: .bytes, poll).counted(as: .stream),
-            Route("POST", "/v1/work:report", .worker, body: .bytes, report),
-            Route(
-                "POST",
-                "/v1/apply",
-                .worker,
-                takes: ["from", "build"],
-                body: ["items"],
-                declare
-            ),
+            Route(Endpoints.pollWork, .worker) { [self] request async throws(Problem) in
+                .other(try await poll(request.call))
+            }
+            .counted(as: .stream),
+            Route(Endpoints.reportWork, .worker) { [self] request async throws(Problem) in
+                .other(try await report(request.call))
+            },
+            Route(Endpoints.declareJobs, .worker, declare),
             Route("POST", "/v1/member/work", .cluster) { [node] call async throws(Problem) in
                 .json(
                     await node.broker.hear(
@@ -126,25 +125,27 @@ final class WorkRoutes: Sendable {
         return nil
     }
 
-    private func declare(_ call: Call) async throws(Problem) -> HTTPResponse {
-        guard let app = call.request.parameter("from"), AppName.isValid(app) else {
+    private func declare(
+        _ request: APIRequest<Nothing, DeclarationQuery, DeclarationRequest>
+    ) async throws(Problem) -> DeclarationView {
+        let call = request.call
+        let app = request.query.app
+        guard AppName.isValid(app) else {
             throw Problem(
                 .badRequest,
                 "A node takes only the jobs of an app's code: write ?from=APP.",
                 hint: "rota apply asks a master"
             )
         }
-        guard let items = try call.document()["items"]?.array else { throw .noManifests }
+        guard let items = request.body.manifests else { throw .noManifests }
         let tag = AppName(app, in: call.tenant).tag
         let living = node.members.aliveNodes.compactMap { $0.tags[tag].flatMap { Int($0) } }
-        return .json(
-            try await node.operations.declare(
-                items,
-                of: app,
-                build: try call.number("build", default: 0, in: 0...1 << 53),
-                greatestLiving: living.max() ?? 0,
-                as: node.caller(call)
-            )
+        return try await node.operations.declare(
+            items,
+            of: app,
+            build: request.query.build,
+            greatestLiving: living.max() ?? 0,
+            as: node.caller(call)
         )
     }
 

@@ -1,59 +1,58 @@
 // Workers, for their operators.
 
+internal import API
 internal import CommandTable
 internal import Vocabulary
 
 /// The commands under `rota worker`.
 enum WorkerCommands {
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
-        let query = session.invocation.argument("APP").map { [("app", $0)] } ?? []
+        let query = WorkersQuery { $0.app = session.invocation.argument("APP") }
         session.print(
-            try await session.api.list("/v1/workers", query),
-            as: { "worker/\($0.text("name"))" },
+            try await session.api.list(Endpoints.workers(query: query)),
+            as: { "worker/\($0.name)" },
             under: ["APP", "WORKER", "BUILD", "NODE", "STATE", "RUNS", "HANDLERS"],
-            orSay:
-                "No worker is there. Make a token: rota token create --role worker --app APP"
-        ) {
-            [
-                $0.text("app"), $0.text("name"), $0.text(at: "build") ?? "", $0.text("node"),
-                $0.text("state"), $0["runs"]?.array.map { "\($0.count)" } ?? "",
-                $0.texts("handlers").joined(separator: ", "),
-            ]
-        }
+            orSay: "No worker is there. Make a token: rota token create --role worker --app APP",
+            row: row
+        )
         return .done
+    }
+
+    private static func row(_ worker: WorkerView) -> [String] {
+        [
+            worker.app, worker.name, worker.build?.description ?? "", worker.node?.text ?? "",
+            worker.state.text, worker.runs?.count.description ?? "",
+            worker.handlers?.joined(separator: ", ") ?? "",
+        ]
     }
 
     /// `pause` or `resume`.
     static func setPause(_ session: Session) async throws(Failure) -> ExitCode {
-        let (app, verb) = (session.invocation.argument("APP") ?? "", session.invocation.path[1])
-        let (answer, _) = try await session.api.change(
-            "POST",
-            "/v1/apps/\(TaskTemplate.escapedForURL(app)):\(verb)"
-        )
-        let jobs = answer.texts("jobs")
+        let name = session.invocation.argument("APP") ?? ""
+        let verb = session.invocation.path[1]
+        let endpoint = verb == "pause" ? Endpoints.pauseApp : Endpoints.resumeApp
+        let app = try await session.api.change(endpoint(name)).answer
         session.report(
-            "app/\(app) \(verb)d: \(jobs.count.counted("job"))",
+            "app/\(name) \(verb)d: \(app.jobs.count.counted("job"))",
             revision: nil,
-            object: answer,
-            as: jobs.map { "job/\($0)" }
+            object: app.value,
+            as: app.jobs.map { "job/\($0)" }
         )
         return .done
     }
 
     /// `drain` or `undrain`.
     static func setDrain(_ session: Session) async throws(Failure) -> ExitCode {
-        let (host, verb) = (session.invocation.argument("HOST") ?? "", session.invocation.path[1])
-        let (answer, _) = try await session.api.change(
-            "POST",
-            "/v1/workers/\(TaskTemplate.escapedForURL(host)):\(verb)"
-        )
-        let runs = answer.items("workers").flatMap { $0.items("runs") }.count
+        let name = session.invocation.argument("HOST") ?? ""
+        let drains = session.invocation.path[1] == "drain"
+        let endpoint = drains ? Endpoints.drainWorkers : Endpoints.undrainWorkers
+        let host = try await session.api.change(endpoint(name)).answer
+        let runs = host.workers.flatMap { $0.runs ?? [] }.count
         session.report(
-            verb == "drain"
-                ? "\(host) takes no more runs; \(runs) under way" : "\(host) takes runs again",
+            drains ? "\(name) takes no more runs; \(runs) under way" : "\(name) takes runs again",
             revision: nil,
-            object: answer,
-            as: ["worker/\(host)"]
+            object: host.value,
+            as: ["worker/\(name)"]
         )
         return .done
     }

@@ -1,5 +1,7 @@
 // The file of a backup: its version, a line of JSON for each page, and a checksum.
 
+internal import API
+internal import Fields
 internal import Platform
 internal import Vocabulary
 
@@ -65,7 +67,7 @@ struct BackupWriter {
 /// Reads a backup that is known to be whole; it holds one page at a time.
 struct BackupReader {
     /// The first page, which names the backup.
-    private(set) var head = Value.null
+    private(set) var head = Written<BackupHead>(reading: .null)
     /// What all pages hold.
     private(set) var summary = BackupSummary()
     /// Where the other pages begin, in the order of a restore.
@@ -90,12 +92,12 @@ struct BackupReader {
     }
 
     /// The page at one of ``offsets``.
-    func page(at offset: Int) throws(Failure) -> Value {
+    func page(at offset: Int) throws(Failure) -> Written<BackupContents> {
         file.offset = offset
         guard let page = Wire.value(try line()) else {
             throw damaged("It changed while it was read.")
         }
-        return page
+        return Written(reading: page)
     }
 
     private func checkVersion() throws(Failure) {
@@ -125,20 +127,22 @@ struct BackupReader {
         while true {
             let (offset, line) = (file.offset, try line())
             guard line.last == 0x0A else { throw damaged("It is cut after \(file.offset) bytes.") }
-            guard let page = Wire.value(line) else {
+            guard let tree = Wire.value(line) else {
                 guard line == checksum.lastLine, try self.line().isEmpty else {
                     throw damaged("Its checksum does not match what it holds.")
                 }
                 return offsets += list
             }
             checksum.add(line)
+            let page = BackupPage(lenient: tree)
             summary.add(page)
-            if line.count > BackupFile.usualLineLimit, (page["objects"] ?? page["ledger"]) != nil {
+            let contents = page.contents
+            if line.count > BackupFile.usualLineLimit, contents.objects ?? contents.ledger != nil {
                 largeOffsets.append(offset)
             }
-            if head == .null {
-                head = page
-            } else if page["objects"] != nil {
+            if head.value == .null {
+                head = Written(reading: tree)
+            } else if contents.objects != nil {
                 list.append(offset)
             } else {
                 offsets.append(offset)

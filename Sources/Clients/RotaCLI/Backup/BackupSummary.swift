@@ -1,5 +1,7 @@
 // What a backup holds and what it lacks, for people and for programs.
 
+internal import API
+internal import Fields
 internal import Manifests
 internal import Vocabulary
 
@@ -12,19 +14,17 @@ struct BackupSummary {
     /// So many missing logs are named to programs and to people; the file names all of them.
     private static let (namedLimit, shownLimit) = (1_000, 3)
 
-    private var mark = Value.null
+    private var mark = BackupMarkView()
     private var counts: [String: Int] = [:]
-    private var missing: [Value] = []
+    private var missing: [Written<BackupContents.MissingLog>] = []
 
-    var id: String { mark.text("id") }
-    var made: String { mark.text("made") }
+    var id: String { mark.id }
+    var made: Instant { mark.made }
 
-    mutating func add(_ page: Value) {
-        if let backup = page["backup"] { mark = backup }
-        for (name, count) in page["counts"]?.object ?? [:] {
-            counts[name, default: 0] &+= Int(count.integer ?? 0)
-        }
-        missing += (page["missing"]?.array ?? []).prefix(Self.namedLimit - missing.count)
+    mutating func add(_ page: BackupPage) {
+        if let named = page.head.mark { mark = BackupMarkView(lenient: named) }
+        counts.merge(page.contents.counts ?? [:], uniquingKeysWith: &+)
+        missing += (page.contents.missing ?? []).prefix(Self.namedLimit - missing.count)
     }
 
     /// As in `3 jobs, 0 calendars, 1 pool, 2 tokens, 40 runs, 40 logs`.
@@ -44,7 +44,7 @@ struct BackupSummary {
     /// The logs that could not be fetched, in a few lines; `nil` if there are none.
     var warning: String? {
         guard let count = counts["logs_missing"] else { return nil }
-        let shown = missing.prefix(Self.shownLimit).map { "\n  " + $0.text("why").plain }
+        let shown = missing.prefix(Self.shownLimit).map { "\n  " + $0.why.plain }
         let more = count > shown.count ? "\n  -o json names more of them." : ""
         return "The backup lacks \(count.counted("log")), wholly or in part:" + shown.joined()
             + more
@@ -53,8 +53,8 @@ struct BackupSummary {
     /// The members of the document that programs read.
     func members(file: String) -> [String: Value] {
         var members: [String: Value] = [
-            "file": .string(file), "id": .string(id), "made": .string(made),
-            "missing": .array(missing),
+            "file": .string(file), "id": .string(id), "made": .of(made),
+            "missing": .array(missing.map(\.value)),
         ]
         for kind in Self.kinds { members[kind.plural] = .of(count(of: kind)) }
         for name in Self.past.map({ $0 + "s" }) + ["skips", "logs_expired", "logs_missing"] {

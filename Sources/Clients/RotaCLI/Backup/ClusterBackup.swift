@@ -7,7 +7,6 @@ internal import Vocabulary
 
 /// Commands that carry a whole cell; only masters know what is in a page.
 enum ClusterBackup {
-    private static let restores = "/v1/cluster/restores"
     /// How often a page is tried while masters, store or nodes are away, and the pause between.
     private static let attemptLimit = 4
     private static let pause = Duration.seconds(1)
@@ -40,21 +39,21 @@ enum ClusterBackup {
         var summary = BackupSummary()
         var cursor: String?
         repeat {
-            let query = cursor.map { [("cursor", $0)] } ?? []
+            let question = Endpoints.backup(query: BackupQuery { $0.cursor = cursor ?? "" })
             let answer = try await persisting(session) { () async throws(Failure) in
-                try await session.api.get("/v1/cluster/backup", query)
+                try await session.api.get(question).content
             }
-            guard let page = answer["page"], answer["next"]?.string != cursor else {
+            guard answer.page.value != .null, answer.next != cursor else {
                 throw Failure(
                     .failed,
                     "The master answered no page of a backup",
                     next: "rota context show"
                 )
             }
-            try file.add(page)
-            summary.add(page)
+            try file.add(answer.page.value)
+            summary.add(answer.page.content)
             session.showProgress("Backing up: \(summary.words)")
-            cursor = answer["next"]?.string
+            cursor = answer.next
         } while cursor != nil
         try file.finish()
         return summary
@@ -67,12 +66,12 @@ enum ClusterBackup {
         let file = try BackupReader(path: path)
         let summary = file.summary
         try await checkSizes(in: file, session)
-        _ = try await post(file.head, to: restores, session)
+        _ = try await post(Endpoints.beginRestore(Nothing(), passingOn: file.head), session)
         let (taken, revision) = try await send(file, at: path, session)
         session.api.forgetMissingTenant()
         session.showProgress("")
         var members = summary.members(file: path)
-        members["taken"] = .array(taken)
+        members["taken"] = .of(taken)
         members["rev"] = .string(revision)
         session.report(
             "restored \(summary.words)",
@@ -80,9 +79,9 @@ enum ClusterBackup {
             object: .object(members),
             as: ["backup/\(summary.id)"]
         )
-        session.note("What was due since \(summary.made.plain) is skipped. Next: rota status")
+        session.note("What was due since \(summary.made) is skipped. Next: rota status")
         if let warning = summary.warning { session.warn(warning) }
-        for name in taken.compactMap(\.string) {
+        for name in taken {
             session.warn("\(name.plain) is not restored: this cluster has its own of that name.")
         }
         return .done
@@ -94,17 +93,18 @@ enum ClusterBackup {
         var names: [String] = []
         var hint = ""
         for offset in file.largeOffsets {
-            let answer: Value
+            let answer: OversizeView
             do throws(Failure) {
-                answer = try await post(try file.page(at: offset), to: restores + ":check", session)
+                let page = try file.page(at: offset)
+                answer = try await post(Endpoints.checkRestore(Nothing(), passingOn: page), session)
             } catch {
                 // A master of release 0.2.0 cannot check.
                 guard error.code == .notFound else { throw error }
                 return
             }
-            for piece in answer.items("too_large") {
-                names.append("\(piece.text("name")) (\(piece["bytes"]?.integer ?? 0) bytes)")
-                hint = answer.text("hint")
+            for piece in answer.pieces {
+                names.append("\(piece.name) (\(piece.bytes) bytes)")
+                hint = answer.hint
             }
         }
         guard !names.isEmpty else { return }
@@ -122,20 +122,18 @@ enum ClusterBackup {
         _ file: BackupReader,
         at path: String,
         _ session: Session
-    ) async throws(Failure) -> (taken: [Value], revision: String) {
-        let restore = "\(restores)/\(file.summary.id.percentEncoded)"
-        var taken: [Value] = []
+    ) async throws(Failure) -> (taken: [String], revision: String) {
+        let id = file.summary.id
+        var taken: [String] = []
         do throws(Failure) {
             for (number, offset) in file.offsets.enumerated() {
                 session.showProgress("Restoring: page \(number + 1) of \(file.offsets.count)")
-                let answer = try await post(
-                    try file.page(at: offset),
-                    to: restore + "/pages",
-                    session
-                )
-                taken += answer["taken"]?.array ?? []
+                let page = try file.page(at: offset)
+                taken += try await post(Endpoints.restorePage(id, passingOn: page), session).taken
             }
-            return (taken, try await post([:], to: restore + ":finish", session).text("rev"))
+            return (
+                taken, try await post(Endpoints.finishRestore(id), session).revision.description
+            )
         } catch {
             // After such a refusal the same command alone would fail alike.
             let remedy = error.code == .failed && !error.next.isEmpty ? "\(error.next); then " : ""
@@ -157,21 +155,20 @@ enum ClusterBackup {
         return path
     }
 
-    private static func post(
-        _ body: Value,
-        to path: String,
+    private static func post<Answer>(
+        _ question: Question<Answer>,
         _ session: Session
-    ) async throws(Failure) -> Value {
+    ) async throws(Failure) -> Answer {
         try await persisting(session) { () async throws(Failure) in
-            try await session.api.change("POST", path, body: body).object
+            try await session.api.change(question).answer.content
         }
     }
 
     /// Asks again after a short outage, which must not cost the work of an hour.
-    private static func persisting(
+    private static func persisting<Answer>(
         _ session: Session,
-        _ request: () async throws(Failure) -> Value
-    ) async throws(Failure) -> Value {
+        _ request: () async throws(Failure) -> Answer
+    ) async throws(Failure) -> Answer {
         for _ in 1..<attemptLimit {
             do throws(Failure) { return try await request() } catch {
                 guard error.code == .unreachable else { throw error }

@@ -60,6 +60,23 @@ extension APIClient {
         return found
     }
 
+    /// An answer that is no document; `type` is a media type that is preferred to JSON.
+    func bytes(
+        _ question: Question<Nothing>,
+        preferring type: String?
+    ) async throws(Failure) -> [UInt8] {
+        try await text(question.path, question.query, preferring: type)
+    }
+
+    /// A feed, handed over as it comes; `nil` if it was cut, or ended by `deadline`.
+    func stream(
+        _ question: Question<Nothing>,
+        until deadline: Deadline,
+        receive: @escaping @Sendable ([UInt8]) -> Void
+    ) async throws(Failure) -> APIAnswer? {
+        try await stream(question.path, question.query, until: deadline, receive: receive)
+    }
+
     /// Makes a change, whose revision later reads will wait for.
     ///
     /// `key`: Makes it take effect once, however often it is sent.

@@ -1,5 +1,6 @@
 // The commands about members and keys.
 
+internal import API
 internal import CommandTable
 
 extension RotaTable {
@@ -32,7 +33,7 @@ extension RotaTable {
                     "role",
                     "ROLE",
                     "What the host becomes; a node unless told",
-                    from: .choices(["node", "master", "client"])
+                    from: .choices(InvitedRole.allCases.map(\.word))
                 ),
                 .duration("ttl", "DURATION", "How long it holds, 24h at most (15m)"),
             ],

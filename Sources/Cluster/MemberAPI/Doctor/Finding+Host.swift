@@ -1,5 +1,6 @@
 // The checks of one host: where each draws its lines.
 
+internal import API
 internal import Certificates
 package import LockLease
 internal import Membership

@@ -1,25 +1,14 @@
 // The result of one check of `rota doctor`.
 
+package import API
 package import Operations
-package import Vocabulary
 
 /// What one check has found, and what mends it.
 package struct Finding: Equatable, Sendable {
-    /// What is checked.
-    package enum Check: String, Sendable {
-        case settings, members, versions, ports, clock, tzdata, store, replica
-        case certificate, session, runner, cgroups, disk, courier
-    }
-
-    package enum Status: String, Sendable {
-        case ok = "OK"
-        /// Jobs run, but somebody should look.
-        case warn = "WARN"
-        case fail = "FAIL"
-    }
+    package typealias Check = FindingView.Check
 
     package let check: Check
-    package let status: Status
+    package let status: FindingView.Status
     package let detail: String
     /// What to type, on the member's host; empty if all is well.
     package let mend: String
@@ -47,13 +36,15 @@ package struct Finding: Equatable, Sendable {
 
 extension [Finding] {
     /// As the API has them; `member` is empty for the cluster as a whole.
-    package func values(of member: String) -> [Value] {
-        map {
-            [
-                "member": .string(member), "check": .string($0.check.rawValue),
-                "status": .string($0.status.rawValue), "detail": .string($0.detail),
-                "mend": .string($0.mend),
-            ]
+    package func views(of member: String) -> [Written<FindingView>] {
+        map { finding in
+            var view = FindingView()
+            view.member = member
+            view.check = Word(finding.check)
+            view.status = Word(finding.status)
+            view.detail = finding.detail
+            view.mend = finding.mend
+            return Written(view)
         }
     }
 }

@@ -1,6 +1,8 @@
 // The checks that a running member does on itself.
 
+package import API
 internal import Documents
+internal import Fields
 internal import Gossip
 package import HTTPClient
 internal import HTTPService
@@ -43,13 +45,16 @@ package struct MemberDoctor: Sendable {
                 Finding.ofHost(folder: settings.dataFolder)
                 + Finding.certificates(client.certificates, at: SystemClock.wall)
             let findings = await own + [Finding.store { store }] + more() + ports
-            return .json(["items": .array(findings.values(of: settings.name.text))])
+            return .json(HostFindingsView(findings.views(of: settings.name.text)).value)
         }
     }
 
     /// The findings in an answer of ``route(_:)``; `nil` if it is none.
-    package static func findings(in answer: HTTPAnswer) -> [Value]? {
-        answer.status == 200 ? (try? JSON.parse(answer.body))?["items"]?.array : nil
+    package static func findings(in answer: HTTPAnswer) -> [Written<FindingView>]? {
+        guard answer.status == 200, let document = try? JSON.parse(answer.body) else { return nil }
+        // Every member has something to say of itself.
+        let findings = HostFindingsView(lenient: document).items
+        return findings.isEmpty ? nil : findings
     }
 
     private func ports() async -> [Finding] {
@@ -57,7 +62,7 @@ package struct MemberDoctor: Sendable {
         let ring =
             present.filter { $0.name > settings.name } + present.filter { $0.name < settings.name }
         let peers = Array(ring.prefix(Self.peerLimit))
-        let replies = await client.ask(peers, "/healthz", within: .seconds(5))
+        let replies = await client.ask(peers, Endpoints.health().path, within: .seconds(5))
         let faults = peers.compactMap { peer -> Finding? in
             if case .failure(let error) = replies[peer.name] { return .unreached(peer.name, error) }
             guard peer.state == .suspect else { return nil }

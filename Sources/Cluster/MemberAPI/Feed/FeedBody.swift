@@ -1,5 +1,6 @@
 // The change feed over HTTP: server-sent events for browsers, one JSON text a line for programs.
 
+internal import API
 internal import Documents
 package import HTTPService
 package import JobList
@@ -164,13 +165,10 @@ package final class FeedBody: HTTPBodyStream {
 
     private func lagging(behind: UInt64, head: Revision) -> [UInt8] {
         let resumable = state.withLock(\.resumable)
-        return event(
-            [
-                "type": "lagging", "rev": .string(resumable.description),
-                "behind": .integer(Int64(clamping: behind)), "head": .string(head.description),
-            ],
-            at: resumable
-        )
+        var view = EventView(.lagging, at: resumable)
+        view.lag = Int64(clamping: behind)
+        view.head = head
+        return event(view, at: resumable)
     }
 
     /// The end of a listing and every second silence are bookmarks, other silences a sign of life.
@@ -187,7 +185,7 @@ package final class FeedBody: HTTPBodyStream {
             return isDue
         }
         if isDue {
-            return event(["type": "bookmark", "rev": .string("\(revision)")], at: revision)
+            return event(EventView(.bookmark, at: revision), at: revision)
         }
         return switch form {
         case .lines: Array("\n".utf8)
@@ -198,28 +196,26 @@ package final class FeedBody: HTTPBodyStream {
     private func ending(_ error: FeedError) -> [UInt8]? {
         state.withLock { $0.hasEnded = true }
         switch error {
-        case .compacted(_, let head): return reset("compacted", error, head)
-        case .reset(let head): return reset("epoch", error, head)
-        case .future(let head): return reset("future", error, head)
+        case .compacted(_, let head): return reset(.compacted, error, head)
+        case .reset(let head): return reset(.epoch, error, head)
+        case .future(let head): return reset(.future, error, head)
         // The reader reconnects with what it has; nothing is lost by closing.
         case .unavailable, .cancelled: return nil
         }
     }
 
-    private func reset(_ reason: String, _ error: FeedError, _ head: Revision) -> [UInt8] {
-        event(
-            [
-                "type": "reset", "reason": .string(reason),
-                "head": .string(head.description), "detail": .string(error.description),
-            ],
-            at: nil
-        )
+    private func reset(
+        _ reason: EventView.ResetReason,
+        _ error: FeedError,
+        _ head: Revision
+    ) -> [UInt8] {
+        event(EventView(reset: reason, error.description, head: head), at: nil)
     }
 
-    private func event(_ members: [String: Value], at revision: Revision?) -> [UInt8] {
+    private func event(_ view: EventView, at revision: Revision?) -> [UInt8] {
         var bytes: [UInt8] = []
         open(at: revision, &bytes)
-        bytes += JSON.bytes(.object(members))
+        bytes += JSON.bytes(view.value)
         close(&bytes)
         return bytes
     }

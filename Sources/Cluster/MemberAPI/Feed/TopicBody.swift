@@ -23,9 +23,9 @@ final class TopicBody: HTTPBodyStream {
         /// `place`: from where on the list goes on without a hole; `nil` while it is listed.
         case list([FeedItem], place: Revision?)
         case runs([RunEventBatch])
-        case nodes([(name: NodeName, view: Value?)])
+        case nodes([(name: NodeName, view: MemberNewsView?)])
         case nothing
-        case end(reason: String, detail: String)
+        case end(reason: EventView.ResetReason, detail: String)
         /// One of the parts cannot go on: without it the rest would hide a hole.
         case broken
     }
@@ -147,51 +147,42 @@ final class TopicBody: HTTPBodyStream {
             guard topics.matches(event), tenants?.contains(event.name.tenant) != false else {
                 continue
             }
-            bytes += self.event(event.kind, "put", event.view, at: position)
+            bytes += change(.put, event.kind, event.view, at: position)
         }
         return bytes
     }
 
-    private func node(_ name: NodeName, _ view: Value?) -> [UInt8] {
-        let position = state.withLock(\.position)
-        guard let view else {
-            return event("node", "delete", ["name": .string(name.text)], at: position)
-        }
-        return event("node", "put", view, at: position)
+    private func node(_ name: NodeName, _ view: MemberNewsView?) -> [UInt8] {
+        let object = view?.value ?? GoneNodeView { $0.name = name }.value
+        return change(view == nil ? .delete : .put, "node", object, at: state.withLock(\.position))
     }
 
     private func bookmark() -> [UInt8] {
         let position = state.withLock(\.position)
-        return event(["type": "bookmark", "rev": .string("\(position)")], at: position)
+        return event(EventView(.bookmark, at: position), at: position)
     }
 
-    private func end(_ reason: String, _ detail: String) -> [UInt8] {
+    private func end(_ reason: EventView.ResetReason, _ detail: String) -> [UInt8] {
         state.withLock { $0.hasEnded = true }
-        return event(
-            ["type": "reset", "reason": .string(reason), "detail": .string(detail)],
-            at: nil
-        )
+        return event(EventView(reset: reason, detail), at: nil)
     }
 
-    private func event(
+    private func change(
+        _ type: EventView.Happening,
         _ kind: String,
-        _ type: String,
         _ object: Value,
         at position: FeedPosition
     ) -> [UInt8] {
-        event(
-            [
-                "type": .string(type), "kind": .string(kind), "rev": .string("\(position)"),
-                "object": object,
-            ],
-            at: position
-        )
+        var view = EventView(type, at: position)
+        view.kind = kind
+        view.object = object
+        return event(view, at: position)
     }
 
-    private func event(_ members: [String: Value], at position: FeedPosition?) -> [UInt8] {
+    private func event(_ view: EventView, at position: FeedPosition?) -> [UInt8] {
         var bytes: [UInt8] = []
         open(at: position, &bytes)
-        bytes += JSON.bytes(.object(members))
+        bytes += JSON.bytes(view.value)
         close(&bytes)
         return bytes
     }
@@ -219,12 +210,14 @@ extension RunEvent {
         switch self {
         case .claimed(let run), .ended(let run): RunView(run).value
         case .skipped(_, let job, let range):
-            [
-                "tenant": .string(job.tenant), "job": .string(job.name),
-                "from": .string(range.from.description),
-                "through": .string(range.through.description),
-                "count": .integer(Int64(range.count)), "reason": .string(range.reason.rawValue),
-            ]
+            SkipEventView { skip in
+                skip.tenant = job.tenant
+                skip.job = job.name
+                skip.first = range.from
+                skip.last = range.through
+                skip.count = range.count
+                skip.reason = Word(range.reason)
+            }.value
         }
     }
 }

@@ -1,7 +1,8 @@
 // `GET /v1/events?topics=…`: one connection for all that a client follows, on every member alike.
 
+internal import API
 package import Gossip
-package import HTTPService
+internal import HTTPService
 package import JobList
 package import LockLease
 internal import Manifests
@@ -27,11 +28,17 @@ package struct TopicFeed: Sendable {
         self.members = members
     }
 
-    /// Answers `/v1/events`: without `topics` the list alone, as ``FeedAnswer`` does.
+    /// The same on masters and nodes.
+    package var route: Route {
+        Route(Endpoints.events, .role(.reader)) { request async throws(Problem) in
+            .other(try await answer(request.call, topics: request.query.topics))
+        }
+    }
+
+    /// Answers `/v1/events`: without topics the list alone, as ``FeedAnswer`` does.
     ///
     /// - Throws: A refusal of unknown topics, and 410 for a place that is no longer kept.
-    package func answer(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let words = call.words("topics")
+    func answer(_ call: Call, topics words: [String]) async throws(Problem) -> HTTPResponse {
         guard !words.isEmpty else {
             return try await FeedAnswer.make(for: call, feed: feed, kinds: nil)
         }
@@ -104,9 +111,9 @@ package struct TopicFeed: Sendable {
             return .list(items, place: cursor.resumable)
         } catch {
             switch error {
-            case .compacted: return .end(reason: "compacted", detail: error.description)
-            case .reset: return .end(reason: "epoch", detail: error.description)
-            case .future: return .end(reason: "future", detail: error.description)
+            case .compacted: return .end(reason: .compacted, detail: error.description)
+            case .reset: return .end(reason: .epoch, detail: error.description)
+            case .future: return .end(reason: .future, detail: error.description)
             // The client comes back with what it has; nothing is lost by closing.
             case .unavailable, .cancelled: return .broken
             }
@@ -128,7 +135,7 @@ package struct TopicFeed: Sendable {
                 }
                 guard let batches = found else {
                     return .end(
-                        reason: "compacted",
+                        reason: .compacted,
                         detail: "what became of runs behind \(behind.commit) is no longer known"
                     )
                 }

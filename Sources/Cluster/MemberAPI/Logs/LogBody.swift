@@ -1,5 +1,6 @@
 // The log of one run as a response body: whole, in part, or followed while it grows.
 
+package import API
 internal import Documents
 internal import HTTPService
 package import LogSink
@@ -21,15 +22,13 @@ package enum LogFormat: Sendable {
     /// in place of `"l"` and is followed by so many bytes. `limit` counts both streams.
     case stretches
 
-    private static let stretchesType = "application/vnd.rota.log"
-
     /// The form that an `Accept` header asks for; plain text for whoever has no wish.
     package init(accept: String?) {
         let accept = accept ?? ""
         self =
             accept.contains("text/event-stream")
             ? .events
-            : accept.contains(Self.stretchesType)
+            : accept.contains(LogEntry.stretchesType)
                 ? .stretches : accept.contains("json") ? .lines : .plain
     }
 
@@ -38,18 +37,12 @@ package enum LogFormat: Sendable {
         case .plain: "text/plain; charset=utf-8"
         case .lines: "application/x-ndjson"
         case .events: "text/event-stream"
-        case .stretches: Self.stretchesType
+        case .stretches: LogEntry.stretchesType
         }
     }
 }
 
-/// Which of a log's lines are wanted.
-package enum LogStreams: String, Sendable {
-    case out
-    case err
-    /// Those of Rota's own as well.
-    case both
-
+extension LogStreams {
     func includes(_ stream: LogStream) -> Bool {
         switch self {
         case .out: stream == .out
@@ -163,7 +156,8 @@ package actor LogBody: HTTPBodyStream {
             } else {
                 bytes += JSON.bytes([
                     "o": .integer(stretch.offset), "t": .of(stretch.at),
-                    "s": .string(stretch.stream.rawValue), "n": .of(stretch.text.count),
+                    "s": .string(stretch.stream.rawValue),
+                    LogEntry.sizeField: .of(stretch.text.count),
                 ])
                 bytes.append(LogLine.newline)
                 bytes += stretch.text
@@ -230,17 +224,16 @@ package actor LogBody: HTTPBodyStream {
     /// The closing line: where to read on, where the log stands, and what is missing.
     private func end() -> [UInt8]? {
         hasEnded = true
-        let isComplete = last?.isComplete ?? false
-        var members: [String: Value] = ["next": .integer(offset), "complete": .bool(isComplete)]
-        members["end"] = follows ? .bool(isComplete) : .integer(last?.end ?? offset)
-        if let missing = last?.missing, !missing.isEmpty {
-            members["missing"] = [.integer(missing.lowerBound), .integer(missing.upperBound)]
-        }
+        var closing = LogEndView()
+        closing.next = offset
+        closing.isComplete = last?.isComplete ?? false
+        closing.end = follows ? .reached(closing.isComplete) : .offset(last?.end ?? offset)
+        closing.missing = last.flatMap { $0.missing.isEmpty ? nil : $0.missing }
         switch format {
         case .plain: return nil
-        case .lines, .stretches: return JSON.bytes(.object(members)) + [0x0A]
+        case .lines, .stretches: return JSON.bytes(closing.value) + [0x0A]
         case .events:
-            return Array("event: end\nid: \(offset)\ndata: ".utf8) + JSON.bytes(.object(members))
+            return Array("event: end\nid: \(offset)\ndata: ".utf8) + JSON.bytes(closing.value)
                 + [0x0A, 0x0A]
         }
     }

@@ -1,11 +1,12 @@
 // What is looked for in a log, as a request asks for it.
 
+internal import API
 internal import HTTPService
 package import LogSink
 
 /// A search in a log.
 package struct LogQuestion: Equatable, Sendable {
-    package static let limits = 0...10_000
+    package static let limits = LogSearchQuery.limits
     /// The longest text that is looked for.
     package static let textLimit = 4_096
 

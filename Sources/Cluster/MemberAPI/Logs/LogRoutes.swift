@@ -1,5 +1,6 @@
 // Logs of runs: whole, in part, as they grow, and searched.
 
+internal import API
 internal import HTTPService
 internal import LockLease
 internal import LogSink
@@ -15,33 +16,18 @@ package struct LogRoutes: Sendable {
 
     package var routes: [Route] {
         [
-            Route(
-                "GET",
-                "/v1/runs/{id}/log",
-                .role(.reader),
-                .does(
-                    "Reads or follows what a run has printed",
-                    statuses: [200, 204, 206],
-                    media: ["text/plain"] + RouteDescription.feed,
-                    terms: ["limit": .number(0...(1 << 53)).saying("Bytes.")]
-                ),
-                takes: ["offset", "limit", "stream", .toggle("follow")],
-                log
-            ),
-            Route(
-                "GET",
-                "/v1/runs/{id}/log:search",
-                .role(.reader),
-                .does("Finds a text in a log", .mapping),
-                takes: ["q", "letters", "limit"],
-                search
-            ),
+            Route(Endpoints.log, .role(.reader)) { request async throws(Problem) in
+                .other(try await log(request))
+            },
+            Route(Endpoints.searchLog, .role(.reader), search),
         ]
     }
 
-    private func log(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let run = try await origin.run(of: call)
-        let wish = try LogWish(call)
+    private func log(
+        _ request: APIRequest<RunID, LogQuery, Nothing>
+    ) async throws(Problem) -> HTTPResponse {
+        let run = try await origin.run(of: request.call)
+        let wish = LogWish(request.query, of: request.call.request)
         let (remote, page) = try await LogFinding(origin: origin).find(run)
         if let seen = wish.seen, page.isComplete, seen >= page.end {
             // An EventSource comes back until it is told that nothing more will come (HTML, 9.2.3).
@@ -116,12 +102,14 @@ package struct LogRoutes: Sendable {
         return answer
     }
 
-    private func search(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let run = try await origin.run(of: call)
-        let question = try call.logQuestion()
+    private func search(
+        _ request: APIRequest<RunID, LogSearchQuery, Nothing>
+    ) async throws(Problem) -> LogHitsView {
+        let run = try await origin.run(of: request.call)
+        let question = try LogQuestion(request.query)
         let remote = try await LogFinding(origin: origin).find(run).log
         do throws(LogError) {
-            return .json(try await remote.search(run.id, question))
+            return try await remote.search(run.id, question)
         } catch {
             throw LogFinding.problem(error, of: run)
         }

@@ -1,6 +1,8 @@
 // The log of a run on the node that holds it, or on one that has a copy.
 
+internal import API
 internal import Documents
+internal import Fields
 internal import HTTPClient
 internal import HTTPService
 internal import LogSink
@@ -124,12 +126,13 @@ struct RemoteLog: LogReader {
     }
 
     /// Has the node look, which spares the way of the whole log.
-    func search(_ run: RunID, _ question: LogQuestion) async throws(LogError) -> Value {
+    func search(_ run: RunID, _ question: LogQuestion) async throws(LogError) -> LogHitsView {
         do throws(LogError) {
-            return try await value(of: run, "log:search?\(question.query)", .seconds(60))
+            let hits = try await value(of: run, "log:search?\(question.query)", .seconds(60))
+            return LogHitsView(lenient: hits)
         } catch .noSuchLog(let run) {
             guard await isAwaited() else { throw .noSuchLog(run) }
-            return ["count": 0, "end": 0, "hits": []]
+            return LogHitsView()
         }
     }
 

@@ -12,36 +12,6 @@ internal import Vocabulary
 extension Call {
     private static let keyLimit = 255
 
-    /// The text that the member `name` of the body is, or `nil` if it is left out or null.
-    ///
-    /// `example`: What to write instead of anything else.
-    func text(
-        _ name: String,
-        of document: Value,
-        example: String
-    ) throws(Problem) -> String? {
-        guard let value = document[name], value != .null else { return nil }
-        if let text = value.string { return text }
-        throw Problem(
-            .fieldInvalid,
-            "\(name) is no text; write it as in \(example).",
-            faults: [.init(pointer: "#/\(name)", detail: "write a text, as in \(example)")]
-        )
-    }
-
-    /// The duration that the member `name` of the body is, or `nil` if it is left out.
-    func duration(_ name: String) throws(Problem) -> Duration? {
-        guard let text = try text(name, of: document(), example: "30s") else { return nil }
-        guard let duration = DurationText.parse(text) else {
-            throw Problem(
-                .fieldInvalid,
-                "\(name) is \(text); write a duration, as in 30s.",
-                faults: [.init(pointer: "#/\(name)", detail: "no duration")]
-            )
-        }
-        return duration
-    }
-
     /// What a PUT is based on: `If-Match`, or else the `version` that a GET has answered.
     func basis(orVersion version: Int64?) throws(Problem) -> ObjectExpectation {
         let conditions = try Conditions(request)

@@ -29,9 +29,6 @@ extension MasterParts {
 
 extension Call {
     /// Whether the change is to be made, and as which request.
-    func intent() throws(Problem) -> Intent { try intent(TrialQuery(isTrial: isTrial)) }
-
-    /// The same by the `query` of an endpoint.
     func intent(_ query: TrialQuery) throws(Problem) -> Intent {
         query.isTrial ? .trial : .change(try requestID())
     }
@@ -75,21 +72,6 @@ extension Reply<DeletedView> {
 extension WrittenObject {
     /// That of the answer to the request which has written it.
     var status: Int { isNew ? 201 : 200 }
-}
-
-extension HTTPResponse {
-    /// The answer to a change; to a trial it is the same and says so, with no state to go on from.
-    static func changed(
-        _ value: Value,
-        _ call: Call,
-        status: Int = 200,
-        headers: [(name: String, value: String)]
-    ) -> Self {
-        guard call.isTrial else { return .json(value, status: status, headers: headers) }
-        var members = value.object ?? [:]
-        members["dry_run"] = true
-        return .json(.object(members))
-    }
 }
 
 extension Revision {

@@ -1,12 +1,11 @@
 // The cluster as a whole: is it sound, what needs somebody.
 
+internal import API
 internal import JobIndex
 internal import JobList
 internal import Membership
 internal import CronEval
-internal import Documents
 internal import Gossip
-internal import HTTPService
 internal import LockLease
 internal import MemberAPI
 internal import Platform
@@ -18,109 +17,61 @@ struct ClusterRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route(
-                "GET",
-                "/healthz",
-                .open,
-                .does("Says that the process lives", media: ["text/plain"])
-            ) { _ in .text("ok\n") }.counted(as: .none),
-            Route(
-                "GET",
-                "/readyz",
-                .open,
-                .does("Says that the store answers", media: ["text/plain"])
-            ) { _ async throws(Problem) in try await ready() }.counted(as: .probe),
-            Route("GET", "/version", .open, .does("Tells the release", ["version": .text])) { _ in
-                .json(["version": .string(rotaVersion)])
-            }.counted(as: .none),
-            Route(
-                "GET",
-                "/metrics",
-                .role(.reader),
-                .does("Tells figures for Prometheus", media: ["text/plain"])
-            ) { _ async throws(Problem) in
-                .text(await MasterMetrics.text(of: master))
+            .health,
+            .readiness(checks),
+            Route(Endpoints.release, .open) { _ in ReleaseView() }.counted(as: .none),
+            .metrics { await MasterMetrics.text(of: master) },
+            Route(Endpoints.index, .role(.reader)) { _ in index },
+            .openAPI { OpenAPI.document(of: MasterAPI.routes(master), terms: Schema.terms) },
+            Route(Endpoints.cluster, .role(.reader)) { request async throws(Problem) in
+                try await cluster(for: request.call.tenant)
             },
-            Route(
-                "GET",
-                "/v1",
-                .role(.reader),
-                .does(
-                    "Lists routes and limits",
-                    ["routes": .list(.text), "limits": .map(.integer)]
-                )
-            ) { _ in index },
-            Route("GET", "/v1/openapi.json", .open, .does("Describes the API", .mapping)) { _ in
-                .json(OpenAPI.document(of: MasterAPI.routes(master), terms: Schema.terms))
-            },
-            Route(
-                "GET",
-                "/v1/cluster",
-                .role(.reader),
-                .does("Sums the cluster up", .cluster),
-                cluster
-            ),
-            Route(
-                "GET",
-                "/v1/events",
-                .role(.reader),
-                .does("Follows what happens", media: RouteDescription.feed),
-                takes: [.tenants, "since", "mode", .words("topics")]
-            ) { call async throws(Problem) in
-                try await master.events.answer(call)
-            },
+            master.events.route,
         ]
     }
 
-    private var index: HTTPResponse {
+    private var index: IndexView {
         let routes = MasterAPI.routes(master).filter { $0.about != nil || $0.access == .cluster }
-        return .json([
-            "version": .string(rotaVersion), "api": "v1",
-            "limits": StatedLimit.value(of: master.api.limits),
-            "routes": .array(routes.map { .string($0.title) }),
-            "takes": .object(Dictionary(routes.map { ($0.title, $0.taken) }) { first, _ in first }),
-        ])
+        var index = IndexView()
+        index.limits = StatedLimit.amounts(of: master.api.limits)
+        index.routes = routes.map(\.title)
+        index.inputs = Dictionary(routes.map { ($0.title, $0.input) }) { first, _ in first }
+        return index
     }
 
-    private func ready() async throws(Problem) -> HTTPResponse {
+    private func checks() async throws(Problem) -> [String] {
         _ = try await master.ask { store async throws(StoreError) in try await store.pulse() }
-        return .text("[+]store ok\n[+]list ok\nready\n")
+        return ["store", "list"]
     }
 
-    private func cluster(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func cluster(for tenant: String) async throws(Problem) -> ClusterView {
         let members = await master.listedMembers()
-        var states: [String: Value] = [:]
-        for state in ["alive", "suspect", "failed", "left"] {
-            let count = members.count { $0.role == .node && "\($0.state)" == state }
-            states[state] = .integer(Int64(count))
-        }
         let head = await master.replica.position()
-        let behind = members.aliveNodes.filter { $0.position != head }.map(\.name.text).sorted()
         var open = RunFilter()
-        open.tenant = call.tenant
+        open.tenant = tenant
         let running = try await master.openRuns(open)
-        let divided = await master.upcoming.divided(of: call.tenant, at: master.clock.now)
-        let failures = try await failures(in: call.tenant, divided: [divided.jobs])
-        let attention = try await Attention(master, tenant: call.tenant, running: running)
-        return .json([
-            "tenant": .string(call.tenant), "revision": .string(head.revision.description),
-            "digest": .string(String(head.digest.description.prefix(6))),
-            "nodes": .object(states), "behind": .array(behind.map { .string($0) }),
-            "jobs": .integer(Int64(await count(call.tenant))),
-            "running": .integer(Int64(running.count)),
-            "masters": .integer(
-                Int64(members.count { $0.role == .master && $0.state == .alive })
-            ),
-            "attention": .array(
-                attention.items + failures.map(Attention.item(of:))
-                    + (divided.isComplete ? [] : [unread])
-            ),
-        ])
+        let divided = await master.upcoming.divided(of: tenant, at: master.clock.now)
+        let failures = try await failures(in: tenant, divided: [divided.jobs])
+        let attention = try await Attention(master, tenant: tenant, running: running)
+        var view = ClusterView()
+        view.tenant = tenant
+        view.revision = head.revision
+        view.digest = String(head.digest.description.prefix(6))
+        for state in MemberState.allCases {
+            view.nodesByState[state.word] = members.count { $0.role == .node && $0.state == state }
+        }
+        view.behind = members.aliveNodes.filter { $0.position != head }.map(\.name).sorted()
+        view.jobs = await count(tenant)
+        view.running = running.count
+        view.masters = members.count { $0.role == .master && $0.state == .alive }
+        view.attention = attention.items + failures.map(AttentionView.init(failure:))
+        if !divided.isComplete { view.attention.append(unread) }
+        return view
     }
 
-    private var unread: Value {
+    private var unread: AttentionView {
         let words = "\(master.settings.name) is still reading the list; more may need you"
-        return Attention.item(.member, "", words, "rota status")
+        return AttentionView(.member, words, hint: "rota status")
     }
 
     /// With the jobs whose newest part has gone well, and another has not.
@@ -154,13 +105,10 @@ extension Route {
     fileprivate var title: String { "\(method) \(pattern)" }
 
     /// Its parameters and the members of its body, by name.
-    fileprivate var taken: Value {
-        var members: [String: Value] = [
-            "parameters": .array(parameters.map { .string($0.name) })
-        ]
-        if method != "GET", let fields = body.members {
-            members["body"] = .array(fields.map { .string($0) })
+    fileprivate var input: IndexView.Input {
+        IndexView.Input { input in
+            input.parameters = parameters.map(\.name)
+            input.body = method == "GET" ? nil : body.members
         }
-        return .object(members)
     }
 }

@@ -1,8 +1,7 @@
 // The cluster's keys: which there are, and the three steps of changing them.
 
-internal import Documents
+internal import API
 internal import Gossip
-internal import HTTPService
 internal import LockLease
 internal import Manifests
 internal import MemberAPI
@@ -17,73 +16,41 @@ struct KeyRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route(
-                "GET",
-                "/v1/cluster/keys",
-                .clusterRole(.admin),
-                .does("Lists the keys, and who has them", .page(.key))
-            ) { call async throws(Problem) in
-                .json(await list())
-            },
-            Route(
-                "POST",
-                "/v1/cluster/keys",
-                .clusterRole(.admin),
-                .does("Adds a key", .key, statuses: [200, 201]),
-                body: ["forget"],
-                add
-            ),
-            Route(
-                "POST",
-                "/v1/cluster/keys/{id}:use",
-                .clusterRole(.admin),
-                .does("Seals with a key from now on", .key),
-                use
-            ),
-            Route(
-                "DELETE",
-                "/v1/cluster/keys/{id}",
-                .clusterRole(.admin),
-                .does("Takes a key away", ["id": .integer, "use": .integer]),
-                remove
-            ),
+            Route(Endpoints.keys, .clusterRole(.admin)) { _ in await list() },
+            Route(Endpoints.addKey, .clusterRole(.admin), replying: add),
+            Route(Endpoints.useKey, .clusterRole(.admin), use),
+            Route(Endpoints.removeKey, .clusterRole(.admin), remove),
         ]
     }
 
-    private func list() async -> Value {
+    private func list() async -> KeyListing {
         let ring = master.keys.keys.ring
         let holders = await KeyHolders.ask(master)
-        let labels = SealedRing(ring, to: [:]).labels
-        let items = labels.map { label -> Value in
-            let duty = ring.duty(of: label.id) ?? .retired
-            return [
-                "id": .integer(Int64(label.id.rawValue)),
-                "fingerprint": .string(label.fingerprint),
-                "state": .string(duty.rawValue),
-                "added": label.addedAt == .epoch ? .null : .string(label.addedAt.description),
-                "by": .string(label.author),
-                "held_by": Self.names(holders.holding(label.id)),
-                "lacking": Self.names(holders.lacking(label.id)),
-                "sealing": Self.names(
-                    holders.answers.filter { $0.value?.used == label.id }.keys.sorted()
-                ),
-            ]
+        let keys = SealedRing(ring, to: [:]).labels.map { label in
+            var key = KeyView()
+            key.head = KeyHead(label.id, fingerprint: label.fingerprint, in: ring)
+            key.added = label.addedAt == .epoch ? nil : label.addedAt
+            key.author = label.author
+            key.holders = holders.holding(label.id)
+            key.lacking = holders.lacking(label.id)
+            key.sealing = holders.answers.filter { $0.value?.used == label.id }.keys.sorted()
+            return key
         }
-        return [
-            "cluster": .string(ring.clusterFingerprint), "version": .integer(ring.version),
-            "use": .integer(Int64(ring.used.rawValue)), "items": .array(items), "next": .null,
-        ]
-    }
-
-    private static func names(_ names: [NodeName]) -> Value {
-        .array(names.map { .string($0.text) })
+        var whole = KeyRingView()
+        whole.cluster = ring.clusterFingerprint
+        whole.version = ring.version
+        whole.usedKey = Int(ring.used.rawValue)
+        return Listing(all: keys, more: whole)
     }
 
     // The steps.
 
-    private func add(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let forgetting = try Self.forgetting(call)
-        let alive = master.gossip.members.filter(\.isPresent).map(\.name.text)
+    private func add(
+        _ request: APIRequest<Nothing, Nothing, KeyRequest>
+    ) async throws(Problem) -> Reply<ChangedKeyView> {
+        let call = request.call
+        let forgetting = request.body.forgotten
+        let alive = master.gossip.members.filter(\.isPresent).map(\.name)
         for name in forgetting where alive.contains(name) {
             throw Problem(
                 .conflict,
@@ -97,7 +64,7 @@ struct KeyRoutes: Sendable {
         do throws(KeyChangeError) {
             ring = try await master.keys.add(
                 key,
-                forgetting: Set(forgetting.map { NodeName($0) }),
+                forgetting: Set(forgetting),
                 at: master.clock.now,
                 by: author,
                 audit: master.audit(
@@ -116,23 +83,11 @@ struct KeyRoutes: Sendable {
         return .json(Self.view(entry, ring, isNew: isNew), status: isNew ? 201 : 200)
     }
 
-    /// Whom the new key is not to be sealed to; a word misread here would hand it to a thief.
-    private static func forgetting(_ call: Call) throws(Problem) -> [String] {
-        let document = try call.document()
-        guard let value = document["forget"] else { return [] }
-        let names = value.array?.compactMap(\.string) ?? []
-        guard let given = value.array, given.count == names.count else {
-            throw Problem(
-                .fieldInvalid,
-                "forget is no list of names.",
-                faults: [.init(pointer: "#/forget", detail: "write [\"n3\"]")]
-            )
-        }
-        return names
-    }
-
-    private func use(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let id = try key(call)
+    private func use(
+        _ request: APIRequest<String, Nothing, EmptyRequest>
+    ) async throws(Problem) -> ChangedKeyView {
+        let call = request.call
+        let id = try key(request.path)
         let ring = try await change { ring throws(KeyRingError) in
             guard ring[id] != nil else {
                 throw .noSuchKey(id, have: ring.entries.map(\.id))
@@ -148,7 +103,7 @@ struct KeyRoutes: Sendable {
                 "Key \(id) is not on every member that is there: \(holders.words(lacking)). "
                     + "They could not read what the others seal with it.",
                 hint: "rota cluster key list, until none lacks it",
-                extra: ["lacking": Self.names(lacking)]
+                extra: ["lacking": .of(lacking.map(\.text))]
             )
         }
         let changed = try await change(audit: master.audit("key.use", "\(id)", call)) {
@@ -158,8 +113,11 @@ struct KeyRoutes: Sendable {
         return try answer(id, changed)
     }
 
-    private func remove(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let id = try key(call)
+    private func remove(
+        _ request: APIRequest<String, Nothing, Nothing>
+    ) async throws(Problem) -> RemovedKeyView {
+        let call = request.call
+        let id = try key(request.path)
         // What is refused whoever seals with it is refused first.
         let ring = try await change { ring throws(KeyRingError) in
             _ = try ring.removing(id)
@@ -172,7 +130,7 @@ struct KeyRoutes: Sendable {
                 .conflict,
                 "Key \(id) may still be sealed with by \(holders.words(sealing)).",
                 hint: "rota cluster key list, until none does",
-                extra: ["sealing": Self.names(sealing)]
+                extra: ["sealing": .of(sealing.map(\.text))]
             )
         }
         let changed = try await change(audit: master.audit("key.delete", "\(id)", call)) {
@@ -180,28 +138,28 @@ struct KeyRoutes: Sendable {
             ring[id] == nil ? ring : try ring.removing(id)
         }
         if let entry = ring[id] { log("key.removed", entry, call) }
-        return .json([
-            "id": .integer(Int64(id.rawValue)), "version": .integer(changed.version),
-            "use": .integer(Int64(changed.used.rawValue)),
-        ])
+        var view = RemovedKeyView()
+        view.id = Int(id.rawValue)
+        view.version = changed.version
+        view.usedKey = Int(changed.used.rawValue)
+        return view
     }
 
-    private func answer(_ id: KeyID, _ ring: KeyRing) throws(Problem) -> HTTPResponse {
+    private func answer(_ id: KeyID, _ ring: KeyRing) throws(Problem) -> ChangedKeyView {
         guard let entry = ring[id] else { throw Problem(.notFound, "There is no key \(id).") }
-        return .json(Self.view(entry, ring, isNew: false))
+        return Self.view(entry, ring, isNew: false)
     }
 
-    private static func view(_ entry: KeyRing.Entry, _ ring: KeyRing, isNew: Bool) -> Value {
-        [
-            "id": .integer(Int64(entry.id.rawValue)),
-            "fingerprint": .string(entry.key.fingerprint),
-            "state": .string(ring.duty(of: entry.id)?.rawValue ?? ""),
-            "version": .integer(ring.version), "new": .bool(isNew),
-        ]
+    private static func view(_ entry: KeyRing.Entry, _ ring: KeyRing, isNew: Bool) -> ChangedKeyView
+    {
+        var view = ChangedKeyView()
+        view.head = KeyHead(entry.id, fingerprint: entry.key.fingerprint, in: ring)
+        view.version = ring.version
+        view.isNew = isNew
+        return view
     }
 
-    private func key(_ call: Call) throws(Problem) -> KeyID {
-        let text = call.capture("id")
+    private func key(_ text: String) throws(Problem) -> KeyID {
         guard let number = UInt8(text), number > 0 else {
             throw Problem(
                 .badRequest,
@@ -236,6 +194,19 @@ struct KeyRoutes: Sendable {
                 "by": call.principal.name, "note": notes.joined(separator: " "),
             ]
         )
+    }
+}
+
+extension KeyHead {
+    fileprivate init(_ key: KeyID, fingerprint: String, in ring: KeyRing) {
+        self.init()
+        id = Int(key.rawValue)
+        self.fingerprint = fingerprint
+        switch ring.duty(of: key) {
+        case .waiting: state = Word(.waiting)
+        case .used: state = Word(.used)
+        case .retired, nil: state = Word(.retired)
+        }
     }
 }
 

@@ -1,7 +1,7 @@
 // Nodes: who is there, and taking one out of the race.
 
+internal import API
 internal import Membership
-internal import Documents
 internal import Gossip
 internal import HTTPService
 internal import LockLease
@@ -15,81 +15,57 @@ struct NodeRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route(
-                "GET",
-                "/v1/nodes",
-                .role(.reader),
-                .does("Lists nodes and masters", .page(.member)),
-                takes: ["limit", "cursor"]
-            ) {
-                call async throws(Problem) in
-                try await list(call)
+            Route(Endpoints.nodes, .role(.reader), list),
+            Route(Endpoints.drainNode, .to(.drainNode)) { request async throws(Problem) in
+                try await change(request, to: request.body)
             },
-            Route(
-                "POST",
-                "/v1/nodes/{name}:drain",
-                .to(.drainNode),
-                .does("Has a node take no more runs", .drain),
-                takes: [.trial],
-                body: ["deadline"]
-            ) {
-                call async throws(Problem) in
-                try await setDrain(call, true)
+            Route(Endpoints.undrainNode, .to(.drainNode)) { request async throws(Problem) in
+                try await change(request, to: nil)
             },
-            Route(
-                "POST",
-                "/v1/nodes/{name}:undrain",
-                .to(.drainNode),
-                .does("Has it take runs again", .drain),
-                takes: [.trial]
-            ) {
-                call async throws(Problem) in
-                try await setDrain(call, false)
-            },
-            Route(
-                "DELETE",
-                "/v1/nodes/{name}",
-                .clusterRole(.admin),
-                .does("Removes a member for good", ["lost_runs": .integer, "key": .integer])
-            ) { call async throws(Problem) in
-                let remover = MemberRemover(master: master, name: NodeName(call.capture("name")))
-                return .json(
-                    try await remover.remove(
-                        audit: master.audit("node.delete", remover.name.text, call)
-                    )
-                )
-            },
+            Route(Endpoints.removeMember, .clusterRole(.admin), remove),
         ]
     }
 
-    private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let views = try await master.ask { store async throws(StoreError) in
+    private func list(
+        _ request: APIRequest<Nothing, PageQuery, Nothing>
+    ) async throws(Problem) -> Listing<MemberView, Nothing> {
+        let sessions = try await master.ask { store async throws(StoreError) in
             try await store.sessions()
         }
         let sight = await MemberSight(master)
-        let items = sight.views(
+        let members = sight.views(
             of: await master.listedMembers(),
-            sessions: views,
-            showing: TagFilter(for: call.principal)
+            sessions: sessions,
+            showing: TagFilter(for: request.call.principal)
         )
-        return .page(try call.page(ofMembers: items))
+        return Listing(request.query.page(of: members))
     }
 
-    private func setDrain(_ call: Call, _ isDraining: Bool) async throws(Problem) -> HTTPResponse {
-        let name = NodeName(call.capture("name"))
-        let record = try await master.operations.drain(
-            name,
-            isDraining,
-            deadline: try call.duration("deadline").map(master.clock.now.advanced),
+    /// `drain`: `nil` has the node take runs again.
+    private func change<Body>(
+        _ request: APIRequest<NodeName, TrialQuery, Body>,
+        to drain: DrainRequest?
+    ) async throws(Problem) -> Reply<DrainView> {
+        let call = request.call
+        var view = DrainView()
+        view.name = request.path
+        view.isDraining = drain != nil
+        view.isTrial = request.query.isTrial
+        view.revision = try await master.operations.drain(
+            view.name,
+            view.isDraining,
+            deadline: drain?.deadline.map(master.clock.now.advanced),
             expecting: try Conditions(call.request).expectation,
             as: master.caller(call),
-            try call.intent()
-        )
-        let revision = record.revision.description
-        return .changed(
-            ["name": .string(name.text), "draining": .bool(isDraining), "rev": .string(revision)],
-            call,
-            headers: [(name: "Rota-Revision", value: revision)]
-        )
+            try call.intent(request.query)
+        ).revision
+        return .changed(view, request.query, headers: [view.revision.header])
+    }
+
+    private func remove(
+        _ request: APIRequest<NodeName, Nothing, Nothing>
+    ) async throws(Problem) -> RemovedMemberView {
+        let audit = master.audit("node.delete", request.path.text, request.call)
+        return try await MemberRemover(master: master, name: request.path).remove(audit: audit)
     }
 }

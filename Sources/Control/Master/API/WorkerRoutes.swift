@@ -1,6 +1,8 @@
 // Workers, for their operators.
 
+internal import API
 internal import Documents
+internal import Fields
 internal import Gossip
 internal import HTTPClient
 internal import HTTPService
@@ -13,115 +15,108 @@ internal import Vocabulary
 struct WorkerRoutes: Sendable {
     let master: MasterParts
 
-    private static let worker = Schema.named(
-        "Worker",
-        [
-            "kind": .words(["worker", "executor", "drain"]), "app": .text, "name": .text,
-            "state": .text, "build?": .integer, "node?": .text, "handlers?": .list(.text),
-            "runs?": .list(.text), "seen?": .instant,
-        ]
-    )
-
     var routes: [Route] {
         [
-            Route(
-                "GET",
-                "/v1/workers",
-                .role(.reader),
-                .does("Lists workers, executors and drained hosts, by app", .page(Self.worker)),
-                takes: ["app", "limit", "cursor"],
-                list
-            ),
-            pausing("pause", "Pauses all jobs of an app"),
-            pausing("resume", "Takes that pause back"),
-            draining("drain", "Has the workers of a host take no more runs"),
-            draining("undrain", "Has them take runs again"),
+            Route(Endpoints.workers, .role(.reader), list),
+            Route(Endpoints.pauseApp, .to(.pauseJob)) { request async throws(Problem) in
+                try await setPaused(true, request)
+            },
+            Route(Endpoints.resumeApp, .to(.pauseJob)) { request async throws(Problem) in
+                try await setPaused(false, request)
+            },
+            Route(Endpoints.drainWorkers, .to(.pauseJob), drain),
+            Route(Endpoints.undrainWorkers, .to(.pauseJob)) { request async throws(Problem) in
+                try await setDrained(false, request)
+            },
         ]
     }
 
-    private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let drains = try await master.operations.apps.drained(in: call.tenant).map {
-            ["kind": "drain", "app": "", "name": .string($0), "state": "drained"] as Value
+    private func list(
+        _ request: APIRequest<Nothing, WorkersQuery, Nothing>
+    ) async throws(Problem) -> WorkerListing {
+        let tenant = request.call.tenant
+        let drains = try await master.operations.apps.drained(in: tenant).map { host in
+            WorkerView { drain in
+                drain.kind = Word(.drain)
+                drain.name = host
+                drain.state = Word(.drained)
+            }
         }
-        let all = (try await workers(of: call.tenant) + drains).filter {
-            call.request.parameter("app") ?? $0.text("app") == $0.text("app")
-        }
-        let listed = try call.slice(of: all) { "\($0.text("app")) \($0.text("name"))" }
-        return listed.answer(listed.items)
+        let all = try await workers(of: tenant) + drains
+        let wanted = request.query.app.map { app in all.filter { $0.app == app } } ?? all
+        let listed = request.query.page.slice(of: wanted) { "\($0.app) \($0.name)" }
+        return listed.listing(of: listed.items)
     }
 
-    private func pausing(_ verb: String, _ summary: String) -> Route {
-        Route(
-            "POST",
-            "/v1/apps/{app}:\(verb)",
-            .to(.pauseJob),
-            .does(summary, ["name": .text, "jobs": .list(.text)])
-        ) { call async throws(Problem) in
-            let jobs = try await master.operations.setPaused(
-                verb == "pause",
-                app: call.capture("app"),
-                as: master.caller(call)
-            )
-            return .json(["name": .string(call.capture("app")), "jobs": .of(jobs)])
-        }
+    private func setPaused(
+        _ isPaused: Bool,
+        _ request: APIRequest<String, Nothing, Nothing>
+    ) async throws(Problem) -> AppView {
+        let caller = master.caller(request.call)
+        var app = AppView()
+        app.name = request.path
+        app.jobs = try await master.operations.setPaused(isPaused, app: app.name, as: caller)
+        return app
     }
 
-    private func draining(_ verb: String, _ summary: String) -> Route {
-        Route(
-            "POST",
-            "/v1/workers/{id}:\(verb)",
-            .to(.pauseJob),
-            .does(summary, ["name": .text, "workers": .list(Self.worker)])
-        ) { call async throws(Problem) in
-            let host = call.capture("id")
-            let isThere = { (worker: Value) in
-                let name = worker.text("name")
-                return name == host || name.hasPrefix(host + "/") || name.contains("//\(host):")
-            }
-            if verb == "drain", try await !workers(of: call.tenant).contains(where: isThere) {
-                throw Problem(
-                    .notFound,
-                    "There is no worker on \(host.plain).",
-                    hint: "rota worker list"
-                )
-            }
-            try await master.operations.setDrained(
-                verb == "drain",
-                host: host,
-                as: master.caller(call)
+    private func drain(
+        _ request: APIRequest<String, Nothing, Nothing>
+    ) async throws(Problem) -> WorkerHostView {
+        let host = request.path
+        guard try await workers(of: request.call.tenant).contains(where: { $0.isOn(host) }) else {
+            throw Problem(
+                .notFound,
+                "There is no worker on \(host.plain).",
+                hint: "rota worker list"
             )
-            // Nodes read the drains when they are asked.
-            return .json([
-                "name": .string(host),
-                "workers": .array(try await workers(of: call.tenant).filter(isThere)),
-            ])
         }
+        return try await setDrained(true, request)
+    }
+
+    private func setDrained(
+        _ isDrained: Bool,
+        _ request: APIRequest<String, Nothing, Nothing>
+    ) async throws(Problem) -> WorkerHostView {
+        let caller = master.caller(request.call)
+        try await master.operations.setDrained(isDrained, host: request.path, as: caller)
+        var host = WorkerHostView()
+        host.name = request.path
+        // Nodes read the drains when they are asked.
+        host.workers = try await workers(of: request.call.tenant).filter { $0.isOn(request.path) }
+        return host
     }
 
     /// Each worker as the node tells it that has heard it last, and the executors.
-    private func workers(of tenant: String) async throws(Problem) -> [Value] {
+    private func workers(of tenant: String) async throws(Problem) -> [WorkerView] {
         let replies = await master.client.ask(
             master.gossip.members.filter { $0.role == .node && $0.isPresent },
             "/v1/member/workers?tenant=\(PercentCoding.encode(tenant))",
             within: .seconds(2)
         )
         let told = replies.flatMap { node, reply in
-            ((try? JSON.parse(reply.get().body))?.items("items") ?? []).map {
-                $0.with(["node": .string(node.text)])
+            let page = WorkerListing(lenient: (try? JSON.parse(reply.get().body)) ?? .null)
+            return page.items.map { item in
+                var worker = item.content
+                worker.node = node
+                return worker
             }
         }
-        let workers = Dictionary(grouping: told) { [$0["app"], $0["name"]] }.values.compactMap {
-            views in
-            views.max { $0["seen"]?.instant ?? .epoch < $1["seen"]?.instant ?? .epoch }?.with([
-                "handlers": .of(Set(views.flatMap { $0.texts("handlers") }).sorted())
-            ])
+        let workers = Dictionary(grouping: told) { [$0.app, $0.name] }.values.compactMap { views in
+            var newest = views.max { $0.seen ?? .epoch < $1.seen ?? .epoch }
+            newest?.handlers = Set(views.flatMap { $0.handlers ?? [] }).sorted()
+            return newest
         }
-        return try await workers
-            + master.operations.apps.executors(in: tenant).map {
-                [
-                    "kind": "executor", "app": .string($0.app), "name": .string($0.address),
-                    "state": $0.isDrained ? "draining" : "registered", "seen": .of($0.seen),
-                ]
-            }
+        return try await workers + master.operations.apps.executors(in: tenant).map(WorkerView.init)
+    }
+}
+
+extension WorkerView {
+    fileprivate init(_ executor: AppRegistry.Executor) {
+        self.init()
+        kind = Word(.executor)
+        app = executor.app
+        name = executor.address
+        state = Word(executor.isDrained ? .draining : .registered)
+        seen = executor.seen
     }
 }

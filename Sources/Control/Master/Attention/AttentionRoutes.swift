@@ -3,7 +3,6 @@
 internal import API
 internal import JobIndex
 internal import Gossip
-internal import HTTPService
 internal import LockLease
 internal import Manifests
 internal import MemberAPI
@@ -17,24 +16,13 @@ struct AttentionRoutes: Sendable {
 
     let master: MasterParts
 
-    var routes: [Route] {
-        [
-            Route(
-                "GET",
-                "/v1/attention",
-                .role(.reader),
-                .does(
-                    "Lists what needs somebody",
-                    ["items": .list(.attention), "total": .integer]
-                ),
-                takes: ["limit"],
-                list
-            )
-        ]
-    }
+    var routes: [Route] { [Route(Endpoints.attention, .role(.reader), list)] }
 
-    private func list(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let limit = try call.number("limit", default: 50, in: 1...1_000)
+    private func list(
+        _ request: APIRequest<Nothing, AttentionQuery, Nothing>
+    ) async throws(Problem) -> AttentionListView {
+        let call = request.call
+        let limit = request.query.limit ?? 50
         let jobs = try await master.upcoming.summaries(
             of: call.tenant,
             withNext: false,
@@ -54,32 +42,33 @@ struct AttentionRoutes: Sendable {
             tenant: call.tenant,
             running: try await master.openRuns(open)
         ).items
-        let others = await members() + ofJobs.filter { $0["kind"] != "member" }
+        let others = await members() + ofJobs.filter { $0.kind != .member }
         let shown = failing.sorted { $0.run > $1.run }.prefix(max(0, limit - others.count)).map(
             \.job
         )
-        return .json([
-            "items": .array(others.prefix(limit) + (try await failures(of: shown))),
-            "total": .of(others.count + failing.count),
-        ])
+        var list = AttentionListView()
+        list.items = others.prefix(limit) + (try await failures(of: shown))
+        list.total = others.count + failing.count
+        return list
     }
 
-    private func members() async -> [Value] {
+    private func members() async -> [AttentionView] {
         let sight = await MemberSight(master)
         return await master.listedMembers().flatMap { member in
             sight.troubles(of: member).map { trouble in
-                Attention.item(.member, "", trouble, "rota doctor").with([
-                    "name": .string(member.name.text), "state": .string("\(member.state)"),
-                ])
+                var item = AttentionView(.member, trouble, hint: "rota doctor")
+                item.member = member.name
+                item.memberState = Word(member.state)
+                return item
             }
         }
     }
 
-    private func failures(of jobs: [UID]) async throws(Problem) -> [Value] {
+    private func failures(of jobs: [UID]) async throws(Problem) -> [AttentionView] {
         let recent = try await master.ask { store async throws(StoreError) in
             try await store.recentRuns(of: jobs, count: Self.detailLimit)
         }
-        return await withTaskGroup(of: Value.self) { group in
+        return await withTaskGroup(of: AttentionView.self) { group in
             for (index, job) in jobs.enumerated() {
                 let row = (recent.runs[job] ?? []).filter { !$0.state.isOpen }.prefix {
                     RunState.troubles.contains($0.state)
@@ -87,14 +76,16 @@ struct AttentionRoutes: Sendable {
                 guard let run = row.first else { continue }
                 group.addTask {
                     let said = index < Self.detailLimit ? await master.logs.lastLine(of: run) : nil
-                    return Attention.item(of: run).with([
-                        "count": .of(row.count), "said": .of(said), "last": RunView(run).value,
-                    ])
+                    var item = AttentionView(failure: run)
+                    item.failuresInARow = row.count
+                    item.lastLine = .some(said)
+                    item.lastRun = RunView(run)
+                    return item
                 }
             }
-            var items: [Value] = []
+            var items: [AttentionView] = []
             for await item in group { items.append(item) }
-            return items.sorted { $0.text("run") > $1.text("run") }
+            return items.sorted { $0.run?.text ?? "" > $1.run?.text ?? "" }
         }
     }
 }

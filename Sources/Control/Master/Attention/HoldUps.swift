@@ -1,5 +1,6 @@
 // Runs that keep their own job from starting again.
 
+internal import API
 internal import JobList
 internal import CronEval
 internal import LockLease
@@ -15,19 +16,18 @@ struct HoldUps: Sendable {
     let master: MasterParts
 
     /// What to tell of `running`, the longest first.
-    func items(among running: [RunRecord]) async throws(Problem) -> [Value] {
+    func items(among running: [RunRecord]) async throws(Problem) -> [AttentionView] {
         let now = master.clock.now
-        var items: [Value] = []
+        var items: [AttentionView] = []
         for run in running.reversed() where try await isHoldingUp(run, at: now) {
             let what = """
                 running since \(run.claimedAt) on \(run.node), and until it ends nothing else of \
                 the job starts (overlap=forbid)
                 """
-            items.append(
-                Attention.item(.blocking, run.name.name, what, "rota run kill \(run.id)").with([
-                    "run": .string(run.id.text)
-                ])
-            )
+            let hint = "rota run kill \(run.id)"
+            var item = AttentionView(.blocking, job: run.name.name, what, hint: hint)
+            item.run = run.id
+            items.append(item)
         }
         return items
     }

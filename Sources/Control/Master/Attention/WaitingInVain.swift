@@ -1,5 +1,6 @@
 // Jobs that are due and that no node may run.
 
+internal import API
 internal import JobIndex
 internal import Verdicts
 internal import Membership
@@ -29,7 +30,7 @@ struct WaitingInVain: Sendable {
     let master: MasterParts
     let tenant: String
 
-    func items() async throws(Problem) -> [Value] {
+    func items() async throws(Problem) -> [AttentionView] {
         let members = master.gossip.members
         let nodes = members.aliveNodes.map { Candidate($0) }
         let names = await master.upcoming.unplaced(of: tenant, on: nodes, among: members)
@@ -40,14 +41,15 @@ struct WaitingInVain: Sendable {
             guard jobs.count > Self.nameLimit else {
                 return jobs.map { job in
                     let what = "due since \(job.since), and no node may run it\(reason)"
-                    return Attention.item(.homeless, job.name, what, "rota why \(job.name)").with([
-                        "obstacle": .string(String(reason.dropFirst(2)))
-                    ])
+                    let hint = "rota why \(job.name)"
+                    var item = AttentionView(.homeless, job: job.name, what, hint: hint)
+                    item.obstacle = String(reason.dropFirst(2))
+                    return item
                 }
             }
             let count = names.count > Self.lookLimit ? "\(jobs.count) or more" : "\(jobs.count)"
             let what = "\(count) jobs are due, and no node may run them\(reason)"
-            return [Attention.item(.homeless, "", what, "rota cluster status")]
+            return [AttentionView(.homeless, what, hint: "rota cluster status")]
         }
     }
 

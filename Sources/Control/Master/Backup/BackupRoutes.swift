@@ -1,5 +1,6 @@
 // A backup of the whole cell, page by page.
 
+internal import API
 internal import HTTPService
 internal import LockLease
 internal import Manifests
@@ -18,35 +19,41 @@ struct BackupRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route(
-                "GET",
-                "/v1/cluster/backup",
-                .to(.backUpCluster),
-                .does("Reads a page of a backup", ["page": .mapping, "next": .text.orNull]),
-                takes: ["cursor"]
-            ) { call async throws(Problem) in
-                let (page, next) = try await page(for: call)
-                return .json(
-                    ["page": page, "next": next.map { .string($0.text) } ?? .null],
-                    headers: [(name: "Cache-Control", value: "no-store")]
-                )
+            Route(Endpoints.backup, .to(.backUpCluster)) { request async throws(Problem) in
+                let (page, next) = try await page(at: request.query.cursor, for: request.call)
+                var view = BackupView()
+                view.page = Written(page)
+                view.next = next?.text
+                return .json(view, headers: [(name: "Cache-Control", value: "no-store")])
             }
         ]
     }
 
-    private func page(for call: Call) async throws(Problem) -> (Value, BackupCursor?) {
+    private func page(
+        at cursor: String,
+        for call: Call
+    ) async throws(Problem) -> (BackupPage, BackupCursor?) {
         let backup = try master.operations.backup(as: master.caller(call))
-        guard let text = call.cursor else {
-            let mark = try await backup.begin()
-            // A store that is full or refused can still be backed up.
-            try? await master.store.post([.audit(master.audit("backup.create", mark.id, call))])
-            let head: Value = [
-                "backup": mark.value, "format": .integer(Self.format),
-                "release": .string(rotaVersion),
-            ]
-            return (head, .objects(after: nil, since: mark.revision))
+        var page = BackupPage()
+        guard cursor.isEmpty else {
+            let (contents, next) = try await contents(at: BackupCursor(cursor), of: backup)
+            page.contents = contents
+            return (page, next)
         }
-        switch BackupCursor(text) {
+        let mark = try await backup.begin()
+        // A store that is full or refused can still be backed up.
+        try? await master.store.post([.audit(master.audit("backup.create", mark.id, call))])
+        page.head.mark = mark.value
+        page.head.pageFormat = Self.format
+        page.head.release = rotaVersion
+        return (page, .objects(after: nil, since: mark.revision))
+    }
+
+    private func contents(
+        at cursor: BackupCursor?,
+        of backup: Backup
+    ) async throws(Problem) -> (BackupContents, BackupCursor?) {
+        switch cursor {
         case .objects(let key, let start):
             let (objects, last) = try await backup.objects(after: key, since: start)
             let next = last.map { BackupCursor.objects(after: $0, since: start) }
@@ -54,29 +61,27 @@ struct BackupRoutes: Sendable {
         case .ledger(let key):
             let entries = try await backup.ledger(after: key)
             let next = entries.last.map { BackupCursor.ledger(after: $0.key) }
-            return (
-                ["ledger": .string(BackupForm.text(of: entries))], next ?? .skips(.init(job: nil))
-            )
+            let page = BackupContents { $0.ledger = BackupForm.text(of: entries) }
+            return (page, next ?? .skips(.init(job: nil)))
         case .skips(let place):
             let (skips, next) = try await backup.skips(at: place)
-            let page: Value = [
-                "past": .string(BackupForm.text(of: skips)),
-                "counts": ["skips": .integer(Int64(skips.count))],
-            ]
+            var page = BackupContents()
+            page.past = BackupForm.text(of: skips)
+            page.counts = ["skips": skips.count]
             return (page, next.map { .skips($0) } ?? .runs(before: nil))
         case .runs(let last):
             var page = RunPage(origin: master.logs)
             let next = await page.fill(
                 with: try await backup.runs(before: last, limit: RunPage.runLimit)
             )
-            return (page.value, next)
+            return (page.contents, next)
         case .log(let id, let rest):
             let run = try await master.ask { store async throws(StoreError) in
                 try await store.run(id)
             }
             var page = RunPage(origin: master.logs)
             let next = await page.fill(with: rest, of: id, run)
-            return (page.value, next)
+            return (page.contents, next)
         case nil:
             throw Problem(
                 .badRequest,
@@ -86,7 +91,7 @@ struct BackupRoutes: Sendable {
         }
     }
 
-    private static func page(of objects: [SavedObject]) throws(Problem) -> Value {
+    private static func page(of objects: [SavedObject]) throws(Problem) -> BackupContents {
         let text = BackupForm.text(of: objects)
         let records = objects.map(\.record).filter { !$0.isDeleted }
         if text.utf8.count > textLimit, let large = records.last {
@@ -96,10 +101,10 @@ struct BackupRoutes: Sendable {
                 hint: "make it smaller than 2.9 MB"
             )
         }
-        let counts = Dictionary(grouping: records) { $0.key.kind.nameInBackupCounts }
-        return [
-            "objects": .string(text),
-            "counts": .object(counts.mapValues { .integer(Int64($0.count)) }),
-        ]
+        var page = BackupContents()
+        page.objects = text
+        let kinds = Dictionary(grouping: records, by: \.key.kind.nameInBackupCounts)
+        page.counts = kinds.mapValues(\.count)
+        return page
     }
 }

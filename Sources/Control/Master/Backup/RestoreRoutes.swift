@@ -1,5 +1,7 @@
 // The pages of a backup, handed back to a new cluster.
 
+internal import API
+internal import Fields
 internal import HTTPService
 internal import LockLease
 internal import LogSink
@@ -10,7 +12,6 @@ internal import Vocabulary
 
 /// The steps of a restore; a client may repeat each of them.
 struct RestoreRoutes: Sendable {
-    private static let path = "/v1/cluster/restores"
     private static let unreadable = Problem(
         .badRequest,
         "That is no page of a backup which release \(rotaVersion) can read.",
@@ -21,109 +22,78 @@ struct RestoreRoutes: Sendable {
 
     var routes: [Route] {
         let access = Access.to(.restoreCluster)
-        let head: BodyRule = ["backup", "format", "release"]
-        let page: BodyRule = ["objects", "ledger", "past", "logs", "missing", "counts"]
-        let piece: Schema = ["name": .text, "bytes": .integer]
         return [
-            Route(
-                "POST",
-                Self.path + ":check",
-                access,
-                .does(
-                    "Names what of a backup's page is too large for the store",
-                    ["too_large": .list(piece), "hint": .text]
-                ),
-                body: page,
-                check
-            ),
-            Route(
-                "POST",
-                Self.path,
-                access,
-                .does("Begins a restore with a backup's first page", .mapping),
-                body: head,
-                begin
-            ),
-            Route(
-                "POST",
-                Self.path + "/{id}/pages",
-                access,
-                .does("Restores a further page", ["taken": .list(.text)]),
-                body: page,
-                add
-            ),
-            Route(
-                "POST",
-                Self.path + "/{id}:finish",
-                access,
-                .does("Ends a restore", ["rev": .text]),
-                finish
-            ),
+            Route(Endpoints.checkRestore, access, check),
+            Route(Endpoints.beginRestore, access, begin),
+            Route(Endpoints.restorePage, access, add),
+            Route(Endpoints.finishRestore, access, replying: finish),
         ]
     }
 
-    private func check(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let restore = try master.operations.restore(as: master.caller(call))
-        let page = try call.document()
-        let pieces = try await restore.oversized(Self.objects(in: page), Self.ledger(in: page))
-        return .json([
-            "too_large": .array(pieces.map { ["name": .string($0.name), "bytes": .of($0.bytes)] }),
-            "hint": .string(pieces.isEmpty ? "" : Restore.sizeHint),
-        ])
+    private func check(
+        _ request: APIRequest<Nothing, Nothing, BackupContents>
+    ) async throws(Problem) -> OversizeView {
+        let restore = try master.operations.restore(as: master.caller(request.call))
+        let pieces = try await restore.oversized(
+            Self.read(request.body.objects, by: BackupForm.objects),
+            Self.read(request.body.ledger, by: BackupForm.ledger)
+        )
+        var view = OversizeView()
+        view.pieces = pieces.map { OversizeView.Piece(name: $0.name, bytes: $0.bytes) }
+        view.hint = pieces.isEmpty ? "" : Restore.sizeHint
+        return view
     }
 
-    private func begin(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func begin(
+        _ request: APIRequest<Nothing, Nothing, BackupHead>
+    ) async throws(Problem) -> BackupMarkView {
+        let call = request.call
         let restore = try master.operations.restore(as: master.caller(call))
-        let head = try call.document()
-        guard head["format"]?.integer == BackupRoutes.format,
-            let mark = BackupMark(head["backup"] ?? .null)
+        guard request.body.pageFormat == BackupRoutes.format,
+            let mark = request.body.mark.flatMap(BackupMark.init)
         else { throw Self.unreadable }
         // A cluster without nodes is refused before anything is changed.
         _ = try LogRestore(master.logs)
         try await restore.begin(mark)
         master.log.info("restore.begun", ["backup": mark.id, "by": call.principal.name])
-        return .json(mark.value)
+        return BackupMarkView(lenient: mark.value)
     }
 
-    private func add(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let restore = try master.operations.restore(as: master.caller(call))
-        let mark = try await restore.backup(call.capture("id"))
-        let page = try call.document()
-        let past = try Self.read(page["past"]) { $0.string.flatMap(BackupForm.past) }
-        let logs = try Self.read(page["logs"], by: SavedLog.all)
-        let objects = try Self.objects(in: page)
-        let ledger = try Self.ledger(in: page)
+    private func add(
+        _ request: APIRequest<String, Nothing, BackupContents>
+    ) async throws(Problem) -> RestoredPageView {
+        let restore = try master.operations.restore(as: master.caller(request.call))
+        let mark = try await restore.backup(request.path)
+        let page = request.body
+        let past = try Self.read(page.past, by: BackupForm.past)
+        let logs = try Self.read(page.logs.map(Value.array), by: SavedLog.all)
+        let objects = try Self.read(page.objects, by: BackupForm.objects)
+        let ledger = try Self.read(page.ledger, by: BackupForm.ledger)
         if !ledger.isEmpty { try await restore.add(ledger) }
         if !logs.isEmpty { try await LogRestore(master.logs).send(logs) }
         if !past.isEmpty { try await restore.add(past) }
         let taken = try await restore.add(objects, from: mark)
-        return .json(["taken": .array(taken.map { .string($0.description) })])
+        return RestoredPageView { $0.taken = taken.map(\.description) }
     }
 
-    private static func objects(in page: Value) throws(Problem) -> [SavedObject] {
-        try read(page["objects"]) { $0.string.flatMap(BackupForm.objects) }
-    }
-
-    private static func ledger(in page: Value) throws(Problem) -> [LedgerEntry] {
-        try read(page["ledger"]) { $0.string.flatMap(BackupForm.ledger) }
-    }
-
-    private static func read<Item>(
-        _ member: Value?,
-        by reader: (Value) -> [Item]?
+    private static func read<Packed, Item>(
+        _ packed: Packed?,
+        by reader: (Packed) -> [Item]?
     ) throws(Problem) -> [Item] {
-        guard let member else { return [] }
-        guard let items = reader(member) else { throw unreadable }
+        guard let packed else { return [] }
+        guard let items = reader(packed) else { throw unreadable }
         return items
     }
 
-    private func finish(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func finish(
+        _ request: APIRequest<String, Nothing, EmptyRequest>
+    ) async throws(Problem) -> Reply<RestoredView> {
+        let call = request.call
         let restore = try master.operations.restore(as: master.caller(call))
-        let revision = try await restore.finish(call.capture("id")).description
+        var view = RestoredView()
+        view.revision = try await restore.finish(request.path)
+        let revision = view.revision.description
         master.log.info("restore.finished", ["revision": revision, "by": call.principal.name])
-        return .json(
-            ["rev": .string(revision)],
-            headers: [(name: "Rota-Revision", value: revision)]
-        )
+        return .json(view, headers: [view.revision.header])
     }
 }

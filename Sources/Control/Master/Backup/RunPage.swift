@@ -1,5 +1,6 @@
 // A page of a backup with runs and their logs.
 
+internal import API
 internal import Documents
 internal import LockLease
 internal import LogSink
@@ -21,20 +22,22 @@ struct RunPage {
     private let begunAt = SystemClock.monotonic
     private var runs: [RunRecord] = []
     private var logs: [Value] = []
-    private var missing: [Value] = []
-    private var counts: [String: Int64] = [:]
+    private var missing: [BackupContents.MissingLog] = []
+    private var counts: [String: Int] = [:]
     private var byteCount = 0
 
     init(origin: LogOrigin) {
         self.origin = origin
     }
 
-    var value: Value {
+    var contents: BackupContents {
         let past = runs.map { $0.state.isOpen ? RunEvent.claimed($0) : .ended($0) }
-        return [
-            "past": .string(BackupForm.text(of: past)), "logs": .array(logs),
-            "missing": .array(missing), "counts": .object(counts.mapValues { .integer($0) }),
-        ]
+        return BackupContents { page in
+            page.past = BackupForm.text(of: past)
+            page.logs = logs
+            page.missing = missing.map(Written.init)
+            page.counts = counts
+        }
     }
 
     /// Adds as many of `candidates` as fit; answers where to go on, or `nil` if there are none.
@@ -116,7 +119,7 @@ struct RunPage {
     }
 
     private mutating func miss(_ run: RunID, because why: String) {
-        missing.append(["run": .string(run.text), "why": .string(why)])
+        missing.append(BackupContents.MissingLog(of: run, why: why))
         counts["logs_missing", default: 0] += 1
     }
 }

@@ -7,7 +7,7 @@ internal import Vocabulary
 extension Schema {
     /// Every parameter, header and field of a request, by name.
     static let terms =
-        [objects, lists, moments, people, imports].reduce([:]) { $0.merging($1) { $1 } }
+        [objects, lists, moments, people].reduce([:]) { $0.merging($1) { $1 } }
         as [String: Schema]
 
     private static let objects: [String: Schema] = [
@@ -28,16 +28,8 @@ extension Schema {
     private static let lists: [String: Schema] = [
         "limit": .number(1...1_000), "n": .number(1...1_000),
         "cursor": .text.saying("The last page's next."),
-        "q": .text.saying("A text to look for.", as: "report"),
         "job": .text.saying("Only this job's.", as: "report"), "node": .text, "label": .text,
         "state": .text.saying("States of runs.", as: "failed,lost"),
-        "watch": .flag.saying("Answer a feed."),
-        "follow": .flag.saying("Go on until the run ends."),
-        "since": .text.saying("The rev behind which a feed goes on."),
-        "mode": .words(["every", "latest"]),
-        "topics": .text.saying("What a feed tells of.", as: "jobs,runs,nodes"),
-        "offset": .integer.saying("In bytes; below zero, from the end."),
-        "stream": .words(["both", "out", "err"]), "letters": .words(["exact", "any"]),
         "by": .text.saying("Who did it."),
         "action": .text.saying("What was done.", as: "job.pause,token"),
         "subject": .text.saying("To what."),
@@ -48,7 +40,6 @@ extension Schema {
         "to": .instant.saying("The last moment.", as: "2026-12-02T00:00:00Z"),
         "at": .instant, "instant": .instant, "until": .instant, "after": .instant,
         "wait": .text.saying("How long to wait for the run's id.", as: "2s"), "grace": .duration,
-        "ttl": .duration, "deadline": .duration.saying("Runs that are left then are killed."),
     ]
 
     private static let people: [String: Schema] = [
@@ -61,12 +52,5 @@ extension Schema {
         ),
         "password": .text, "old_password": .text, "token": .text,
         "code": .text.saying("From a link."), "all": .flag,
-        "forget": .list(.text).saying("Members that do not get the key."),
-    ]
-
-    private static let imports: [String: Schema] = [
-        "backup": .mapping, "format": .integer, "release": .text, "objects": .text, "ledger": .text,
-        "past": .text, "logs": .list(.mapping), "missing": .list(.mapping),
-        "counts": .map(.integer),
     ]
 }

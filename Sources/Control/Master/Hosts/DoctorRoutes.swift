@@ -1,8 +1,8 @@
 // `rota doctor` for a whole cluster.
 
+internal import API
 internal import Gossip
 internal import HTTPClient
-internal import HTTPService
 internal import LockLease
 internal import MemberAPI
 internal import Membership
@@ -22,18 +22,15 @@ struct DoctorRoutes: Sendable {
                 gossip: master.gossip,
                 client: master.client
             ).route(),
-            Route(
-                "GET",
-                "/v1/cluster/checks",
-                .clusterRole(.operator),
-                .does("Checks every host", .page(.mapping))
-            ) { call async throws(Problem) in
-                .json(["items": .array(await findings()), "next": .null])
+            Route(Endpoints.checks, .clusterRole(.operator)) { _ in
+                var list = Listing<FindingView, Nothing>()
+                list.items = await findings()
+                return list
             },
         ]
     }
 
-    private func findings() async -> [Value] {
+    private func findings() async -> [Written<FindingView>] {
         let members = await master.listedMembers()
         async let asked = master.client.ask(
             members.filter(\.isPresent),
@@ -44,10 +41,10 @@ struct DoctorRoutes: Sendable {
         let sessions = (try? await master.store.sessions()) ?? []
         var items =
             (FleetFindings.of(members, racing: sessions.filter(\.isLive).map(\.node.name))
-            + (await store())).values(of: "")
-        items += await master.operations.courierTroubles(of: nil).map(Finding.of).values(of: "")
+            + (await store())).views(of: "")
+        items += await master.operations.courierTroubles(of: nil).map(Finding.of).views(of: "")
         if let restore = await master.operations.restoreTrouble() {
-            items += [Finding.warn(.store, restore.detail, mend: restore.hint)].values(of: "")
+            items += [Finding.warn(.store, restore.detail, mend: restore.hint)].views(of: "")
         }
         let replies = await asked
         for member in members {
@@ -72,7 +69,7 @@ struct DoctorRoutes: Sendable {
                 items += own
             case nil: break
             }
-            items += seen.values(of: member.name.text)
+            items += seen.views(of: member.name.text)
         }
         return items
     }

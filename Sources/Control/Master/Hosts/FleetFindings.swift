@@ -1,5 +1,6 @@
 // The checks that compare members with one another.
 
+internal import API
 internal import Gossip
 internal import MemberAPI
 internal import Membership

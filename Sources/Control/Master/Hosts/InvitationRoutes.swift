@@ -1,11 +1,12 @@
 // How hosts come into a cluster, and get their certificates.
 
+internal import API
+internal import Fields
 internal import Operations
 internal import Certificates
 internal import ClusterAccess
 internal import Gossip
 internal import HTTPService
-internal import HostSetup
 internal import LockLease
 internal import MemberAPI
 internal import Membership
@@ -14,41 +15,17 @@ internal import Vocabulary
 
 /// The routes of a cluster that has an authority; one of plain HTTP hands out no secret.
 struct InvitationRoutes: Sendable {
-    private static let lifetimes = Duration.seconds(1)...Duration.seconds(86_400)
-
     let master: MasterParts
 
     var routes: [Route] {
         [
-            Route(
-                "GET",
-                Invitation.authorityPath,
-                .open,
-                .does("Shows the authority's certificate", media: ["text/plain"])
-            ) { _ async throws(Problem) in
-                .text(try trusted())
+            Route(Endpoints.authority, .open) { _ async throws(Problem) in
+                .other(.text(try trusted()))
             },
-            Route(
-                "POST",
-                "/v1/cluster/invitations",
-                .clusterRole(.admin),
-                .does(
-                    "Invites a host",
-                    ["invitation": .text, "command": .text],
-                    statuses: [201],
-                    terms: ["role": .words(["node", "master", "client"])]
-                ),
-                body: ["role", "ttl"],
-                invite
-            ),
-            Route(
-                "POST",
-                Invitation.joinPath,
-                .open,
-                .does("Admits a host by its invitation's ticket", .mapping),
-                body: .bytes,
-                admit
-            ),
+            Route(Endpoints.invite, .clusterRole(.admin), invite),
+            Route(Endpoints.join, .open) { request async throws(Problem) in
+                try await admit(request.call)
+            },
             Route("POST", CertificateRequest.path, .cluster, body: .bytes) {
                 call async throws(Problem) in
                 try issue(try CertificateRequest(call.document()))
@@ -81,21 +58,18 @@ struct InvitationRoutes: Sendable {
         )
     }
 
-    private func invite(_ call: Call) async throws(Problem) -> HTTPResponse {
-        let wish = try call.document()
-        let word = (wish["role"] ?? "node").string ?? ""
-        let role = Ticket.Role(rawValue: word)
-        guard role != nil || word == "client" else {
-            throw Problem(.fieldInvalid, "role is \(word.quoted); write node, master or client.")
-        }
-        guard let lifetime = (wish["ttl"] ?? "15m").string.flatMap(DurationText.parse),
-            Self.lifetimes.contains(lifetime)
-        else {
-            throw Problem(
-                .fieldInvalid,
-                "ttl is no duration from 1s to 24h; write one such as 15m."
-            )
-        }
+    private func invite(
+        _ request: APIRequest<Nothing, Nothing, InvitationRequest>
+    ) async throws(Problem) -> InvitationView {
+        let call = request.call
+        let invited = request.body.role?.known ?? .node
+        let role: Ticket.Role? =
+            switch invited {
+            case .node: .node
+            case .master: .master
+            case .client: nil
+            }
+        let lifetime = request.body.lifetime ?? InvitationRequest.usualLifetime
         if role != nil { _ = try authority() }
         let end = master.clock.now.advanced(by: lifetime)
         let ticket = role.map { Ticket(for: $0, until: end, key: master.keys.keys.ring.usedKey) }
@@ -105,37 +79,35 @@ struct InvitationRoutes: Sendable {
             ticket: ticket
         )
         let text = invitation.text.shellQuoted
+        let word = invited.word
         try await Ledger(master.store).post([.audit(master.audit("invitation.create", word, call))])
         master.log.info("invitation.made", ["role": word, "by": call.principal.name])
-        return .json(
-            [
-                "invitation": .string(invitation.text), "role": .string(word),
-                "command": .string(
-                    role == nil
-                        ? "rota context add fleet --invitation \(text) --token-file -"
-                        : "rota-\(word) join \(text)"
-                ),
-                "expires": ticket.map { .string($0.end.description) } ?? .null,
-                "one_host": .bool(master.settings.storeURL.hasPrefix("sqlite:")),
-            ],
-            status: 201
-        )
+        var view = InvitationView()
+        view.text = invitation.text
+        view.role = Word(invited)
+        view.command =
+            role == nil
+            ? "rota context add fleet --invitation \(text) --token-file -"
+            : "rota-\(word) join \(text)"
+        view.expires = ticket?.end
+        view.isForOneHost = master.settings.storeURL.hasPrefix("sqlite:")
+        return view
     }
 
-    private func admit(_ call: Call) async throws(Problem) -> HTTPResponse {
+    private func admit(_ call: Call) async throws(Problem) -> AdmissionView {
         guard call.request.body.count <= 4_096 else {
             throw Problem(.tooLarge, "Send a ticket and names, in 4096 bytes at most.")
         }
-        let wish = try call.document()
+        let wish = JoinRequest(lenient: try call.document())
         let ring = master.keys.keys.ring
         let ticket: Ticket
         do throws(InvitationError) {
-            ticket = try Ticket(wish["ticket"]?.string ?? "")
+            ticket = try Ticket(wish.ticket)
             try ticket.check(key: ring.usedKey, at: master.clock.now)
         } catch {
             throw Problem(.notAllowed, "\(error)", hint: "rota cluster invite")
         }
-        let names = (wish["names"]?.array ?? []).compactMap(\.string)
+        let names = wish.names.map(\.text)
         if let taken = master.gossip.members.first(where: {
             $0.isPresent && names.contains($0.name.text)
         }) {
@@ -150,20 +122,18 @@ struct InvitationRoutes: Sendable {
         }
         let entry = master.audit("invitation.use", names.joined(separator: ","), call)
         try await Ledger(master.store).post([.audit(entry)])
-        let secrets = ClusterSecrets(
-            ring: ring,
-            storeURL: master.settings.storeURL,
-            authority: try trusted(),
-            authorityKey: ticket.role == .master ? try authority().key.pem : nil
-        )
+        var admission = AdmissionView()
+        admission.secrets.keys = ring.text
+        admission.secrets.storeURL = master.settings.storeURL
+        admission.secrets.authority = try trusted()
+        admission.secrets.authorityKey = ticket.role == .master ? try authority().key.pem : nil
+        admission.storeID = store.id
+        admission.seenAt = call.request.peer
         master.log.info(
             "invitation.used",
             ["names": names.joined(separator: ",").plain, "from": call.request.peer]
         )
-        return .json([
-            "secrets": secrets.value, "store_id": .string(store.id),
-            "seen_at": .string(call.request.peer),
-        ])
+        return admission
     }
 
     private func issue(_ request: CertificateRequest) throws(Problem) -> HTTPResponse {

@@ -1,5 +1,6 @@
 // Takes a member out of the cluster for good.
 
+internal import API
 internal import Gossip
 internal import LockLease
 internal import Manifests
@@ -20,7 +21,7 @@ struct MemberRemover: Sendable {
     let name: NodeName
 
     /// Removes the member, and answers what was done.
-    func remove(audit: AuditEntry) async throws(Problem) -> Value {
+    func remove(audit: AuditEntry) async throws(Problem) -> RemovedMemberView {
         let author = audit.source.name
         let role = try await demandGone()
         let lost = try await closeRuns()
@@ -31,14 +32,13 @@ struct MemberRemover: Sendable {
         let key = ring.entries[ring.entries.count - 1].id
         try await retire(ring.entries.dropLast().map(\.id), for: key)
         master.log.info("member.removed", ["name": name.text, "by": author, "key": "\(key)"])
-        return [
-            "name": .string(name.text), "removed": true, "lost_runs": .integer(Int64(lost)),
-            "key": .integer(Int64(key.rawValue)),
-            "same_host": .array(await othersOfItsHost().map { .string($0) }),
-            "knew_authority": .bool(
-                role == .master && master.settings.tls?.authorityKeyFile != nil
-            ),
-        ]
+        var view = RemovedMemberView()
+        view.name = name
+        view.lostRuns = lost
+        view.key = Int(key.rawValue)
+        view.othersOfItsHost = await othersOfItsHost()
+        view.knewAuthority = role == .master && master.settings.tls?.authorityKeyFile != nil
+        return view
     }
 
     /// Answers the member's role, as far as it is still known.
@@ -60,9 +60,9 @@ struct MemberRemover: Sendable {
     }
 
     /// The other member that `init` or `join` has set up with it, if that is away as well.
-    private func othersOfItsHost() async -> [String] {
-        await master.listedMembers().filter { !$0.isPresent }.map(\.name.text).filter {
-            $0 == "\(name)-master" || "\($0)-master" == name.text
+    private func othersOfItsHost() async -> [NodeName] {
+        await master.listedMembers().filter { !$0.isPresent }.map(\.name).filter {
+            $0.text == "\(name)-master" || "\($0)-master" == name.text
         }
     }
 
@@ -96,7 +96,7 @@ struct MemberRemover: Sendable {
         }
     }
 
-    private func sessions() async throws(Problem) -> [SessionView] {
+    private func sessions() async throws(Problem) -> [LockLease.SessionView] {
         try await master.ask { store async throws(StoreError) in try await store.sessions() }.filter
         { $0.node.name == name }
     }

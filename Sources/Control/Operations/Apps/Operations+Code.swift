@@ -1,5 +1,6 @@
 // Jobs that an application's code declares.
 
+package import API
 internal import Documents
 internal import Fields
 internal import LockLease
@@ -12,7 +13,6 @@ extension Operations {
     /// Only the greatest build counts, among those that live or have declared in the last 15 s.
     /// Jobs that other processes of the app declare are left alone; see `DeclaredSets`.
     ///
-    /// - Returns: `results`, with `name`, `action` and `kept` for each job.
     /// - Throws: What is wrong with a manifest, or beyond `AppScope`; that a name is another's.
     /// - Complexity: One read of the store for each job and each `after`, and at most one commit.
     package func declare(
@@ -21,7 +21,7 @@ extension Operations {
         build: Int,
         greatestLiving: Int,
         as caller: Caller
-    ) async throws(Problem) -> Value {
+    ) async throws(Problem) -> DeclarationView {
         try caller.demandWork(of: app)
         if caller.role != .worker { try caller.demand(.editJob) }
         // Code has a worker's rights, whatever token it has been given.
@@ -45,10 +45,8 @@ extension Operations {
             guard build >= greatest else {
                 sets.hearSuperseded(Set(specs.keys), at: now)
                 try await post(sets, over: found[setsKey], at: setsKey)
-                return [
-                    "superseded_by": .of(greatest),
-                    "results": .array(specs.keys.sorted().map { CodePlan.result($0, "unchanged") }),
-                ]
+                let results = specs.keys.sorted().map { DeclarationView.Outcome($0, .unchanged) }
+                return DeclarationView(results, supersededBy: greatest)
             }
             sets.declare(Set(specs.keys), of: build, at: now)
             var plan = CodePlan(app: app, said: said, moment: await clock.moment())
@@ -68,7 +66,7 @@ extension Operations {
             } else {
                 try await post(sets, over: found[setsKey], at: setsKey)
             }
-            return ["results": .array(plan.results)]
+            return DeclarationView(plan.results)
         }
     }
 
@@ -144,16 +142,14 @@ extension Operations {
 
 /// The edits that one declaration comes to.
 private struct CodePlan {
+    typealias Outcome = DeclarationView.Outcome
+
     let app: String
     /// By job: the `spec` that code said last, and whether it has `dropped` the job since.
     var said: [String: Value]
     let moment: Instant
     var edits: [ObjectEdit] = []
-    var results: [Value] = []
-
-    static func result(_ name: String, _ action: String, kept: [String] = []) -> Value {
-        ["name": .string(name), "action": .string(action), "kept": .of(kept)]
-    }
+    var results: [Outcome] = []
 
     /// `named`: The jobs that any process of the app still names.
     mutating func make(
@@ -175,7 +171,7 @@ private struct CodePlan {
                 try await change(job, record, to: specs[name], editor, caller)
             } else if let spec = specs[name] {
                 guard said.updateValue(["spec": spec], forKey: name) != ["spec": spec] else {
-                    results.append(Self.result(name, "unchanged", kept: ["deleted"]))
+                    results.append(Outcome(name, .unchanged, kept: ["deleted"]))
                     continue
                 }
                 var job = Job(spec: try await editor.spec(spec, tenant: caller.tenant))
@@ -183,7 +179,7 @@ private struct CodePlan {
                     job.pause = Pause(reason: appPause, since: moment)
                 }
                 edits.append(Editor.put(job, as: caller.job(name), expecting: .absent))
-                results.append(Self.result(name, "create"))
+                results.append(Outcome(name, .create))
             } else {
                 said[name] = nil
             }
@@ -207,7 +203,7 @@ private struct CodePlan {
                     hint: "Give yours another name"
                 )
             }
-            return results.append(Self.result(name, "unchanged", kept: ["worker"]))
+            return results.append(Outcome(name, .unchanged, kept: ["worker"]))
         }
         var changed = job
         if let spec {
@@ -234,12 +230,12 @@ private struct CodePlan {
             changed = changed.with(pause: false, reason, at: moment)
             said[name] = ["spec": spec]
             results.append(
-                Self.result(name, changed == job ? "unchanged" : "update", kept: merge.kept)
+                Outcome(name, changed == job ? .unchanged : .update, kept: merge.kept)
             )
         } else if said[name]?["dropped"] == nil {
             changed = job.with(pause: true, reason, at: moment)
             said[name] = said[name]?.with(["dropped": true])
-            results.append(Self.result(name, "pause"))
+            results.append(Outcome(name, .pause))
         }
         if changed != job {
             edits.append(Editor.put(changed, as: record.key, expecting: .version(record.version)))

@@ -19,6 +19,7 @@ package struct Endpoint<Path: PathSteps, Query: Payload, Body: Payload, Answer: 
         _ summary: String,
         statuses: [Int] = [200],
         media: [String] = [],
+        lines: [any Payload.Type] = [],
         headers: [FieldDescription] = [],
         _ traits: Set<EndpointDescription.Trait> = [],
         refusing refusals: [String: String] = [:]
@@ -29,6 +30,7 @@ package struct Endpoint<Path: PathSteps, Query: Payload, Body: Payload, Answer: 
             summary: summary,
             statuses: statuses,
             media: media,
+            lineTypes: lines,
             headers: headers,
             traits: traits,
             refusals: refusals,
@@ -50,6 +52,18 @@ package struct Endpoint<Path: PathSteps, Query: Payload, Body: Payload, Answer: 
             path: about.path(with: path.steps),
             query: query.query,
             body: Body.self == Nothing.self ? nil : body.value
+        )
+    }
+}
+
+extension Endpoint {
+    /// A request whose body goes as it was written, with the fields of a later release.
+    package func callAsFunction(_ path: Path, passingOn body: Written<Body>) -> Question<Answer> {
+        Question(
+            method: about.method,
+            path: about.path(with: path.steps),
+            query: [],
+            body: body.value
         )
     }
 }
@@ -86,7 +100,7 @@ package struct EndpointDescription: Sendable {
     package enum Trait: Sendable {
         /// `tenant=*` asks for all that the caller may see.
         case listsAllTenants
-        /// Its body is no JSON document, and whoever serves it reads the bytes.
+        /// Whoever serves it reads the bytes of its body, which its `Body` only describes.
         case takesBytes
         /// A parameter can leave out any fields of the items of its answer.
         case selectsFields
@@ -94,6 +108,8 @@ package struct EndpointDescription: Sendable {
 
     /// The media type of JSON documents, one in each line.
     package static let lines = "application/x-ndjson"
+    /// The media type of text for people.
+    package static let text = "text/plain"
     /// The media types of a feed.
     package static let feed = [lines, "text/event-stream"]
 
@@ -105,6 +121,8 @@ package struct EndpointDescription: Sendable {
     package let statuses: [Int]
     /// The media types of its answer, besides the JSON of ``answer``.
     package let media: [String]
+    /// What each document is in an answer that comes line by line, or as server-sent events.
+    package let lineTypes: [any Payload.Type]
     /// The headers that it reads, beyond those of every route of its method.
     package let headers: [FieldDescription]
     package let traits: Set<Trait>

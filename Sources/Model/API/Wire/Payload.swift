@@ -64,6 +64,13 @@ package struct EmptyView: Payload {
     package init() {}
 }
 
+/// A body that is `{}`; a request may also have none.
+package struct EmptyRequest: Payload {
+    package static let table = FieldTable<Self>([])
+
+    package init() {}
+}
+
 extension Field where Owner: Payload {
     /// A field that is always there; an optional property is `null` where it is `nil`.
     package static func always<Content: WireValue>(

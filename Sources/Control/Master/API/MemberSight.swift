@@ -1,0 +1,185 @@
+// What a master makes of each member: how far its list and clock are off, and what is wrong.
+
+internal import API
+internal import Gossip
+internal import JobList
+internal import LockLease
+internal import Manifests
+internal import MemberAPI
+internal import Membership
+internal import Operations
+internal import Platform
+internal import Vocabulary
+
+/// The members as this master sees them at one moment.
+struct MemberSight: Sendable {
+    /// A clock further off than this deserves a look.
+    static let clockWarning = Duration.milliseconds(250)
+    /// Further off, a node is out of the race for what is due to the second.
+    static let clockLimit = Duration.seconds(1)
+    /// So many revisions behind is no longer a matter of what is on its way.
+    static let lagLimit: UInt64 = 10
+
+    let ring: KeyRing
+    let head: Position
+    private let me: NodeName
+    private let keysSeen: [NodeName: KeyID]
+    /// With their deadlines.
+    private let draining: [NodeName: Instant?]
+    private let clocks: ClockSight
+
+    init(_ master: MasterParts) async {
+        ring = master.keys.keys.ring
+        head = await master.replica.position()
+        me = master.settings.name
+        clocks = ClockSight(master)
+        keysSeen = master.gossip.keysSeen
+        var draining: [NodeName: Instant?] = [:]
+        for member in master.gossip.members {
+            let record = try? await master.replica.record(NodeDocument.key(of: member.name))
+            if let record, !record.isDeleted, NodeDocument.isDraining(record.body) {
+                draining[member.name] = .some(NodeDocument.deadline(record.body))
+            }
+        }
+        self.draining = draining
+    }
+
+    /// Each of `members` with the newest of its live `sessions`.
+    func views(
+        of members: [Member],
+        sessions: [LockLease.SessionView],
+        showing filter: TagFilter
+    ) -> [MemberView] {
+        let live = Dictionary(sessions.filter(\.isLive).map { ($0.node.name, $0) }) { $1 }
+        return members.map { view(of: $0, session: live[$0.name], showing: filter) }
+    }
+
+    private func view(
+        of member: Member,
+        session: LockLease.SessionView?,
+        showing filter: TagFilter
+    ) -> MemberView {
+        let position = position(of: member)
+        let offset = clocks.offset(of: member)
+        var view = MemberView()
+        view.news = MemberNewsView(member, tags: filter.tags(of: member))
+        view.news.isDraining = member.isDraining || draining.keys.contains(member.name)
+        view.deadline = draining[member.name] ?? nil
+        view.gossipAddress = member.address.text
+        view.revision = position.revision
+        view.isCurrent = position == head
+        view.lag = lag(of: member)
+        view.openRuns = session?.openRuns ?? 0
+        view.session = session?.id.rawValue
+        view.key = key(of: member).map { Int($0.rawValue) }
+        view.clockOffsetMilliseconds = offset?.milliseconds
+        view.clock = Word(Self.clock(offset))
+        view.roundTripMilliseconds = member.roundTrip.map(Self.fine)
+        view.burden = Int(member.burden)
+        view.troubles = troubles(of: member)
+        if member.name == me {
+            view.news.zoneData = ZoneInfoFiles.version
+            view.roundTripMilliseconds = 0
+        }
+        return view
+    }
+
+    private func position(of member: Member) -> Position {
+        member.name == me ? head : member.position
+    }
+
+    private func key(of member: Member) -> KeyID? {
+        member.name == me ? ring.used : keysSeen[member.name]
+    }
+
+    func clockOffset(of member: Member) -> Duration? { clocks.offset(of: member) }
+
+    /// How many revisions its list is behind ours; `nil` if the two have nothing in common.
+    func lag(of member: Member) -> Int64? {
+        let position = position(of: member)
+        // An empty list is the beginning of every history.
+        guard position == .start || position.revision.epoch == head.revision.epoch else {
+            return nil
+        }
+        let theirs = position.revision.sequence
+        let ours = head.revision.sequence
+        return theirs >= ours ? 0 : Int64(ours - theirs)
+    }
+
+    static func clock(_ offset: Duration?) -> MemberView.Clock {
+        guard let size = offset?.magnitude else { return .unknown }
+        return size > clockLimit ? .out : size > clockWarning ? .skewed : .ok
+    }
+
+    /// Milliseconds with three digits behind the point.
+    private static func fine(_ duration: Duration) -> Double {
+        (duration.inSeconds * 1_000_000).rounded() / 1_000
+    }
+
+    // What is wrong.
+
+    func troubles(of member: Member) -> [String] {
+        guard member.isPresent else {
+            return member.state == .failed
+                ? ["it does not answer; its runs are taken over, and it is called on for 72 hours"]
+                : []
+        }
+        var troubles: [String] = []
+        if member.state == .suspect { troubles.append("it did not answer lately") }
+        if member.isStale { troubles.append("its list is too old to decide by") }
+        if member.isDiskFull {
+            troubles.append("its disk is full: what its runs print is no longer kept")
+        }
+        if member.isClockOff { troubles.append("it has left the race: its clock is off") }
+        troubles += clockTroubles(member)
+        if let count = lag(of: member), count > Int64(Self.lagLimit) {
+            troubles.append("its list is \(count) revisions behind")
+        }
+        if let key = key(of: member), key != ring.used {
+            troubles.append("it seals with key \(key), not \(ring.used)")
+        }
+        troubles += member.missingZones.map { "it \(ZonePackage.words(lacking: $0))" }
+        let (theirs, ours) = (member.zoneData, ZoneInfoFiles.version)
+        if member.role == .node, !theirs.isEmpty, theirs != ours {
+            troubles.append("its time zone data is \(theirs), not \(ours)")
+        }
+        return troubles
+    }
+
+    private func clockTroubles(_ member: Member) -> [String] {
+        guard let offset = clocks.offset(of: member) else { return [] }
+        let words = clocks.words(offset)
+        if member.role == .master, offset.magnitude > ClockWatch.bound {
+            return ["\(words): it makes no new jobs until that is right"]
+        }
+        switch Self.clock(offset) {
+        case .out: return ["\(words): too far off for what is due to the second"]
+        case .skewed: return [words]
+        case .ok, .unknown: return []
+        }
+    }
+}
+
+/// How far members' clocks are off, as this master can tell.
+struct ClockSight: Sendable {
+    private let me: NodeName
+    /// How far this master's clock is ahead of most; nothing while it is about right.
+    private let ahead: Duration
+
+    init(_ master: MasterParts) {
+        me = master.settings.name
+        let correction = master.clock.correction
+        ahead = correction.magnitude > MemberSight.clockWarning ? .zero - correction : .zero
+    }
+
+    /// How far a member's clock is ahead of this master's; of most others', if this one is wrong.
+    func offset(of member: Member) -> Duration? {
+        member.name == me ? ahead : member.clockOffset.map { $0 + ahead }
+    }
+
+    /// Says `its clock is 340 ms behind this master's`.
+    func words(_ offset: Duration) -> String {
+        let whose = ahead == .zero ? "this master's" : "the others'"
+        return "its clock is \(EditClock.words(offset)) \(whose)"
+    }
+}

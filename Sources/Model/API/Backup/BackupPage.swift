@@ -1,0 +1,90 @@
+// The pages of a backup; files keep them, so what they say has to stay readable.
+
+package import Fields
+package import Vocabulary
+
+/// Any page of a backup: the first has a head, and all others have contents.
+package struct BackupPage: Payload {
+    package var head = BackupHead()
+    package var contents = BackupContents()
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(.fields(of: \.head), .fields(of: \.contents))
+}
+
+/// Names a backup.
+package struct BackupMarkView: Payload {
+    package var id = ""
+    package var made = Instant.epoch
+    package var revision = Revision.zero
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("id", \.id, "By which the steps of its restore name it.", as: "5f0c9a7e3b1d4c62"),
+        .always("made", \.made, "When it was begun."),
+        .always("revision", \.revision, "That of the list at that time."),
+    ])
+}
+
+/// The first page of a backup.
+package struct BackupHead: Payload {
+    /// A tree, since only ``pageFormat`` says whether this release can read it.
+    package var mark: Value?
+    package var pageFormat: Int64?
+    package var release: String?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional(
+            "backup",
+            \.mark,
+            "Which backup it is.",
+            format: Value.wireFormat.described(as: BackupMarkView.format.shape)
+        ),
+        .optional("format", \.pageFormat, "Rises when an older master could not restore it."),
+        .optional("release", \.release, "The release that has made it.", as: "0.2.0"),
+    ])
+}
+
+/// A further page of a backup; only masters know what is in its texts and logs.
+package struct BackupContents: Payload {
+    /// A log that could not be fetched, or only in part.
+    package struct MissingLog: Payload {
+        package var run = RunID("")
+        package var why = ""
+
+        package init() {}
+
+        package init(of run: RunID, why: String) {
+            self.run = run
+            self.why = why
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("run", \.run, "Whose log it is."),
+            .always("why", \.why, "What was in the way.", as: "web1 does not answer."),
+        ])
+    }
+
+    package var objects: String?
+    package var ledger: String?
+    package var past: String?
+    package var logs: [Value]?
+    package var missing: [Written<MissingLog>]?
+    package var counts: [String: Int]?
+
+    package init() {}
+
+    /// A `null` in place of what is to be restored is damage, and is refused.
+    package static let table = FieldTable<Self>([
+        Field.optional("objects", \.objects, "Objects of the list, packed.", as: "").readingNull,
+        Field.optional("ledger", \.ledger, "Entries of the ledger, packed.", as: "").readingNull,
+        Field.optional("past", \.past, "Runs or skips, packed.", as: "").readingNull,
+        Field.optional("logs", \.logs, "Parts of the logs of those runs.").readingNull,
+        .optional("missing", \.missing, "The logs that it lacks."),
+        .optional("counts", \.counts, "How many it has of each kind of thing.", as: ["jobs": 120]),
+    ])
+}

@@ -1,0 +1,115 @@
+// A backup of the whole cluster, page by page, and its way back.
+
+package import Fields
+package import Vocabulary
+
+extension Endpoints {
+    package static let backup = Endpoint<Nothing, BackupQuery, Nothing, BackupView>(
+        .get,
+        "/v1/cluster/backup",
+        "Reads a page of a backup"
+    )
+    package static let checkRestore = Endpoint<Nothing, Nothing, BackupContents, OversizeView>(
+        .post,
+        "/v1/cluster/restores:check",
+        "Names what of a backup's page is too large for the store"
+    )
+    package static let beginRestore = Endpoint<Nothing, Nothing, BackupHead, BackupMarkView>(
+        .post,
+        "/v1/cluster/restores",
+        "Begins a restore with a backup's first page"
+    )
+    package static let restorePage = Endpoint<String, Nothing, BackupContents, RestoredPageView>(
+        .post,
+        "/v1/cluster/restores/{id}/pages",
+        "Restores a further page"
+    )
+    package static let finishRestore = Endpoint<String, Nothing, EmptyRequest, RestoredView>(
+        .post,
+        "/v1/cluster/restores/{id}:finish",
+        "Ends a restore"
+    )
+}
+
+/// Which page of a backup is asked for.
+package struct BackupQuery: Payload {
+    /// Empty: the first.
+    package var cursor = ""
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .standard("cursor", \.cursor, "The last page's `next`; none begins a backup.", as: "")
+    ])
+}
+
+/// One page of a backup, and where it goes on.
+package struct BackupView: Payload {
+    package var page = Written<BackupPage>(reading: .null)
+    package var next: String?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("page", \.page, "What is to be kept as it is, and handed back in a restore."),
+        .always("next", \.next, "The cursor of the next page; null at the end.", as: .null),
+    ])
+}
+
+/// What of a page the store cannot take.
+package struct OversizeView: Payload {
+    /// An object, or an entry of the ledger.
+    package struct Piece: Payload {
+        package var name = ""
+        package var bytes = 0
+
+        package init() {}
+
+        package init(name: String, bytes: Int) {
+            self.name = name
+            self.bytes = bytes
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("name", \.name, "What it is.", as: "default/job/report"),
+            .always("bytes", \.bytes, "How large it is.", as: 2_000_000),
+        ])
+    }
+
+    package var pieces: [Piece] = []
+    package var hint = ""
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("too_large", \.pieces, "Empty if all fits."),
+        .always("hint", \.hint, "What to do about it; empty if all fits.", as: ""),
+    ])
+}
+
+/// What has become of a page.
+package struct RestoredPageView: Payload {
+    package var taken: [String] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always(
+            "taken",
+            \.taken,
+            "Objects that are not restored, since this cluster has its own of that name.",
+            as: ["default/job/report"]
+        )
+    ])
+}
+
+/// The end of a restore.
+package struct RestoredView: Payload {
+    package var revision = Revision.zero
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("rev", \.revision, "The revision of the list that has all of the backup.")
+    ])
+}

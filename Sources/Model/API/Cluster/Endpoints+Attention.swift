@@ -1,0 +1,130 @@
+// Is all well, and what needs somebody.
+
+package import Fields
+package import Gossip
+package import Vocabulary
+
+extension Endpoints {
+    package static let cluster = Endpoint<Nothing, Nothing, Nothing, ClusterView>(
+        .get,
+        "/v1/cluster",
+        "Sums the cluster up"
+    )
+    package static let attention = Endpoint<Nothing, AttentionQuery, Nothing, AttentionListView>(
+        .get,
+        "/v1/attention",
+        "Lists what needs somebody"
+    )
+}
+
+/// The cluster at a glance, as one tenant has it.
+package struct ClusterView: Payload {
+    package var tenant = ""
+    package var revision = Revision.zero
+    package var digest = ""
+    package var nodesByState: [String: Int] = [:]
+    package var behind: [NodeName] = []
+    package var jobs = 0
+    package var running = 0
+    package var masters = 0
+    package var attention: [AttentionView] = []
+
+    package init() {}
+
+    package var aliveNodes: Int { nodesByState[MemberState.alive.word] ?? 0 }
+    /// Also those in a state that only a later release knows.
+    package var allNodes: Int { nodesByState.values.reduce(0, &+) }
+
+    package static let table = FieldTable<Self>([
+        .always("tenant", \.tenant, "Whose jobs and runs are counted.", as: "default"),
+        .always("revision", \.revision, "That of the answering master's list."),
+        .always("digest", \.digest, "The beginning of the digest of its history.", as: "9f3c1a"),
+        .always(
+            "nodes",
+            \.nodesByState,
+            "How many nodes are in each state.",
+            as: ["alive": 3, "suspect": 0, "failed": 0, "left": 1]
+        ),
+        .always("behind", \.behind, "The living nodes whose list differs from that."),
+        .always("jobs", \.jobs, "How many there are.", as: 120),
+        .always("running", \.running, "How many runs are under way."),
+        .always("masters", \.masters, "How many are alive."),
+        .always("attention", \.attention, "What needs somebody."),
+    ])
+}
+
+/// One thing that needs somebody.
+package struct AttentionView: Payload {
+    /// What sort of trouble it is.
+    package enum Kind: String, Worded {
+        case failing, homeless, blocking, unreadable, member, messages, restore
+    }
+
+    package var kind = Word<Kind>(text: "")
+    package var job = ""
+    package var what = ""
+    package var hint = ""
+    package var run: RunID?
+    package var obstacle: String?
+    package var member: NodeName?
+    package var memberState: Word<MemberState>?
+    package var failuresInARow: Int?
+    /// `.some(nil)`: the line was not fetched, or there is none.
+    package var lastLine: String??
+    package var lastRun: RunView?
+
+    package init() {}
+
+    /// `job`: Empty for what is of no job.
+    package init(_ kind: Kind, job: String = "", _ what: String, hint: String) {
+        self.kind = Word(kind)
+        self.job = job
+        self.what = what
+        self.hint = hint
+    }
+
+    package static let table = FieldTable<Self>(
+        [
+            .always("kind", \.kind, "What sort of trouble it is."),
+            .always("job", \.job, "The job that has it; empty if it is of none.", as: "report"),
+            .always("what", \.what, "The trouble in words.", as: "failed at 2026-12-01T06:00:00Z"),
+            .always("hint", \.hint, "What to type next.", as: "rota run logs report"),
+            .optional("run", \.run, "The run that has failed, or holds its job up."),
+            .optional("obstacle", \.obstacle, "What keeps all nodes out.", as: "web1 drains"),
+        ],
+        [
+            .optional("name", \.member, "In `/v1/attention`: the member that has the trouble."),
+            .optional("state", \.memberState, "That member's state."),
+            .optional(
+                "count",
+                \.failuresInARow,
+                "In `/v1/attention`: failures in a row, up to 20."
+            ),
+            .optional("said", \.lastLine, "The last line of the failed run.", as: "no such file"),
+            .optional("last", \.lastRun, "The failed run."),
+        ]
+    )
+}
+
+/// How much of what needs somebody is asked for.
+package struct AttentionQuery: Payload {
+    package var limit: Int?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([.limit(\.limit, "At most so many; 50 by default.")]
+    )
+}
+
+/// The first of the things that need somebody.
+package struct AttentionListView: Payload {
+    package var items: [AttentionView] = []
+    package var total = 0
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("items", \.items, "Troubles of members come first, and failures last."),
+        .always("total", \.total, "How many there are in all."),
+    ])
+}

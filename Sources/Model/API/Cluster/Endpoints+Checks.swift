@@ -1,0 +1,61 @@
+// The checks of `rota doctor`.
+
+package import Fields
+internal import Vocabulary
+
+extension Endpoints {
+    package static let checks = Endpoint<Nothing, Nothing, Nothing, Listing<FindingView, Nothing>>(
+        .get,
+        "/v1/cluster/checks",
+        "Checks every host"
+    )
+}
+
+/// What one check has found, and what mends it.
+package struct FindingView: Payload {
+    /// What is checked.
+    package enum Check: String, Worded {
+        case settings, members, versions, ports, clock, tzdata, store, replica
+        case certificate, session, runner, cgroups, disk, courier
+    }
+
+    /// How bad it is; the worst comes last.
+    package enum Status: String, Worded {
+        case ok = "OK"
+        /// Jobs run, but somebody should look.
+        case warn = "WARN"
+        case fail = "FAIL"
+    }
+
+    package var member = ""
+    package var check = Word<Check>(text: "")
+    package var status = Word<Status>(text: "")
+    package var detail = ""
+    package var mend = ""
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("member", \.member, "Where; empty for the cluster as a whole.", as: "web1"),
+        .always("check", \.check, "What was checked.", as: "clock"),
+        .always("status", \.status, "With `WARN` jobs run, but somebody should look.", as: "WARN"),
+        .always("detail", \.detail, "What was found.", as: "its clock is 340 ms behind"),
+        .always(
+            "mend",
+            \.mend,
+            "What to type on the member's host; empty if all is well.",
+            as: "timedatectl set-ntp true"
+        ),
+    ])
+}
+
+/// What a member has found on its own host, as it tells masters and `rota doctor --local`.
+package struct HostFindingsView: Payload {
+    package var items: [Written<FindingView>] = []
+
+    package init() {}
+
+    package init(_ items: [Written<FindingView>]) { self.items = items }
+
+    package static let table = FieldTable<Self>([.always("items", \.items, "One for each check.")])
+}

@@ -1,0 +1,116 @@
+// How hosts come into a cluster.
+
+package import Fields
+package import Vocabulary
+
+extension Endpoints {
+    package static let authority = text(
+        "/v1/cluster/authority",
+        "Shows the authority's certificate"
+    )
+    package static let invite = Endpoint<Nothing, Nothing, InvitationRequest, InvitationView>(
+        .post,
+        "/v1/cluster/invitations",
+        "Invites a host",
+        statuses: [201]
+    )
+    /// Anybody may call it, so its size is looked at before it is read.
+    package static let join = Endpoint<Nothing, Nothing, JoinRequest, AdmissionView>(
+        .post,
+        "/v1/cluster/members:join",
+        "Admits a host by its invitation's ticket",
+        [.takesBytes]
+    )
+}
+
+/// What an invited host becomes.
+package enum InvitedRole: String, Worded {
+    case node, master, client
+}
+
+/// Whom to invite, and for how long.
+package struct InvitationRequest: Payload {
+    /// Of an invitation that names none.
+    package static let usualLifetime = Duration.seconds(15 * 60)
+
+    /// `nil`: a node.
+    package var role: Word<InvitedRole>?
+    package var lifetime: Duration?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional("role", \.role, "What the host becomes; by default `node`."),
+        .optional(
+            "ttl",
+            \.lifetime,
+            "How long it holds; by default \(DurationText.format(usualLifetime)).",
+            as: "1h",
+            format: .duration(in: .seconds(1) ... .seconds(86_400))
+        ),
+    ])
+}
+
+/// An invitation that has just been made.
+package struct InvitationView: Payload {
+    package var text = ""
+    package var role = Word(InvitedRole.node)
+    package var command = ""
+    package var expires: Instant?
+    package var isForOneHost = false
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("invitation", \.text, "Secret, unless it is a client's.", as: "INVITATION"),
+        .always("role", \.role, "What the host becomes."),
+        .always("command", \.command, "What to run there.", as: "rota-node join INVITATION"),
+        .always("expires", \.expires, "When it runs out; null for a client's."),
+        .always("one_host", \.isForOneHost, "Whether the store is one that no other host reaches."),
+    ])
+}
+
+/// What an invited host shows.
+package struct JoinRequest: Payload {
+    package var ticket = ""
+    package var names: [NodeName] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("ticket", \.ticket, "That of its invitation.", as: "TICKET"),
+        .always("names", \.names, "Those of the members that it will run."),
+    ])
+}
+
+/// What a host needs to be a member.
+package struct AdmissionView: Payload {
+    /// They are in the clear, and so go by HTTPS only.
+    package struct Secrets: Payload {
+        package var keys = ""
+        package var storeURL = ""
+        package var authority = ""
+        package var authorityKey: String?
+
+        package init() {}
+
+        package static let table = FieldTable<Self>([
+            .always("keys", \.keys, "The text of the cluster's key file.", as: "KEYS"),
+            .always("store", \.storeURL, "The store's address.", as: "postgresql://rota@db/rota"),
+            .always("authority", \.authority, "The certificates to trust, in PEM.", as: "PEM"),
+            .always("authority_key", \.authorityKey, "In PEM; null for a node.", as: .null),
+        ])
+    }
+
+    package var secrets = Secrets()
+    package var storeID = ""
+    package var seenAt = ""
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("secrets", \.secrets, "What members share."),
+        .always("store_id", \.storeID, "By which the host knows the right store.", as: "5f0c9a7e"),
+        .always("seen_at", \.seenAt, "The address that the request came from.", as: "192.0.2.7"),
+    ])
+}

@@ -1,0 +1,160 @@
+// The keys that gossip is sealed with; no answer has a key itself.
+
+package import Fields
+package import Vocabulary
+
+extension Endpoints {
+    package static let keys = Endpoint<Nothing, Nothing, Nothing, KeyListing>(
+        .get,
+        "/v1/cluster/keys",
+        "Lists the keys, and who has them"
+    )
+    package static let addKey = Endpoint<Nothing, Nothing, KeyRequest, ChangedKeyView>(
+        .post,
+        "/v1/cluster/keys",
+        "Adds a key",
+        statuses: [200, 201]
+    )
+    package static let useKey = Endpoint<String, Nothing, EmptyRequest, ChangedKeyView>(
+        .post,
+        "/v1/cluster/keys/{id}:use",
+        "Seals with a key from now on"
+    )
+    package static let removeKey = Endpoint<String, Nothing, Nothing, RemovedKeyView>(
+        .delete,
+        "/v1/cluster/keys/{id}",
+        "Takes a key away"
+    )
+}
+
+/// All keys of a cluster.
+package typealias KeyListing = Listing<KeyView, KeyRingView>
+
+/// What holds for all keys together.
+package struct KeyRingView: Payload {
+    package var cluster = ""
+    package var version: Int64 = 0
+    package var usedKey = 0
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .clusterFingerprint(\.cluster), .ringVersion(\.version), .usedKey(\.usedKey),
+    ])
+}
+
+/// What every answer says of a key; its fields stand among theirs.
+package struct KeyHead: Payload {
+    /// Where a key is in its life.
+    package enum State: String, Worded { case waiting, used, retired }
+
+    package var id = 0
+    package var fingerprint = ""
+    package var state = Word<State>(text: "")
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("id", \.id, "From 1 to 255.", as: 2),
+        .always("fingerprint", \.fingerprint, "Tells it from others.", as: "7b1e40b9c2a56d38"),
+        .always("state", \.state, "Whether members will seal with it, do, or did."),
+    ])
+}
+
+/// A key, and who has it among the members that are there.
+package struct KeyView: Payload {
+    package var head = KeyHead()
+    package var added: Instant?
+    package var author = ""
+    package var holders: [NodeName] = []
+    package var lacking: [NodeName] = []
+    package var sealing: [NodeName] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        .fields(of: \.head),
+        [
+            .always("added", \.added, "When; null for the cluster's first key."),
+            .always("by", \.author, "Who has added it.", as: "ada"),
+            .always("held_by", \.holders, "The members that have it."),
+            .always("lacking", \.lacking, "Those that have not, or did not answer.", as: ["web2"]),
+            .always("sealing", \.sealing, "Those that seal with it."),
+        ]
+    )
+}
+
+/// How a key is to be added.
+package struct KeyRequest: Payload {
+    package var forgotten: [NodeName] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        Field.standard(
+            "forget",
+            \.forgotten,
+            "Absent members that are not to get the key.",
+            format: names
+        )
+        .readingNull
+    ])
+
+    /// Takes all or nothing, since a name that is passed over would hand the key to a thief.
+    private static let names = Format<[NodeName]>([NodeName].wireFormat.shape) { value, place in
+        guard let names = value.array?.compactMap(\.string), names.count == value.array?.count
+        else {
+            place.wrong(value, write: #"a list of names, such as ["n3"]"#)
+            return nil
+        }
+        return names.map { NodeName($0) }
+    } write: {
+        .of($0.map(\.text))
+    }
+}
+
+/// A key that has just been added, or put to use.
+package struct ChangedKeyView: Payload {
+    package var head = KeyHead()
+    package var version: Int64 = 0
+    package var isNew = true
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        .fields(of: \.head),
+        [
+            .ringVersion(\.version),
+            .always("new", \.isNew, "Whether this request has made it.", as: true),
+        ]
+    )
+}
+
+/// A key that is gone.
+package struct RemovedKeyView: Payload {
+    package var id = 0
+    package var version: Int64 = 0
+    package var usedKey = 0
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("id", \.id, "The number that it had."),
+        .ringVersion(\.version),
+        .usedKey(\.usedKey),
+    ])
+}
+
+extension Field where Owner: Payload {
+    static func clusterFingerprint(_ path: Path<String>) -> Self {
+        .always("cluster", path, "The cluster's fingerprint.", as: "00f1e2d3c4b5a697")
+    }
+
+    static func usedKey(_ path: Path<Int>) -> Self {
+        .always("use", path, "The key that members are to seal with.", as: 2)
+    }
+
+    fileprivate static func ringVersion(_ path: Path<Int64>) -> Self {
+        .always("version", path, "Grows with every change of the keys.", as: 3)
+    }
+}

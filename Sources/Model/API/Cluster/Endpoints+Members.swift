@@ -1,0 +1,136 @@
+// What every member answers about itself, be it a master or a node.
+
+package import Fields
+package import Vocabulary
+
+extension Endpoints {
+    package static let health = text("/healthz", "Says that the process lives")
+    package static let readiness = text(
+        "/readyz",
+        "Says that the member can do its work"
+    )
+    package static let metrics = text("/metrics", "Tells figures for Prometheus")
+    package static let openAPI = Endpoint<Nothing, Nothing, Nothing, Nothing>(
+        .get,
+        "/v1/openapi.json",
+        "Describes the API",
+        media: ["application/json"]
+    )
+    /// Of masters only.
+    package static let release = Endpoint<Nothing, Nothing, Nothing, ReleaseView>(
+        .get,
+        "/version",
+        "Tells the release"
+    )
+    /// Of masters only.
+    package static let index = Endpoint<Nothing, Nothing, Nothing, IndexView>(
+        .get,
+        "/v1",
+        "Lists routes and limits"
+    )
+    /// Of nodes only.
+    package static let nodeStatus = Endpoint<Nothing, Nothing, Nothing, NodeStatusView>(
+        .get,
+        "/v1/node",
+        "Tells what this node is doing"
+    )
+
+    /// One that takes nothing, and answers plain text.
+    static func text(
+        _ pattern: String,
+        _ summary: String
+    ) -> Endpoint<Nothing, Nothing, Nothing, Nothing> {
+        Endpoint(.get, pattern, summary, media: [EndpointDescription.text])
+    }
+}
+
+/// The release of a master.
+package struct ReleaseView: Payload {
+    package var version = rotaVersion
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([.release("version", \.version)])
+}
+
+/// All routes of a master, and its limits.
+package struct IndexView: Payload {
+    /// What may be said to one route.
+    package struct Input: Payload {
+        package var parameters: [String] = []
+        package var body: [String]?
+
+        package init() {}
+
+        package static let table = FieldTable<Self>([
+            .always("parameters", \.parameters, "The names of its parameters.", as: ["limit"]),
+            .optional("body", \.body, "The fields of its body, if it reads one.", as: ["reason"]),
+        ])
+    }
+
+    package var version = rotaVersion
+    package var api = "v1"
+    package var limits: [String: Int] = [:]
+    package var routes: [String] = []
+    package var inputs: [String: Input] = [:]
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .release("version", \.version),
+        .always("api", \.api, "The version of the API.", as: "v1"),
+        .always("limits", \.limits, "By name; sizes end in `_bytes`.", as: ["page": 1_000]),
+        .always("routes", \.routes, "The method and path of each.", as: ["GET /v1/nodes"]),
+        .always(
+            "takes",
+            \.inputs,
+            "What may be said to each route.",
+            as: ["GET /v1/nodes": ["parameters": ["limit", "cursor"]]]
+        ),
+    ])
+}
+
+/// A node as it sees itself.
+package struct NodeStatusView: Payload {
+    package var name = NodeName("")
+    package var version = rotaVersion
+    package var revision = Revision.zero
+    package var jobs = 0
+    package var openRuns = 0
+    package var slots = 0
+    package var isDraining = false
+    package var unreported = 0
+    package var zoneData = ""
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .memberName(\.name),
+        .release("version", \.version),
+        .always("revision", \.revision, "That of its copy of the list."),
+        .always("jobs", \.jobs, "How many jobs its scheduler has.", as: 120),
+        .always("open_runs", \.openRuns, "How many runs are under way on it."),
+        .always("slots", \.slots, "How many it may have at once.", as: 64),
+        .draining(\.isDraining),
+        .always("unreported", \.unreported, "How many ends the store has yet to hear of.", as: 0),
+        .zoneData("tzdata", \.zoneData),
+    ])
+}
+
+extension Field where Owner: Payload {
+    static func memberName(_ path: Path<NodeName>) -> Self {
+        .always("name", path, "The member's name, which is unique in its cluster.")
+    }
+
+    static func release(_ name: String, _ path: Path<String>) -> Self {
+        .always(name, path, "The release of Rota that it runs.", as: "0.2.0")
+    }
+
+    static func zoneData(_ name: String, _ path: Path<String>) -> Self {
+        .always(name, path, "The release of its time zone data.", as: "2026a")
+    }
+
+    static func draining(_ path: Path<Bool>) -> Self {
+        .always("draining", path, "Whether it is to take no more runs.")
+    }
+}

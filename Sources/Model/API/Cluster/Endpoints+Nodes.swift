@@ -1,0 +1,163 @@
+// The members of a cluster: listing them, draining a node, removing one.
+
+package import Fields
+package import Gossip
+package import Vocabulary
+
+extension Endpoints {
+    package static let nodes = Endpoint<Nothing, PageQuery, Nothing, Listing<MemberView, Nothing>>(
+        .get,
+        "/v1/nodes",
+        "Lists nodes and masters"
+    )
+    package static let members = Endpoint<Nothing, PageQuery, Nothing, MemberListing>(
+        .get,
+        "/v1/cluster/members",
+        "Lists members with their troubles"
+    )
+    package static let viewpoints = Endpoint<Nothing, PageQuery, Nothing, ViewpointListing>(
+        .get,
+        "/v1/cluster/views",
+        "Asks each member whom it sees"
+    )
+    package static let drainNode = Endpoint<NodeName, TrialQuery, DrainRequest, DrainView>(
+        .post,
+        "/v1/nodes/{name}:drain",
+        "Has a node take no more runs"
+    )
+    package static let undrainNode = Endpoint<NodeName, TrialQuery, EmptyRequest, DrainView>(
+        .post,
+        "/v1/nodes/{name}:undrain",
+        "Has it take runs again"
+    )
+    package static let removeMember = Endpoint<NodeName, Nothing, Nothing, RemovedMemberView>(
+        .delete,
+        "/v1/nodes/{name}",
+        "Removes a member for good"
+    )
+}
+
+extension NodeName: PathSteps {
+    package static let stepCount = 1
+
+    package init(steps: [String]) { self.init(steps.joined()) }
+
+    package var steps: [String] { [text] }
+}
+
+/// A page of members, with what they are measured against.
+package typealias MemberListing = Listing<MemberView, ObserverView>
+/// A page of what members believe of one another.
+package typealias ViewpointListing = Listing<ViewpointView, Nothing>
+
+/// The master that tells of the members.
+package struct ObserverView: Payload {
+    /// How far clocks may be off.
+    package struct Limits: Payload {
+        package var skewedMilliseconds: Int64 = 0
+        package var outMilliseconds: Int64 = 0
+
+        package init() {}
+
+        package static let table = FieldTable<Self>([
+            .always("clock_warn_ms", \.skewedMilliseconds, "Beyond it a clock is skewed.", as: 250),
+            .always("clock_out_ms", \.outMilliseconds, "Beyond it a clock is out.", as: 1_000),
+        ])
+    }
+
+    package var name = NodeName("")
+    package var cluster = ""
+    package var revision = Revision.zero
+    package var zoneData = ""
+    package var release = rotaVersion
+    package var usedKey = 0
+    package var clockOffsetMilliseconds: Int64?
+    package var limits = Limits()
+    package var troubleCount = 0
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("seen_by", \.name, "The master that answers.", as: "m1"),
+        .clusterFingerprint(\.cluster),
+        .always("revision", \.revision, "That of its copy of the list."),
+        .zoneData("zone_data", \.zoneData),
+        .release("release", \.release),
+        .usedKey(\.usedKey),
+        .clockOffset(\.clockOffsetMilliseconds, "How far its clock is off the others'."),
+        .always("limits", \.limits, "By which it judges clocks."),
+        .always("troubles", \.troubleCount, "How many all members have, on all pages.", as: 0),
+    ])
+}
+
+/// What one member believes of all.
+package struct ViewpointView: Payload {
+    package var name = NodeName("")
+    package var states: [String: Word<MemberState>]?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .memberName(\.name),
+        .always(
+            "sees",
+            \.states,
+            "The state of each member by name; null if it does not tell.",
+            as: ["web2": "alive"]
+        ),
+    ])
+}
+
+/// How a node is to be drained.
+package struct DrainRequest: Payload {
+    package var deadline: Duration?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional("deadline", \.deadline, "Runs that are left after so long are killed.", as: "1h")
+    ])
+}
+
+/// What is now wished of a node.
+package struct DrainView: Payload {
+    package var name = NodeName("")
+    package var isDraining = false
+    package var revision = Revision.zero
+    package var isTrial = false
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .memberName(\.name),
+        .draining(\.isDraining),
+        .always("rev", \.revision, "The revision of the list that says so."),
+        .trial(\.isTrial),
+    ])
+}
+
+/// What the removal of a member has done.
+package struct RemovedMemberView: Payload {
+    package var name = NodeName("")
+    private var isRemoved = true
+    package var lostRuns = 0
+    package var key = 0
+    package var othersOfItsHost: [NodeName] = []
+    package var knewAuthority = false
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .memberName(\.name),
+        .always("removed", \.isRemoved, "Always true.", as: true),
+        .always("lost_runs", \.lostRuns, "How many of its runs were closed as lost.", as: 0),
+        .always("key", \.key, "The new key, which it has not got.", as: 2),
+        .always(
+            "same_host",
+            \.othersOfItsHost,
+            "Absent members of its host, which still get keys.",
+            as: ["web1-master"]
+        ),
+        .always("knew_authority", \.knewAuthority, "Whether it had the authority's key."),
+    ])
+}

@@ -1,0 +1,163 @@
+// What happens, as it happens.
+
+package import Fields
+package import Manifests
+package import Vocabulary
+
+extension Endpoints {
+    package static let events = Endpoint<Nothing, EventsQuery, Nothing, Nothing>(
+        .get,
+        "/v1/events",
+        "Follows what happens",
+        media: EndpointDescription.feed,
+        lines: [EventView.self],
+        [.listsAllTenants]
+    )
+    /// Of nodes only, which show the list only as it moves, whether that is said or not.
+    package static let jobFeed = Endpoint<Nothing, WatchQuery, Nothing, Nothing>(
+        .get,
+        "/v1/jobs",
+        "Follows the list of jobs",
+        media: EndpointDescription.feed,
+        lines: [EventView.self],
+        [.listsAllTenants]
+    )
+}
+
+/// What a feed is to tell of, and from where on.
+package struct EventsQuery: Payload {
+    package var since: String?
+    package var mode: Word<FeedMode>?
+    package var topics: [String] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional("since", \.since, "The `rev` behind which the feed goes on.", as: "1.4172"),
+        .optional("mode", \.mode, "Every change, which is the default, or only the newest state."),
+        .standard(
+            "topics",
+            \.topics,
+            "Kinds of objects in the plural, `runs`, `skips` or `nodes`; by default all objects.",
+            as: ["jobs", "runs", "nodes"]
+        ),
+    ])
+}
+
+/// One event of a feed.
+package struct EventView: Payload {
+    /// What has happened.
+    package enum Happening: String, Worded { case put, delete, bookmark, lagging, reset }
+
+    /// Why a reader has to list again.
+    package enum ResetReason: String, Worded { case compacted, epoch, future }
+
+    package var type = Word(Happening.bookmark)
+    package var position: String?
+    package var kind: String?
+    package var object: Value?
+    package var lag: Int64?
+    package var head: Revision?
+    package var reason: Word<ResetReason>?
+    package var detail: String?
+
+    package init() {}
+
+    /// `position`: From where a new feed goes on without a hole.
+    package init(_ type: Happening, at position: some CustomStringConvertible) {
+        self.type = Word(type)
+        self.position = position.description
+    }
+
+    /// The last event of a feed that cannot go on.
+    package init(reset reason: ResetReason, _ detail: String, head: Revision? = nil) {
+        type = Word(.reset)
+        self.reason = Word(reason)
+        self.detail = detail
+        self.head = head
+    }
+
+    package static let table = FieldTable<Self>([
+        .always("type", \.type, "After a `reset` the feed ends, and the reader lists again."),
+        .optional("rev", \.position, "What `since` takes to go on from here.", as: "1.4172"),
+        .optional("kind", \.kind, "That of an object, or `run`, `skip` or `node`.", as: "job"),
+        .optional(
+            "object",
+            \.object,
+            "What was put or deleted, by its `kind`.",
+            format: Value.wireFormat.described(as: objects)
+        ),
+        .optional("behind", \.lag, "Of `lagging`: by how many revisions the reader is."),
+        .optional("head", \.head, "Of `lagging` and `reset`: the newest revision."),
+        .optional("reason", \.reason, "Of `reset`; `epoch` says that the store was restored."),
+        .optional("detail", \.detail, "The same as a sentence.", as: "1.7 is no longer kept"),
+    ])
+
+    private static let objects = Shape.oneOf([
+        ChangedObjectView.format.shape, RunView.format.shape, SkipEventView.format.shape,
+        MemberNewsView.format.shape, GoneNodeView.format.shape,
+    ])
+}
+
+/// An object of any kind as a feed has it: as it is stored, and without what a master adds.
+///
+/// Feeds copy the stored bytes instead of writing this type; a test holds the two together.
+package struct ChangedObjectView: Payload {
+    package var head = ObjectHead()
+    package var spec: Value?
+    package var pause: Value?
+    package var status: Value?
+    package var isDeleted = false
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        .fields(of: \.head),
+        [
+            .optional(
+                "spec",
+                \.spec,
+                "That of its kind; left out if it is deleted, or cannot be read.",
+                as: ["shell": "make report"],
+                format: Value.wireFormat.described(as: specs)
+            ),
+            .optional("pause", \.pause, "A job's pause, as in its manifest."),
+            .optional("status", \.status, "Of a channel that lacks secrets: which ones."),
+            .standard("deleted", \.isDeleted, "True if it is gone."),
+        ]
+    )
+
+    private static let specs = Shape.oneOf(
+        ManifestKind.allCases.map { Manifest.Subject.object($0).specInAPI }
+    )
+}
+
+/// Instants of a job that were left out for one reason.
+package struct SkipEventView: Payload {
+    package var tenant = ""
+    package var job = ""
+    package var first = Instant.epoch
+    package var last = Instant.epoch
+    package var count = 0
+    package var reason = Word<SkipReason>(text: "")
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .tenant(\.tenant),
+        .job(\.job),
+        .always("from", \.first, "The first of them."),
+        .always("through", \.last, "The last of them."),
+        .always("count", \.count, "How many there are."),
+        .always("reason", \.reason, "Why they were left out."),
+    ])
+}
+
+/// A node that is no longer known.
+package struct GoneNodeView: Payload {
+    package var name = NodeName("")
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([.memberName(\.name)])
+}

@@ -1,0 +1,127 @@
+// The documents of a log that comes line by line.
+
+package import Fields
+package import Vocabulary
+
+/// One line of a log.
+///
+/// Members write lines without this table, for speed; a test holds the two together.
+package struct LogLineView: Payload {
+    /// Who has written a line.
+    package enum Stream: String, Worded { case out, err, note }
+
+    package var offset: Int64 = 0
+    private var writtenTime = ""
+    package var stream = Word<Stream>(text: "")
+    package var text = ""
+    package var base64: String?
+    package var isOpen = false
+
+    package init() {}
+
+    /// Read only when it is asked for: that is dear, and a log may have millions of lines.
+    package var time: Instant? { Instant(rfc3339: writtenTime) }
+
+    package static let table = FieldTable<Self>([
+        .always("o", \.offset, "Where it begins in the log, in bytes.", as: 120),
+        Field.standard(
+            "t",
+            \.writtenTime,
+            "When it was printed.",
+            format: String.wireFormat.described(as: .instant)
+        )
+        .demanded,
+        .always("s", \.stream, "Standard output, standard error, or a note of Rota's own."),
+        .always("l", \.text, "Its text, without the newline.", as: "1200 rows"),
+        .optional("b", \.base64, "Text that is no UTF-8, once more in base64.", as: "/w=="),
+        .standard("open", \.isOpen, "True if no newline followed."),
+    ])
+}
+
+/// What closes an answer with lines of a log.
+package struct LogEndView: Payload {
+    /// Where the log ends; to whoever has followed it, whether it has.
+    package enum End: WireValue {
+        case offset(Int64)
+        case reached(Bool)
+
+        package static var wireFormat: Format<Self> {
+            Format(.oneOf([Int64.wireFormat.shape, .flag])) { value, place in
+                value.bool.map(reached) ?? Int64.wireFormat.read(value, place).map(offset)
+            } write: { end in
+                switch end {
+                case .offset(let offset): .integer(offset)
+                case .reached(let isReached): .bool(isReached)
+                }
+            }
+        }
+    }
+
+    package var next: Int64 = 0
+    package var isComplete = false
+    package var end = End.reached(false)
+    package var missing: Range<Int64>?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("next", \.next, "The `offset` at which to read on.", as: 4_096),
+        .always("complete", \.isComplete, "Whether nothing more will be printed."),
+        .always(
+            "end",
+            \.end,
+            "Where the log ends now; with `follow`, whether it has ended.",
+            as: 4_096
+        ),
+        .missingBytes(\.missing),
+    ])
+}
+
+/// Any document in an answer with lines of a log.
+package enum LogEntry: Sendable {
+    case line(Written<LogLineView>)
+    /// So many bytes follow it, as the task has printed them.
+    case stretch(size: Int)
+    case end(LogEndView)
+
+    /// The media type of an answer that may have stretches.
+    package static let stretchesType = "application/vnd.rota.log"
+    /// The field that a stretch has in place of a line's text.
+    package static let sizeField = "n"
+    private static let offsetField = LogLineView.name(of: \.offset)
+
+    /// Reads that of any release; `nil` if it is no mapping.
+    package init?(_ value: Value) {
+        guard value.object != nil else { return nil }
+        if let size = value.count(Self.sizeField) {
+            self = .stretch(size: size)
+        } else if value[Self.offsetField]?.integer != nil {
+            self = .line(Written(reading: value))
+        } else {
+            self = .end(LogEndView(lenient: value))
+        }
+    }
+}
+
+extension Field where Owner: Payload {
+    /// The field `missing` of an answer about a log.
+    static func missingBytes(_ path: Path<Range<Int64>?>) -> Self {
+        let pair = Format<[Int64]>.list(of: Int64.wireFormat, count: 2)
+        let range: Format<Range<Int64>> = pair.converted { bounds, place in
+            guard bounds.count == 2, 0 <= bounds[0], bounds[0] <= bounds[1] else {
+                place.fault("this is no range; write two offsets, the lesser first")
+                return nil
+            }
+            return bounds[0]..<bounds[1]
+        } back: {
+            [$0.lowerBound, $0.upperBound]
+        }
+        return Self(
+            "missing",
+            path,
+            range,
+            help: "From which byte and up to which the log's limit has dropped output.",
+            example: [1_024, 2_048]
+        )
+    }
+}

@@ -1,0 +1,96 @@
+// Jobs that an application's code declares at a node.
+
+package import Fields
+internal import Manifests
+package import Vocabulary
+
+extension Endpoints {
+    package static let declareJobs = Endpoint<
+        Nothing, DeclarationQuery, DeclarationRequest, DeclarationView
+    >(.post, "/v1/apply", "Makes the jobs of an app what its code says")
+}
+
+/// Whose code declares.
+package struct DeclarationQuery: Payload {
+    package var app = ""
+    package var build = 0
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("from", \.app, "The application.", as: "billing"),
+        .standard(
+            "build",
+            \.build,
+            "Only the greatest that lives counts.",
+            as: 417,
+            format: .integer(in: 0...1 << 53)
+        ),
+    ])
+}
+
+/// All jobs of one process.
+package struct DeclarationRequest: Payload {
+    /// Trees, which are checked against what code may declare.
+    package var manifests: [Value]?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        Field.optional(
+            "items",
+            \.manifests,
+            "Each job with its name.",
+            as: [["name": "close-month", "spec": ["worker": ["handler": "close-month"]]]],
+            format: .list(of: Value.wireFormat.described(as: job), count: .max)
+        )
+        .demanded
+    ])
+
+    private static let job = Shape.mapping([
+        FieldDescription("name", .text(bytes: .max), .required, help: "Unique in the tenant."),
+        FieldDescription("spec", JobSpec.subject.specInAPI, help: "As far as code may say it."),
+    ])
+}
+
+/// What a declaration has come to.
+package struct DeclarationView: Payload {
+    /// What was done to a job.
+    package enum Action: String, Worded { case create, update, pause, unchanged }
+
+    /// What has become of one job.
+    package struct Outcome: Payload {
+        package var name = ""
+        package var action = Word(Action.unchanged)
+        package var kept: [String] = []
+
+        package init() {}
+
+        package init(_ name: String, _ action: Action, kept: [String] = []) {
+            self.name = name
+            self.action = Word(action)
+            self.kept = kept
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("name", \.name, "That of the job.", as: "close-month"),
+            .always("action", \.action, "A job that code no longer names is paused."),
+            .always("kept", \.kept, "Fields in which a person's change stays.", as: ["schedule"]),
+        ])
+    }
+
+    package var results: [Outcome] = []
+    package var supersededBy: Int?
+
+    package init() {}
+
+    package init(_ results: [Outcome], supersededBy: Int? = nil) {
+        self.results = results
+        self.supersededBy = supersededBy
+    }
+
+    package static let table = FieldTable<Self>([
+        .always("results", \.results, "One for each job."),
+        .optional("superseded_by", \.supersededBy, "A greater build that counts instead.", as: 418),
+    ])
+}

@@ -1,0 +1,189 @@
+// The worker protocol, which nodes serve: `docs/worker-protocol.md`.
+//
+// Polls and reports are read and answered in `Workers`, which passes over unknown fields and cuts
+// numbers down to their bounds. These types describe them; tests hold the two together.
+
+package import Fields
+package import Vocabulary
+package import Workers
+
+extension Endpoints {
+    package static let pollWork = Endpoint<Nothing, Nothing, PollRequest, OffersView>(
+        .post,
+        "/v1/work:poll",
+        "Waits for runs that a worker may take",
+        [.takesBytes]
+    )
+    package static let reportWork = Endpoint<Nothing, Nothing, ReportRequest, LeasesView>(
+        .post,
+        "/v1/work:report",
+        "Tells how all runs of a worker stand",
+        [.takesBytes]
+    )
+}
+
+extension WorkReport.State: Worded {}
+
+/// Who polls or reports; its fields stand among theirs.
+package struct WorkerHead: Payload {
+    package var app = ""
+    package var name = ""
+    package var build = 0
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("app", \.app, "The application that its token is for.", as: "billing"),
+        .always("worker", \.name, "`HOST/PID/RANDOM`, never used again.", as: "web3/2117/8f3c"),
+        .standard("build", \.build, "Greater for newer code.", as: 417),
+    ])
+}
+
+/// A worker asks for runs.
+package struct PollRequest: Payload {
+    package var worker = WorkerHead()
+    package var handlers: [String] = []
+    package var free = 1
+    package var waitMilliseconds = 25_000
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        .fields(of: \.worker),
+        [
+            .always("handlers", \.handlers, "What it can run.", as: ["close-month"]),
+            .standard("free", \.free, "How many runs it can take now; 1,000 count.", as: 4),
+            .standard(
+                "wait_ms",
+                \.waitMilliseconds,
+                "How long to wait for a run; 60,000 count.",
+                as: 30_000
+            ),
+        ]
+    )
+}
+
+/// The runs that a worker is offered.
+package struct OffersView: Payload {
+    /// A run that may begin once its report `started` is answered with `go`.
+    package struct Offer: Payload {
+        /// What a worker does about a handler that ignores a cancellation.
+        package enum Remedy: String, Worded { case exit }
+
+        package var run = RunID("")
+        package var fence: Int64 = 0
+        package var job = ""
+        package var handler = ""
+        package var instant = Instant.epoch
+        package var attempt = 1
+        package var shard = ""
+        package var key = ""
+        package var payload = Value.null
+        package var ifDeaf: Word<Remedy>?
+
+        package init() {}
+
+        package static let table = FieldTable<Self>([
+            .always("run", \.run, "By which reports name it."),
+            .always("fence", \.fence, "Grows with every run of its job.", as: 42),
+            .job(\.job),
+            .always("handler", \.handler, "What is to run.", as: "close-month"),
+            .always("instant", \.instant, "When it was due."),
+            .always("attempt", \.attempt, "1, and one more for each retry."),
+            .always("shard", \.shard, "Which part of how many.", as: "1/1"),
+            .always("key", \.key, "The same for all attempts at it.", as: "UID/INSTANT"),
+            .always("payload", \.payload, "What the job gives its handler.", as: ["month": "last"]),
+            .optional("deaf", \.ifDeaf, "End the process if the handler outlasts its grace."),
+        ])
+    }
+
+    package var offers: [Offer] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("runs", \.offers, "Empty if none has come in time.")
+    ])
+}
+
+/// A worker tells how all of its runs stand.
+package struct ReportRequest: Payload {
+    /// What it tells of one run.
+    package struct Item: Payload {
+        package var run = RunID("")
+        package var fence: Int64 = 0
+        package var state = Word(WorkReport.State.started)
+        package var why = ""
+        package var retryMilliseconds: Int?
+        package var text = ""
+        package var offset = 0
+
+        package init() {}
+
+        package static let table = FieldTable<Self>([
+            .always("run", \.run, "That of the offer."),
+            .always("fence", \.fence, "That of the offer.", as: 42),
+            .always("state", \.state, "`started` asks whether it may begin.", as: "failed"),
+            .standard("why", \.why, "The reason of a skip or failure.", as: "the ledger is locked"),
+            .optional(
+                "retry_ms",
+                \.retryMilliseconds,
+                "Of a failure: the delay of the next attempt, or -1 for none.",
+                as: 60_000
+            ),
+            .standard("text", \.text, "New output.", as: "::progress 40 pages\n"),
+            .standard("at", \.offset, "Where that begins, in bytes of UTF-8.", as: 120),
+        ])
+    }
+
+    package var worker = WorkerHead()
+    package var isLeaving = false
+    package var runs: [Item] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        .fields(of: \.worker),
+        [
+            .standard("leaving", \.isLeaving, "Nothing more is to be offered.", as: true),
+            .standard("runs", \.runs, "All that it has, or was offered."),
+        ]
+    )
+}
+
+/// What a worker is to do about its runs.
+package struct LeasesView: Payload {
+    /// What it is to do about one.
+    package struct Order: Payload {
+        package var goesOn = false
+        package var cancellation: String?
+        package var graceMilliseconds: Int64?
+        package var hasTakenEnd = false
+
+        package init() {}
+
+        package static let table = FieldTable<Self>([
+            .always("go", \.goesOn, "Whether the run is the worker's; if not, it forgets it."),
+            .optional("cancel", \.cancellation, "Why the handler is to stop.", as: "killed by ada"),
+            .optional("grace_ms", \.graceMilliseconds, "How long it has for that.", as: 10_000),
+            .standard("taken", \.hasTakenEnd, "True if this very report has ended the run."),
+        ])
+    }
+
+    package var beatMilliseconds: Int64 = 0
+    package var leaseMilliseconds: Int64 = 0
+    package var orders: [String: Order] = [:]
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("beat_ms", \.beatMilliseconds, "When to report again at the latest.", as: 1_800),
+        .always("lease_ms", \.leaseMilliseconds, "From when the report was sent.", as: 5_400),
+        .always(
+            "runs",
+            \.orders,
+            "By run; nobody can tell just now of one that is left out.",
+            as: ["01JD8ZQ4V0R6T3N5K7M9P2XWYB": ["go": true]]
+        ),
+    ])
+}

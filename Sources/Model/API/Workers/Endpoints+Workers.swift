@@ -1,0 +1,114 @@
+// Workers and their apps, for their operators.
+
+package import Fields
+package import Vocabulary
+
+extension Endpoints {
+    package static let workers = Endpoint<Nothing, WorkersQuery, Nothing, WorkerListing>(
+        .get,
+        "/v1/workers",
+        "Lists workers, executors and drained hosts, by app"
+    )
+    package static let pauseApp = Endpoint<String, Nothing, Nothing, AppView>(
+        .post,
+        "/v1/apps/{app}:pause",
+        "Pauses all jobs of an app"
+    )
+    package static let resumeApp = Endpoint<String, Nothing, Nothing, AppView>(
+        .post,
+        "/v1/apps/{app}:resume",
+        "Takes that pause back"
+    )
+    package static let drainWorkers = Endpoint<String, Nothing, Nothing, WorkerHostView>(
+        .post,
+        "/v1/workers/{id}:drain",
+        "Has the workers of a host take no more runs"
+    )
+    package static let undrainWorkers = Endpoint<String, Nothing, Nothing, WorkerHostView>(
+        .post,
+        "/v1/workers/{id}:undrain",
+        "Has them take runs again"
+    )
+}
+
+/// A page of workers.
+package typealias WorkerListing = Listing<WorkerView, Nothing>
+
+/// Which workers a list is to show.
+package struct WorkersQuery: Payload {
+    package var app: String?
+    package var page = PageQuery()
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        [.optional("app", \.app, "Only this application's.", as: "billing")],
+        .fields(of: \.page)
+    )
+}
+
+/// A worker, an executor of XXL-JOB, or a host that is drained.
+package struct WorkerView: Payload {
+    /// Which of the three it is.
+    package enum Kind: String, Worded { case worker, executor, drain }
+
+    /// What it is doing.
+    package enum State: String, Worded {
+        case idle, working, draining, leaving, silent, registered, drained
+    }
+
+    package var kind = Word(Kind.worker)
+    package var app = ""
+    package var name = ""
+    package var state = Word<State>(text: "")
+    package var build: Int?
+    package var node: NodeName?
+    package var handlers: [String]?
+    package var runs: [RunID]?
+    package var seen: Instant?
+
+    package init() {}
+
+    /// Whether it is on `host`, or is itself called so.
+    package func isOn(_ host: String) -> Bool {
+        name == host || name.hasPrefix(host + "/") || name.contains("//\(host):")
+    }
+
+    package static let table = FieldTable<Self>([
+        .always("kind", \.kind, "A worker, an executor of XXL-JOB, or a host that is drained."),
+        .always("app", \.app, "Its application; empty for a drain.", as: "billing"),
+        .always("name", \.name, "Of an executor, its address.", as: "web3/2117/8f3c"),
+        .always("state", \.state, "What it is doing."),
+        .optional("build", \.build, "The build of a worker's code.", as: 417),
+        .optional("node", \.node, "The node that has heard a worker last."),
+        .optional("handlers", \.handlers, "What a worker can run.", as: ["close-month"]),
+        .optional("runs", \.runs, "Those that a worker has under way."),
+        .optional("seen", \.seen, "When it was heard last."),
+    ])
+}
+
+/// An application whose jobs were paused or resumed.
+package struct AppView: Payload {
+    package var name = ""
+    package var jobs: [String] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("name", \.name, "That of the application.", as: "billing"),
+        .always("jobs", \.jobs, "The names of all its jobs.", as: ["close-month"]),
+    ])
+}
+
+/// A host whose workers were drained or undrained.
+package struct WorkerHostView: Payload {
+    package var name = ""
+    package var workers: [WorkerView] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("name", \.name, "That of the host, or of one worker.", as: "web3"),
+        .always("workers", \.workers, "Those on it, with the runs that they still have."),
+    ])
+}

@@ -1,0 +1,76 @@
+import API
+import Fields
+import Membership
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Master
+
+@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct `Answers about the cluster` {
+    /// Programs rely on a field's being there, null or not, and on its type.
+    @Test func `have their fields`() async throws {
+        let yard = try await ClusterYard()
+        var text = ""
+        let requests = [
+            "GET /version", "GET /v1/cluster", "GET /v1/attention", "GET /v1/cluster/members",
+            "GET /v1/cluster/views", "GET /v1/cluster/checks", "GET /v1/cluster/keys",
+            "GET /v1/cluster/backup", "POST /v1/cluster/restores:check",
+            "POST /v1/cluster/keys", "POST /v1/cluster/keys/2:use", "DELETE /v1/cluster/keys/1",
+        ]
+        for request in requests {
+            let words = request.split(separator: " ").map(String.init)
+            let (status, answer) = try await yard.ask(words[0], words[1])
+            #expect(status < 300, "\(request)")
+            text += "\(request): \(status)\n" + answer.outline().map { "    \($0)\n" }.joined()
+        }
+        try expectGolden(text, named: "cluster-answers.txt")
+        try await yard.end()
+    }
+
+    @Test func `in the feed are what its description says`() async throws {
+        let yard = try await ClusterYard()
+        try await yard.make("a")
+        #expect(try await yard.ask("POST", "/v1/jobs/a:pause", ["reason": "sums"]).status == 200)
+        let events = try await yard.watch("/v1/events")
+        for event in events { #expect(try EventView(checking: event).value == event) }
+        let job = try #require(events.compactMap { EventView(lenient: $0).object }.last)
+        let view = try ChangedObjectView(checking: job)
+        #expect(view.value == job && view.spec != nil && view.pause != nil)
+        try await yard.end()
+    }
+
+    @Test(
+        arguments: [
+            ("/v1/cluster/keys", ["forget": .null], "#/forget"),
+            ("/v1/cluster/restores:check", ["objects": .null], "#/objects"),
+            ("/v1/cluster/invitations", ["ttl": "25h"], "#/ttl"),
+            ("/v1/cluster/invitations", ["role": "guest"], "#/role"),
+        ] as [(String, Value, String)]
+    )
+    func `refuse what would be misread`(path: String, body: Value, pointer: String) async throws {
+        let yard = try await ClusterYard()
+        let refused = try await yard.ask("POST", path, body)
+        #expect(refused.status == 422)
+        #expect(refused.document.items("errors").map { $0.text("pointer") } == [pointer])
+        try await yard.end()
+    }
+
+    @Test func `look at the size of a stranger's request before they read it`() async throws {
+        let yard = try await ClusterYard()
+        let noise = String(repeating: "x", count: 5_000)
+        #expect(try await yard.ask("POST", "/v1/cluster/members:join", text: noise).status == 413)
+        try await yard.end()
+    }
+}
+
+extension Value {
+    /// A line for each field with its type; a list stands for its first item.
+    fileprivate func outline(at path: String = "") -> [String] {
+        if let first = array?.first { return first.outline(at: path + "[]") }
+        guard let members = object, !members.isEmpty else {
+            return ["\(path.dropFirst()): \(kindInWords)"]
+        }
+        return members.sorted { $0.key < $1.key }.flatMap { $1.outline(at: "\(path).\($0)") }
+    }
+}
