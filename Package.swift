@@ -497,7 +497,7 @@ let package = Package(
             on: ["CommandTable", "Documents", "HostSetup", "Operations", "Sealing", "Vocabulary"]
         ),
         tests(of: "ClusterAccess", on: ["Sealing", "Vocabulary"]),
-        tests(of: "HostSetup", on: ["LockLease", "Platform", "Vocabulary"]),
+        tests(of: "HostSetup", on: ["CommandTable", "LockLease", "Platform", "Vocabulary"]),
         tests(of: "CronJudge", on: ["CronEval", "Platform"], exclude: ["Golden"]),
         tests(of: "ClusterSimulator", on: ["LockLease", "Manifests", "Vocabulary"]),
         tests(of: "Gossip", on: ["GossipSimulator", "Vocabulary"]),
@@ -555,28 +555,28 @@ let package = Package(
         tests(
             of: "MemberAPI",
             on: [
-                "API", "Certificates", "Documents", "Fields", "Gossip", "HTTPClient", "HTTPService",
-                "JobList", "ListFixtures", "LockLease", "LogFixtures", "LogSink", "Manifests",
-                "Membership", "Platform", "Vocabulary",
+                "API", "Certificates", "CommandTable", "Documents", "Fields", "Gossip",
+                "HTTPClient", "HTTPService", "JobList", "ListFixtures", "LockLease", "LogFixtures",
+                "LogSink", "Manifests", "Membership", "Platform", "Vocabulary",
             ],
             exclude: ["Golden"]
         ),
         tests(
             of: "PeerNode",
             on: [
-                "API", "Courier", "CronEval", "Documents", "Gossip", "HTTPService", "JobList",
-                "LockLease", "LogSink", "Manifests", "MemberAPI", "Membership", "Messages",
-                "Operations", "Platform", "Runner", "RunnerFixtures", "Scheduler", "StoreOpening",
-                "Vocabulary",
+                "API", "Courier", "CronEval", "Documents", "Gossip", "HTTPService", "HostSetup",
+                "JobList", "LockLease", "LogSink", "Manifests", "MemberAPI", "Membership",
+                "Messages", "Operations", "Platform", "Runner", "RunnerFixtures", "Scheduler",
+                "StoreOpening", "Vocabulary",
             ]
         ),
         tests(
             of: "Master",
             on: [
                 "API", "CommandTable", "CronEval", "Documents", "Fields", "Gossip", "HTTPClient",
-                "HTTPService", "JobIndex", "JobList", "LockLease", "Manifests", "MemberAPI",
-                "Membership", "Operations", "Platform", "Sealing", "StoreOpening", "Verdicts",
-                "Vocabulary",
+                "HTTPService", "HostSetup", "JobIndex", "JobList", "LockLease", "Manifests",
+                "MemberAPI", "Membership", "Operations", "Platform", "Sealing", "StoreOpening",
+                "Verdicts", "Vocabulary",
             ],
             exclude: ["Golden"]
         ),

@@ -5,45 +5,36 @@
 /// - SeeAlso: <https://prometheus.io/docs/instrumenting/exposition_formats/>
 package struct MetricsPage: Sendable {
     private var lines: [String] = []
-    private var announced: Set<String> = []
+    private var announced: Set<Metric> = []
 
     package init() {}
 
-    package mutating func gauge(
-        _ name: String,
-        _ help: String,
-        _ value: Double,
-        labels: [String: String] = [:]
-    ) {
-        add(name, "gauge", help, value, labels)
+    /// Adds a sample; `labels` are the values of the metric's ``Metric/labels``.
+    package mutating func add(_ metric: Metric, _ value: Double, _ labels: String...) {
+        add(metric, value, labels)
     }
 
-    package mutating func counter(
-        _ name: String,
-        _ help: String,
-        _ value: Double,
-        labels: [String: String] = [:]
-    ) {
-        add(name, "counter", help, value, labels)
+    /// The same for a count.
+    package mutating func add(_ metric: Metric, count: some BinaryInteger, _ labels: String...) {
+        add(metric, Double(count), labels)
+    }
+
+    /// The same for what is 1 while it holds, and else 0.
+    package mutating func add(_ metric: Metric, while holds: Bool) {
+        add(metric, holds ? 1 : 0, [])
     }
 
     /// The page, ending in a newline.
     package var text: String { lines.joined(separator: "\n") + "\n" }
 
-    private mutating func add(
-        _ name: String,
-        _ type: String,
-        _ help: String,
-        _ value: Double,
-        _ labels: [String: String]
-    ) {
-        if announced.insert(name).inserted {
-            lines.append("# HELP \(name) \(help)")
-            lines.append("# TYPE \(name) \(type)")
+    private mutating func add(_ metric: Metric, _ value: Double, _ labels: [String]) {
+        assert(labels.count == metric.labels.count, "\(metric) has the labels \(metric.labels)")
+        let name = metric.rawValue
+        if announced.insert(metric).inserted {
+            lines.append("# HELP \(name) \(metric.help)")
+            lines.append("# TYPE \(name) \(metric.kind.rawValue)")
         }
-        let pairs = labels.sorted { $0.key < $1.key }.map {
-            "\($0.key)=\"\(Self.escape($0.value))\""
-        }
+        let pairs = zip(metric.labels, labels).map { "\($0)=\"\(Self.escape($1))\"" }
         let set = pairs.isEmpty ? "" : "{\(pairs.joined(separator: ","))}"
         let isWhole = value == value.rounded() && abs(value) < 1e15
         lines.append("\(name)\(set) \(isWhole ? "\(Int64(value))" : "\(value)")")

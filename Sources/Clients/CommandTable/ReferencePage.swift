@@ -1,0 +1,83 @@
+// A program's page of the reference, laid out from the table.
+
+internal import Vocabulary
+
+extension CommandTable {
+    /// Every listed command in Markdown, with its arguments, options and examples.
+    ///
+    /// - Parameters:
+    ///   - introduction: Paragraphs that stand before the commands.
+    ///   - notes: Paragraphs that stand last under a command.
+    package func referencePage(
+        introduction: [String],
+        notes: (Command) -> [String] = { _ in [] }
+    ) -> String {
+        let listed = commands.filter { $0.visibility == .listed }
+        let index = listed.map { command in
+            let name = name(of: command.path)
+            let anchor = name.replacing(" ", with: "-") + (command.path.isEmpty ? "-1" : "")
+            return ["[`\(name)`](#\(anchor))", command.summary.markdown]
+        }
+        var parts = ["# \(program)", summary.markdown + "."] + introduction
+        parts += ["## Options of every command", Self.table(of: globalRows)]
+        parts += ["## Commands", MarkdownTable.text(["command", "what it does"], index)]
+        for command in listed { parts += section(of: command) + notes(command) }
+        return parts.joined(separator: "\n\n") + "\n"
+    }
+
+    /// `options` as a file of settings has them, in Markdown.
+    package static func settingsTable(of options: [Option]) -> String {
+        MarkdownTable.text(
+            ["setting", "what it is"],
+            options.map { ["`\($0.name) = \($0.valueName)`", meaning(of: $0).markdown] }
+        )
+    }
+
+    private func section(of command: Command) -> [String] {
+        var parts = ["### \(name(of: command.path))", command.summary.markdown + "."]
+        parts.append("    " + usage(of: command))
+        parts += command.details.split(separator: "\n").map { String($0).markdown }
+        let rows =
+            command.arguments.map { (left: $0.name, right: $0.summary) }
+            + command.options.map { (left: $0.usage, right: Self.meaning(of: $0)) }
+        if !rows.isEmpty { parts.append(Self.table(of: rows)) }
+        let examples = command.examples.map { example in
+            (example.purpose.isEmpty ? "" : "    # \(example.purpose)\n") + "    \(example.line)"
+        }
+        return parts + (examples.isEmpty ? [] : [examples.joined(separator: "\n")])
+    }
+
+    private static func table(of rows: [(left: String, right: String)]) -> String {
+        MarkdownTable.text(
+            ["word", "what it is"],
+            rows.map { ["`\($0.left.trimmed)`", $0.right.markdown] }
+        )
+    }
+
+    /// What help says of an option, and the bounds for which it has no room.
+    private static func meaning(of option: Option) -> String {
+        guard case .number(let range) = option.kind, range.upperBound != .max else {
+            return summary(of: option)
+        }
+        return "\(summary(of: option)); from \(range.lowerBound) to \(range.upperBound)"
+    }
+}
+
+/// Tables in Markdown.
+package enum MarkdownTable {
+    /// The cells are Markdown already; a `|` in one stays text.
+    package static func text(_ headings: [String], _ rows: [[String]]) -> String {
+        let line = { (cells: [String]) in
+            "| " + cells.map { $0.replacing("|", with: "\\|") }.joined(separator: " | ") + " |"
+        }
+        let rule = "|" + String(repeating: "---|", count: headings.count)
+        return ([line(headings), rule] + rows.map(line)).joined(separator: "\n")
+    }
+}
+
+extension String {
+    /// Plain text that Markdown shows as it stands.
+    fileprivate var markdown: String {
+        map { "\\`*_<[".contains($0) ? "\\\($0)" : String($0) }.joined()
+    }
+}

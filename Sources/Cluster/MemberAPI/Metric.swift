@@ -1,0 +1,80 @@
+// Every metric that a member tells, described once.
+
+/// A family of samples for Prometheus.
+package enum Metric: String, CaseIterable, Sendable {
+    case buildInfo = "rota_build_info"
+    case revision = "rota_replica_revision"
+    case members = "rota_members"
+    case requests = "rota_http_requests_total"
+    case slots = "rota_slots"
+    case activeRuns = "rota_runs_active"
+    case endedRuns = "rota_runs_total"
+    case waitingCompletions = "rota_completions_waiting"
+    case jobs = "rota_jobs"
+    case due = "rota_due"
+    case catchingUp = "rota_catching_up"
+    case claims = "rota_claims_total"
+    case claimItems = "rota_claim_items_total"
+    case lostClaims = "rota_claims_lost_total"
+    case stagger = "rota_stagger_seconds"
+    case draining = "rota_draining"
+    case clockOff = "rota_clock_off"
+    case diskFull = "rota_disk_full"
+    case stale = "rota_stale"
+
+    /// As Prometheus calls it.
+    package enum Kind: String, Sendable { case gauge, counter }
+
+    /// Which members tell a metric.
+    package enum Teller: Sendable { case every, node, master }
+
+    /// By Prometheus's rule for names, a counter's ends in `_total`.
+    package var kind: Kind { rawValue.hasSuffix("_total") ? .counter : .gauge }
+
+    package var help: String {
+        switch self {
+        case .buildInfo: "The running release."
+        case .revision: "The list's revision here."
+        case .members: "Members by state."
+        case .requests: "Answers by method and status."
+        case .slots: "Runs this node takes at once."
+        case .activeRuns: "Runs under way here."
+        case .endedRuns: "Runs that ended here, by outcome."
+        case .waitingCompletions: "Finished runs the store has not recorded yet."
+        case .jobs: "Jobs in this node's list."
+        case .due: "Jobs and triggers to be claimed."
+        case .catchingUp: "Jobs with missed runs that wait behind on-time work."
+        case .claims: "Claims sent to the store."
+        case .claimItems: "Jobs and triggers in these claims."
+        case .lostClaims: "Of these, taken by others."
+        case .stagger: "How much later each next node tries."
+        case .draining: "1 while no new runs are taken."
+        case .clockOff: "1 while its clock keeps it out."
+        case .diskFull: "1 while there is no room for output."
+        case .stale: "1 while its old list keeps it out."
+        }
+    }
+
+    /// The names of its labels, in the order in which samples give their values.
+    package var labels: [String] {
+        switch self {
+        case .buildInfo: ["role", "version"]
+        case .members: ["state"]
+        case .requests: ["code", "method"]
+        case .endedRuns: ["outcome"]
+        case .revision, .slots, .activeRuns, .waitingCompletions, .jobs, .due, .catchingUp, .claims,
+            .claimItems, .lostClaims, .stagger, .draining, .clockOff, .diskFull, .stale:
+            []
+        }
+    }
+
+    package var teller: Teller {
+        switch self {
+        case .buildInfo, .revision, .members: .every
+        case .requests: .master
+        case .slots, .activeRuns, .endedRuns, .waitingCompletions, .jobs, .due, .catchingUp,
+            .claims, .claimItems, .lostClaims, .stagger, .draining, .clockOff, .diskFull, .stale:
+            .node
+        }
+    }
+}

@@ -1,0 +1,11 @@
+import HostSetup
+import Master
+import TestSupport
+import Testing
+
+@Suite struct `The reference of rota-master` {
+    @Test func `is what its table says`() throws {
+        let page = MemberProgram.master.referencePage(of: MasterCommand.table)
+        try expectGolden(page, named: "../../../docs/reference/rota-master.md")
+    }
+}

@@ -1,0 +1,11 @@
+import HostSetup
+import PeerNode
+import TestSupport
+import Testing
+
+@Suite struct `The reference of rota-node` {
+    @Test func `is what its table says`() throws {
+        let page = MemberProgram.node.referencePage(of: NodeCommand.table)
+        try expectGolden(page, named: "../../../docs/reference/rota-node.md")
+    }
+}

@@ -1,0 +1,63 @@
+// The exit codes that mean something of their own for a command.
+
+import CommandTable
+import RotaCLI
+
+/// An exit code of some commands, beyond those that every command may have.
+struct CommandExit {
+    let code: ExitCode
+    let meaning: String
+    /// Their paths, as in `job run`.
+    let commands: [String]
+
+    static let named: [Self] = [
+        Self(code: .failed, meaning: "something would change", commands: ["diff"]),
+        Self(code: .usage, meaning: "any other trouble", commands: ["diff"]),
+        Self(
+            code: .failed,
+            meaning: "with `--plan`, something would change",
+            commands: ["apply", "calendar import"]
+        ),
+        Self(code: .failed, meaning: "with `--check`, a file has a fault", commands: ["apply"]),
+        Self(code: .failed, meaning: "a day is out", commands: ["calendar test"]),
+        Self(
+            code: .failed,
+            meaning: "something is wrong with a member",
+            commands: ["cluster status"]
+        ),
+        Self(code: .failed, meaning: "a check has failed", commands: ["doctor"]),
+        Self(code: .failed, meaning: "the test was not sent", commands: ["channel test"]),
+        Self(code: .failed, meaning: "with `--wait`, it was not sent", commands: ["message send"]),
+        Self(
+            code: .failed,
+            meaning: "a job was refused; the others are imported",
+            commands: RotaTable.table.commands.filter { $0.path.starts(with: ["job", "import"]) }
+                .map { $0.path.joined(separator: " ") }
+        ),
+        Self(
+            code: .runFailed,
+            meaning: ExitCode.runFailed.meaning,
+            commands: ["job run", "run retry"]
+        ),
+        Self(
+            code: .timedOut,
+            meaning: ExitCode.timedOut.meaning,
+            commands: ["job run", "run retry", "kill", "run kill", "channel test", "message send"]
+        ),
+        Self(
+            code: .unconfirmed,
+            meaning: "with `--wait`, nobody has confirmed that the run's work has ended",
+            commands: ["kill", "run kill"]
+        ),
+    ]
+
+    /// Those of `command`, by their codes; whatever asks for a yes can be refused.
+    static func all(of command: Command) -> [Self] {
+        let path = command.path.joined(separator: " ")
+        var exits = named.filter { $0.commands.contains(path) }
+        if command.options.contains(where: { $0.name == "yes" }) {
+            exits.append(Self(code: .refused, meaning: ExitCode.refused.meaning, commands: [path]))
+        }
+        return exits.sorted { $0.code.rawValue < $1.code.rawValue }
+    }
+}
