@@ -123,7 +123,7 @@ import Vocabulary
     @Test func `an undecided text stays undecided however it is saved`() async {
         for save in [
             { $0.replacing("\n", with: "\r\n") }, { "\u{FEFF}" + $0 },
-            { $0.replacing("\n", with: "\r") },
+            { $0.replacing("\n", with: "\r") }, { "---\n" + $0 },
         ] as [@Sendable (String) -> String] {
             let fake = await kept("limit: 2", "limit: 5")
             master.change(to: #"{"owner":"wang","schedule":"0 3 * * *","retries":{"limit":3}}"#)

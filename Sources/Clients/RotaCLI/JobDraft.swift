@@ -118,8 +118,9 @@ struct JobDraft {
         let bytes = (try? session.world.files.read(path)) ?? []
         // What is no text has been refused by `spec()` before anybody asks.
         let lines = (try? SavedText.lines(of: bytes)) ?? []
-        // Marks stand above the document; within it, such a line is part of a script.
-        return lines.map { String($0.trimmed) }.prefix { $0.isEmpty || $0.hasPrefix("#") }
+        // An indented line below the opening comments is part of a script.
+        let opening = lines.prefix { $0.trimmed.isEmpty || $0.trimmed.hasPrefix("#") }
+        return (opening.map { String($0.trimmed) } + lines[opening.endIndex...].map { String($0) })
             .filter { $0.hasPrefix(Self.mark) }
     }
 
