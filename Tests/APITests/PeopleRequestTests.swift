@@ -76,3 +76,19 @@ import Vocabulary
         #expect(problem.faults.map(\.pointer) == ["#/app"])
     }
 }
+
+/// Members of every release read these in the ledger.
+@Suite struct `The answers that are stored as well` {
+    private let noon = Instant(unixSeconds: 1_800_000_000)
+
+    @Test func `keep their fields`() {
+        let time = Value.of(noon)
+        #expect(TokenView.Use(at: noon, from: "::1").value == ["at": time, "address": "::1"])
+        let stored: [Value] = [
+            ["status": "delivered", "at": time],
+            ["id": "s", "created": time, "expires": time, "address": "::1", "browser": "b"],
+        ]
+        #expect(MessageView.Receipt(lenient: stored[0]).value == stored[0])
+        #expect(SessionView(lenient: stored[1]).value == stored[1])
+    }
+}

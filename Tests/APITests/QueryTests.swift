@@ -26,6 +26,16 @@ import Vocabulary
         #expect(ParcelQuery().query.isEmpty)
     }
 
+    @Test func `take the word that is stored for a running run, as earlier releases do`() throws {
+        let query = try RunFilterQuery(query: [("state", "open,running")])
+        #expect(query.states == [Word(.open), Word(.open)])
+    }
+
+    @Test func `leave a filter out if its word is empty`() throws {
+        #expect(try MessagesQuery(query: [("state", "")]) == MessagesQuery())
+        #expect(try RunFilterQuery(query: [("state", "")]) == RunFilterQuery())
+    }
+
     @Test func `have no cursor before the first page`() throws {
         #expect(try read("cursor=").page.cursor == nil)
     }

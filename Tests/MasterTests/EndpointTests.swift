@@ -67,3 +67,23 @@ extension Shape {
         if case .mapping(let fields) = self { fields.map(\.name) } else { [] }
     }
 }
+
+@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct `The body of a request` {
+    @Test(arguments: ["PUT", "PATCH"])
+    func `erases no tenant's settings by a spec that is null`(method: String) async throws {
+        let yard = try await ClusterYard()
+        let spec: Value = ["description": "The shop"]
+        _ = try await yard.ask("PUT", "/v1/tenants/shop", ["spec": spec])
+        #expect(try await yard.ask(method, "/v1/tenants/shop", ["spec": .null]).status == 422)
+        let tenant = try await yard.ask("GET", "/v1/tenants/shop").document
+        #expect(tenant["spec"]?["description"] == "The shop")
+        try await yard.end()
+    }
+
+    @Test func `is refused with its numbers as they were written`() async throws {
+        let yard = try await ClusterYard()
+        let answer = try await yard.ask("POST", "/v1/tokens", text: #"{"name": 12e4}"#)
+        #expect(answer.document.text("detail").hasPrefix("name: this is 12e4;"))
+        try await yard.end()
+    }
+}

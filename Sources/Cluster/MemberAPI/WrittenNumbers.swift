@@ -70,7 +70,7 @@ enum WrittenNumbers {
                 let text = written.value(at: fault.pointer)?.string
             else { return fault }
             let (worth, letters) = ("this is \(number)", "this is \(text.prefix(limit))")
-            if detail == fault.detail { detail = detail.replacing(worth, with: letters) }
+            if detail.hasSuffix(fault.detail) { detail = detail.replacing(worth, with: letters) }
             return Problem.Fault(
                 pointer: fault.pointer,
                 detail: fault.detail.replacing(worth, with: letters)

@@ -28,6 +28,8 @@ package struct SpecTree<Spec: NamedSpec>: WireValue {
     }
 
     package static var wireExample: Value? { Spec.subject.exampleSpec }
+    /// So that it is refused: left out, it would replace a whole spec by an empty one.
+    package static var readsNull: Bool { true }
 }
 
 extension Manifest.Subject {

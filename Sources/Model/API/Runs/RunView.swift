@@ -6,6 +6,8 @@ package import Vocabulary
 extension RunState: Worded {
     /// An open run is running; "running" is never stored.
     package var word: String { isOpen ? Self.runningWord : rawValue }
+    /// The word that is stored.
+    package var synonym: String? { isOpen ? rawValue : nil }
 }
 
 extension UnconfirmedEnd: Worded {}

@@ -18,9 +18,25 @@ extension Payload {
         do throws(Problem) {
             try self.init(checking: .object(members))
         } catch {
-            let name = error.faults.first?.pointer.split(separator: "/").dropFirst().first
-            throw Problem(.badRequest, name.map { "\($0): \(error.detail)" } ?? error.detail)
+            throw Self.refusal(of: members, for: error)
         }
+    }
+
+    private static func refusal(of members: [String: Value], for problem: Problem) -> Problem {
+        let steps = problem.faults.first?.pointer.split(separator: "/").dropFirst() ?? []
+        guard let field = table.descriptions.first(where: { $0.name[...] == steps.first }) else {
+            return Problem(.badRequest, problem.detail)
+        }
+        let given = members[field.name]
+        let entry = steps.last.flatMap { Int($0) }.flatMap { given?.array?.dropFirst($0).first }
+        guard case .word(let words)? = (field.shape.entries + field.shape.choices).first,
+            let word = (entry ?? given)?.string
+        else { return Problem(.badRequest, "\(field.name): \(problem.detail)") }
+        return Problem(
+            .badRequest,
+            "There is no \(field.name) \(String(word.prefix(40)).plain).",
+            hint: "One of \(words.joined(separator: ", "))"
+        )
     }
 
     /// As parameters, in the order of its table and not yet encoded.
@@ -55,12 +71,8 @@ extension Shape {
             return .array(
                 try words.map { (word) throws(Problem) in try entry.value(of: name, [word]) }
             )
-        case .word(let words) where !words.contains(text):
-            throw Problem(
-                .badRequest,
-                "There is no \(name) \(String(text.prefix(40)).plain).",
-                hint: "One of \(words.joined(separator: ", "))"
-            )
+        // What a script sends for a filter that is not set.
+        case .word where text.isEmpty: return .null
         case .flag:
             if let flag = Toggle.says(text) { return .bool(flag) }
             throw Problem(.badRequest, "\(said) is no yes or no; write \(name)=1, or leave it out.")

@@ -95,7 +95,7 @@ extension Field where Owner: Payload {
         format: Format<Content> = Content.wireFormat
     ) -> Self {
         let field = Self(name, path, format, help: help, example: example ?? Content.wireExample)
-        return Content.self is any ExpressibleByNilLiteral.Type ? field.readingNull : field
+        return Content.readsNull ? field.readingNull : field
     }
 
     /// A field that is left out where its property has its default.
@@ -106,7 +106,8 @@ extension Field where Owner: Payload {
         as example: Value? = nil,
         format: Format<Content> = Content.wireFormat
     ) -> Self {
-        Self(name, path, format, help: help, example: example ?? Content.wireExample)
+        let field = Self(name, path, format, help: help, example: example ?? Content.wireExample)
+        return Content.readsNull ? field.readingNull : field
     }
 }
 

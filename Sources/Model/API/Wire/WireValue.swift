@@ -8,11 +8,15 @@ package protocol WireValue: Equatable, Sendable {
     static var wireFormat: Format<Self> { get }
     /// What descriptions show for a field that has no example of its own.
     static var wireExample: Value? { get }
+    /// Whether a field of this type takes `null` as a value, and not as left out.
+    static var readsNull: Bool { get }
 }
 
 extension WireValue {
     /// None.
     package static var wireExample: Value? { nil }
+    /// No.
+    package static var readsNull: Bool { false }
 }
 
 extension String: WireValue {
@@ -128,6 +132,7 @@ extension Optional: WireValue where Wrapped: WireValue {
     package static var wireFormat: Format<Self> { Wrapped.wireFormat.orNull }
 
     package static var wireExample: Value? { Wrapped.wireExample }
+    package static var readsNull: Bool { true }
 }
 
 extension Array: WireValue where Element: WireValue {

@@ -8,11 +8,15 @@ package protocol Worded: CaseIterable, Equatable, Sendable {
     /// The cases that the API has words for.
     static var spoken: [Self] { get }
     var word: String { get }
+    /// Another word that requests may say for it, and that descriptions do not offer.
+    var synonym: String? { get }
 }
 
 extension Worded {
     /// All of them.
     package static var spoken: [Self] { Array(allCases) }
+    /// None.
+    package var synonym: String? { nil }
 }
 
 extension Worded where Self: RawRepresentable<String> {
@@ -42,6 +46,8 @@ package struct Word<Known: Worded>: WireValue {
         let words = cases.map(\.word)
         let advice = advice ?? "one of \(words.joined(separator: ", "))"
         return Format(.word(words)) { value, place in
+            let meant = value.string.flatMap { text in cases.first { $0.synonym == text } }
+            if let meant { return Self(meant) }
             let isKnown = value.string.map(words.contains) ?? false
             guard place.demand(isKnown, of: value, write: advice) else { return nil }
             return value.string.map(Self.init(text:))
