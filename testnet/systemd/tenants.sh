@@ -52,7 +52,7 @@ by_script() {
     local me=$1 other=$2 folder
     local brings='shell: {files: {lib/tool: "#!/bin/sh\nid -un"}, script: "#!/bin/sh -e\npwd; mktemp; lib/tool'
     check "$me: a script runs what it brings, as its user" says "^team-$me\$" attempt "$me" "$brings\"}"
-    rota -q --tenant "$me" apply --yes -f - >/dev/null <<<"{name: holding, spec: {$brings; sleep 300\"}}"
+    rota -q --tenant "$me" apply --yes -f - >/dev/null <<<"{name: holding, spec: {$brings; sleep 300\"}}}"
     rota -q --tenant "$me" job run holding
     within 60 says "^team-$me\$" rota --tenant "$me" run logs holding
     folder=$(rota --tenant "$me" run logs holding 2>/dev/null | head -n 1)
