@@ -10,7 +10,7 @@ import Testing
         let page = """
             # Settings
 
-            `rota-node` reads `/etc/rota/node.conf`, and `rota-master` reads `/etc/rota/master.conf`.
+            `rota-node` reads `/etc/rota/node.conf`, and `rota-master` `/etc/rota/master.conf`.
             Each setting has the name of its flag, and a flag wins over it.
             Standard values stand in brackets.
             [install.md](../install.md#settings) says how to change one, and
