@@ -98,3 +98,10 @@ import Vocabulary
         #expect(fake.errors.contains("is not empty") && fake.file("/out/part-1.yaml") == nil)
     }
 }
+
+@Suite struct `A job of a later release` {
+    @Test func `follows a job though this release does not know the end that it wants`() {
+        let spec: Value = ["shell": "true", "after": ["a": "postponed", "b": "failed"]]
+        #expect(DeletionOrder.followed(by: SpecTree(spec)) == ["a", "b"])
+    }
+}

@@ -20,6 +20,18 @@ import Testing
         #expect(fake.errors.contains("which this program does not know"))
     }
 
+    @Test func `a job is explained by all rules of its calendar`() async {
+        let spec = #"{"schedule":"@daily","calendar":{"only":"days","later":"x"}}"#
+        let routes = Canned.routes([
+            "GET /v1/jobs/a": Canned.json(#"{"name":"a","spec":\#(spec)}"#),
+            "POST /v1/schedules:preview": Canned.json(#"{"items":[]}"#),
+        ])
+        let fake = FakeWorld(answer: routes)
+        #expect(await fake.rota(line: "job explain a -o jsonl") == .done)
+        let sent = String(decoding: fake.calls.last?.body ?? [], as: UTF8.self)
+        for text in [sent, fake.output] { #expect(text.contains(#""later":"x""#)) }
+    }
+
     @Test func `a job shows its schedules and its zone beside an unknown field`() async {
         let spec = #"{"schedule":["@daily","0 6 * * *"],"time_zone":"Asia/Tokyo","later":1}"#
         let jobs = Canned.json(Canned.list(#"{"name":"a","spec":\#(spec)}"#))

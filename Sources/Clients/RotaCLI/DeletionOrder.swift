@@ -1,6 +1,7 @@
 // In which order jobs can be deleted one by one; pure.
 
 internal import API
+internal import Fields
 internal import Manifests
 internal import Vocabulary
 
@@ -29,6 +30,8 @@ enum DeletionOrder {
 
     /// The jobs that one with this `spec` comes after.
     static func followed(by spec: SpecTree<JobSpec>) -> [String] {
-        spec.read().flow.after.keys.sorted()
+        // By the tree, since a later release may want an end that this one cannot read.
+        guard let after = spec.value[FlowSpec.name(of: \.after)] else { return [] }
+        return after.object?.keys.sorted() ?? (after.array ?? [after]).compactMap(\.string)
     }
 }

@@ -17,12 +17,13 @@ enum ScheduleExplaining {
         var value: Value
 
         /// Warnings are for `job next`, which tells them.
-        init(_ schedule: Written<ScheduleView>, calendar: CalendarUse? = nil) {
+        init(_ schedule: Written<ScheduleView>, of spec: SpecTree<JobSpec>? = nil) {
             self.schedule = schedule.content
-            self.calendar = calendar
+            calendar = spec?.read().rules.calendar
             var members = schedule.value.object ?? [:]
             members[ScheduleView.name(of: \.warnings)] = nil
-            members[ScheduleRules.name(of: \.calendar)] = calendar?.written
+            let field = ScheduleRules.name(of: \.calendar)
+            members[field] = spec?.value[field]
             value = .object(members)
         }
     }
@@ -65,11 +66,13 @@ enum ScheduleExplaining {
         var body = ScheduleRequest()
         body.schedule = spec.schedule
         body.timeZone = spec.timeZone
-        body.rules = spec.rules
         body.seed = job.head.uid.text
         body.count = count
-        let preview = try await session.api.change(Endpoints.previewSchedule(body: body))
-        return Explanation(preview.answer, calendar: spec.rules.calendar)
+        // The rules go as they are written, with what only a later release knows.
+        let rules = job.spec.value.object?.filter { ScheduleRules.table.known.contains($0.key) }
+        let request = Written<ScheduleRequest>(reading: body.value.with(rules ?? [:]))
+        let preview = Endpoints.previewSchedule(Nothing(), passingOn: request)
+        return Explanation(try await session.api.change(preview).answer, of: job.spec)
     }
 
     private static func print(_ explanation: Explanation, of title: String, _ session: Session) {
