@@ -20,7 +20,17 @@ import Vocabulary
         ]
         for request in requests {
             let words = request.split(separator: " ").map(String.init)
-            let (status, answer) = try await yard.ask(words[0], words[1])
+            var status = 0
+            var answer = Value.null
+            // A master that is held up says that it is still reading, or has not heard a member.
+            try await requireEventually {
+                (status, answer) = try await yard.ask(words[0], words[1])
+                let items = answer.items("attention") + answer.items("items")
+                return words[0] != "GET"
+                    || !items.contains {
+                        $0.text("what").contains("still reading") || $0["sees"] == .null
+                    }
+            }
             #expect(status < 300, "\(request)")
             text += "\(request): \(status)\n" + answer.outline().map { "    \($0)\n" }.joined()
         }
@@ -46,6 +56,12 @@ import Vocabulary
             ("/v1/cluster/restores:check", ["objects": .null], "#/objects"),
             ("/v1/cluster/invitations", ["ttl": "25h"], "#/ttl"),
             ("/v1/cluster/invitations", ["role": "guest"], "#/role"),
+            ("/v1/cluster/invitations", ["role": .null], "#/role"),
+            ("/v1/cluster/invitations", ["ttl": .null], "#/ttl"),
+            ("/v1/jobs/a:backfill", ["plan": .null], "#/plan"),
+            ("/v1/jobs/a:backfill", ["limit": .null], "#/limit"),
+            ("/v1/jobs/a:backfill", ["again": .null], "#/again"),
+            ("/v1/import:crontab", ["text": "", "user_field": .null], "#/user_field"),
         ] as [(String, Value, String)]
     )
     func `refuse what would be misread`(path: String, body: Value, pointer: String) async throws {

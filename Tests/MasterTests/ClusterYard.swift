@@ -1,3 +1,4 @@
+import JobList
 import Manifests
 import Documents
 import Foundation
@@ -43,6 +44,10 @@ final class ClusterYard: Sendable {
         self.master = master
         self.stop = stop
         running = Task { await master.run(until: stopping) }
+        // Its own record is the first commit, which a test's first edit is not to race with.
+        try await requireEventually {
+            try await master.parts.replica.record(MemberDocument.key(of: NodeName("m1"))) != nil
+        }
     }
 
     /// Opens a member that takes part in gossip once it is started.

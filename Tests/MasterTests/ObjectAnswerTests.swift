@@ -15,7 +15,13 @@ import Vocabulary
             let words = line.split(separator: " ", maxSplits: 2).map(String.init)
             let body = try words.dropFirst(2).first.map { try JSON.parse(Array($0.utf8)) }
             let headers = ["PATCH", "DELETE"].contains(words[0]) ? ["If-Match": "*"] : [:]
-            let answer = try await yard.send(words[0], words[1], body, headers: headers)
+            var answer = try await yard.send(words[0], words[1], body, headers: headers)
+            // A master that is held up answers what it has by then.
+            try await requireEventually {
+                guard answer.text.contains(#""complete":false"#) else { return true }
+                answer = try await yard.send(words[0], words[1], body, headers: headers)
+                return false
+            }
             let tags = ["etag", "rota-revision"].filter { answer.header($0) != nil }
             text += ">> \(line)\n\((["\(answer.status)"] + tags).joined(separator: " "))\n"
             text += masked(answer.text) + "\n"

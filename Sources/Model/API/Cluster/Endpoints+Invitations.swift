@@ -40,13 +40,15 @@ package struct InvitationRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("role", \.role, "What the host becomes; by default `node`."),
-        .optional(
-            "ttl",
-            \.lifetime,
-            "How long it holds; by default \(DurationText.format(usualLifetime)).",
-            as: "1h",
-            format: .duration(in: .seconds(1) ... .seconds(86_400))
+        .refusingNull(.optional("role", \.role, "What the host becomes; by default `node`.")),
+        .refusingNull(
+            .optional(
+                "ttl",
+                \.lifetime,
+                "How long it holds; by default \(DurationText.format(usualLifetime)).",
+                as: "1h",
+                format: .duration(in: .seconds(1) ... .seconds(86_400))
+            )
         ),
     ])
 }

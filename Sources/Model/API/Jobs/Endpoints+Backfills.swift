@@ -28,15 +28,17 @@ package struct BackfillRequest: Payload {
     package static let table = FieldTable<Self>([
         .optional("from", \.from, "The first instant that counts.").demanded,
         .optional("to", \.to, "The last instant that counts; it has to be past.").demanded,
-        .optional(
-            "limit",
-            \.limit,
-            "Only the oldest so many; without it, a long stretch is refused.",
-            as: 100,
-            format: Int.wireFormat.described(as: .integer(1...mostInstants))
+        .refusingNull(
+            .optional(
+                "limit",
+                \.limit,
+                "Only the oldest so many; without it, a long stretch is refused.",
+                as: 100,
+                format: Int.wireFormat.described(as: .integer(1...mostInstants))
+            )
         ),
-        .standard("again", \.isAgain, "Also instants that have run, or may have."),
-        .standard("plan", \.isPlan, "The same as the parameter `dry_run`."),
+        .refusingNull(.standard("again", \.isAgain, "Also instants that have run, or may have.")),
+        .refusingNull(.standard("plan", \.isPlan, "The same as the parameter `dry_run`.")),
     ])
 }
 

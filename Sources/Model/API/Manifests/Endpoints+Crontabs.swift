@@ -41,7 +41,9 @@ package struct CrontabRequest: Payload {
         .standard("prefix", \.prefix, "What stands before the name of each job."),
         .optional(zoneField, \.timeZone, "That of lines without `CRON_TZ`; UTC by default."),
         .optional("user", \.user, "As whom the commands run."),
-        .standard("user_field", \.hasUserField, "Each line names its user, as in /etc/crontab."),
+        .refusingNull(
+            .standard("user_field", \.hasUserField, "Each line names its user, as in /etc/crontab.")
+        ),
         .optional(
             selectorField,
             \.selector,

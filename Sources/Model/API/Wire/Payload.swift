@@ -98,6 +98,12 @@ extension Field where Owner: Payload {
         return Content.readsNull ? field.readingNull : field
     }
 
+    /// The same `field`, for which `null` is a fault.
+    ///
+    /// It is for one whose default does more than its sender may mean: a script that has not set
+    /// its variable sends `null`.
+    package static func refusingNull(_ field: Self) -> Self { field.readingNull }
+
     /// A field that is left out where its property has its default.
     package static func standard<Content: WireValue>(
         _ name: String,
