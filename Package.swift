@@ -250,7 +250,7 @@ let package = Package(
             "Compat",
             in: .features,
             on: [
-                "CronEval", "Documents", "Gossip", "HTTPClient", "HTTPService", "Imports",
+                "API", "CronEval", "Documents", "Gossip", "HTTPClient", "HTTPService", "Imports",
                 "LockLease", "Manifests", "MemberAPI", "Membership", "Operations", "Platform",
                 "Sealing", "Vocabulary",
             ]

@@ -1,130 +1,1755 @@
-// What the API answers, as far as the console reads it, and what a page is made of.
+// Generated from the tables of the API's answers; do not edit. To renew it: make
+// generated
 
-type Mapping = Record<string, any>;
-type Role = 'reader' | 'operator' | 'editor' | 'admin';
-
-interface Tree {
-  selector: string;
-  props: Props;
-  children: Child[];
-}
-type Child = Tree | string | number | false | null | undefined | Child[];
-interface Props {
-  [name: string]: unknown;
-  [event: `on${string}`]: (event: any) => unknown;
-}
-/** Sets a view up, and returns what draws it. */
-type View = (name: string) => () => Child;
-
-/** What the master's tables say of a field of a job. */
-interface Described {
-  /** The control that `editor/form.js` draws; a `group` has none but those of its fields. */
-  form: string;
-  /** The field that a group is, where it is written as one value. */
-  short?: string;
-  isTask?: boolean;
-  isTenantDefault?: boolean;
-  words?: string[];
-  /** What leaving it out comes to. */
-  standard?: unknown;
-  example?: unknown;
-  help: string;
-}
-
-interface Page<Item> {
-  items: Item[];
-  next: string | null;
-  total?: number;
-}
-interface Caller {
-  name: string;
-  kind: string;
-  tenant: string;
-  roles: Record<string, Role>;
-  cluster_role: Role | null;
-  session: string;
-  language?: string;
-  zone?: string;
-  mail?: string;
-}
-interface BriefRun {
-  id: string;
-  state: string;
-  claimed: string;
-  duration_ms: number | null;
-}
-interface Run extends BriefRun {
-  job: string;
-  instant: string;
-  finished: string | null;
-  attempt: number;
-  shard: string;
-  node: string;
-  reason: string;
-  cause: string;
-  cause_detail: string;
-  exit: { kind: string; value: number } | null;
-  kill: { by: string; at: string } | null;
-  unconfirmed?: { cause: string; detail: string } | null;
-  progress?: { percent: number; text: string };
-  results?: Record<string, string>;
-}
-interface Pause {
-  reason: string;
-  until: string | null;
-}
-interface Job {
-  name: string;
-  uid: string;
-  version: number;
-  spec: Mapping;
-  unreadable?: string;
-  status: {
-    words: string;
+// prettier-ignore
+declare namespace API {
+  interface Admission {
+    /** What members share. */
+    secrets: AdmissionSecrets;
+    /** By which the host knows the right store. */
+    store_id: string;
+    /** The address that the request came from. */
+    seen_at: string;
+  }
+  interface AdmissionSecrets {
+    /** The text of the cluster's key file. */
+    keys: string;
+    /** The store's address. */
+    store: string;
+    /** The certificates to trust, in PEM. */
+    authority: string;
+    /** In PEM; null for a node. */
+    authority_key: string | null;
+  }
+  interface App {
+    /** That of the application. */
+    name: string;
+    /** The names of all its jobs. */
+    jobs: Array<string>;
+  }
+  interface Applied {
+    /** The revision of the list that has it all. */
+    rev: string;
+    /** True if this was a trial, and nothing is changed. */
+    dry_run: boolean;
+    /** One for each manifest, and for each object that is pruned. */
+    results: Array<AppliedResult>;
+    /** How many results have each action. */
+    summary: Record<string, number>;
+  }
+  interface AppliedResult {
+    /** As its manifest says it. */
+    kind: string;
+    /** That of the object, or of the tenant. */
+    name: string;
+    /** What is done to it. */
+    action: 'create' | 'update' | 'unchanged' | 'delete';
+    /** What changes, a line for each field. */
+    diff: Array<string>;
+    /** What the spec may say, and probably should not. */
+    warnings?: Array<string>;
+  }
+  interface Attention {
+    /** What sort of trouble it is. */
+    kind: 'failing' | 'homeless' | 'blocking' | 'unreadable' | 'member' | 'messages' | 'restore';
+    /** The job that has it; empty if it is of none. */
+    job: string;
+    /** The trouble in words. */
+    what: string;
+    /** What to type next. */
+    hint: string;
+    /** The run that has failed, or holds its job up. */
+    run?: string;
+    /** What keeps all nodes out. */
+    obstacle?: string;
+    /** In `/v1/attention`: the member that has the trouble. */
+    name?: string;
+    /** That member's state. */
+    state?: 'alive' | 'suspect' | 'failed' | 'left';
+    /** In `/v1/attention`: failures in a row, up to 20. */
+    count?: number;
+    /** The last line of the failed run. */
+    said?: string | null;
+    /** The failed run. */
+    last?: Run;
+  }
+  interface AttentionList {
+    /** Troubles of members come first, and failures last. */
+    items: Array<Attention>;
+    /** How many there are in all. */
+    total: number;
+  }
+  interface AuditEntry {
+    /** Grows with every entry. */
+    id: number;
+    /** When. */
+    at: string;
+    /** Who. */
+    by: string;
+    /** From where. */
+    address: string;
+    /** How he was signed in. */
+    via: string;
+    /** The member that has done it. */
+    master: string;
+    /** What was done. */
+    action: string;
+    /** To what. */
+    subject: string;
+    /** Whose that is; `*` for the cluster's own. */
+    tenant: string;
+    /** What has changed, a line each. */
+    diff: Array<string>;
+  }
+  interface AuditEntryPageWithHead {
+    /** Those of this page. */
+    items: Array<AuditEntry>;
+    /** The cursor of the next page; null at the end. */
     next: string | null;
-    paused: (Pause & { parts?: Pause[] }) | null;
+    /** The highest id that was looked at; `after` goes on from there. */
+    head: number;
+  }
+  interface Backfill {
+    /** The name of its job. */
+    job: string;
+    /** True if nothing was started. */
+    plan: boolean;
+    /** As it was asked for. */
+    from: string;
+    /** As it was asked for. */
+    to: string;
+    /** How many of the instants run. */
+    starts: number;
+    /** How many instants have each outcome. */
+    counts: Record<string, number>;
+    /** The instants, oldest first. */
+    items: Array<BackfillItem>;
+    /** The `from` to go on with, if `limit` has cut the stretch. */
+    next: string | null;
+    /** The job's pause, during which none of them starts. */
+    paused: Pause | null;
+  }
+  interface BackfillItem {
+    /** When it was due. */
+    instant: string;
+    /** It runs for `start` and `start-again` only. */
+    outcome: 'start' | 'start-again' | 'has-run' | 'under-way' | 'to-come' | 'unknown';
+  }
+  interface Backup {
+    /** What is to be kept as it is, and handed back in a restore. */
+    page: BackupPage;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  interface BackupContentsMissingLog {
+    /** Whose log it is. */
+    run: string;
+    /** What was in the way. */
+    why: string;
+  }
+  interface BackupMark {
+    /** By which the steps of its restore name it. */
+    id: string;
+    /** When it was begun. */
+    made: string;
+    /** That of the list at that time. */
+    revision: string;
+  }
+  interface BackupPage {
+    /** Which backup it is. */
+    backup?: BackupMark;
+    /** Rises when an older master could not restore it. */
+    format?: number;
+    /** The release that has made it. */
+    release?: string;
+    /** Objects of the list, packed. */
+    objects?: string;
+    /** Entries of the ledger, packed. */
+    ledger?: string;
+    /** Runs or skips, packed. */
+    past?: string;
+    /** Parts of the logs of those runs. */
+    logs?: Array<any>;
+    /** The logs that it lacks. */
+    missing?: Array<BackupContentsMissingLog>;
+    /** How many it has of each kind of thing. */
+    counts?: Record<string, number>;
+  }
+  interface Calendar {
+    /** As its manifest says it. */
+    kind: string;
+    /** Whose it is. */
+    tenant: string;
+    /** Unique among its kind in its tenant. */
+    name: string;
+    /** Differs from that of an earlier object of this name. */
+    uid: string;
+    /** Counts its own edits; `If-Match` takes it. */
+    version: number;
+    /** The revision of the list that last changed it. */
+    rev: string;
+    /** When it was made. */
+    created: string;
+    /** When it was last changed. */
+    updated: string;
+    /** Who last changed it. */
+    updated_by: string;
+    /** As it is stored; left out if nothing of it can be read. */
+    spec?: CalendarSpec;
+    /** Why this master cannot read all of the spec, as when a later release has written it. */
+    unreadable?: string;
+    /** Who goes by it; null in lists. */
+    status: CalendarStatus | null;
+    /** True if this was a trial, and nothing is changed. */
+    dry_run?: boolean;
+  }
+  interface CalendarPageWithListRevision {
+    /** Those of this page. */
+    items: Array<Calendar>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+    /** That of the list; a watch goes on from it by `since`. */
+    rev: string;
+  }
+  type CalendarSpec = Record<string, any>;
+  interface CalendarStatus {
+    /** How many jobs name it. */
+    job_count: number;
+    /** The first 5 of them. */
+    jobs: Array<string>;
+  }
+  interface Caller {
+    /** As the audit log has it. */
+    name: string;
+    /** What has signed in. */
+    kind: 'user' | 'token' | 'member';
+    /** The tenant that the request is about. */
+    tenant: string;
+    /** In that tenant. */
+    role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | null;
+    /** By tenant. */
+    roles: Record<string, 'reader' | 'operator' | 'editor' | 'admin' | 'worker'>;
+    /** Counts in every tenant, and for the cluster. */
+    cluster_role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | null;
+    /** The one application that a token reaches. */
+    app: string | null;
+    /** When a token runs out. */
+    expires: string | null;
+    /** That of this request. */
+    session: string | null;
+    /** Of a user: his address. */
+    mail?: string | null;
+    /** Of a user: that of his console. */
+    language?: string | null;
+    /** Of a user: where he sees times. */
+    zone?: string | null;
+    /** Of a user: who he is to the provider. */
+    subject?: string | null;
+  }
+  interface Cancelled {
+    /** As they were. */
+    items: Array<Trigger>;
+    /** For a job: how many still wait. */
+    left?: number;
+  }
+  interface ChangedKey {
+    /** From 1 to 255. */
+    id: number;
+    /** Tells it from others. */
+    fingerprint: string;
+    /** Whether members will seal with it, do, or did. */
+    state: 'waiting' | 'used' | 'retired';
+    /** Grows with every change of the keys. */
+    version: number;
+    /** Whether this request has made it. */
+    new: boolean;
+  }
+  interface ChangedObject {
+    /** As its manifest says it. */
+    kind: string;
+    /** Whose it is. */
+    tenant: string;
+    /** Unique among its kind in its tenant. */
+    name: string;
+    /** Differs from that of an earlier object of this name. */
+    uid: string;
+    /** Counts its own edits; `If-Match` takes it. */
+    version: number;
+    /** The revision of the list that last changed it. */
+    rev: string;
+    /** When it was made. */
+    created: string;
+    /** When it was last changed. */
+    updated: string;
+    /** Who last changed it. */
+    updated_by: string;
+    /** That of its kind; left out if it is deleted, or cannot be read. */
+    spec?: CalendarSpec | PoolSpec | ChannelSpec | TemplateSpec | PolicySpec | JobSpec;
+    /** A job's pause, as in its manifest. */
+    pause?: any;
+    /** Of a channel that lacks secrets: which ones. */
+    status?: any;
+    /** True if it is gone. */
+    deleted?: boolean;
+  }
+  interface Channel {
+    /** As its manifest says it. */
+    kind: string;
+    /** Whose it is. */
+    tenant: string;
+    /** Unique among its kind in its tenant. */
+    name: string;
+    /** Differs from that of an earlier object of this name. */
+    uid: string;
+    /** Counts its own edits; `If-Match` takes it. */
+    version: number;
+    /** The revision of the list that last changed it. */
+    rev: string;
+    /** When it was made. */
+    created: string;
+    /** When it was last changed. */
+    updated: string;
+    /** Who last changed it. */
+    updated_by: string;
+    /** As it is stored; left out if nothing of it can be read. */
+    spec?: ChannelSpec;
+    /** What the cluster has to say of it, if anything. */
+    status?: ObjectStatus;
+  }
+  interface ChannelPage {
+    /** Those of this page. */
+    items: Array<Channel>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  type ChannelSpec = Record<string, any>;
+  interface Cluster {
+    /** Whose jobs and runs are counted. */
+    tenant: string;
+    /** That of the answering master's list. */
+    revision: string;
+    /** The beginning of the digest of its history. */
+    digest: string;
+    /** How many nodes are in each state. */
+    nodes: Record<string, number>;
+    /** The living nodes whose list differs from that. */
+    behind: Array<string>;
+    /** How many there are. */
+    jobs: number;
+    /** How many runs are under way. */
+    running: number;
+    /** How many are alive. */
+    masters: number;
+    /** What needs somebody. */
+    attention: Array<Attention>;
+  }
+  interface Crontab {
+    /** In the order of the crontab. */
+    lines: Array<CrontabLine>;
+    /** Those of its jobs. */
+    items: Array<Manifest>;
+    /** How many lines cannot become jobs. */
+    refused: number;
+    /** True if this was a trial, and nothing is changed. */
+    dry_run?: boolean;
+  }
+  interface CrontabLine {
+    /** Its number, from 1. */
+    line: number;
+    /** As it stands there. */
+    text: string;
+    /** What is done to its job, or that it has none. */
+    action: 'create' | 'update' | 'unchanged' | 'note' | 'refuse';
+    /** The name of its job. */
+    job?: string;
+    /** When that is due. */
+    words?: string;
+    /** What differs from cron, or why it is refused. */
+    notes: Array<string>;
+  }
+  interface Days {
+    /** The days that are in. */
+    items: Array<string>;
+  }
+  interface Deleted {
+    /** What it was called. */
+    name: string;
+    /** Always true. */
+    deleted: boolean;
+    /** The revision of the list that has deleted it. */
+    rev?: string;
+    /** True if this was a trial, and nothing is changed. */
+    dry_run?: boolean;
+  }
+  interface Drain {
+    /** The member's name, which is unique in its cluster. */
+    name: string;
+    /** Whether it is to take no more runs. */
+    draining: boolean;
+    /** The revision of the list that says so. */
+    rev: string;
+    /** True if this was a trial, and nothing is changed. */
+    dry_run?: boolean;
+  }
+  interface Empty {
+  }
+  interface Event {
+    /** After a `reset` the feed ends, and the reader lists again. */
+    type: 'put' | 'delete' | 'bookmark' | 'lagging' | 'reset';
+    /** What `since` takes to go on from here. */
+    rev?: string;
+    /** That of an object, or `run`, `skip` or `node`. */
+    kind?: string;
+    /** What was put or deleted, by its `kind`. */
+    object?: ChangedObject | Run | SkipEvent | MemberNews | GoneNode;
+    /** Of `lagging`: by how many revisions the reader is. */
+    behind?: number;
+    /** Of `lagging` and `reset`: the newest revision. */
+    head?: string;
+    /** Of `reset`; `epoch` says that the store was restored. */
+    reason?: 'compacted' | 'epoch' | 'future';
+    /** The same as a sentence. */
+    detail?: string;
+  }
+  interface Filled {
+    /** As a channel for plain text sends it. */
+    text: string;
+    /** Its parts. */
+    document: MessageDocument;
+  }
+  interface Finding {
+    /** Where; empty for the cluster as a whole. */
+    member: string;
+    /** What was checked. */
+    check: 'settings' | 'members' | 'versions' | 'ports' | 'clock' | 'tzdata' | 'store' | 'replica' | 'certificate' | 'session' | 'runner' | 'cgroups' | 'disk' | 'courier';
+    /** With `WARN` jobs run, but somebody should look. */
+    status: 'OK' | 'WARN' | 'FAIL';
+    /** What was found. */
+    detail: string;
+    /** What to type on the member's host; empty if all is well. */
+    mend: string;
+  }
+  interface FindingPage {
+    /** Those of this page. */
+    items: Array<Finding>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  interface GoneNode {
+    /** The member's name, which is unique in its cluster. */
+    name: string;
+  }
+  interface Graph {
+    /** What the states are of; null if the chain never began. */
+    instant: string | null;
+    /** The last hundred instants of the chain, oldest first. */
+    instants: Array<string>;
+    /** True if no job of the chain waits or runs at this instant. */
+    over: boolean;
+    /** The jobs, each behind those that it comes after. */
+    items: Array<GraphStep>;
+  }
+  interface GraphParts {
+    /** How many there are. */
+    count: number;
+    /** How many of them are over. */
+    ended: number;
+    /** How many of those have not gone well. */
+    failed: number;
+  }
+  interface GraphStep {
+    /** That of the job. */
+    name: string;
+    /** How each job before it must end. */
+    after: Record<string, 'succeeded' | 'failed' | 'ended'>;
+    /** The job with which its chain begins. */
+    first: string | null;
+    /** Its own, if it has one. */
+    schedule: string | null;
+    /** Where to draw it, from 0 at the left. */
+    column: number;
+    /** Where to draw it, from 0 at the top. */
+    row: number;
+    /** How far it is at the instant. */
+    state?: 'waiting' | 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned' | 'not-run';
+    /** What it waits for, or why it was not run. */
+    note?: string;
+    /** Its newest run then; of parts, one that ended as the whole. */
+    run?: Run | null;
+    /** What `::set` has said. */
+    results?: Record<string, string>;
+    /** How far its parts are, if it has any. */
+    parts?: GraphParts;
+  }
+  interface ICalendar {
+    /** Its days as `include` and `exclude`. */
+    spec: CalendarSpec;
+    /** What of the file was passed over, for people. */
+    notes: Array<string>;
+  }
+  interface Incident {
+    /** By which it is acknowledged. */
+    id: string;
+    /** Whose it is. */
+    tenant: string;
+    /** What is wrong. */
+    kind: 'failed' | 'lost' | 'late' | 'not-started' | 'too-long' | 'no-node' | 'node-down' | 'clock-off' | 'list-diverged' | 'store-trouble';
+    /** The job or member. */
+    subject: string;
+    /** When it began. */
+    since: string;
+    /** What templates can print of it. */
+    facts: Record<string, string>;
+    /** Those of its job. */
+    labels?: Array<string>;
+    /** How often it has occurred in a row. */
+    count: number;
+    /** How often it was told. */
+    rounds: number;
+    /** How far each policy has come with it. */
+    policies: Record<string, IncidentEscalation>;
+    /** Who has heard of it, and so hears of its end. */
+    told?: Array<IncidentListener>;
+    /** Whose message of this round is not written yet. */
+    untold?: Array<IncidentListener>;
+    /** Whether somebody was left out for want of room. */
+    full?: boolean;
+    /** The silence or acknowledgement that covers it. */
+    silence: Silence | null;
+  }
+  interface IncidentEscalation {
+    /** How many of its levels have been told. */
+    levels: number;
+    /** When it last told anybody. */
+    at: string;
+  }
+  interface IncidentListener {
+    /** By which channel. */
+    channel: string;
+    /** Who, if not the channel's own. */
+    to?: string;
+    /** By which policy. */
+    policy: string;
+    /** Since when. */
+    at: string;
+  }
+  interface IncidentPage {
+    /** Those of this page. */
+    items: Array<Incident>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  interface Index {
+    /** The release of Rota that it runs. */
+    version: string;
+    /** The version of the API. */
+    api: string;
+    /** By name; sizes end in `_bytes`. */
+    limits: Record<string, number>;
+    /** The method and path of each. */
+    routes: Array<string>;
+    /** What may be said to each route. */
+    takes: Record<string, IndexInput>;
+  }
+  interface IndexInput {
+    /** The names of its parameters. */
+    parameters: Array<string>;
+    /** The fields of its body, if it reads one. */
+    body?: Array<string>;
+  }
+  interface Instants {
+    /** The instants of its schedule, whether it is paused or not. */
+    items: Array<string>;
+    /** When it is due, for people. */
+    words: string;
+    /** That of its schedule, if it has one. */
+    time_zone?: string;
+    /** Its pause, if one lasts. */
+    paused: Pause | null;
+  }
+  interface Invitation {
+    /** Secret, unless it is a client's. */
+    invitation: string;
+    /** What the host becomes. */
+    role: 'node' | 'master' | 'client';
+    /** What to run there. */
+    command: string;
+    /** When it runs out; null for a client's. */
+    expires: string | null;
+    /** Whether the store is one that no other host reaches. */
+    one_host: boolean;
+  }
+  interface Job {
+    /** As its manifest says it. */
+    kind: string;
+    /** Whose it is. */
+    tenant: string;
+    /** Unique among its kind in its tenant. */
+    name: string;
+    /** Differs from that of an earlier object of this name. */
+    uid: string;
+    /** Counts its own edits; `If-Match` takes it. */
+    version: number;
+    /** The revision of the list that last changed it. */
+    rev: string;
+    /** When it was made. */
+    created: string;
+    /** When it was last changed. */
+    updated: string;
+    /** Who last changed it. */
+    updated_by: string;
+    /** As it is stored; left out if nothing of it can be read. */
+    spec?: JobSpec;
+    /** Why this master cannot read all of the spec, as when a later release has written it. */
+    unreadable?: string;
+    /** What the cluster says of it now. */
+    status: JobStatus;
+    /** True if this was a trial, and nothing is changed. */
+    dry_run?: boolean;
+  }
+  interface JobBriefRun {
+    /** That of the run. */
+    id: string;
+    /** What has become of it. */
+    state: 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned';
+    /** When it was started. */
+    claimed: string;
+    /** From start to end. */
+    duration_ms: number | null;
+  }
+  interface JobPageWithJobCount {
+    /** Those of this page. */
+    items: Array<Job>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+    /** That of the list; a watch goes on from it by `since`. */
+    rev: string;
+    /** With `filter`, `sort` or `count`: how many jobs match. */
+    total?: number;
+  }
+  type JobSpec = Record<string, any>;
+  interface JobStatus {
+    /** When it is due, for people. */
+    words: string;
+    /** When it is next due; null while it is paused, or if never. */
+    next: string | null;
+    /** Its pause, if one lasts. */
+    paused: Pause | null;
+    /** How many of its runs are under way. */
     open_runs: number;
+    /** Its newest run; of parts, one that says why they failed. */
     last: Run | null;
-    runs: BriefRun[];
-    warnings?: string[];
-  };
-}
-interface Member {
-  name: string;
-  role: string;
-  state: string;
-  draining: boolean;
-  deadline: string | null;
-  address: string;
-  version: string;
-  tags: Record<string, string>;
-  open_runs: number;
-  clock_offset_ms: number | null;
-  load: { slots: number } | null;
-  troubles: string[];
-}
-interface Trouble {
-  kind: string;
-  job: string;
-  what: string;
-  name?: string;
-  run?: string;
-  last?: Run;
-  count?: number;
-  said?: string;
-  obstacle?: string;
-}
-interface LogLine {
-  o: number;
-  t: string;
-  s: string;
-  l: string;
-}
-interface FeedEvent {
-  kind: string;
-  object: Mapping;
-}
-
-declare namespace Intl {
-  function supportedValuesOf(key: string): string[];
+    /** With the parameter `runs`: the newest, newest first. */
+    runs?: Array<JobBriefRun>;
+    /** The jobs that come after it. */
+    followers?: Array<string>;
+    /** In the answer to a pause: all jobs that wait for it, directly or not. */
+    holds_up?: Array<string>;
+    /** What the spec may say, and probably should not. */
+    warnings?: Array<string>;
+  }
+  interface JobVersion {
+    /** As its manifest says it. */
+    kind: string;
+    /** Whose it is. */
+    tenant: string;
+    /** Unique among its kind in its tenant. */
+    name: string;
+    /** Differs from that of an earlier object of this name. */
+    uid: string;
+    /** Counts its own edits; `If-Match` takes it. */
+    version: number;
+    /** The revision of the list that last changed it. */
+    rev: string;
+    /** When it was made. */
+    created: string;
+    /** When it was last changed. */
+    updated: string;
+    /** Who last changed it. */
+    updated_by: string;
+    /** What it said; a deletion has none. */
+    spec?: JobSpec;
+    /** The pause that it had. */
+    pause?: { reason?: string; since: string; until?: string; };
+    /** True if this edit has deleted it. */
+    deleted?: boolean;
+    /** What changes, a line for each field. */
+    diff: Array<string>;
+  }
+  interface JobVersionPage {
+    /** Those of this page. */
+    items: Array<JobVersion>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  interface Key {
+    /** From 1 to 255. */
+    id: number;
+    /** Tells it from others. */
+    fingerprint: string;
+    /** Whether members will seal with it, do, or did. */
+    state: 'waiting' | 'used' | 'retired';
+    /** When; null for the cluster's first key. */
+    added: string | null;
+    /** Who has added it. */
+    by: string;
+    /** The members that have it. */
+    held_by: Array<string>;
+    /** Those that have not, or did not answer. */
+    lacking: Array<string>;
+    /** Those that seal with it. */
+    sealing: Array<string>;
+  }
+  interface KeyPageWithKeyRing {
+    /** Those of this page. */
+    items: Array<Key>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+    /** The cluster's fingerprint. */
+    cluster: string;
+    /** Grows with every change of the keys. */
+    version: number;
+    /** The key that members are to seal with. */
+    use: number;
+  }
+  interface Link {
+    /** To be opened in a browser. */
+    link: string;
+  }
+  interface LogEnd {
+    /** The `offset` at which to read on. */
+    next: number;
+    /** Whether nothing more will be printed. */
+    complete: boolean;
+    /** Where the log ends now; with `follow`, whether it has ended. */
+    end: number | boolean;
+    /** From which byte and up to which the log's limit has dropped output. */
+    missing?: Array<number>;
+  }
+  interface LogHits {
+    /** The first of them. */
+    hits: Array<LogLine>;
+    /** How many there are in all that is kept. */
+    count: number;
+    /** Where the log ended when it was searched, in bytes. */
+    end: number;
+    /** From which byte and up to which the log's limit has dropped output. */
+    missing?: Array<number>;
+  }
+  interface LogLine {
+    /** Where it begins in the log, in bytes. */
+    o: number;
+    /** When it was printed. */
+    t: string;
+    /** Standard output, standard error, or a note of Rota's own. */
+    s: 'out' | 'err' | 'note';
+    /** Its text, without the newline. */
+    l: string;
+    /** Text that is no UTF-8, once more in base64. */
+    b?: string;
+    /** True if no newline followed. */
+    open?: boolean;
+  }
+  interface Manifest {
+    /** What it is: `job` if not given. */
+    kind?: 'tenant' | 'calendar' | 'pool' | 'channel' | 'template' | 'policy' | 'job';
+    /** The only tenant that it may be applied to. */
+    name?: string;
+    /** That of its kind, such as JobSpec for a job. */
+    spec: TenantSpec | CalendarSpec | PoolSpec | ChannelSpec | TemplateSpec | PolicySpec | JobSpec;
+    /** The only tenant that it may be applied to. */
+    tenant?: string;
+    /** The cluster writes this; it is passed over. */
+    uid?: any;
+    /** The cluster writes this; it is passed over. */
+    rev?: any;
+    /** The cluster writes this; it is passed over. */
+    created?: any;
+    /** The cluster writes this; it is passed over. */
+    updated?: any;
+    /** The cluster writes this; it is passed over. */
+    updated_by?: any;
+    /** The cluster writes this; it is passed over. */
+    status?: any;
+    /** It is changed only if it still has this version. */
+    version?: number;
+    /** Pauses the job, unless it is paused already. */
+    pause?: { reason?: string; until?: string; };
+    /** With `false`, the tenant's defaults add nothing to `spec`. */
+    tenant_defaults?: boolean;
+  }
+  interface ManifestDraft {
+    /** Anything; it is answered as it is. */
+    kind?: any;
+    /** Anything; it is answered as it is. */
+    name?: any;
+    /** Anything, too. */
+    spec?: any;
+  }
+  interface Member {
+    /** The member's name, which is unique in its cluster. */
+    name: string;
+    /** Nodes run jobs, and masters serve people. */
+    role: 'node' | 'master';
+    /** What gossip believes of it. */
+    state: 'alive' | 'suspect' | 'failed' | 'left';
+    /** Whether it is to take no more runs. */
+    draining: boolean;
+    /** Whether its list is too old to decide by. */
+    stale: boolean;
+    /** Where it serves HTTP. */
+    address: string;
+    /** Without those about other tenants. */
+    tags: Record<string, string>;
+    /** The release of Rota that it runs. */
+    version: string;
+    /** The release of its time zone data. */
+    zone_data: string;
+    /** Null for a member that has no slots. */
+    load: MemberLoad | null;
+    /** When its drain kills the runs that are left. */
+    deadline: string | null;
+    /** Where it gossips. */
+    gossip: string;
+    /** That of its copy of the list. */
+    revision: string;
+    /** Whether that is the same as this master's. */
+    is_current: boolean;
+    /** By how many revisions; null if of another history. */
+    behind: number | null;
+    /** How many runs its session holds in the store. */
+    open_runs: number;
+    /** The id of its live session in the store. */
+    session: number | null;
+    /** The key that it was last seen to seal with. */
+    key: number | null;
+    /** How far it is ahead of this master's clock. */
+    clock_offset_ms: number | null;
+    /** What that means; empty before it is known. */
+    clock: 'ok' | 'skewed' | 'out' | '';
+    /** From this master to it and back. */
+    round_trip_ms: number | null;
+    /** How much it doubts its own health, from 0 to 8. */
+    burden: number;
+    /** What is wrong with it, in sentences. */
+    troubles: Array<string>;
+  }
+  interface MemberLoad {
+    /** How many runs are under way. */
+    running: number;
+    /** How many it may have at once. */
+    slots: number;
+  }
+  interface MemberNews {
+    /** The member's name, which is unique in its cluster. */
+    name: string;
+    /** Nodes run jobs, and masters serve people. */
+    role: 'node' | 'master';
+    /** What gossip believes of it. */
+    state: 'alive' | 'suspect' | 'failed' | 'left';
+    /** Whether it is to take no more runs. */
+    draining: boolean;
+    /** Whether its list is too old to decide by. */
+    stale: boolean;
+    /** Where it serves HTTP. */
+    address: string;
+    /** Without those about other tenants. */
+    tags: Record<string, string>;
+    /** The release of Rota that it runs. */
+    version: string;
+    /** The release of its time zone data. */
+    zone_data: string;
+    /** Null for a member that has no slots. */
+    load: MemberLoad | null;
+  }
+  interface MemberPage {
+    /** Those of this page. */
+    items: Array<Member>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  interface MemberPageWithObserver {
+    /** Those of this page. */
+    items: Array<Member>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+    /** The master that answers. */
+    seen_by: string;
+    /** The cluster's fingerprint. */
+    cluster: string;
+    /** That of its copy of the list. */
+    revision: string;
+    /** The release of its time zone data. */
+    zone_data: string;
+    /** The release of Rota that it runs. */
+    release: string;
+    /** The key that members are to seal with. */
+    use: number;
+    /** How far its clock is off the others'. */
+    clock_offset_ms: number | null;
+    /** By which it judges clocks. */
+    limits: ObserverLimits;
+    /** How many all members have, on all pages. */
+    troubles: number;
+  }
+  interface Message {
+    /** The same for the same key. */
+    id: string;
+    /** Whose it is. */
+    tenant: string;
+    /** The channel that sends it. */
+    channel: string;
+    /** Who gets it, if not the channel's own. */
+    to?: string;
+    /** When it was written. */
+    created: string;
+    /** `policy/NAME`, `job/NAME` or a person. */
+    source?: string;
+    /** The job that it is about or from. */
+    job?: string;
+    /** The run that it is about or from. */
+    run?: string;
+    /** What it tells of an incident. */
+    alert?: MessageAlert;
+    /** Whether the end of its run's log is added. */
+    output?: boolean;
+    /** Whether the log leaves its text out. */
+    private?: boolean;
+    /** Whether it is the test of a channel. */
+    test?: boolean;
+    /** How far it has come. */
+    state: 'waiting' | 'sending' | 'sent' | 'refused' | 'expired' | 'unknown' | 'withdrawn';
+    /** While it waits: when it is tried next. */
+    due?: string;
+    /** How often it was tried. */
+    tries: number;
+    /** Whether an earlier try may have arrived. */
+    possibly_sent_before?: boolean;
+    /** The answer to the last try. */
+    answer?: string;
+    /** That of its document. */
+    title: string;
+    /** What it says, without its table. */
+    document: MessageDocument;
+    /** How many rows its table has. */
+    rows: number;
+    /** Every try, the oldest first. */
+    attempts: Array<MessageTry>;
+    /** What the provider has said of its delivery. */
+    receipt: MessageReceipt | null;
+  }
+  interface MessageAlert {
+    /** Its id. */
+    incident: string;
+    /** What is wrong. */
+    kind: 'failed' | 'lost' | 'late' | 'not-started' | 'too-long' | 'no-node' | 'node-down' | 'clock-off' | 'list-diverged' | 'store-trouble';
+    /** The job or member. */
+    subject: string;
+    /** Whether it tells of the end. */
+    recovered: boolean;
+  }
+  interface MessageDocument {
+    /** Its first line. */
+    title?: string;
+    /** Its body. */
+    text?: string;
+    /** Facts with their labels. */
+    fields?: Array<MessageDocumentPair>;
+    /** Shown as it was printed. */
+    code?: string;
+    /** Addresses with their labels. */
+    links?: Array<MessageDocumentPair>;
+    /** Whom a chat is to call by name. */
+    people?: Array<string>;
+    /** The header, and then the rows. */
+    table?: Array<Array<string>>;
+    /** The file that the table is attached as. */
+    attach?: string;
+  }
+  interface MessageDocumentPair {
+    /** The label. */
+    name: string;
+    /** The text or the address. */
+    value: string;
+  }
+  interface MessagePage {
+    /** Those of this page. */
+    items: Array<Message>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  interface MessageReceipt {
+    /** In the provider's word. */
+    status: string;
+    /** When it came. */
+    at: string;
+  }
+  interface MessageTry {
+    /** When. */
+    at: string;
+    /** The node that has tried. */
+    node: string;
+    /** How it has ended. */
+    outcome: 'sent' | 'later' | 'refused' | 'unknown';
+    /** What the provider said, or why it did not. */
+    answer?: string;
+    /** For how long the provider wants to be left alone. */
+    pause?: string;
+    /** The provider's id of the message. */
+    provider_id?: string;
+    /** Of a test: what was sent, without secrets. */
+    request?: string;
+  }
+  interface ObjectStatus {
+    /** The fields of a channel that have to be written again before it sends anything. */
+    missing_secrets?: Array<string>;
+  }
+  interface ObserverLimits {
+    /** Beyond it a clock is skewed. */
+    clock_warn_ms: number;
+    /** Beyond it a clock is out. */
+    clock_out_ms: number;
+  }
+  interface Oversize {
+    /** Empty if all fits. */
+    too_large: Array<OversizePiece>;
+    /** What to do about it; empty if all fits. */
+    hint: string;
+  }
+  interface OversizePiece {
+    /** What it is. */
+    name: string;
+    /** How large it is. */
+    bytes: number;
+  }
+  interface Pause {
+    /** When it began. */
+    since: string;
+    /** Why, a line for each part. */
+    reason?: string;
+    /** When its last part ends; null: when it is resumed. */
+    until?: string | null;
+    /** The pauses that it is made of, oldest first. */
+    parts?: Array<PausePart>;
+  }
+  interface PausePart {
+    /** By which it is resumed alone. */
+    reason: string;
+    /** When it ends by itself; null: when it is resumed. */
+    until: string | null;
+  }
+  interface Policy {
+    /** As its manifest says it. */
+    kind: string;
+    /** Whose it is. */
+    tenant: string;
+    /** Unique among its kind in its tenant. */
+    name: string;
+    /** Differs from that of an earlier object of this name. */
+    uid: string;
+    /** Counts its own edits; `If-Match` takes it. */
+    version: number;
+    /** The revision of the list that last changed it. */
+    rev: string;
+    /** When it was made. */
+    created: string;
+    /** When it was last changed. */
+    updated: string;
+    /** Who last changed it. */
+    updated_by: string;
+    /** As it is stored; left out if nothing of it can be read. */
+    spec?: PolicySpec;
+    /** What the cluster has to say of it, if anything. */
+    status?: ObjectStatus;
+  }
+  interface PolicyPage {
+    /** Those of this page. */
+    items: Array<Policy>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  type PolicySpec = Record<string, any>;
+  interface Pool {
+    /** As its manifest says it. */
+    kind: string;
+    /** Whose it is. */
+    tenant: string;
+    /** Unique among its kind in its tenant. */
+    name: string;
+    /** Differs from that of an earlier object of this name. */
+    uid: string;
+    /** Counts its own edits; `If-Match` takes it. */
+    version: number;
+    /** The revision of the list that last changed it. */
+    rev: string;
+    /** When it was made. */
+    created: string;
+    /** When it was last changed. */
+    updated: string;
+    /** Who last changed it. */
+    updated_by: string;
+    /** As it is stored; left out if nothing of it can be read. */
+    spec?: PoolSpec;
+    /** What the cluster has to say of it, if anything. */
+    status?: PoolStatus;
+  }
+  interface PoolPage {
+    /** Those of this page. */
+    items: Array<Pool>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  type PoolSpec = Record<string, any>;
+  interface PoolStatus {
+    /** How many runs of its jobs are under way. */
+    running: number;
+    /** How many starts of its jobs wait. */
+    waiting: number;
+  }
+  interface Problem {
+    /** The kind of refusal; programs go by this. */
+    type: '/problems/not-signed-in' | '/problems/not-allowed' | '/problems/not-found' | '/problems/method' | '/problems/bad-request' | '/problems/conflict' | '/problems/rev-expired' | '/problems/changed' | '/problems/too-large' | '/problems/media-type' | '/problems/field-invalid' | '/problems/schedule-invalid' | '/problems/name-taken' | '/problems/precondition-needed' | '/problems/node-down' | '/problems/unavailable' | '/problems/storage-full' | '/problems/range' | '/problems/quota' | '/problems/rate-limited';
+    /** The same in words. */
+    title: string;
+    /** That of the answer. */
+    status: number;
+    /** What happened. */
+    detail: string;
+    /** What to write or type next. */
+    hint?: string;
+    /** The faults in the body, up to 100. */
+    errors?: Array<ProblemFault>;
+    /** Only a proxy adds it. */
+    request_id?: string;
+    /** After how many seconds to ask again. */
+    retry_after?: number;
+    /** The tenant that was not made. */
+    new_tenant?: string;
+    /** The tenant that it is about. */
+    tenant?: string;
+    /** The quota that is used up. */
+    quota?: string;
+    /** What that quota allows. */
+    limit?: number;
+    /** How much of it is used. */
+    used?: number;
+    /** With 412: the object as it is now. */
+    current?: any;
+    /** With 412: its version. */
+    current_version?: number;
+    /** Of a feed: the newest revision. */
+    head?: string;
+    /** The members that do not have a key yet. */
+    lacking?: Array<string>;
+    /** The members that still seal with a key. */
+    sealing?: Array<string>;
+  }
+  interface ProblemFault {
+    /** Where it is in the body. */
+    pointer: string;
+    /** What is wrong. */
+    detail: string;
+  }
+  interface Release {
+    /** The release of Rota that it runs. */
+    version: string;
+  }
+  interface RemovedKey {
+    /** The number that it had. */
+    id: number;
+    /** Grows with every change of the keys. */
+    version: number;
+    /** The key that members are to seal with. */
+    use: number;
+  }
+  interface RemovedMember {
+    /** The member's name, which is unique in its cluster. */
+    name: string;
+    /** Always true. */
+    removed: boolean;
+    /** How many of its runs were closed as lost. */
+    lost_runs: number;
+    /** The new key, which it has not got. */
+    key: number;
+    /** Absent members of its host, which still get keys. */
+    same_host: Array<string>;
+    /** Whether it had the authority's key. */
+    knew_authority: boolean;
+  }
+  interface RemovedUser {
+    /** What it was called. */
+    name: string;
+    /** Always true. */
+    deleted: boolean;
+    /** The revision of the list that has deleted it. */
+    rev?: string;
+    /** True if this was a trial, and nothing is changed. */
+    dry_run?: boolean;
+    /** Those that he has made, whether taken back or not. */
+    tokens: Array<Token>;
+  }
+  interface Restored {
+    /** The revision of the list that has all of the backup. */
+    rev: string;
+  }
+  interface RestoredPage {
+    /** Objects that are not restored, since this cluster has its own of that name. */
+    taken: Array<string>;
+  }
+  interface Run {
+    /** Begins with its time, so that ids sort by age. */
+    id: string;
+    /** The name of its job. */
+    job: string;
+    /** Whose it is. */
+    tenant: string;
+    /** When it was due. */
+    instant: string;
+    /** 1, and one more for each retry. */
+    attempt: number;
+    /** Which part of how many. */
+    shard: string;
+    /** Such as `schedule`, `manual`, `retry` or `after`. */
+    cause: string;
+    /** Who has asked, or the run that is retried. */
+    cause_detail: string;
+    /** Grows with every run of its job. */
+    fence: number;
+    /** The revision of the job that it runs. */
+    rev: string;
+    /** The node that has claimed it. */
+    node: string;
+    /** What has become of it. */
+    state: 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned';
+    /** When it was started. */
+    claimed: string;
+    /** When it ended. */
+    finished: string | null;
+    /** From start to end. */
+    duration_ms: number | null;
+    /** How its task ended. */
+    exit: RunExit | null;
+    /** Why it ended so, if that needs saying. */
+    reason: string;
+    /** The order to end it. */
+    kill: RunKill | null;
+    /** Whether its node's session is gone. */
+    lost: boolean;
+    /** Of a single run: why it may still be at work. */
+    unconfirmed?: RunDoubt | null;
+    /** Of a single run: what `::progress` has said. */
+    progress?: RunProgress;
+    /** Of a single run: what `::set` has said. */
+    results?: Record<string, string>;
+  }
+  interface RunDoubt {
+    /** Who has not confirmed the end. */
+    cause: 'node-silent' | 'handler-silent' | 'server-silent' | 'survived-kill';
+    /** The same as a sentence. */
+    detail: string;
+    /** What to do about it. */
+    hint: string;
+  }
+  interface RunExit {
+    /** What `value` is. */
+    kind: 'code' | 'signal' | 'http';
+    /** The exit code, signal or HTTP status. */
+    value: number;
+  }
+  interface RunKill {
+    /** Who has ordered it. */
+    by: string;
+    /** When. */
+    at: string;
+    /** Between TERM and KILL; null: the job's own. */
+    grace: string | null;
+  }
+  interface RunPageWithTrimming {
+    /** Those of this page. */
+    items: Array<Run>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+    /** On the last page of one job's runs: the setting by which older ones are gone. */
+    trimmed_by?: string;
+  }
+  interface RunProgress {
+    /** From 0 to 100. */
+    percent: number;
+    /** What it is at. */
+    text: string;
+  }
+  interface Schedule {
+    /** When it is due, for people. */
+    words: string;
+    /** The same in full. */
+    sentence: string;
+    /** The zone in which its schedule is read. */
+    time_zone: string;
+    /** True if it names no date that exists. */
+    never: boolean;
+    /** What it says that is probably not meant. */
+    warnings: Array<string>;
+    /** What coming changes of the clocks do to it. */
+    notes: Array<string>;
+    /** The instants at which it is due next. */
+    items: Array<string>;
+  }
+  interface Sending {
+    /** The same for the same key. */
+    id: string;
+    /** Whose it is. */
+    tenant: string;
+    /** The channel that sends it. */
+    channel: string;
+    /** Who gets it, if not the channel's own. */
+    to?: string;
+    /** When it was written. */
+    created: string;
+    /** `policy/NAME`, `job/NAME` or a person. */
+    source?: string;
+    /** The job that it is about or from. */
+    job?: string;
+    /** The run that it is about or from. */
+    run?: string;
+    /** What it tells of an incident. */
+    alert?: MessageAlert;
+    /** Whether the end of its run's log is added. */
+    output?: boolean;
+    /** Whether the log leaves its text out. */
+    private?: boolean;
+    /** Whether it is the test of a channel. */
+    test?: boolean;
+    /** How far it has come. */
+    state: 'waiting' | 'sending' | 'sent' | 'refused' | 'expired' | 'unknown' | 'withdrawn';
+    /** While it waits: when it is tried next. */
+    due?: string;
+    /** How often it was tried. */
+    tries: number;
+    /** Whether an earlier try may have arrived. */
+    possibly_sent_before?: boolean;
+    /** The answer to the last try. */
+    answer?: string;
+    /** That of its document. */
+    title: string;
+    /** What it says, without its table. */
+    document: MessageDocument;
+    /** How many rows its table has. */
+    rows: number;
+    /** Every try, the oldest first. */
+    attempts: Array<MessageTry>;
+    /** What the provider has said of its delivery. */
+    receipt: MessageReceipt | null;
+    /** One for each recipient. */
+    items: Array<Message>;
+  }
+  interface Session {
+    /** By which it is ended; it signs nobody in. */
+    id: string;
+    /** When it began. */
+    created: string;
+    /** When it ends by itself. */
+    expires: string;
+    /** From where it was begun. */
+    address: string;
+    /** As that names itself. */
+    browser: string;
+  }
+  interface SessionPage {
+    /** Those of this page. */
+    items: Array<Session>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  interface Silence {
+    /** By which it is ended. */
+    id: string;
+    /** Whose it is. */
+    tenant: string;
+    /** The jobs or nodes that it covers. */
+    subject?: string;
+    /** Of an acknowledgement: the one incident. */
+    incident?: string;
+    /** When it ends. */
+    until: string;
+    /** Who has asked for it. */
+    by: string;
+    /** Why. */
+    reason: string;
+  }
+  interface SilencePage {
+    /** Those of this page. */
+    items: Array<Silence>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  interface Simulation {
+    /** How many runs were looked at. */
+    runs: number;
+    /** One for each channel, by name. */
+    items: Array<SimulationLine>;
+  }
+  interface SimulationLine {
+    /** Its name. */
+    channel: string;
+    /** How many alerts. */
+    alerts: number;
+    /** The messages that they were grouped into. */
+    messages: number;
+  }
+  interface SkipEvent {
+    /** Whose it is. */
+    tenant: string;
+    /** The name of its job. */
+    job: string;
+    /** The first of them. */
+    from: string;
+    /** The last of them. */
+    through: string;
+    /** How many there are. */
+    count: number;
+    /** Why they were left out. */
+    reason: 'overlap' | 'paused' | 'misfire' | 'window' | 'limit' | 'store' | 'superseded' | 'history' | 'quota' | 'after';
+  }
+  interface Start {
+    /** The id under which it waits. */
+    trigger: number;
+    /** The name of its job. */
+    job: string;
+    /** The instant that its run will have. */
+    instant: string;
+    /** The attempt that its run will be. */
+    attempt: number;
+    /** The id of its run, if a node claims it within `wait`. */
+    run: string | null;
+  }
+  interface StartLoad {
+    /** The parts, in the order of time. */
+    items: Array<StartLoadPart>;
+    /** False if there was no time to count all jobs. */
+    complete: boolean;
+  }
+  interface StartLoadPart {
+    /** When it begins. */
+    from: string;
+    /** How many starts are due in it. */
+    starts: number;
+    /** The first of the jobs that start in it. */
+    jobs: Array<string>;
+  }
+  interface Steered {
+    /** The jobs that it concerns; none if all is done. */
+    jobs: Array<string>;
+  }
+  interface Template {
+    /** As its manifest says it. */
+    kind: string;
+    /** Whose it is. */
+    tenant: string;
+    /** Unique among its kind in its tenant. */
+    name: string;
+    /** Differs from that of an earlier object of this name. */
+    uid: string;
+    /** Counts its own edits; `If-Match` takes it. */
+    version: number;
+    /** The revision of the list that last changed it. */
+    rev: string;
+    /** When it was made. */
+    created: string;
+    /** When it was last changed. */
+    updated: string;
+    /** Who last changed it. */
+    updated_by: string;
+    /** As it is stored; left out if nothing of it can be read. */
+    spec?: TemplateSpec;
+    /** What the cluster has to say of it, if anything. */
+    status?: ObjectStatus;
+  }
+  interface TemplatePage {
+    /** Those of this page. */
+    items: Array<Template>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  type TemplateSpec = Record<string, any>;
+  interface Tenant {
+    /** Always `tenant`. */
+    kind: string;
+    /** As the parameter `tenant` takes it. */
+    name: string;
+    /** Its settings. */
+    spec: TenantSpec;
+    /** What it uses. */
+    status: TenantStatus;
+  }
+  interface TenantPage {
+    /** Those of this page. */
+    items: Array<Tenant>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  type TenantSpec = Record<string, any>;
+  interface TenantStatus {
+    /** Of each quota that it has, and of `jobs`, `running` and `tokens`. */
+    used: Record<string, number>;
+  }
+  interface Token {
+    /** Always `token`. */
+    kind: string;
+    /** By which it is taken back. */
+    id: string;
+    /** Whom or what it is for. */
+    name: string | null;
+    /** Its tenant, or `*` for all. */
+    tenant: string | null;
+    /** What it may do. */
+    role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | null;
+    /** The one application that it reaches. */
+    app: string | null;
+    /** When it runs out. */
+    expires: string | null;
+    /** When it was made. */
+    created: string;
+    /** Who has made it. */
+    created_by: string;
+    /** Its last use that was noted. */
+    last_used: TokenUse | null;
+    /** Only when it is made: the token itself. */
+    token?: string;
+  }
+  interface TokenPage {
+    /** Those of this page. */
+    items: Array<Token>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  interface TokenUse {
+    /** When. */
+    at: string;
+    /** From where. */
+    address: string;
+  }
+  interface Totals {
+    /** In UTC. */
+    day: string;
+    /** Whose runs these are; null: those of all jobs. */
+    job: string | null;
+    /** How many have ended. */
+    runs: number;
+    /** How many of them have failed, timed out or been lost. */
+    failures: number;
+    /** How many instants were not run. */
+    skipped: number;
+    /** How long the runs took. */
+    duration_ms: TotalsTimes;
+    /** How late the runs of a schedule have started. */
+    late_ms: TotalsTimes;
+  }
+  interface TotalsPage {
+    /** Those of this page. */
+    items: Array<Totals>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  interface TotalsTimes {
+    /** Of all runs together, in milliseconds. */
+    sum: number;
+    /** Of the average run, in milliseconds. */
+    mean: number;
+    /** Of the longest, in milliseconds. */
+    max: number;
+  }
+  interface Trigger {
+    /** By which it is cancelled. */
+    id: number;
+    /** The name of its job. */
+    job: string;
+    /** Whose it is. */
+    tenant: string;
+    /** Always `waiting`. */
+    state: string;
+    /** The instant that its run will have. */
+    instant: string;
+    /** The attempt that its run will be. */
+    attempt: number;
+    /** Such as `schedule`, `manual`, `retry` or `after`. */
+    cause: string;
+    /** Who has asked, or the run that is retried. */
+    cause_detail: string;
+    /** When it may start at the earliest. */
+    not_before: string;
+    /** What it waits for. */
+    waits: string;
+  }
+  interface TriggerPageWithRest {
+    /** Those of this page. */
+    items: Array<Trigger>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+    /** Whether there are more than these. */
+    more: boolean;
+  }
+  interface Upcoming {
+    /** The soonest first. */
+    items: Array<UpcomingStart>;
+    /** How many jobs the master has looked at so far. */
+    jobs: number;
+    /** False if jobs not yet looked at may come before these. */
+    complete: boolean;
+    /** When the master has answered. */
+    now: string;
+  }
+  interface UpcomingStart {
+    /** The name of its job. */
+    job: string;
+    /** When it is due. */
+    instant: string;
+    /** When it is due, for people. */
+    words: string;
+    /** The zone in which its schedule is read. */
+    time_zone: string;
+    /** The node that goes first; null if none can run it. */
+    node: string | null;
+    /** The first five that can run it, in their order. */
+    nodes: Array<string>;
+    /** Why none of the nodes can run it, or empty. */
+    not: string;
+  }
+  interface User {
+    /** Always `user`. */
+    kind: string;
+    /** By which he signs in. */
+    name: string;
+    /** His address. */
+    mail: string | null;
+    /** That of his console. */
+    language: string | null;
+    /** The zone in which he sees times. */
+    zone: string | null;
+    /** By tenant. */
+    roles: Record<string, 'reader' | 'operator' | 'editor' | 'admin' | 'worker'>;
+    /** Counts in every tenant, and for the cluster. */
+    cluster_role: 'reader' | 'operator' | 'editor' | 'admin' | 'worker' | null;
+    /** Who he is to the provider of single sign-on. */
+    subject: string | null;
+    /** A new link by which he signs in once. */
+    link?: string;
+    /** Of a single user: his open sessions. */
+    sessions?: Array<Session>;
+    /** After wider rights: which of `password`, `link` and `sessions` have ended. */
+    ended?: Array<string>;
+    /** True if he was like this already. */
+    unchanged?: boolean;
+  }
+  interface UserPage {
+    /** Those of this page. */
+    items: Array<User>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  interface Verdict {
+    /** The name of its job. */
+    job: string;
+    /** That of the job. */
+    uid: string;
+    /** The instant that this is about. */
+    at: string;
+    /** What became of it, or will. */
+    verdict: 'ran' | 'late' | 'lost' | 'skipped' | 'missed' | 'waiting' | 'pending' | 'to-come' | 'paused' | 'calendar' | 'not-due' | 'before-the-job' | 'deleted' | 'pruned';
+    /** How late its run has started. */
+    late_ms: number | null;
+    /** The field of the job that decided. */
+    setting: string | null;
+    /** All of it for people, line by line. */
+    text: Array<string>;
+    /** Commands that may help. */
+    mend: Array<string>;
+    /** Every attempt at it, oldest first. */
+    runs: Array<Run>;
+    /** The skipped stretch that it lies in. */
+    skip: VerdictSkip | null;
+    /** The schedule that was in force then. */
+    era: VerdictEra;
+    /** Whether the job is deleted by now. */
+    deleted: boolean;
+    /** The job's instant before this one. */
+    before: string | null;
+    /** The job's instant after this one. */
+    after: string | null;
+    /** When the job is next due from now on. */
+    next: string | null;
+    /** The nodes as they stand now, first the one that claims. */
+    places: Array<VerdictPlace>;
+  }
+  interface VerdictEra {
+    /** Its text; null if it had none. */
+    schedule: string | null;
+    /** The zone in which its schedule is read. */
+    time_zone: string;
+    /** Whether the job was paused. */
+    paused: boolean;
+    /** When that ended; null if it still holds. */
+    until: string | null;
+  }
+  interface VerdictPlace {
+    /** Its name. */
+    node: string;
+    /** Its place in this list, from 0. */
+    rank: number;
+    /** Why it cannot run the job. */
+    obstacle: string | null;
+  }
+  interface VerdictSkip {
+    /** Why they were not run. */
+    reason: 'overlap' | 'paused' | 'misfire' | 'window' | 'limit' | 'store' | 'superseded' | 'history' | 'quota' | 'after';
+    /** How many they are. */
+    count: number;
+    /** They are later than this. */
+    after: string;
+    /** The last of them. */
+    through: string;
+  }
+  interface Viewpoint {
+    /** The member's name, which is unique in its cluster. */
+    name: string;
+    /** The state of each member by name; null if it does not tell. */
+    sees: Record<string, 'alive' | 'suspect' | 'failed' | 'left'> | null;
+  }
+  interface ViewpointPage {
+    /** Those of this page. */
+    items: Array<Viewpoint>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
+  interface Worker {
+    /** A worker, an executor of XXL-JOB, or a host that is drained. */
+    kind: 'worker' | 'executor' | 'drain';
+    /** Its application; empty for a drain. */
+    app: string;
+    /** Of an executor, its address. */
+    name: string;
+    /** What it is doing. */
+    state: 'idle' | 'working' | 'draining' | 'leaving' | 'silent' | 'registered' | 'drained';
+    /** The build of a worker's code. */
+    build?: number;
+    /** The node that has heard a worker last. */
+    node?: string;
+    /** What a worker can run. */
+    handlers?: Array<string>;
+    /** Those that a worker has under way. */
+    runs?: Array<string>;
+    /** When it was heard last. */
+    seen?: string;
+  }
+  interface WorkerHost {
+    /** That of the host, or of one worker. */
+    name: string;
+    /** Those on it, with the runs that they still have. */
+    workers: Array<Worker>;
+  }
+  interface WorkerPage {
+    /** Those of this page. */
+    items: Array<Worker>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
 }

@@ -23,7 +23,7 @@ import Vocabulary
     }
 }
 
-/// A field as `Described` in `console/types.d.ts` has it.
+/// A field as `Described` in `console/page.d.ts` has it.
 private struct ConsoleField {
     /// Texts that may be this long get a box of several lines.
     private static let longTextBytes = 16_384

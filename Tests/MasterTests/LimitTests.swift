@@ -1,3 +1,4 @@
+import API
 import Documents
 import Foundation
 import HTTPClient
@@ -199,8 +200,11 @@ extension ClusterYard {
 
     @Test func `of any other kind is cut in the same way`() {
         let slice = ListSlice(["a", "b", "c"], next: "z", cursor: \.self)
-        #expect(slice.page(of: [1, 2, 3]).next == "z")
-        let page = slice.page(of: Array(repeating: .string(letters(710_000)), count: 3))
+        func listing(ofBytes bytes: Int) -> Listing<LinkView, Nothing> {
+            slice.listing(of: Array(repeating: LinkView { $0.link = letters(bytes) }, count: 3))
+        }
+        #expect(listing(ofBytes: 1).next == "z")
+        let page = listing(ofBytes: 710_000)
         #expect(page.items.count == 2 && page.next == "b")
     }
 }

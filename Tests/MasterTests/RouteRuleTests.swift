@@ -1,3 +1,4 @@
+import API
 import HTTPService
 import LockLease
 import MemberAPI
@@ -24,7 +25,9 @@ import Vocabulary
                 .role(.reader),
                 takes: ["limit", .words("state"), .toggle("watch")]
             ) { call in
-                .text("\(call.words("state")) \(call.toggle("watch"))")
+                .text(
+                    "\(call.words("state")) \(call.watches)"
+                )
             },
             Route("POST", "/x", .role(.reader), takes: [.trial], body: ["reason"]) {
                 .text("\($0.isTrial)")
@@ -171,4 +174,8 @@ import Vocabulary
         #expect(try !conditions([]).isKnown(record(1)))
         #expect(throws: Problem.self) { try conditions([("if-match", "abc")]) }
     }
+}
+
+extension Call {
+    fileprivate var watches: Bool { request.parameter("watch").flatMap(Toggle.says) ?? false }
 }

@@ -22,6 +22,16 @@ NEVER_GRANTED_BY_NODES = {"POST /v1/runs/{id}/callback/{token}": "it answers no 
 CALENDAR = "BEGIN:VCALENDAR\nBEGIN:VEVENT\nDTSTART;VALUE=DATE:20301003\nSUMMARY:Unity\nEND:VEVENT\nEND:VCALENDAR\n"
 
 
+def closed(schema: Any) -> Any:
+    """The same schema, in which no mapping has other fields than it names. The description leaves room for those of later releases."""
+    if isinstance(schema, list):
+        return [closed(part) for part in schema]
+    if not isinstance(schema, dict):
+        return schema
+    parts = {keyword: closed(part) for keyword, part in schema.items()}
+    return {"additionalProperties": False} | parts if "properties" in schema and "type" in schema else parts
+
+
 class API:
     """Requests by an operation's name, such as "GET /v1/jobs/{name}". Notes every answer that differs from the description."""
 
@@ -34,6 +44,7 @@ class API:
             for path, methods in self.description["paths"].items()
             for method, operation in methods.items()
         }
+        self.components = closed(self.description["components"])
         self.granted: set[str] = set()
         self.faults: list[str] = []
 
@@ -53,7 +64,7 @@ class API:
         self.faults += [f"{operation}: {answer.status_code}: {fault}" for fault in self.differences(operation, answer)]
         if answer.ok:
             self.granted.add(operation)
-        if answer.ok and isinstance(body, dict) and body.keys() & {"spec", "items"}:
+        if answer.ok and body and "requestBody" in self.operations[operation]:
             schema = self.operations[operation]["requestBody"]["content"]["application/json"]["schema"]
             self.faults += [f"{operation}: its request: {fault}" for fault in self.misfits(body, schema)]
         return answer
@@ -76,9 +87,18 @@ class API:
         return self.misfits(answer.json(), schema)
 
     def misfits(self, document: object, schema: dict[str, Any]) -> list[str]:
-        rooted = schema | {"components": self.description["components"]}
+        rooted = closed(schema) | {"components": self.components}
         validator = Draft202012Validator(rooted, format_checker=Draft202012Validator.FORMAT_CHECKER)
         return [f"{error.json_path}: {error.message[:200]}" for error in validator.iter_errors(document)]
+
+    def wrong_examples(self) -> list[str]:
+        """Bodies without an example, and examples that do not fit their schemas."""
+        faults = []
+        for name, operation in self.operations.items():
+            for body in [operation.get("requestBody", {}), *operation["responses"].values()]:
+                if described := body.get("content", {}).get("application/json"):
+                    faults += [f"{name}: {fault}" for fault in self.misfits(described.get("example"), described["schema"])]
+        return faults
 
     def start(self, job: str) -> str:
         return str(self("POST /v1/jobs/{name}/runs", name=job, wait="30s")["run"])
@@ -319,7 +339,9 @@ def main() -> None:
                 visit(api)
         finally:
             print(*dict.fromkeys(api.faults), sep="\n")
-    check("every answer is as described", not api.faults)
+    check("every answer is as described, and has no other field", not api.faults)
+    wrong = api.wrong_examples()
+    check(f"every body has an example that fits {wrong or ''}", not wrong)
     unvisited = sorted(api.operations.keys() - api.granted - NEVER_GRANTED.keys())
     check(f"every operation has succeeded {unvisited or ''}", not unvisited)
 

@@ -66,8 +66,6 @@ enum RunReading {
         return .done
     }
 
-    static func path(_ id: String) -> String { "/v1/runs/\(id.percentEncoded)" }
-
     static func table(_ runs: [RunView], _ session: Session) -> TextTable {
         let isWide = session.settings.format == .wide
         var table = TextTable(

@@ -50,29 +50,19 @@ struct PatientAsking {
     }
 
     /// The answer; `nil` if there is none now and patience is left.
-    mutating func get(
-        _ path: String,
-        _ query: [(String, String)] = []
-    ) async throws(Failure) -> Value? {
+    mutating func get<Answer>(
+        _ question: Question<Answer>
+    ) async throws(Failure) -> Written<Answer>? {
         do throws(Failure) {
-            let answer = try await session.api.get(path, query, until: deadline)
-            patience[path] = nil
+            let answer = try await session.api.get(question, until: deadline)
+            patience[question.path] = nil
             hasFailed = false
             return answer
         } catch {
-            try patience[path, default: Patience(.reached)].bear(error)
+            try patience[question.path, default: Patience(.reached)].bear(error)
             hasFailed = true
             return nil
         }
-    }
-
-    /// The answer; `nil` if there is none now and patience is left.
-    mutating func get<Answer>(
-        _ question: Question<Answer>
-    ) async throws(Failure)
-        -> Written<Answer>?
-    {
-        try await get(question.path, question.query).map(Written.init(reading:))
     }
 
     /// Waits until the next question; longer after a failure.

@@ -42,25 +42,15 @@ package struct Call: Sendable {
 
     // MARK: Parameters
 
-    /// What a switch says; one that is left out is off.
-    ///
-    /// The router has refused what is neither on nor off.
-    package func toggle(_ name: String) -> Bool {
-        request.parameter(name).flatMap(Toggle.says) ?? false
-    }
-
     /// Whether the caller only wants to know what a change would come to.
-    package var isTrial: Bool { toggle(Parameter.trial.name) }
+    ///
+    /// The router has refused what is neither yes nor no.
+    package var isTrial: Bool { request.parameter(TrialQuery.name).flatMap(Toggle.says) ?? false }
 
     /// The words of a parameter that adds up.
     package func words(_ name: String) -> [String] {
         request.query.filter { $0.name == name }.flatMap { $0.value.split(separator: ",") }
             .map(String.init)
-    }
-
-    /// Where a page begins; an empty text is what a script has before the first.
-    package var cursor: String? {
-        request.parameter("cursor").flatMap { $0.isEmpty ? nil : $0 }
     }
 
     /// The whole number in query parameter `name`, refused outside `range`.
@@ -79,18 +69,6 @@ package struct Call: Sendable {
             )
         }
         return number
-    }
-
-    /// The instant in query parameter `name`, in RFC 3339.
-    package func instant(_ name: String) throws(Problem) -> Instant? {
-        guard let text = request.parameter(name) else { return nil }
-        guard let instant = Instant(rfc3339: text) else {
-            throw Problem(
-                .badRequest,
-                "\(name)=\(text) is no instant; write RFC 3339, as in 2026-12-01T06:00:00Z."
-            )
-        }
-        return instant
     }
 
     // MARK: The body

@@ -27,11 +27,6 @@ extension HTTPResponse {
         )
     }
 
-    /// A page of a list, with `more` members beside its items.
-    package static func page(_ page: ListPage<Value>, _ more: [String: Value] = [:]) -> Self {
-        .json(Value.object(more).with(["items": .array(page.items), "next": .of(page.next)]))
-    }
-
     /// A whole list in the form of a page; only for lists that are short by their nature.
     package static func page(_ items: [Value]) -> Self {
         .json(["items": .array(items), "next": .null])

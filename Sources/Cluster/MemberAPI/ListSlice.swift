@@ -2,8 +2,8 @@
 
 package import API
 internal import Operations
-package import HTTPService
-package import Vocabulary
+internal import HTTPService
+internal import Vocabulary
 
 /// Items of a list before they are documents; fewer may fit into the page that shows them.
 package struct ListSlice<Item> {
@@ -18,15 +18,6 @@ package struct ListSlice<Item> {
         cursors = items.map(cursor)
     }
 
-    /// As many of `views`, one for each item, as fit.
-    package func page(of views: [Value]) -> ListPage<Value> {
-        var page = ListPage<Value>(next: next)
-        for (view, cursor) in zip(views, cursors) {
-            guard page.add(view, cursor: cursor) else { break }
-        }
-        return page
-    }
-
     /// The page with as many of `views`, one for each item, as fit.
     package func listing<View: Payload, More: Payload>(
         of views: [View],
@@ -37,24 +28,6 @@ package struct ListSlice<Item> {
             guard page.add(view, cursor: cursor) else { break }
         }
         return Listing(page, more: more)
-    }
-
-    /// The answer with as many of `views`, one for each item, as fit.
-    package func answer(_ views: [Value]) -> HTTPResponse { .page(page(of: views)) }
-}
-
-extension Call {
-    /// How many items `limit` asks for.
-    package func pageLimit(default fallback: Int = PageLimits.items) throws(Problem) -> Int {
-        try number("limit", default: fallback, in: 1...PageLimits.items)
-    }
-
-    /// The part of `all` that `limit` and `cursor` ask for, in the order of `key`.
-    package func slice<Item>(
-        of all: [Item],
-        by key: (Item) -> String
-    ) throws(Problem) -> ListSlice<Item> {
-        PageQuery(limit: try pageLimit(), cursor: cursor).slice(of: all, by: key)
     }
 }
 

@@ -51,7 +51,6 @@ extension Route {
             about.method.rawValue,
             about.pattern,
             access,
-            RouteDescription(about),
             takes: Parameter.all(of: about),
             body: BodyRule(about)
         ) { call async throws(Problem) in

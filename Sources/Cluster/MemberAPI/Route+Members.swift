@@ -2,7 +2,7 @@
 
 internal import API
 internal import HTTPService
-package import Vocabulary
+internal import Vocabulary
 
 extension Route {
     /// `GET /healthz`.
@@ -25,8 +25,27 @@ extension Route {
         Self(Endpoints.metrics, .role(.reader)) { _ in .other(.text(await text())) }
     }
 
-    /// `GET /v1/openapi.json`.
-    package static func openAPI(_ document: @escaping @Sendable () -> Value) -> Self {
-        Self(Endpoints.openAPI, .open) { _ in .other(.json(document())) }
+    /// `GET /v1/openapi.json`, which describes those of `routes` that serve an endpoint.
+    ///
+    /// `summary`: What serves them, in a sentence.
+    package static func openAPI(
+        _ summary: String,
+        of routes: @escaping @Sendable () -> [Self]
+    ) -> Self {
+        Self(Endpoints.openAPI, .open) { _ in
+            .other(.json(OpenAPI.document(of: routes().compactMap(\.operation), summary: summary)))
+        }
+    }
+
+    /// `nil` for what only members call.
+    private var operation: OpenAPI.Operation? {
+        let reach: OpenAPI.Operation.Reach
+        switch access {
+        case .cluster: return nil
+        case .open: reach = .open
+        case .role: reach = .tenant
+        case .signedIn, .clusterRole, .worker: reach = .other
+        }
+        return endpoint.map { OpenAPI.Operation($0, access: access.words, reach: reach) }
     }
 }

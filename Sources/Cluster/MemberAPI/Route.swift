@@ -30,8 +30,6 @@ package struct Route: Sendable {
     /// Every parameter it knows, but for `tenant`, which all do.
     package let parameters: [Parameter]
     package let body: BodyRule
-    /// What the API's description says of it; `nil` for what is no part of the API.
-    package let about: RouteDescription?
     /// `nil` for what is no part of the API.
     package internal(set) var endpoint: EndpointDescription?
     package var answer: Answer
@@ -41,7 +39,6 @@ package struct Route: Sendable {
         _ method: String,
         _ pattern: String,
         _ access: Access,
-        _ about: RouteDescription? = nil,
         takes parameters: [Parameter] = [],
         body: BodyRule = [],
         _ answer: @escaping Answer
@@ -49,7 +46,6 @@ package struct Route: Sendable {
         self.method = method
         self.pattern = pattern
         self.access = access
-        self.about = about
         self.parameters = parameters
         self.body = body
         self.answer = answer

@@ -1,5 +1,6 @@
 // The plain pages: signing in, invitations, errors. They need no script.
 
+internal import API
 internal import HTTPService
 internal import MemberAPI
 internal import Sealing

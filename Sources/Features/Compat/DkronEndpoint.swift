@@ -1,5 +1,6 @@
 // The `/v1` of Dkron.
 
+internal import API
 internal import CronEval
 internal import Gossip
 internal import HTTPService

@@ -1,5 +1,6 @@
 // The pings of Healthchecks.
 
+internal import API
 internal import HTTPService
 internal import Manifests
 internal import MemberAPI

@@ -1,5 +1,6 @@
 // The three calls of xcron.
 
+internal import API
 internal import Documents
 internal import HTTPService
 internal import Imports

@@ -117,8 +117,14 @@ package struct FieldDescription: Sendable {
 
 extension FieldDescription {
     /// A field that no table reads.
-    package init(_ name: String, _ shape: Shape, _ presence: Presence = .optional, help: String) {
-        self.init(name: name, shape: shape, help: help, traits: [], example: nil)
+    package init(
+        _ name: String,
+        _ shape: Shape,
+        _ presence: Presence = .optional,
+        help: String,
+        example: Value? = nil
+    ) {
+        self.init(name: name, shape: shape, help: help, traits: [], example: example)
         self.presence = presence
     }
 }

@@ -37,7 +37,7 @@ struct NodeAPI: Sendable {
     private var ownRoutes: [Route] {
         [
             .metrics { await NodeMetrics.text(of: node) },
-            .openAPI { OpenAPI.document(of: routes, terms: [:]) },
+            .openAPI("What a node serves.") { routes },
             Route(Endpoints.nodeStatus, .role(.reader)) { _ in await status() },
             Route(Endpoints.jobFeed, .role(.reader)) { request async throws(Problem) in
                 .other(try await FeedAnswer.make(for: request.call, feed: node.feed, kinds: [.job]))

@@ -5,7 +5,14 @@ internal import ClusterAccess
 internal import Fields
 internal import Platform
 internal import Synchronization
-package import Vocabulary
+internal import Vocabulary
+
+/// The answer to a change.
+struct Changed<Answer: Payload> {
+    let answer: Written<Answer>
+    /// That of the list which the change has made, if it has made one.
+    let revision: String?
+}
 
 /// Requests to the API of one cluster.
 package final class APIClient: Sendable {
@@ -53,54 +60,30 @@ package final class APIClient: Sendable {
     func forgetMissingTenant() { state.withLock { $0.missingTenantNote = nil } }
 
     /// One page or object; no master is waited for beyond `deadline`.
-    package func get(
-        _ path: String,
-        _ query: [(String, String)] = [],
+    func get<Answer>(
+        _ question: Question<Answer>,
         until deadline: Deadline? = nil
-    ) async throws(Failure) -> Value {
-        try await object(request("GET", path, query, until: deadline))
+    ) async throws(Failure) -> Written<Answer> {
+        Written(reading: try await object(request(question, until: deadline)))
     }
 
-    /// Every page of a list, up to `limit` items; `atEnd` is told the last page, if it was reached.
-    package func list(
-        _ path: String,
-        _ query: [(String, String)] = [],
-        limit: Int = .max,
-        atEnd: (Value) -> Void = { _ in }
-    ) async throws(Failure) -> [Value] {
-        var items: [Value] = []
-        var cursor: String?
-        repeat {
-            let size = min(1_000, limit - items.count)
-            var page = query + [("limit", "\(size)")]
-            if let cursor { page.append(("cursor", cursor)) }
-            let answer = try await get(path, page)
-            items += answer["items"]?.array ?? []
-            let next = answer["next"]?.string
-            if next == nil { atEnd(answer) }
-            // A cursor that does not move would be asked for ever.
-            cursor = next == cursor ? nil : next
-        } while cursor != nil && items.count < limit
-        return Array(items.prefix(limit))
-    }
-
-    /// A change: its answer and the revision it made, which later reads will wait for.
-    package func change(
-        _ method: String,
-        _ path: String,
-        _ query: [(String, String)] = [],
-        body: Value? = nil,
+    /// Makes a change, whose revision later reads will wait for.
+    ///
+    /// `key`: Makes it take effect once, however often it is sent.
+    func change<Answer>(
+        _ question: Question<Answer>,
         ifVersion version: Int64? = nil,
         key: String? = nil
-    ) async throws(Failure) -> (object: Value, revision: String?) {
+    ) async throws(Failure) -> Changed<Answer> {
         var headers: [(name: String, value: String)] = []
         if let version { headers.append(("If-Match", "\"\(version)\"")) }
         if let key { headers.append(("Idempotency-Key", key)) }
         let answer = try await askingForNewTenant { more async throws(Failure) in
-            try await request(method, path, query, headers: headers + more, body: body)
+            try await request(question, headers: headers + more)
         }
         if let tenant = answer.header(Self.newTenantHeader), settings.verbosity != .quiet {
-            let verb = query.contains { $0.0 == "dry_run" } ? "This would make" : "Made"
+            let isTrial = question.query.contains { $0.name == TrialQuery.name }
+            let verb = isTrial ? "This would make" : "Made"
             world.terminal.write(
                 Array("\(verb) the new tenant \(tenant.plain).\n".utf8),
                 to: .errors
@@ -112,7 +95,10 @@ package final class APIClient: Sendable {
             memory.remember(revision)
         }
         let object = answer.body.isEmpty ? .null : try object(answer)
-        return (object, revision ?? object["rev"]?.string)
+        return Changed(
+            answer: Written(reading: object),
+            revision: revision ?? object["rev"]?.string
+        )
     }
 
     /// Has `send` make a change with the headers that it is given, and asks before a new tenant.
@@ -129,21 +115,19 @@ package final class APIClient: Sendable {
         }
     }
 
-    /// Text or another body as it is; `type` is a media type that is preferred to JSON.
-    package func text(
-        _ path: String,
-        _ query: [(String, String)] = [],
-        preferring type: String? = nil
+    /// An answer that is no document; `type` is a media type that is preferred to JSON.
+    func bytes(
+        _ question: Question<Nothing>,
+        preferring type: String?
     ) async throws(Failure) -> [UInt8] {
         let headers = type.map { [(name: "Accept", value: "\($0), application/json;q=0.9")] } ?? []
-        return try await request("GET", path, query, headers: headers).body
+        return try await request(question, headers: headers).body
     }
 
     /// A feed, handed over as it comes; `nil` if it was cut, or ended by `deadline`, and may be
     /// asked for again.
-    package func stream(
-        _ path: String,
-        _ query: [(String, String)],
+    func stream(
+        _ question: Question<Nothing>,
         until deadline: Deadline,
         receive: @escaping @Sendable ([UInt8]) -> Void
     ) async throws(Failure) -> APIAnswer? {
@@ -151,7 +135,7 @@ package final class APIClient: Sendable {
         var lastAnswer: APIAnswer?
         for (index, url) in candidates() {
             let timeout = deadline.remaining
-            let call = try call("GET", url + path + self.query(query), [], nil, timeout)
+            let call = try call(question, at: url, [], timeout)
             let answer: APIAnswer
             do throws(APITransportError) {
                 answer = try await transport.stream(call, receive: receive)
@@ -171,12 +155,9 @@ package final class APIClient: Sendable {
         throw unreachable(reasons)
     }
 
-    private func request(
-        _ method: String,
-        _ path: String,
-        _ query: [(String, String)],
+    private func request<Answer>(
+        _ question: Question<Answer>,
         headers: [(name: String, value: String)] = [],
-        body: Value? = nil,
         until deadline: Deadline? = nil
     ) async throws(Failure) -> APIAnswer {
         var reasons: [String] = []
@@ -184,13 +165,13 @@ package final class APIClient: Sendable {
         var isCut = false
         for (index, url) in candidates() {
             let timeout = min(self.timeout, deadline?.remaining ?? self.timeout)
-            let call = try call(method, url + path + self.query(query), headers, body, timeout)
+            let call = try call(question, at: url, headers, timeout)
             let answer: APIAnswer
             do throws(APITransportError) {
                 answer = try await send(call)
             } catch {
                 reasons.append("\(url.withoutCredentials): \(error.reason)")
-                if case .cut(let reason) = error, method != "GET" {
+                if case .cut(let reason) = error, question.method != .get {
                     throw Failure(
                         .unreachable,
                         "The connection to \(url.withoutCredentials) was lost before it answered",
@@ -204,7 +185,7 @@ package final class APIClient: Sendable {
             state.withLock { $0.preferred = index }
             hearOfTenant(in: answer)
             if (200..<300).contains(answer.status) { return answer }
-            guard method == "GET", (502...504).contains(answer.status) else {
+            guard question.method == .get, (502...504).contains(answer.status) else {
                 throw Failure(answer: answer)
             }
             lastAnswer = answer
@@ -248,11 +229,10 @@ package final class APIClient: Sendable {
         return (urls[first...] + urls[..<first]).map { ($0.offset, $0.element) }
     }
 
-    private func call(
-        _ method: String,
-        _ url: String,
+    private func call<Answer>(
+        _ question: Question<Answer>,
+        at master: String,
         _ headers: [(name: String, value: String)],
-        _ body: Value?,
         _ timeout: Duration?
     ) throws(Failure) -> APICall {
         var headers = headers
@@ -267,15 +247,16 @@ package final class APIClient: Sendable {
         if let revision = state.withLock({ $0.minimumRevision }) {
             headers.append(("Rota-Min-Revision", revision))
         }
-        if body != nil {
-            let type = method == "PATCH" ? "application/merge-patch+json" : "application/json"
+        if question.body != nil {
+            let type =
+                question.method == .patch ? "application/merge-patch+json" : "application/json"
             headers.append(("Content-Type", type))
         }
         return APICall(
-            method: method,
-            url: url,
+            method: question.method.rawValue,
+            url: master + question.path + query(question.query),
             headers: headers,
-            body: body.map { Wire.bytes($0) } ?? [],
+            body: question.body.map { Wire.bytes($0) } ?? [],
             timeout: timeout,
             trust: settings.cluster.authority.map { .authority($0) } ?? .system
         )

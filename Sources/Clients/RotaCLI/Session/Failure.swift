@@ -1,6 +1,8 @@
 // How a command fails: its exit code, and at most three lines that say what, why and what next.
 
+internal import API
 internal import CommandTable
+internal import Fields
 package import Vocabulary
 
 /// The exit codes, as promised in `rota help exit-codes`.
@@ -102,17 +104,18 @@ package struct Failure: Error, Equatable, Sendable {
 
     /// The failure said by an answer that is no 2xx: `application/problem+json`, or anything else.
     package init(answer: APIAnswer) {
-        let problem = Wire.value(answer.body)
-        let title = problem?["title"]?.string ?? "The master answered HTTP \(answer.status)"
+        let problem = ProblemView(lenient: Wire.value(answer.body) ?? .null)
+        let title =
+            problem.title.isEmpty ? "The master answered HTTP \(answer.status)" : problem.title
         self.init(
             Self.code(ofStatus: answer.status),
             title.plain,
-            why: Self.reason(in: problem ?? .null).plain,
-            next: (problem?["hint"]?.string ?? "").plain,
-            requestID: (problem?["request_id"]?.string ?? "").plain,
-            faults: Self.faults(in: problem ?? .null)
+            why: Self.reason(in: problem).plain,
+            next: problem.hint.plain,
+            requestID: problem.requestID.plain,
+            faults: Self.faults(in: problem)
         )
-        newTenant = problem?["new_tenant"]?.string
+        newTenant = problem.newTenant
     }
 
     /// The same failure with the names of `items` where the API counts them: people know
@@ -131,8 +134,8 @@ package struct Failure: Error, Equatable, Sendable {
     }
 
     /// What `application/problem+json` says is wrong, with its faults; of many the first ones.
-    package static func reason(in problem: Value) -> String {
-        let why = problem.text("detail")
+    static func reason(in problem: ProblemView) -> String {
+        let why = problem.detail
         let all = faults(in: problem).map { fault in
             fault.place.isEmpty ? fault.detail : "\(fault.place): \(fault.detail)"
         }
@@ -143,12 +146,10 @@ package struct Failure: Error, Equatable, Sendable {
         return why + (why.isEmpty ? "" : " ") + "(\(list))"
     }
 
-    private static func faults(in problem: Value) -> [Fault] {
-        (problem["errors"]?.array ?? []).compactMap { error in
-            guard let detail = error["detail"]?.string else { return nil }
-            let pointer = error.text("pointer")
-            let place = pointer.hasPrefix("#/") ? String(pointer.dropFirst(2)) : pointer
-            return Fault(place: place, detail: detail)
+    private static func faults(in problem: ProblemView) -> [Fault] {
+        problem.faults.filter { !$0.detail.isEmpty }.map { fault in
+            let place = fault.pointer.dropFirst(fault.pointer.hasPrefix("#/") ? 2 : 0)
+            return Fault(place: String(place), detail: fault.detail)
         }
     }
 

@@ -48,14 +48,6 @@ package enum OutputFormat: String, CaseIterable, Sendable {
         return text(of: .null, as: items.map { title($0.content) })
     }
 
-    /// Titles of one kind by a member of the object: `run/01J…` by `id`.
-    package static func titles(_ kind: String, by member: String = "name") -> (Value) -> String {
-        { object in
-            let number = object[member]?.integer.map { "\($0)" }
-            return "\(kind)/\(number ?? object.text(member))"
-        }
-    }
-
     /// The title of what says its kind and name itself, as manifests do.
     package static func title(of manifest: Value) -> String {
         manifest.text("kind") + (manifest["name"]?.string.map { "/\($0)" } ?? "")

@@ -118,23 +118,6 @@ package struct Session: Sendable {
     }
 
     /// Prints `items` as programs want them, or as a table of their `row`s.
-    package func print(
-        _ items: [Value],
-        as title: (Value) -> String,
-        under headings: [String],
-        orSay none: String,
-        row: (Value) -> [String]
-    ) {
-        if let text = settings.format.text(ofAll: items, as: title) { return print(text) }
-        guard !items.isEmpty else { return note(none) }
-        var table = TextTable(
-            headings.dropLast().map { .fixed($0) } + headings.suffix(1).map { .elastic($0) }
-        )
-        table.rows = items.map { row($0).map { Cell($0.isEmpty ? "-" : $0) } }
-        print(table)
-    }
-
-    /// Prints `items` as programs want them, or as a table of their `row`s.
     func print<Item>(
         _ items: [Written<Item>],
         as title: (Item) -> String,

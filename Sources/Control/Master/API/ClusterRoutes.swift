@@ -22,7 +22,7 @@ struct ClusterRoutes: Sendable {
             Route(Endpoints.release, .open) { _ in ReleaseView() }.counted(as: .none),
             .metrics { await MasterMetrics.text(of: master) },
             Route(Endpoints.index, .role(.reader)) { _ in index },
-            .openAPI { OpenAPI.document(of: MasterAPI.routes(master), terms: Schema.terms) },
+            .openAPI("Cron for a fleet.") { MasterAPI.routes(master) },
             Route(Endpoints.cluster, .role(.reader)) { request async throws(Problem) in
                 try await cluster(for: request.call.tenant)
             },
@@ -31,7 +31,7 @@ struct ClusterRoutes: Sendable {
     }
 
     private var index: IndexView {
-        let routes = MasterAPI.routes(master).filter { $0.about != nil || $0.access == .cluster }
+        let routes = MasterAPI.routes(master).filter { $0.endpoint != nil || $0.access == .cluster }
         var index = IndexView()
         index.limits = StatedLimit.amounts(of: master.api.limits)
         index.routes = routes.map(\.title)

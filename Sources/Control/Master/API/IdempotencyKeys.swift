@@ -1,5 +1,6 @@
 // One `Idempotency-Key` is for one request.
 
+internal import API
 internal import HTTPService
 internal import LockLease
 internal import MemberAPI

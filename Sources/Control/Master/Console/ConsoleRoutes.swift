@@ -21,8 +21,8 @@ struct ConsoleRoutes: Sendable {
 
     var routes: [Route] {
         [
-            Route("GET", "/", .open, nil, page),
-            Route("GET", "/console/{version}/{folder}/{file}", .open, nil, file).counted(as: .none),
+            Route("GET", "/", .open, page),
+            Route("GET", "/console/{version}/{folder}/{file}", .open, file).counted(as: .none),
         ]
     }
 

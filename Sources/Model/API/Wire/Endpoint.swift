@@ -83,6 +83,11 @@ package struct Question<Answer: Payload>: Sendable {
     /// Not yet encoded.
     package let query: [(name: String, value: String)]
     package let body: Value?
+
+    /// The same for one `page` of its list.
+    package func adding(_ page: PageQuery) -> Self {
+        Self(method: method, path: path, query: query + page.query, body: body)
+    }
 }
 
 /// The methods that the API has.

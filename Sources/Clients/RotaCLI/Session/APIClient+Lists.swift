@@ -1,0 +1,44 @@
+// Lists, page after page.
+
+internal import API
+internal import Vocabulary
+
+extension APIClient {
+    /// Every page of a list, up to `limit` items; `atEnd` is told of the last page, if it is
+    /// reached.
+    ///
+    /// `question` has no `limit` and no `cursor` of its own.
+    func list<Item, More>(
+        _ question: Question<Listing<Item, More>>,
+        limit: Int = .max,
+        atEnd: (More) -> Void = { _ in }
+    ) async throws(Failure) -> [Written<Item>] {
+        var items: [Written<Item>] = []
+        var cursor: String?
+        repeat {
+            let page = PageQuery(limit: min(PageLimits.items, limit - items.count), cursor: cursor)
+            let answer = try await get(question.adding(page))
+            items += answer.items
+            if answer.next == nil { atEnd(answer.more) }
+            // A cursor that does not move would be asked for ever.
+            cursor = answer.next == cursor ? nil : answer.next
+        } while cursor != nil && items.count < limit
+        return Array(items.prefix(limit))
+    }
+
+    /// All that the `questions` find, up to `limit` items for each; `id` tells items apart.
+    func list<Item, More, ID: Hashable>(
+        each questions: [Question<Listing<Item, More>>],
+        by id: (Item) -> ID,
+        limit: Int = .max,
+        atEnd: (More) -> Void = { _ in }
+    ) async throws(Failure) -> [Written<Item>] {
+        var found: [Written<Item>] = []
+        for question in questions {
+            let seen = Set(found.map { id($0.content) })
+            let items = try await list(question, limit: limit, atEnd: atEnd)
+            found += items.filter { !seen.contains(id($0.content)) }
+        }
+        return found
+    }
+}

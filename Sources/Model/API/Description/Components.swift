@@ -1,0 +1,47 @@
+// The JSON Schemas of payloads, each listed once under its name.
+
+internal import Fields
+internal import Manifests
+internal import Vocabulary
+
+/// Writes JSON Schemas of draft 2020-12, and collects those that they refer to.
+struct Components {
+    private static let writer = JSONSchema(for: .describing, texts: .ofManifests)
+
+    private(set) var schemas: [String: Value] = [:]
+
+    /// A reference, if `shape` has a name.
+    mutating func schema(of shape: Shape) -> Value {
+        switch shape {
+        case .named(let name, let shape):
+            if schemas[name] == nil { schemas[name] = schema(of: shape) }
+            return ["$ref": .string("#/components/schemas/\(name)")]
+        case .mapping(let fields): return mapping(of: fields)
+        case .list(let entry, count: _): return ["type": "array", "items": schema(of: entry)]
+        case .map(let entry, count: _):
+            return ["type": "object", "additionalProperties": schema(of: entry)]
+        case .oneOf(let shapes): return ["anyOf": .array(shapes.map { schema(of: $0) })]
+        case .instant: return ["type": "string", "format": "date-time"]
+        case .patch(of: let spec):
+            return Self.writer.value(of: spec)
+                .with(["description": "No field is required. In a patch, null removes one."])
+        case .text, .word, .phrase, .flag, .integer, .number, .duration, .size, .scalar, .null,
+            .data, .variants:
+            return Self.writer.value(of: shape)
+        }
+    }
+
+    /// With its help and its example.
+    mutating func schema(of field: FieldDescription) -> Value {
+        schema(of: field.shape)
+            .with(["description": .string(field.help)])
+            .with(field.example.map { ["examples": [$0]] } ?? [:])
+    }
+
+    mutating func mapping(of fields: [FieldDescription]) -> Value {
+        var properties: [String: Value] = [:]
+        for field in fields { properties[field.name] = schema(of: field) }
+        let required = fields.filter { $0.presence == .required }.map(\.name)
+        return ["type": "object", "properties": .object(properties), "required": .of(required)]
+    }
+}

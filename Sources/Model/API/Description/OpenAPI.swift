@@ -1,0 +1,126 @@
+// The API's description of itself, made from its endpoints.
+
+internal import Fields
+package import Vocabulary
+
+/// Writes an OpenAPI document.
+///
+/// - SeeAlso: <https://spec.openapis.org/oas/v3.1.0>
+package struct OpenAPI {
+    /// An endpoint as one member serves it.
+    package struct Operation: Sendable {
+        /// Whose things it touches.
+        package enum Reach: Sendable {
+            /// Anybody may call it without signing in.
+            case open
+            /// Those of the tenant that the request is about.
+            case tenant
+            /// The caller's own, or the cluster's.
+            case other
+        }
+
+        let endpoint: EndpointDescription
+        let access: String
+        let reach: Reach
+
+        /// `access`: Who may call it, in words.
+        package init(_ endpoint: EndpointDescription, access: String, reach: Reach) {
+            self.endpoint = endpoint
+            self.access = access
+            self.reach = reach
+        }
+    }
+
+    private var components = Components()
+
+    /// The description of `operations`; `summary` says what serves them.
+    package static func document(of operations: [Operation], summary: String) -> Value {
+        var writer = Self()
+        var paths: [String: [String: Value]] = [:]
+        for operation in operations {
+            let method = operation.endpoint.method.rawValue.lowercased()
+            paths[operation.endpoint.pattern, default: [:]][method] = writer.value(of: operation)
+        }
+        let refusal: Value = [
+            "description": "A refusal, as in RFC 9457.",
+            "content": .object([ProblemView.mediaType: writer.content(of: ProblemView.self)]),
+        ]
+        let schemes: Value = [
+            "token": ["type": "http", "scheme": "bearer"],
+            "session": ["type": "apiKey", "in": "cookie", "name": "__Host-rota"],
+        ]
+        return [
+            "openapi": "3.1.0",
+            "info": [
+                "title": "Rota", "summary": .string(summary), "version": .string(rotaVersion),
+            ],
+            "security": [["token": []], ["session": []]],
+            "paths": .object(paths.mapValues(Value.object)),
+            "components": [
+                "schemas": .object(writer.components.schemas), "securitySchemes": schemes,
+                "responses": ["Refusal": refusal],
+            ],
+        ]
+    }
+
+    private mutating func value(of operation: Operation) -> Value {
+        let endpoint = operation.endpoint
+        let words = endpoint.pattern.split { !$0.isLetter && !$0.isNumber }.map(String.init)
+            .filter { $0 != "v1" }
+        let id = ([endpoint.method.rawValue.lowercased()] + words).joined(separator: "_")
+        var members: [String: Value] = [
+            "operationId": .string(id), "summary": .string(endpoint.summary),
+            "tags": [.string(words.first ?? "index")], "x-access": .string(operation.access),
+            "parameters": .array(parameters(of: operation)), "responses": responses(of: endpoint),
+        ]
+        if operation.reach == .open { members["security"] = [] }
+        if let body = endpoint.body {
+            // Spelt out, since a request may have no other fields and an answer may.
+            let schema = components.mapping(of: body.fields)
+                .with(endpoint.traits.contains(.takesBytes) ? [:] : ["additionalProperties": false])
+            let content: Value = ["schema": schema, "example": endpoint.bodyType.example ?? [:]]
+            members["requestBody"] = ["content": ["application/json": content]]
+        }
+        return .object(members)
+    }
+
+    private mutating func responses(of endpoint: EndpointDescription) -> Value {
+        var types = Dictionary(uniqueKeysWithValues: endpoint.media.map { ($0, Value.object([:])) })
+        if !endpoint.lineTypes.isEmpty {
+            // OpenAPI 3.1 has no keyword for what each line of an answer is.
+            let lines = endpoint.lineTypes.map { content(of: $0) }
+            types[EndpointDescription.lines] = ["x-lines": .array(lines)]
+        }
+        if endpoint.answer != nil { types["application/json"] = content(of: endpoint.answerType) }
+        let refusal: Value = ["$ref": "#/components/responses/Refusal"]
+        var responses = ["4XX": refusal, "503": refusal, "507": refusal]
+        for status in endpoint.statuses {
+            responses["\(status)"] =
+                [204, 304].contains(status)
+                ? ["description": "No body."] : ["description": "Done.", "content": .object(types)]
+        }
+        return .object(responses)
+    }
+
+    private mutating func content<Content: Payload>(of type: Content.Type) -> Value {
+        ["schema": components.schema(of: type.format.shape), "example": type.example ?? [:]]
+    }
+
+    private mutating func parameters(of operation: Operation) -> [Value] {
+        let places = [
+            ("path", operation.endpoint.captures.map(FieldDescription.step)),
+            ("query", operation.query), ("header", operation.headers),
+        ]
+        var parameters: [Value] = []
+        for (place, fields) in places {
+            for field in fields {
+                parameters.append([
+                    "name": .string(field.name), "in": .string(place),
+                    "required": .bool(place == "path"), "description": .string(field.help),
+                    "schema": components.schema(of: field),
+                ])
+            }
+        }
+        return parameters
+    }
+}

@@ -1,0 +1,57 @@
+// The parameters and headers that routers read for many endpoints alike.
+
+internal import Fields
+internal import Vocabulary
+
+extension OpenAPI.Operation {
+    /// The endpoint's own, and `tenant` where that means something.
+    var query: [FieldDescription] {
+        let listsAll = endpoint.traits.contains(.listsAllTenants)
+        guard listsAll || reach == .tenant, !endpoint.captures.contains("tenant") else {
+            return endpoint.query
+        }
+        let help = listsAll ? "Whose things; `*` for all that the caller may see." : "Whose things."
+        return endpoint.query + [.text("tenant", help, as: "default")]
+    }
+
+    /// The endpoint's own, and those of every route of its method.
+    var headers: [FieldDescription] {
+        let method = endpoint.method
+        let isOfObject = endpoint.captures.contains("name")
+        var headers = endpoint.headers
+        if method != .get, isOfObject {
+            headers.append(.text("If-Match", "The version that it is based on, or `*`.", as: "*"))
+        }
+        if method == .put, isOfObject {
+            let help = "Only if there is no such object yet."
+            headers.append(FieldDescription("If-None-Match", .word(["*"]), help: help))
+        }
+        if method == .post, reach != .open {
+            headers.append(.text("Idempotency-Key", "Makes an edit or a start take effect once."))
+        }
+        if method != .get, reach == .tenant {
+            let help = "Refuses a change that would make a tenant."
+            headers.append(.text("Rota-New-Tenant", help, as: "refuse"))
+        }
+        return headers
+    }
+}
+
+extension FieldDescription {
+    /// What stands for `{name}` in a path.
+    static func step(_ name: String) -> Self {
+        let known: [Self] = [
+            .text("name", "A name; write a slash in it as `%2F`.", as: "report"),
+            .text("tenant", "A tenant's name.", as: "default"),
+            .text("user", "A user's name.", as: "ada"),
+            .text("app", "An application's name.", as: "billing"),
+            .text("token", "From the address that was given out."),
+            Self("version", .integer(1...Int.max), help: "A version of the object.", example: 1),
+        ]
+        return known.first { $0.name == name } ?? .text(name, "As an earlier answer has it.")
+    }
+
+    fileprivate static func text(_ name: String, _ help: String, as example: Value? = nil) -> Self {
+        Self(name, .text(bytes: .max), help: help, example: example)
+    }
+}

@@ -1,0 +1,93 @@
+// A refusal as the API answers it.
+
+package import Fields
+package import Vocabulary
+
+extension Problem {
+    /// The refusal as a document.
+    package var value: Value { Value.object(extra).with(ProblemView(self).value.object ?? [:]) }
+}
+
+/// Why a request was refused.
+///
+/// - SeeAlso: RFC 9457.
+package struct ProblemView: Payload {
+    /// One fault in what was sent.
+    package struct Fault: Payload {
+        package var pointer = ""
+        package var detail = ""
+
+        package init() {}
+
+        package static let table = FieldTable<Self>([
+            .always("pointer", \.pointer, "Where it is in the body.", as: "#/spec/timeout"),
+            .always("detail", \.detail, "What is wrong.", as: "this is 5; write a duration"),
+        ])
+    }
+
+    package static let mediaType = "application/problem+json"
+
+    package var kind = Word<Problem.Kind>(text: "")
+    package var title = ""
+    package var status = 0
+    package var detail = ""
+    package var hint = ""
+    package var faults: [Fault] = []
+    package var requestID = ""
+    package var retryAfter: Int?
+    package var newTenant: String?
+    package var tenant: String?
+    package var quota: String?
+    package var limit: Int?
+    package var used: Int?
+    package var current: Value?
+    package var currentVersion: Int64?
+    package var head: Revision?
+    package var lacking: [NodeName]?
+    package var sealing: [NodeName]?
+
+    package init() {}
+
+    package init(_ problem: Problem) {
+        self.init(lenient: .object(problem.extra))
+        kind = Word(problem.kind)
+        title = problem.kind.title
+        status = problem.kind.status
+        detail = problem.detail
+        hint = problem.hint
+        faults = problem.faults.map { fault in
+            var view = Fault()
+            view.pointer = fault.pointer
+            view.detail = fault.detail
+            return view
+        }
+    }
+
+    package static let wireExample: Value? =
+        Problem(.notFound, "There is no job reprot.", hint: "rota job list").value
+
+    package static let table = FieldTable<Self>(
+        [
+            .always("type", \.kind, "The kind of refusal; programs go by this."),
+            .always("title", \.title, "The same in words.", as: "Not found"),
+            .always("status", \.status, "That of the answer.", as: 404),
+            .always("detail", \.detail, "What happened.", as: "There is no job reprot."),
+            .standard("hint", \.hint, "What to write or type next.", as: "rota job list"),
+            .standard("errors", \.faults, "The faults in the body, up to 100."),
+            .standard("request_id", \.requestID, "Only a proxy adds it.", as: "b71c"),
+        ],
+        [
+            .optional("retry_after", \.retryAfter, "After how many seconds to ask again."),
+            .optional("new_tenant", \.newTenant, "The tenant that was not made.", as: "shop"),
+            .optional("tenant", \.tenant, "The tenant that it is about.", as: "shop"),
+            .optional("quota", \.quota, "The quota that is used up.", as: "jobs"),
+            .optional("limit", \.limit, "What that quota allows."),
+            .optional("used", \.used, "How much of it is used."),
+            .optional("current", \.current, "With 412: the object as it is now."),
+            .optional("current_version", \.currentVersion, "With 412: its version."),
+            .optional("head", \.head, "Of a feed: the newest revision."),
+            .optional("lacking", \.lacking, "The members that do not have a key yet."),
+            .optional("sealing", \.sealing, "The members that still seal with a key."),
+        ]
+    )
+}

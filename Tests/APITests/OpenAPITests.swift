@@ -1,0 +1,110 @@
+import API
+import Fields
+import Testing
+import Vocabulary
+
+@Suite struct `The description of an endpoint` {
+    private let document: Value
+
+    init() {
+        let put = Endpoint<String, ParcelQuery, ParcelView, Listing<ParcelView, Nothing>>(
+            .put,
+            "/v1/parcels/{name}",
+            "Sends a parcel",
+            statuses: [201, 204],
+            [.listsAllTenants]
+        )
+        let health = Endpoint<Nothing, Nothing, Nothing, Nothing>(
+            .get,
+            "/healthz",
+            "Lives",
+            media: ["text/plain"]
+        )
+        document = OpenAPI.document(
+            of: [
+                OpenAPI.Operation(put.about, access: "tenant editor", reach: .tenant),
+                OpenAPI.Operation(health.about, access: "anybody", reach: .open),
+                OpenAPI.Operation(Endpoints.runUnsaved.about, access: "editor", reach: .tenant),
+            ],
+            summary: "A post office."
+        )
+    }
+
+    private var put: Value { document["paths"]?["/v1/parcels/{name}"]?["put"] ?? .null }
+
+    private func schema(_ name: String) throws -> Value {
+        try #require(document["components"]?["schemas"]?[name])
+    }
+
+    @Test func `has its own parameters, and those that routers read for it`() {
+        let places = put.items("parameters").map { "\($0.text("in")) \($0.text("name"))" }
+        let query = ["limit", "cursor", "size", "heavy", "from", "wait", "tenant"]
+        let headers = ["If-Match", "If-None-Match", "Rota-New-Tenant"]
+        #expect(
+            places == ["path name"] + query.map { "query \($0)" } + headers.map { "header \($0)" }
+        )
+        #expect(put.items("parameters")[1]["schema"]?["maximum"] == 1_000)
+    }
+
+    @Test func `closes its request, and leaves its answer open for later fields`() throws {
+        let request = try #require(put["requestBody"]?["content"]?["application/json"])
+        #expect(request["schema"]?["additionalProperties"] == false)
+        #expect(try schema("Parcel")["additionalProperties"] == nil)
+    }
+
+    @Test func `has an example for each body`() {
+        let answer = put["responses"]?["201"]?["content"]?["application/json"]
+        #expect(answer?["example"]?["items"]?.array?.first == ParcelView.example)
+        #expect(
+            put["requestBody"]?["content"]?["application/json"]?["example"] == ParcelView.example
+        )
+        #expect(put["responses"]?["204"]?["content"] == nil)
+    }
+
+    @Test func `requires what is always there, and says where that may be null`() throws {
+        let parcel = try schema("Parcel")
+        #expect(parcel["required"] == ["name", "size", "sent"])
+        #expect(parcel["properties"]?["size"]?["enum"] == ["small", "large"])
+        let sent: Value = [["type": "string", "format": "date-time"], ["type": "null"]]
+        #expect(parcel["properties"]?["sent"]?["anyOf"] == sent)
+    }
+
+    @Test func `refers only to schemas that it has`() {
+        let prefix = "#/components/schemas/"
+        let named = document.allTexts.filter { $0.hasPrefix(prefix) }
+            .map { String($0.dropFirst(prefix.count)) }
+        #expect(Set(named) == Set((document["components"]?["schemas"]?.object ?? [:]).keys))
+        #expect(Set(named).isSuperset(of: ["ParcelPage", "ParcelLabel", "Problem", "JobSpec"]))
+    }
+
+    @Test func `has the fields of every task`() throws {
+        let tasks = try #require(schema("JobSpec")["properties"])
+        #expect(tasks["http"]?["properties"]?["url"] != nil)
+        #expect(tasks["sql"]?["properties"]?["statement"] != nil)
+    }
+
+    @Test func `asks no token where anybody may call`() throws {
+        let health = try #require(document["paths"]?["/healthz"]?["get"])
+        #expect(health["security"] == [] && health["parameters"] == [])
+        #expect(health["responses"]?["200"]?["content"] == ["text/plain": [:]])
+        #expect(put["security"] == nil && put["x-access"] == "tenant editor")
+    }
+}
+
+@Suite struct `A refusal` {
+    @Test func `is written with its faults and all that it brings`() {
+        let problem = Problem(
+            .quota,
+            "Too many.",
+            faults: [Problem.Fault(pointer: "#/name", detail: "no")],
+            extra: ["limit": 3, "code": 1_004]
+        )
+        let expected: Value = [
+            "type": "/problems/quota", "title": "Over a quota", "status": 403,
+            "detail": "Too many.",
+            "errors": [["pointer": "#/name", "detail": "no"]], "limit": 3, "code": 1_004,
+        ]
+        #expect(problem.value == expected)
+        #expect(ProblemView(lenient: problem.value).kind == .quota)
+    }
+}

@@ -1,0 +1,56 @@
+// What a page is made of. What the API answers is in types.d.ts.
+
+type Mapping = Record<string, any>;
+
+interface Tree {
+  selector: string;
+  props: Props;
+  children: Child[];
+}
+type Child = Tree | string | number | false | null | undefined | Child[];
+interface Props {
+  [name: string]: unknown;
+  [event: `on${string}`]: (event: any) => unknown;
+}
+/** Sets a view up, and returns what draws it. */
+type View = (name: string) => () => Child;
+
+/** What the master's tables say of a field of a job. */
+interface Described {
+  /** The control that `editor/form.js` draws; a `group` has none but those of its fields. */
+  form: string;
+  /** The field that a group is, where it is written as one value. */
+  short?: string;
+  isTask?: boolean;
+  isTenantDefault?: boolean;
+  words?: string[];
+  /** What leaving it out comes to. */
+  standard?: unknown;
+  example?: unknown;
+  help: string;
+}
+
+type Role = NonNullable<API.Caller['role']>;
+/** As the console asks for it: whole, and with its newest runs. */
+type Job = API.Job & { spec: API.JobSpec; status: { runs: BriefRun[] } };
+type Run = API.Run;
+type BriefRun = API.JobBriefRun;
+type LogLine = API.LogLine;
+type Member = API.Member;
+type Trouble = API.Attention;
+type Caller = API.Caller;
+
+interface Page<Item> {
+  items: Item[];
+  next: string | null;
+  total?: number;
+}
+
+interface FeedEvent {
+  kind: string;
+  object: Mapping;
+}
+
+declare namespace Intl {
+  function supportedValuesOf(key: string): string[];
+}
