@@ -5,9 +5,7 @@ internal import Vocabulary
 extension CommandTable {
     /// Every listed command in Markdown, with its arguments, options and examples.
     ///
-    /// - Parameters:
-    ///   - introduction: Paragraphs that stand before the commands.
-    ///   - notes: Paragraphs that stand last under a command.
+    /// `introduction`: Paragraphs before the commands. `notes`: Those that end a command's section.
     package func referencePage(
         introduction: [String],
         notes: (Command) -> [String] = { _ in [] }

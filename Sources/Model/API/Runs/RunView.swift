@@ -32,6 +32,8 @@ package struct RunView: Payload {
     package var reason = ""
     package var kill: Kill?
     package var isLost = false
+    /// Why it may still be at work.
+    ///
     /// `nil`: not told, as in lists and by release 0.2.0. `.some(nil)`: there is no doubt.
     package var doubt: Doubt??
     package var progress: Progress?
