@@ -32,6 +32,13 @@ import Testing
         for text in [sent, fake.output] { #expect(text.contains(#""later":"x""#)) }
     }
 
+    @Test func `cancelled starts are printed with every field`() async {
+        let answer = #"{"items":[],"later":1,"left":0}"#
+        let fake = FakeWorld(answer: Canned.routes(["DELETE /v1/jobs/a/": Canned.json(answer)]))
+        #expect(await fake.rota(line: "job cancel a -o jsonl") == .done)
+        #expect(fake.output == answer + "\n")
+    }
+
     @Test func `a job shows its schedules and its zone beside an unknown field`() async {
         let spec = #"{"schedule":["@daily","0 6 * * *"],"time_zone":"Asia/Tokyo","later":1}"#
         let jobs = Canned.json(Canned.list(#"{"name":"a","spec":\#(spec)}"#))

@@ -128,9 +128,9 @@ enum Ending {
         var report = ChangeReport(of: names.count, session)
         defer { report.finish() }
         for name in names {
-            var answer = CancelledView()
+            let answer: Written<CancelledView>
             do throws(Failure) {
-                answer.items = try await cancelStarts(of: name, session)
+                answer = try await cancelStarts(of: name, session)
             } catch {
                 throw await session.suggesting(nearestTo: name, on: error)
             }
@@ -140,11 +140,11 @@ enum Ending {
         return .done
     }
 
-    /// Takes back a job's starts batch by batch, and answers them as one list.
+    /// Takes back a job's starts batch by batch, and answers the last batch with all of them.
     private static func cancelStarts(
         of name: String,
         _ session: Session
-    ) async throws(Failure) -> [Written<TriggerView>] {
+    ) async throws(Failure) -> Written<CancelledView> {
         let batch = Endpoints.cancelTriggers(
             name,
             query: BatchQuery { $0.limit = PageLimits.items }
@@ -168,7 +168,7 @@ enum Ending {
             total = total ?? taken.count + left
             guard left > 0, taken.count < total ?? 0 else {
                 if left > 0 { session.note("job/\(name): \(left) more have come, and wait") }
-                return taken
+                return answer.changed { $0.items = taken }
             }
             session.showProgress("job/\(name): \(taken.count) taken back, \(left) left")
             hasShownProgress = true
