@@ -12,10 +12,10 @@ struct CommandExit {
 
     static let named: [Self] = [
         Self(code: .failed, meaning: "something would change", commands: ["diff"]),
-        Self(code: .usage, meaning: "any other trouble", commands: ["diff"]),
+        Self(code: .usage, meaning: "also what is 1 for other commands", commands: ["diff"]),
         Self(
             code: .failed,
-            meaning: "with `--plan`, something would change",
+            meaning: "with `--plan`, also that something would change",
             commands: ["apply", "calendar import"]
         ),
         Self(code: .failed, meaning: "with `--check`, a file has a fault", commands: ["apply"]),

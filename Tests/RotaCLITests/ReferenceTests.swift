@@ -5,16 +5,15 @@ import Testing
 
 @Suite struct `The reference of rota` {
     @Test func `is what its table says`() throws {
-        let codes = ExitCode.allCases.map { code in
-            [
-                "\(code.rawValue)",
-                code.meaning.split(whereSeparator: \.isWhitespace).joined(separator: " "),
-            ]
+        // What follows a semicolon is about single commands, and stands under those.
+        let codes = ExitCode.allCases.map {
+            ["\($0.rawValue)", String($0.meaning.prefix { $0 != ";" })]
         }
         let page = RotaTable.table.referencePage(introduction: [
             "This page is generated from the table by which the program reads its command line.",
             "## Exit codes",
-            "Under each command stand the codes that mean something of their own there.",
+            "Under each command stand the codes that mean something of their own there. "
+                + "5 also stands for a name that is taken, or for something that is still in use.",
             MarkdownTable.text(["code", "meaning"], codes),
             "## Environment", block(HelpTopic.environment.text),
             "## Forms of output", block(HelpTopic.formats.text),
