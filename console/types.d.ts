@@ -247,7 +247,7 @@ declare namespace API {
     subject?: string | null;
   }
   interface Cancelled {
-    /** As they were. */
+    /** Those that are taken back. */
     items: Array<Trigger>;
     /** For a job: how many still wait. */
     left?: number;

@@ -80,6 +80,18 @@ extension Shape {
         try await yard.end()
     }
 
+    @Test func `that the description shows as an example is taken`() async throws {
+        let yard = try await ClusterYard()
+        let paths = try await yard.ask("GET", "/v1/openapi.json").document["paths"]
+        for pattern in ["/v1/jobs", "/v1/jobs/{name}:pause", "/v1/apply", "/v1/tokens"] {
+            let body = paths?[pattern]?["post"]?["requestBody"]?["content"]?["application/json"]
+            let path = pattern.replacing("{name}", with: "report")
+            let answer = try await yard.ask("POST", path, try #require(body?["example"]))
+            #expect(answer.status < 300, "\(pattern): \(answer.document)")
+        }
+        try await yard.end()
+    }
+
     @Test func `is refused with its numbers as they were written`() async throws {
         let yard = try await ClusterYard()
         let answer = try await yard.ask("POST", "/v1/tokens", text: #"{"name": 12e4}"#)

@@ -37,6 +37,8 @@ def main() -> None:
         task = models.JobSpecHttpType0(url=f"{cluster.url}/healthz", method=models.JobSpecHttpType0MethodType1.GET)
         job = part("api.jobs.post_jobs").sync(client=client, body=models.PostJobsBody(name="probe", spec=models.JobSpec(http=task)))
         check("it adds a job with an HTTP task", isinstance(job, models.Job) and job.version == 1)
+        page = part("api.jobs.get_jobs").sync(client=client, fields=["name"])
+        check("it reads a list that has only some fields of each job", len(page.items) == 1)
         start = part("api.jobs.post_jobs_name_runs").sync("probe", client=client, body=models.PostJobsNameRunsBody(), wait="30s")
         check("it starts that job", isinstance(start, models.Start) and start.run is not None)
         show = part("api.runs.get_runs_id")

@@ -91,7 +91,12 @@ package struct OpenAPI {
             let lines = endpoint.lineTypes.map { content(of: $0) }
             types[EndpointDescription.lines] = ["x-lines": .array(lines)]
         }
-        if endpoint.answer != nil { types["application/json"] = content(of: endpoint.answerType) }
+        if let answer = endpoint.answer {
+            let example = endpoint.answerType.example ?? [:]
+            types["application/json"] = [
+                "schema": components.schema(of: answer), "example": example,
+            ]
+        }
         let refusal: Value = ["$ref": "#/components/responses/Refusal"]
         var responses = ["4XX": refusal, "503": refusal, "507": refusal]
         for status in endpoint.statuses {

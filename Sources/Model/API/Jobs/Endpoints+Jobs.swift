@@ -161,7 +161,12 @@ package struct PauseRequest: Payload {
             "Why; pauses with different reasons stand side by side.",
             as: "moving the disk"
         ),
-        .optional("until", \.until, "When it ends by itself; without it, when it is resumed."),
+        .optional(
+            "until",
+            \.until,
+            "When it ends by itself; without it, when it is resumed.",
+            as: "2099-01-01T00:00:00Z"
+        ),
     ])
 }
 

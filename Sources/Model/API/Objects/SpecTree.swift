@@ -40,5 +40,10 @@ extension Manifest.Subject {
     var typeName: String { word.prefix(1).uppercased() + word.dropFirst() }
 
     /// A short spec that a master takes.
-    package var exampleSpec: Value { specInAPI.example ?? [:] }
+    package var exampleSpec: Value {
+        guard self == .object(.job) else { return specInAPI.example ?? [:] }
+        // Its task has alternatives within alternatives, of which no table prefers one.
+        let task = ShellTask(command: "make report")
+        return JobSpec(task: .shell(task), schedule: "0 6 * * *").written
+    }
 }

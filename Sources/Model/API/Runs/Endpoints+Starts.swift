@@ -175,7 +175,7 @@ package struct CancelledView: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("items", \.items, "As they were."),
+        .always("items", \.items, "Those that are taken back."),
         .optional("left", \.left, "For a job: how many still wait.", as: 0),
     ])
 }
