@@ -69,6 +69,8 @@ extension Workshop {
     }
 
     @Test func `hold for a later kind of one apply, and let a change pass`() async throws {
+        // So that the tenant is over its quota, and not only at it.
+        try await workshop.apply(.channel, "spare", channel)
         try await operations.setTenant(["quotas": ["channels": 1]], as: admin)
         try await workshop.apply(.channel, "ops", channel.with(["to": "bob@example.com"]))
         let manifests: [Value] = [
