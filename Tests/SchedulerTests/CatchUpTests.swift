@@ -66,7 +66,7 @@ import Vocabulary
         #expect(second.at(1.91, .cursors([uid: time(-350)])).hasPrefix("claim c1: job -350"))
     }
 
-    @Test func `of several runs is left to the first, until it is gone or passedShards`() {
+    @Test func `of several runs is left to the first, until it is gone or passes`() {
         let uid = UID("job")
         let names = (0..<2).map { NodeName("node-\($0)") }
         let ranked = VirtualShard(of: uid).ranked(names)
@@ -88,6 +88,18 @@ import Vocabulary
         var next = second()
         let note = SettledNote(shard: VirtualShard(of: uid), through: time(1))
         #expect(next.at(3, .passed([note], by: ranked[0])).hasPrefix("claim c1: job -400"))
+    }
+
+    @Test(arguments: [(pausedSince: -400.0, isPatient: false), (-390, true)])
+    func `of a pause is no reason to wait for the first`(since: Double, isPatient: Bool) {
+        var second = Transcript.node(1, of: 2)
+        let all = Transcript.entry(created: -500) { job in
+            job.spec.misfire = .all(limit: 3)
+            job.pause = Pause(reason: "", since: time(since), until: time(0.5))
+        }
+        _ = second.at(1, .put([all]))
+        let line = second.at(1.01, .cursors([UID("job"): time(-400)]))
+        #expect(line.hasPrefix(isPatient ? "wake 61.010" : "wake 1."), "\(line)")
     }
 
     @Test func `a clock that is set forward is like a sleep, and back again repeats nothing`() {

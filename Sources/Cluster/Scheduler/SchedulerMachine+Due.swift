@@ -197,7 +197,14 @@ extension SchedulerMachine {
             ranking.route(of: plans.audience(of: plan)) == .spread
         else { return false }
         switch plans[plan].misfires.policy {
-        case .all: return true
+        case .all:
+            // What a pause has taken out is owed nothing.
+            let missed = plans.timeline(of: plan, for: jobs.seed(of: slot), library).newest(
+                after: due.advanced(by: .milliseconds(-1)),
+                through: now.wall.advanced(by: .zero - settings.lateAfter),
+                passing: { _ in nil }
+            )
+            return missed != nil
         case .latest, .skip: return false
         }
     }
