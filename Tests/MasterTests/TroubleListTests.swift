@@ -38,6 +38,20 @@ import Vocabulary
         }
     }
 
+    @Test func `names the tenants where it is of all`() async throws {
+        try await Desk.with { desk in
+            await desk.done("job add pay --shell true --tenant shop")
+            try await store(
+                Incident(.init(.failed, "pay", in: "shop"), since: .epoch, reason: "exit 9"),
+                desk
+            )
+            #expect(
+                await desk.done("incident list --tenant '*'").output.contains(/\sshop .* pay\s/)
+            )
+            #expect(await !desk.done("incident list --tenant shop").output.contains("TENANT"))
+        }
+    }
+
     @Test func `has no failure that another attempt follows`() async throws {
         try await Desk.with { desk in
             try await desk.yard.make("etl", ["shell": "false", "schedule": "@daily", "retries": 1])
@@ -163,6 +177,9 @@ import Vocabulary
             watch.see([node], at: .epoch)
             for _ in 0..<15 { watch.see([], at: Instant(unixSeconds: 4_000_000_000)) }
             #expect(await !desk.done("status").output.contains("has it"))
+            // Another master has seen it begin at another time.
+            let later = await desk.done("incident list -o json").document.items("items")
+            #expect(later.map { $0["id"] } == shown.map { $0["id"] })
         }
     }
 

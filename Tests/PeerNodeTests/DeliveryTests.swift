@@ -59,7 +59,10 @@ final class `A delivery to the runner`: Sendable {
         await link.open()
         let spec: Value = ["type": "sendmail", "from": "Rota <rota@x.example>"]
         let attempt = await link.deliver(try delivery(by: spec))
-        #expect(attempt.outcome == .later && attempt.isHostFault && runner.heard.isEmpty)
+        #expect(
+            attempt.outcome == .later && attempt.isHostFault && attempt.isHeldUp
+                && runner.heard.isEmpty
+        )
         await link.close()
     }
 

@@ -806,6 +806,7 @@ export default {
   'still-reading': '仍在读取列表；可能还有其他需要处理的事项',
   'value-missing': '{kind:word} {name} 缺少加密保存的值，依赖它的任务或消息将失败或等待',
   'member-has-trouble': '{member}：{trouble}',
+  'master-failed': '没有响应；任务照常运行',
   'member-failed': '没有响应；其任务转交给其余节点',
   'member-suspect': '最近没有响应',
   'disk-full': '磁盘已满，不再保存运行的输出',

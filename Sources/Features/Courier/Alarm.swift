@@ -17,7 +17,7 @@ package struct Alarm {
         self.subject = subject
         outbox = Outbox(on: member)
         // No list shows it while it waits for that.
-        alerts.longestCalm = AlertMachine.shortestCalm
+        alerts.firstCalmLimit = AlertMachine.shortestCalm
     }
 
     /// Whether it has anything to tell or to send.

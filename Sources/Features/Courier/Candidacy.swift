@@ -37,6 +37,10 @@ struct Candidacy {
     private var nodes: [Member] = []
     /// The last one seen in the office, while it lives on and can tell of the store.
     private var holder: Member?
+    /// Who tells of the store while no ``holder`` is known.
+    private var deputy: NodeName?
+    /// Whether a node of release 0.2.0 takes itself for the first, and so tells of the store.
+    private var isFirstOld = false
     private var unfitness = 0
     /// A node that starts again keeps its session, and goes on whatever its rank.
     private var mayBeCourier = true
@@ -48,17 +52,18 @@ struct Candidacy {
 
     init(_ me: NodeName) { self.me = me }
 
-    /// Whether it is the one to tell of a store that is away: the last courier, or else the first.
+    /// Whether it is the one to tell of the store: the last courier, or else the deputy.
     ///
     /// A courier is known to reach the channels, and the first by rank may have handed over.
-    /// Of release 0.2.0 only the first tells, whether or not it is the courier.
-    var tellsOfStore: Bool {
-        let isFirstOld = !Array(first.prefix(1)).lacking(.troubleKinds).isEmpty
-        return (isFirstOld ? first.first : holder ?? first.first)?.name == me
+    /// `isReadable`: Whether only writes fail, which release 0.2.0 does not notice.
+    func tellsOfStore(isReadable: Bool) -> Bool {
+        (isReadable || !isFirstOld) && (holder?.name ?? deputy) == me
     }
 
-    var holds: Bool { mayBeCourier || standsBy }
-    var standsBy: Bool { first.contains { $0.name == me } }
+    var holds: Bool { mayBeCourier || watches }
+    /// Whether it is to notice that the store is away.
+    var watches: Bool { standsBy || deputy == me }
+    private var standsBy: Bool { first.contains { $0.name == me } }
 
     /// Ranks the living nodes by rendezvous hashing; the unfit and wrong clocks come last.
     mutating func rank(_ members: [Member]) {
@@ -68,11 +73,14 @@ struct Candidacy {
         }
         let ranked = nodes.map { node in
             let hash = Hashing.digest(Array(node.name.text.utf8)).description
-            return (
-                order: (node.unfitness, node.flags[.clockOff] ? 1 : 0, hash), node: node
-            )
+            return (order: (node.flags[.clockOff] ? 1 : 0, hash), node: node)
         }
-        first = ranked.sorted { $0.order < $1.order }.prefix(Self.count).map(\.node)
+        .sorted { $0.order < $1.order }.map(\.node)
+        first = Array(ranked.sorted { $0.unfitness < $1.unfitness }.prefix(Self.count))
+        isFirstOld = !Array(ranked.prefix(1)).lacking(.troubleKinds).isEmpty
+        // Not by sessions: an outage takes them one by one, and each next node would tell again.
+        let able = ranked.filter(\.canTellOfStore)
+        deputy = (able.first { !$0.declinesOffice } ?? able.first)?.name
         unfitness = members.first { $0.name == me }?.unfitness ?? 0
     }
 
@@ -130,8 +138,10 @@ struct Candidacy {
 extension Member {
     /// Whether it is to be the courier only if no other node can; the higher, the less.
     fileprivate var unfitness: Int {
-        !flags.isDisjoint(with: [.runnerSilent, .sessionLost]) ? 2 : tags["courier"] == "no" ? 1 : 0
+        !flags.isDisjoint(with: [.runnerSilent, .sessionLost]) ? 2 : declinesOffice ? 1 : 0
     }
+
+    fileprivate var declinesOffice: Bool { tags["courier"] == "no" }
 
     fileprivate var canTellOfStore: Bool {
         !flags[.runnerSilent] && [self].lacking(.troubleKinds).isEmpty

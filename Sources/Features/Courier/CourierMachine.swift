@@ -104,7 +104,7 @@ package struct CourierMachine {
     }
 
     /// Whether it may have to tell without the store.
-    package var needsRules: Bool { candidacy.standsBy || shift != nil || alarm.isActive }
+    package var needsRules: Bool { candidacy.watches || shift != nil || alarm.isActive }
 
     package mutating func handle(_ event: Event, at now: Moment) -> [Action] {
         switch event {
@@ -162,7 +162,8 @@ package struct CourierMachine {
         if trouble != nil, candidacy.isUnrivalled {
             alarm.add(shift?.alerts.refreshes(at: now.wall) ?? [], rules)
         }
-        let tenants = candidacy.tellsOfStore ? Array(rules.policies.keys) : []
+        let tells = candidacy.tellsOfStore(isReadable: health.isReadable)
+        let tenants = tells ? Array(rules.policies.keys) : []
         actions += alarm.look(
             trouble,
             for: tenants,

@@ -196,7 +196,9 @@ extension Member {
     /// What gossip says is wrong with it.
     package var troubles: [(kind: Incident.Kind, reason: Reason)] {
         guard isPresent else {
-            return state == .failed ? [(.nodeDown, Reasons.incidents.memberFailed())] : []
+            let words =
+                role == .master ? Reasons.incidents.masterFailed : Reasons.incidents.memberFailed
+            return state == .failed ? [(.nodeDown, words())] : []
         }
         var troubles: [(kind: Incident.Kind, reason: Reason)] = []
         if flags[.runnerSilent] {

@@ -26,8 +26,10 @@ struct StoreHealth {
     /// This node has written, or another.
     mutating func hasWritten() { self = Self() }
 
+    var isReadable: Bool { unread ?? 0 < Self.patience }
+
     func trouble(of node: NodeName) -> Reason? {
-        if unread ?? 0 >= Self.patience { return Reasons.incidents.storeAway(node) }
+        guard isReadable else { return Reasons.incidents.storeAway(node) }
         guard unwritten ?? 0 >= Self.patience else { return nil }
         return refusal.map { Reasons.incidents.storeRefusesWrites(node, $0) }
             ?? Reasons.incidents.storeAway(node)

@@ -217,7 +217,7 @@ package actor RunnerLink {
         let now = SystemClock.monotonic
         if let lapse = delivery.lapse(at: now) { return lapse }
         guard isReady, knowsFlows, !refusesRuns, knowsVersion3 || !delivery.needsVersion3 else {
-            return .hostFault(.later, "the node's runner is away, or of an older release")
+            return .hostFault(.later, "the node's runner is away, or of an older release").heldUp
         }
         callbackCount += 1
         let number = callbackCount

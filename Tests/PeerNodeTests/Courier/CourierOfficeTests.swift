@@ -117,13 +117,12 @@ import Vocabulary
         #expect(standbys.count == 3 && office.arrived.count == 1)
     }
 
-    @Test(arguments: [true, false])
-    func `tells of the store once beside a node of release 0.2.0`(isOldFirst: Bool) {
+    @Test func `tells of the store beside a courier of release 0.2.0`() {
         let office = PostOffice(nodes: 2, policy: ["when": "store-trouble"])
         var candidacy = Candidacy(NodeName("n1"))
         candidacy.rank(office.members)
-        let first = candidacy.tellsOfStore ? 0 : 1
-        office.members[isOldFirst ? first : 1 - first].release = "0.2.0"
+        let first = candidacy.tellsOfStore(isReadable: false) ? 0 : 1
+        office.members[1 - first].release = "0.2.0"
         office.stalled = [office.members[first].name.text]
         office.pass(seconds: 1)
         office.stalled = []
@@ -131,6 +130,54 @@ import Vocabulary
         office.isStoreAway = true
         office.pass(seconds: 30)
         #expect(office.arrived.map(\.node) == [office.members[first].name.text])
+    }
+
+    @Test(arguments: [true, false], [true, false])
+    func `has one node tell of the store while sessions lapse`(hasOld: Bool, isReadable: Bool) {
+        var members = PostOffice(nodes: 5, policy: ["when": "store-trouble"]).members
+        func tellers() -> [NodeName] {
+            members.filter { member in
+                var candidacy = Candidacy(member.name)
+                candidacy.rank(members)
+                return member.release != "0.2.0" && candidacy.holds && candidacy.watches
+                    && candidacy.tellsOfStore(isReadable: isReadable)
+            }.map(\.name)
+        }
+        let first = tellers()
+        if hasOld, let other = members.firstIndex(where: { [$0.name] != first }) {
+            members[other].release = "0.2.0"
+        }
+        for place in members.indices where members[place].release != "0.2.0" {
+            members[place].flags = .sessionLost
+            #expect(tellers() == first && first.count == 1)
+        }
+    }
+
+    @Test func `leaves to a first node of release 0.2.0 only what that notices`() {
+        var members = PostOffice(nodes: 2, policy: ["when": "store-trouble"]).members
+        var candidacy = Candidacy(members[0].name)
+        candidacy.rank(members)
+        let old = candidacy.tellsOfStore(isReadable: false) ? 0 : 1
+        members[old].release = "0.2.0"
+        candidacy = Candidacy(members[1 - old].name)
+        candidacy.rank(members)
+        #expect(
+            candidacy.tellsOfStore(isReadable: true) && !candidacy.tellsOfStore(isReadable: false)
+        )
+    }
+
+    @Test func `floods nobody with a store that is away every seven minutes`() {
+        let office = PostOffice(policy: ["when": "store-trouble"])
+        office.pass(seconds: 3)
+        for _ in 0..<8 {
+            office.isStoreAway = true
+            office.pass(seconds: 20)
+            office.isStoreAway = false
+            office.pass(seconds: 400)
+        }
+        #expect(
+            office.arrived.map { $0.title.prefix(4) } == ["STOR", "RECO", "UNST", "RECO", "UNST"]
+        )
     }
 
     @Test func `does not go round for ever where no node can send`() {

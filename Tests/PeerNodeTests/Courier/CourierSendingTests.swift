@@ -148,6 +148,20 @@ import Vocabulary
         #expect(office.arrived.map(\.message.job) == [after == 1 ? "sync" : "pay"])
     }
 
+    @Test func `is not left out for a node that is back too soon to be told of`() {
+        let office = PostOffice(nodes: 2, policy: ["when": ["lost", "node-down"]])
+        office.stalled = ["n2"]
+        office.pass(seconds: 10)
+        office.members[1].standing.state = .failed
+        office.end(.lost)
+        office.pass(seconds: 6)
+        office.members[1].standing.state = .alive
+        office.pass(seconds: 3)
+        office.end(.succeeded)
+        office.pass(seconds: 120)
+        #expect(office.arrived.first?.message.alert?.kind == .lost)
+    }
+
     @Test func `is not left out for a node that is silenced`() {
         let office = PostOffice(nodes: 2, policy: ["when": ["lost", "node-down"]])
         var silence = Silence(subject: "n2")

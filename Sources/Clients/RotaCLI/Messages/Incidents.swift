@@ -1,6 +1,7 @@
 // What is wrong now, and saying that somebody has seen it.
 
 internal import API
+internal import ClusterAccess
 internal import CommandTable
 internal import Messages
 internal import Vocabulary
@@ -29,6 +30,9 @@ enum Incidents {
             by: \.listedAs
         )
         var columns = columns(session.times.near)
+        if session.settings.cluster.tenant == "*" {
+            columns.insert(ListColumn(.fixed("TENANT")) { $0.tenant }, at: 1)
+        }
         if !others.isEmpty {
             let also = ListColumn<IncidentView>(.fixed("ALSO")) {
                 others[$0.id]?.map(\.kind.text).sorted().joined(separator: ", ")

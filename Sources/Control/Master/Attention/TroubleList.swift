@@ -14,7 +14,7 @@ internal import Vocabulary
 /// The incidents that the courier has stored, and what this master sees at this moment.
 ///
 /// So it is right also while the courier is a moment behind, or is gone. `rota status`, the
-/// overview and `/v1/incidents` all read it.
+/// overview, `/v1/incidents` and the metrics all read it.
 struct TroubleList {
     /// One incident, with what people are shown of it.
     struct Entry {
@@ -158,8 +158,7 @@ struct TroubleList {
 extension TroubleList.Entry {
     /// Something that this master sees; it keeps its id for as long as it lasts.
     init(_ topic: Incident.Topic, _ view: AttentionView, since: Instant) {
-        let outage = topic.subject == Incident.nodesSubject ? since.description : nil
-        let detail = topic.kind == .memberTrouble ? view.reason?.code : outage
+        let detail = topic.kind == .memberTrouble ? view.reason?.code : nil
         self.init(
             incident: Incident(seen: topic, detail: detail, since: since, reason: view.what),
             view: view

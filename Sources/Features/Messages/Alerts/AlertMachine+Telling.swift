@@ -89,8 +89,10 @@ extension AlertMachine {
             if incident.cause != nil, causeAwaited[incident.id] == nil {
                 causeAwaited[incident.id] = now
             }
+            // A cause that turns out to be a restart is never told, and so stands for nothing.
+            let mayBeUntold = incident.cause.flatMap { self[$0] }?.mayBeRestart(at: now) == true
             for (policy, _) in levels(for: incident, at: now, offset)
-            where isExplained(incident, to: policy, at: now) {
+            where !mayBeUntold && isExplained(incident, to: policy, at: now) {
                 spared[incident.id, default: [:]][policy.name] = now
             }
             let owed = due(incident, at: now, offset)

@@ -21,10 +21,12 @@ package struct AlertMachine: Sendable {
     private static let flipWindow = Duration.seconds(3_600)
     /// For so long at least an unstable one has to be well.
     package static let shortestCalm = Duration.seconds(300)
+    private static let longestCalm = Duration.seconds(3_600)
 
     package var rules = MessageRules()
     package var origin = AlertOrigin()
-    package var longestCalm = Duration.seconds(3_600)
+    /// The most calm that is asked of a trouble which has come back only once.
+    package var firstCalmLimit = Self.longestCalm
     /// Until then, starts that are missed are put down to the store, which was away.
     package var storeTroubleUntil = Instant.epoch
     /// By their ids; a closed one stays until that is told.
@@ -35,7 +37,8 @@ package struct AlertMachine: Sendable {
     /// The incidents that have only occurred again since they were stored, the longest ago first.
     private var repeated: [String] = []
     /// The troubles that have lately recovered; a new courier starts without, and tells once more.
-    private var recoveries: [Incident.Topic: (began: Instant, ended: Instant)] = [:]
+    private var recoveries: [Incident.Topic: (began: Instant, ended: Instant, wasUnstable: Bool)] =
+        [:]
     /// How many runs of each job were replaced in a row.
     var replaced: [ObjectKey: Int] = [:]
     /// Ends of runs that some policy wants to hear of, and that open no incident.
@@ -92,7 +95,8 @@ package struct AlertMachine: Sendable {
         if let former = recoveries.removeValue(forKey: topic),
             former.began.duration(to: now) < Self.flipWindow
         {
-            incident.calm = calm(afterWell: former.ended.duration(to: now))
+            let calm = Self.calm(afterWell: former.ended.duration(to: now))
+            incident.calm = former.wasUnstable ? calm : min(calm, firstCalmLimit)
         }
         if now < storeTroubleUntil, topic.kind.isOfJob, topic.kind != .failed {
             incident.cause = Incident.Topic(.storeTrouble, Incident.storeSubject, in: topic.tenant)
@@ -105,7 +109,7 @@ package struct AlertMachine: Sendable {
     private mutating func relapse(_ incident: Incident, facts: [String: String], at now: Instant) {
         incidents[incident.id]?.last = max(now, incident.last)
         guard let wellSince = incident.wellSince else { return }
-        let calm = calm(afterWell: wellSince.duration(to: now))
+        let calm = Self.calm(afterWell: wellSince.duration(to: now))
         change(incident.topic) { incident in
             incident.wellSince = nil
             incident.facts = facts
@@ -113,8 +117,8 @@ package struct AlertMachine: Sendable {
         }
     }
 
-    private func calm(afterWell spell: Duration) -> Duration {
-        min(max(.seconds(spell.milliseconds / 1_000) * 2, Self.shortestCalm), longestCalm)
+    private static func calm(afterWell spell: Duration) -> Duration {
+        min(max(.seconds(spell.milliseconds / 1_000) * 2, shortestCalm), longestCalm)
     }
 
     /// The subject of `topic` is well; an incident that needs some calm closes by ``settle(at:)``.
@@ -151,7 +155,10 @@ package struct AlertMachine: Sendable {
         open[topic] = nil
         refreshed[incident.id] = nil
         guard ending == .recovered else { return }
-        recoveries[topic] = (incident.isUnstable ? now : incident.since, incident.wellSince ?? now)
+        recoveries[topic] = (
+            incident.isUnstable ? now : incident.since, incident.wellSince ?? now,
+            incident.isUnstable
+        )
     }
 
     /// Notes whether the job of `topic` is paused.

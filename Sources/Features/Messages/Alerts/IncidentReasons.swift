@@ -65,6 +65,10 @@ package final class IncidentReasons: Catalogue {
         "member-failed",
         "it does not answer; its jobs go to the nodes that are left"
     )
+    package let masterFailed = PlainSentence(
+        "master-failed",
+        "it does not answer; jobs run without it"
+    )
     package let leftTheRace = PlainSentence(
         "left-the-race",
         "it has left the race: its clock is off"

@@ -89,7 +89,7 @@ package struct Policy: Sendable {
 
 extension Incident {
     /// Whether it is of a member that has been down for no longer than an upgrade takes.
-    fileprivate func mayBeRestart(at time: Instant) -> Bool {
+    func mayBeRestart(at time: Instant) -> Bool {
         topic.kind == .nodeDown && topic.subject != Self.nodesSubject
             && since.duration(to: time) < .seconds(10)
     }

@@ -24,7 +24,9 @@ package struct Silence: Equatable, Sendable {
 
     package func covers(_ incident: Incident, at now: Instant) -> Bool {
         guard now < until, tenant == incident.topic.tenant else { return false }
-        if self.incident == incident.id || subject.map(incident.topic.subject.fits) == true {
+        if subject.map(incident.topic.subject.fits) == true { return true }
+        // Every outage of all nodes has the same id, on which masters agree without a store.
+        if self.incident == incident.id, incident.topic.subject != Incident.nodesSubject {
             return true
         }
         // A master has shown it by that id before the courier stored it.
