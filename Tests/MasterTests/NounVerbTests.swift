@@ -104,6 +104,16 @@ import Vocabulary
         }
     }
 
+    @Test func `tell why of the last start, where a job has no schedule`() async throws {
+        try await Desk.with { desk in
+            await desk.done("job add hello --shell true")
+            #expect(await desk.done("why hello -o json").document["verdict"] == "not-due")
+            try await desk.runs(1, of: "hello", ending: .succeeded)
+            let told = await desk.done("why hello").output
+            #expect(told.contains("attempt 1") && !told.contains("nothing was due"), "\(told)")
+        }
+    }
+
     @Test func `tell why and draw a chain on the reader's clocks`() async throws {
         try await Desk.with { desk in
             await desk.done("job add a --schedule '0 21 * * *' --shell true")

@@ -31,6 +31,9 @@ package struct WhyQuestion: Equatable, Sendable {
         after = timeline.instant(after: at)
     }
 
+    /// Whether no schedule names its instant, so that only a start by hand can have one.
+    package var isAboutNothing: Bool { calling == .noSchedule || calling == .notDue }
+
     /// What `asked` may stand for.
     package static func reach(of asked: Instant) -> ClosedRange<Instant> {
         guard asked.unixMilliseconds % 1_000 == 0 else { return asked...asked }

@@ -42,8 +42,11 @@ struct WhyRoutes: Sendable {
         let byHand = steps.last.flatMap {
             $0 > timeline.instant(atOrBefore: now) ?? .epoch ? $0 : nil
         }
-        let asked = request.query.at ?? byHand
         let waiting = try await waiting(record.uid)
+        var asked = request.query.at ?? byHand
+        if asked == nil, WhyQuestion(nil, at: now, along: timeline).isAboutNothing {
+            asked = try await newestInstant(of: record.uid, orOf: waiting)
+        }
         var others = waiting.map(\.key.instant) + steps
         if let asked {
             let found = try await runs(record.uid, in: WhyQuestion.reach(of: asked))
@@ -81,6 +84,16 @@ struct WhyRoutes: Sendable {
         }
         let before = try await master.editor.job(name, tenant: record.key.tenant)
         return try await first(of: before.record, before.job)
+    }
+
+    private func newestInstant(
+        of job: UID,
+        orOf waiting: [Trigger]
+    ) async throws(Problem) -> Instant? {
+        var filter = RunFilter()
+        filter.job = job
+        filter.limit = 1
+        return (try await master.runs(filter).map(\.key) + waiting.map(\.key)).map(\.instant).max()
     }
 
     private func stepInstants(
