@@ -1,7 +1,9 @@
-"""A worker in Python. Try it on a testnet:
+"""A worker in Python. Try it from the root of a checkout, while `rota dev` runs:
 
-    export ROTA_TOKEN=$(rota token create --role worker --app billing)
-    ROTA_URL=http://127.0.0.1:8471 PYTHONPATH=clients/python python3 examples/billing.py
+    token=$(rota token create --role worker --app billing)
+    ROTA_TOKEN=$token ROTA_URL=http://127.0.0.1:8482 PYTHONPATH=clients/python python3 examples/billing.py
+
+The address is the one that `rota dev` prints for workers. Then type `rota job run close-month --wait` in another terminal.
 """
 
 from rota_worker import Worker

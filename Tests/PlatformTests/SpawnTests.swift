@@ -143,6 +143,18 @@ final class SpawnTests: Sendable {
         }
     }
 
+    @Test func `can be ended without its offspring`() async throws {
+        let watch = Watch()
+        let child = try ChildProcess.spawn(.shell("sleep 73 & wait"), on: loop) { watch.add($0) }
+        try await requireEventually { child.members() == ["sleep"] }
+        child.end(.terminate)
+        try await requireEventually { watch.result.exit == .signal(SIGTERM) }
+        #expect(child.members() == ["sleep"])
+        child.endTree(.kill)
+        try await requireEventually { child.isTreeGone() }
+        child.release()
+    }
+
     @Test func `offspring carries the mark, whatever it leaves behind`() async throws {
         let mark = ProcessMark("01MARK\(getpid())")
         var command = ChildCommand.shell("setsid env -i sleep 72 & echo $!; wait")

@@ -100,3 +100,15 @@ import Vocabulary
         #expect(await !goesThere(["--context", "rota-dev"], fake, isRunning: false))
     }
 }
+
+@Suite struct `An alert in the terminal` {
+    @Test(arguments: [("default", "FAILED pay"), ("shop", "shop: FAILED pay")])
+    func `names a tenant other than the first`(tenant: String, line: String) {
+        let data: Value = ["title": "FAILED pay", "text": "More.", "tenant": .string(tenant)]
+        #expect(DevAlert.line(of: ["data": data]) == line)
+    }
+
+    @Test func `is its text if it has no title`() {
+        #expect(DevAlert.line(of: ["data": ["text": "Hello"]]) == "Hello")
+    }
+}

@@ -211,8 +211,10 @@ def habits(tar: Path) -> None:
             eventually(lambda: "Stopping" in dev.text)
             dev.process.send_signal(signal.SIGINT)
             check("a second Ctrl-C does not wait for a node that hangs", dev.process.wait(60) == 1)
-        with reader.start("rota dev"):
+        with reader.start("nohup rota dev") as dev:
+            dev.process.send_signal(signal.SIGHUP)
             check("and all goes on the next time", reader.type("rota job run quick --wait")[0] == 0)
+            check("under nohup it outlives its terminal", "Stopping" not in dev.text and dev.process.poll() is None)
             assert reader.type("rota job add last --shell true --tenant shop")[0] == 0
 
         reader.memory += "export ROTA_CONTEXT=rota-dev\n"

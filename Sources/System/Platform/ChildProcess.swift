@@ -122,6 +122,15 @@ package final class ChildProcess: Sendable {
         }
     }
 
+    /// Signals the child alone, and nothing that it has started; nobody once it has exited.
+    package func end(_ signal: EndSignal) {
+        state.withLock { state in
+            guard state.pidfd != nil, !state.hasExited else { return }
+            // It is not reaped yet, so its number is still its own.
+            for number in signal.numbers { kill(processID, number) }
+        }
+    }
+
     /// Signals everything that belongs to the child; nobody after ``release()``.
     ///
     /// A process that is started meanwhile may be missed: repeat it until ``isTreeGone(in:)``.

@@ -75,7 +75,7 @@ package struct ProcessTree: Equatable, Sendable {
 }
 
 extension EndSignal {
-    fileprivate var numbers: [Int32] {
+    var numbers: [Int32] {
         switch self {
         case .terminate: [SIGTERM, SIGCONT]
         case .kill: [SIGKILL]

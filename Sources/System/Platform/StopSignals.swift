@@ -14,11 +14,14 @@ package final class StopSignals: Sendable {
 
     /// Catches TERM and INT, and ignores PIPE, for the rest of the process's life.
     ///
-    /// `withHangUp`: Whether it catches HUP too, which a terminal sends when it is closed.
+    /// `withHangUp`: Whether it catches HUP too, which a terminal sends when it is closed. A HUP
+    /// that is ignored stays so, as `nohup` wants it.
     package init(withHangUp: Bool = false) {
         let counter = eventfd(0, Int32(EFD_CLOEXEC | EFD_NONBLOCK))
         precondition(counter >= 0, "eventfd failed: errno \(errno)")
-        for number in [SIGTERM, SIGINT] + (withHangUp ? [SIGHUP] : []) {
+        for number in [SIGTERM, SIGINT]
+            + (withHangUp && clinux_is_ignored(SIGHUP) == 0 ? [SIGHUP] : [])
+        {
             let code = clinux_count_signal(number, counter)
             precondition(code == 0, "sigaction(\(number)) failed: errno \(errno)")
         }

@@ -3,7 +3,6 @@
 internal import ClusterAccess
 internal import CommandTable
 internal import HTTPService
-internal import Messages
 internal import Platform
 internal import Vocabulary
 
@@ -141,8 +140,7 @@ struct Dev: Sendable {
     private func listenForAlerts() throws(Failure) -> HTTPServer {
         do {
             return try HTTPServer(settings: HTTPServerSettings(address: DevPlan.host)) { request in
-                let message = MessageDocument(Wire.value(request.body)?["data"] ?? .null)
-                tell("alert", message.title.isEmpty ? message.text : message.title)
+                tell("alert", DevAlert.line(of: Wire.value(request.body) ?? .null))
                 return HTTPResponse(status: 204)
             }
         } catch { throw Failure(.failed, "No port is free for alerts: \(error)") }

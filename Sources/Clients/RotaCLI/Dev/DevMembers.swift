@@ -67,9 +67,7 @@ actor DevMembers {
         let names = Set(members.map(\.name))
         ending.formUnion(names)
         // Only the member itself: a task that is signalled behind its runner's back has failed.
-        for child in names.compactMap({ children[$0] }) {
-            _ = try? Terminal.run("kill -TERM $1", arguments: ["\(child.processID)"])
-        }
+        for name in names { children[name]?.end(.terminate) }
         let deadline = SystemClock.monotonic.advanced(by: Self.patience)
         while !names.isDisjoint(with: children.keys) {
             if SystemClock.monotonic > deadline {

@@ -20,3 +20,8 @@ int clinux_count_signal(int signal, int counter) {
   sigemptyset(&action.sa_mask);
   return sigaction(signal, &action, 0);
 }
+
+int clinux_is_ignored(int signal) {
+  struct sigaction action;
+  return sigaction(signal, 0, &action) == 0 && action.sa_handler == SIG_IGN;
+}

@@ -99,6 +99,9 @@ static inline int clinux_signal(int status) { return WTERMSIG(status); }
 /// happens. A handler must be C: it may run between any two instructions. See signal-safety(7).
 int clinux_count_signal(int signal, int counter);
 
+/// Whether this process ignores `signal`.
+int clinux_is_ignored(int signal);
+
 /// `flock(2)` for the calling thread, given up after `milliseconds` with `errno` ETIMEDOUT.
 ///
 /// The kernel knows no deadline here, so a timer of the thread's own interrupts the wait with a
