@@ -19,7 +19,7 @@ import Vocabulary
             #"{"page":{"past":"RUNS","counts":{"runs":1,"logs_missing":1},"#
                 + #""missing":[{"run":"R1","why":"n2 is down."}]},"next":null}"#
         ),
-        "POST /v1/cluster/restores": Canned.json(#"{"rev":"11.9"}"#),
+        "POST /v1/cluster/restores": Canned.json(#"{"rev":"11.9"}"#, revision: "11.9"),
     ]
 
     let folder = FileManager.default.temporaryDirectory.path + "/backup-" + UUID().uuidString

@@ -47,3 +47,20 @@ import Testing
         for text in ["@daily", "0 6 * * *", "Asia/Tokyo"] { #expect(fake.output.contains(text)) }
     }
 }
+
+@Suite struct `An answer of another program` {
+    @Test(
+        arguments: ["status", "job list", "incident list", "job pause a"],
+        ["null", #"{"ok":1}"#, "[1]"]
+    )
+    func `is no good news`(line: String, body: String) async {
+        let fake = FakeWorld(answer: { _ in Canned.json(body) })
+        #expect(await fake.rota(line: line) == .failed)
+        #expect(fake.output.isEmpty && fake.errors.contains("Is http://m1 a rota-master?"))
+    }
+
+    @Test func `does not say that all is well by saying nothing`() async {
+        let fake = FakeWorld(answer: { _ in Canned.json("{}") })
+        #expect(await fake.rota(line: "status") == .failed && fake.output.isEmpty)
+    }
+}

@@ -60,7 +60,9 @@ import Testing
         let fake = FakeWorld(
             terminals: [.input, .errors],
             input: "y\n",
-            answer: { _ in Canned.json(#"{"roles": {"bank": "reader", "shop": "editor"}}"#) }
+            answer: { _ in
+                Canned.json(#"{"roles": {"bank": "reader", "shop": "editor"}}"#, revision: "1.1")
+            }
         )
         #expect(await fake.rota(line: "user rm cy --tenant bank") == .done)
         #expect(fake.errors.contains("Delete user/cy with the rights as editor in shop?"))

@@ -113,7 +113,7 @@ import Vocabulary
     func `reaches the master in the reader's zone`(line: String, sent: String) async {
         let fake = FakeWorld(
             environment: ["TZ": "Asia/Shanghai"],
-            answer: { _ in Canned.json("{}") }
+            answer: { _ in Canned.json("{}", revision: "1.1") }
         )
         await fake.rota(line: line)
         #expect(fake.transcript.contains(sent), "\(fake.transcript)")

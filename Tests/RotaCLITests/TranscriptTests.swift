@@ -291,6 +291,7 @@ import Vocabulary
         let fake = fake([
             "GET /v1/jobs": Canned.json(Canned.list(Canned.job("b"), Canned.job("a"))),
             "GET /v1/calendars": Canned.json(Canned.list(Canned.calendar("workdays"))),
+            "GET /v1/whoami": Canned.json(#"{"name":"li"}"#),
             "GET /v1/": Canned.json(Canned.list()),
         ])
         await fake.rota("export")

@@ -64,7 +64,7 @@ package final class APIClient: Sendable {
         _ question: Question<Answer>,
         until deadline: Deadline? = nil
     ) async throws(Failure) -> Written<Answer> {
-        Written(reading: try await object(request(question, until: deadline)))
+        try read(await request(question, until: deadline))
     }
 
     /// Makes a change, whose revision later reads will wait for.
@@ -106,11 +106,9 @@ package final class APIClient: Sendable {
             state.withLock { $0.minimumRevision = revision }
             memory.remember(revision)
         }
-        let object = answer.body.isEmpty ? .null : try object(answer)
-        return Changed(
-            answer: Written(reading: object),
-            revision: revision ?? object["rev"]?.string
-        )
+        let written: Written<Answer> =
+            answer.body.isEmpty ? Written(reading: .null) : try read(answer, mayBeEmpty: true)
+        return Changed(answer: written, revision: revision ?? written.value["rev"]?.string)
     }
 
     /// Has `send` make a change with the headers that it is given, and asks before a new tenant.
@@ -284,16 +282,22 @@ package final class APIClient: Sendable {
         return all.isEmpty ? "" : "?" + all.joined(separator: "&")
     }
 
-    private func object(_ answer: APIAnswer) throws(Failure) -> Value {
-        guard let value = Wire.value(answer.body) else {
+    /// - Throws: That something else has answered: its defaults would read as good news.
+    private func read<Answer>(
+        _ answer: APIAnswer,
+        mayBeEmpty: Bool = false
+    ) throws(Failure) -> Written<Answer> {
+        let value = Wire.value(answer.body)
+        let isMarked = answer.headers.contains { $0.name.lowercased().hasPrefix("rota-") }
+        guard let value, isMarked || Answer.resembles(value) || mayBeEmpty && value == [:] else {
             throw Failure(
                 .failed,
-                "The master's answer is no JSON",
+                value == nil ? "The master's answer is no JSON" : "The answer is not one of Rota's",
                 why: "Is \(settings.cluster.shownURLs.joined(separator: ", ")) a rota-master?",
                 next: "rota context show"
             )
         }
-        return value
+        return Written(reading: value)
     }
 
     private func unreachable(_ reasons: [String]) -> Failure {

@@ -45,6 +45,12 @@ extension Payload {
     /// For descriptions: its own, or else one with every field; `nil` if a text of it has none.
     package static var example: Value? { wireExample ?? format.shape.example }
 
+    /// Whether some release may have sent `value`: it has one of these fields, or needs none.
+    package static func resembles(_ value: Value) -> Bool {
+        table.names.contains { value[$0] != nil }
+            || !table.descriptions.contains { $0.presence == .required }
+    }
+
     /// What is sent.
     package var value: Value { Self.table.write(self) }
 }
