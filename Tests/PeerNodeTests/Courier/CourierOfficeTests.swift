@@ -147,7 +147,8 @@ import Vocabulary
         if hasOld, let other = members.firstIndex(where: { [$0.name] != first }) {
             members[other].release = "0.2.0"
         }
-        for place in members.indices where members[place].release != "0.2.0" {
+        let places = members.indices.sorted { one, _ in [members[one].name] == first }
+        for place in places where members[place].release != "0.2.0" {
             members[place].flags = .sessionLost
             #expect(tellers() == first && first.count == 1)
         }
