@@ -206,11 +206,12 @@ def habits(tar: Path) -> None:
 
         with reader.start("rota dev") as dev:
             check("a run that a stop has cut is lost, and has not failed", "its node was stopped" in reader.type("rota run show cut")[1])
-            assert reader.type("kill -STOP $(cat ~/.local/state/rota/dev/n1/pid)")[0] == 0
+            assert reader.type("""rota job add deaf --shell "trap '' TERM; echo ready; sleep 7654" && rota job run deaf""")[0] == 0
+            eventually(lambda: "ready" in reader.type("rota run logs deaf")[1])
             dev.process.send_signal(signal.SIGINT)
             eventually(lambda: "Stopping" in dev.text)
             dev.process.send_signal(signal.SIGINT)
-            check("a second Ctrl-C does not wait for a node that hangs", dev.process.wait(60) == 1)
+            check("a second Ctrl-C does not wait for a task that ignores the first", dev.process.wait(60) == 1)
         with reader.start("nohup rota dev") as dev:
             dev.process.send_signal(signal.SIGHUP)
             check("and all goes on the next time", reader.type("rota job run quick --wait")[0] == 0)
