@@ -163,13 +163,18 @@ package struct Scenario: Sendable {
         }
         let job = world.inspector.edits.values.first { $0.last?.key.name == first.subject }
         let words = [first.subject] + (job?.last.map { [$0.key.name] } ?? [])
-        func matters(_ text: String) -> Bool {
-            words.contains {
-                text.contains("\($0) ") || text.hasSuffix($0) || text.contains("\($0):")
+        func isOwn(_ text: String) -> Bool {
+            let text = text.split(separator: " from n")[0]
+            return words.contains {
+                text.contains("\($0) ") && !text.hasPrefix("\($0) starts") || text.hasSuffix($0)
+                    || text.contains("\($0):")
             }
-                || !text.contains("starts job-") && !text.contains("edit of job-")
         }
-        let near = lines.filter { $0.at <= first.at + 60_000 && matters($0.text) }.suffix(30)
-        return near.map { "  \(world.instant($0.at)) \($0.text)" }
+        func isOfAll(_ text: String) -> Bool { !text.contains("job-") && !text.contains(" gets ") }
+        let before = lines.indices.filter { lines[$0].at <= first.at + 60_000 }
+        let near =
+            before.filter { isOwn(lines[$0].text) }.suffix(20)
+            + before.filter { isOfAll(lines[$0].text) }.suffix(30)
+        return Set(near).sorted().map { "  \(world.instant(lines[$0].at)) \(lines[$0].text)" }
     }
 }

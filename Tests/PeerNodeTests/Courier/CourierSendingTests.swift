@@ -200,6 +200,33 @@ import Vocabulary
         #expect(office.arrived.map(\.message.isBadNews) == order)
     }
 
+    @Test(arguments: ["webhook", "slack"])
+    func `that never arrives leaves the refused end before it to be sent`(type: String) {
+        let office = PostOffice(channels: ["hook": type], policy: ["when": "failed"])
+        office.answer = { [unowned office] _, _ in
+            Attempt((100..<1_500).contains(office.second) ? .refused : .sent, "")
+        }
+        for state in [RunState.failed, .succeeded, .failed, .succeeded] {
+            office.end(state)
+            office.pass(seconds: 200)
+        }
+        office.pass(seconds: 1_200)
+        #expect(office.arrived.map(\.message.isBadNews) == [true, false])
+    }
+
+    @Test func `that has overtaken a refused end is the last word`() {
+        let office = PostOffice(policy: ["when": "failed"])
+        office.answer = { [unowned office] message, _ in
+            Attempt(message.isBadNews || office.second > 500 ? .sent : .refused, "")
+        }
+        for state in [RunState.failed, .succeeded, .failed] {
+            office.end(state)
+            office.pass(seconds: 200)
+        }
+        office.pass(seconds: 900)
+        #expect(office.arrived.map(\.message.isBadNews) == [true, true])
+    }
+
     @Test func `that a channel refuses puts the channel in the list, and others hear of that`() {
         let office = PostOffice(
             channels: channels,

@@ -30,6 +30,8 @@ package struct ChannelQueue: Sendable {
     private var revived = Instant.epoch
     /// Withdrawn while their request was under way.
     private var unwanted: Set<String> = []
+    /// Refused ends that have let news of their subjects go first; they are sent if that is not.
+    private var overtaken: Set<String> = []
 
     /// Goes on at the ``pace`` of an earlier one.
     package init(pace: Value = .null) {
@@ -151,8 +153,10 @@ package struct ChannelQueue: Sendable {
     private func digest(for address: MessageAddress, _ channel: Channel) -> [Int] {
         var room = channel.type.medium.rings ? Int.max : channel.type.textLimit - Self.digestFrame
         var last: Message.Alert?
+        let heads = overtaken.isEmpty ? [] : Set(heads)
         let alerts = messages.indices.filter {
             messages[$0].isOfIncident && messages[$0].address == address
+                && (!overtaken.contains(messages[$0].id) || heads.contains($0))
         }
         return Array(
             alerts.prefix(Self.digestLimit).prefix { index in
@@ -183,20 +187,31 @@ package struct ChannelQueue: Sendable {
         let inTheWay = attempt.outcome == .refused ? sendingEndsBeforeNews : []
         let ended = change(where: { $0.state == .sending }) { message in
             message.take(attempt, rings: rings)
-            if inTheWay.contains(message.id), type?.keepsIncidents != true {
-                message.state = .refused
-            }
             message.due = now.advanced(by: attempt.pause ?? Self.backoff(of: message, attempt))
             if message.state == .waiting, unwanted.contains(message.id) {
                 message.state = .withdrawn
             }
         }
-        // A tool that keeps incidents apart still needs such an end, and takes it in any order.
         messages =
             messages.filter { !inTheWay.contains($0.id) }
             + messages.filter { inTheWay.contains($0.id) }
+        // A tool that keeps incidents apart needs every end, and takes it in any order.
+        if type?.keepsIncidents != true { overtaken.formUnion(inTheWay) }
+        let outdated = [.sent, .unknown].contains(attempt.outcome) ? dropEnds(behind: ended) : []
         if attempt.outcome == .sent { revive(at: now) }
-        return ended
+        return ended + outdated
+    }
+
+    /// Gives up the ends that `news` has overtaken; answers them.
+    private mutating func dropEnds(behind news: [Message]) -> [Message] {
+        guard !overtaken.isEmpty else { return [] }
+        let lines = Set(news.map(\.line))
+        let outdated = overtaken.subtracting(news.map(\.id))
+        let dropped = change(where: { outdated.contains($0.id) && lines.contains($0.line) }) {
+            $0.state = .refused
+        }
+        overtaken.formIntersection(messages.map(\.id))
+        return dropped
     }
 
     /// The ids of the ends under way behind which news of their subjects waits.
