@@ -82,6 +82,8 @@ sim: ; swift build -c release --product simulate-gossip && .build/release/simula
 sim-cluster: ; swift build -c release --product simulate-cluster && .build/release/simulate-cluster --seeds $${ROTA_SIM_SEEDS:-2000} && .build/release/simulate-cluster mutants
 # A thousand hours of such clusters that send alerts, to channels that refuse, hang and recover.
 sim-alerts: ; swift build -c release --product simulate-cluster && .build/release/simulate-cluster --troubles drawn,alerts --hours 2 --seeds $${ROTA_SIM_SEEDS:-500}
+# The same for a chain that somebody keeps repairing.
+sim-repairs: ; swift build -c release --product simulate-cluster && .build/release/simulate-cluster --troubles drawn,repairs --hours 2 --seeds $${ROTA_SIM_SEEDS:-500}
 # A million schedules against the slow reference; ROTA_CRON_CASES and ROTA_CRON_SEED choose others.
 prove-cron: ; swift run -c release prove-cron
 # The same, and then other cron evaluators in Go, Java and Python.

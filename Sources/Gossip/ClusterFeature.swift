@@ -49,12 +49,16 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case channelFields
     /// Policies may name the kinds of trouble that came with the one list.
     case troubleKinds
+    /// Chains that have one instant at a time, and the results of all parts of a job.
+    case serialChains
+    /// Pauses and silences that begin later.
+    case plannedQuiet
 
     package var since: Release {
         switch self {
         case .runEvents, .runQuotas, .flows: Release(0, 2, 0)
         case .jsonNames, .laterQuotas, .broughtFiles, .remadeTenants, .applySets, .storedSecrets,
-            .channelFields, .troubleKinds:
+            .channelFields, .troubleKinds, .serialChains, .plannedQuiet:
             Release(0, 3, 0)
         }
     }
@@ -66,7 +70,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
         switch self {
         case .storedSecrets: true
         case .runEvents, .runQuotas, .flows, .jsonNames, .laterQuotas, .broughtFiles,
-            .remadeTenants, .applySets, .channelFields, .troubleKinds:
+            .remadeTenants, .applySets, .channelFields, .troubleKinds, .serialChains, .plannedQuiet:
             false
         }
     }

@@ -40,11 +40,12 @@ extension ClusterFeature {
     fileprivate func isNeeded(by job: JobSpec) -> Bool {
         switch self {
         case .flows: job.needsFlows
+        case .serialChains: job.flow.isSerial
         case .jsonNames: job.hasJSONNames
         case .broughtFiles: !job.brought.isEmpty
         case .storedSecrets: !job.secrets.storedNames.isEmpty
         case .runEvents, .runQuotas, .laterQuotas, .remadeTenants, .applySets, .channelFields,
-            .troubleKinds:
+            .troubleKinds, .plannedQuiet:
             false
         }
     }

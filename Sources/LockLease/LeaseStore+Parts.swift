@@ -5,15 +5,22 @@ package import Vocabulary
 extension LeaseStore {
     /// The run that says how the instant of `run` stands: itself, or a part that has failed.
     package func speaking(for run: RunRecord) async throws(StoreError) -> RunRecord {
-        guard run.cause.isPart, run.state.wentWell, let step = try await steps(of: [run.key])[0],
-            !step.parts.failed.isEmpty
+        guard run.cause.isPart, run.state.wentWell, let step = try await steps(of: [run.key])[0]
         else { return run }
+        return try await failedPart(of: step, run.key) ?? run
+    }
+
+    /// The newest run that has ended as badly as `step`, which is that of `key`; `nil` if no part
+    /// has.
+    package func failedPart(of step: FlowStep, _ key: RunKey) async throws(StoreError) -> RunRecord?
+    {
+        guard !step.parts.failed.isEmpty else { return nil }
         var filter = RunFilter()
-        filter.job = run.key.job
-        filter.from = run.key.instant
-        filter.through = run.key.instant
+        filter.job = key.job
+        filter.from = key.instant
+        filter.through = key.instant
         filter.states = [step.state]
-        filter.limit = 1
-        return try await runs(filter).first ?? run
+        // A newer failure may be of a part whose next attempt has gone well.
+        return try await runs(filter).first { step.parts.failed.contains($0.key.shard.index) }
     }
 }

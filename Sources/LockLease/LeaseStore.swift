@@ -201,18 +201,19 @@ package protocol LeaseStore: Sendable {
         inputs: [String: String],
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger
-    /// Carries out `order` in one commit; answers the names of the jobs that it has changed.
+    /// Carries out `order` in one commit.
     func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
-    ) async throws(StoreError) -> [String]
+    ) async throws(StoreError) -> FlowOutcome
     /// Gives past instants of a job a run after all: one trigger each, in their order, all in one
     /// commit; answers what becomes of each instant, in the same order.
     ///
     /// An instant that has run, is under way, waits, or has not had its verdict yet is left out;
     /// so is one that nobody can tell of, since what it left behind was pruned. `isAgain` takes in
     /// what has run or may have, as that instant's next attempt. The triggers wait for room as any
-    /// others do, and for as long as the job is paused. A plan alone writes nothing.
+    /// others do, and for as long as the job is paused. A plan alone writes nothing. In a chain
+    /// they also wait until the instant before is over in all its jobs, unless they are parallel.
     ///
     /// Traps on instants out of order and on more than ``BackfillOrder/limit`` of them.
     ///

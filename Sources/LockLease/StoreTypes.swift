@@ -269,6 +269,8 @@ package struct Grant: Equatable, Sendable {
     package let digest: Digest
     /// Parameters and results, by ``InputName``.
     package var inputs: [String: String] = [:]
+    /// The results that it lacks although they may have been set.
+    package var withheld: [String: ResultLoss] = [:]
 
     package init(run: RunID, key: RunKey, cause: Cause, fence: Fence, digest: Digest) {
         self.run = run
@@ -294,6 +296,7 @@ package struct Completion: Equatable, Sendable {
     package var isFinal = false
     /// What its task has printed with `::set`, for the jobs after it.
     package var results: [String: String] = [:]
+    package var dropped: [String: ResultLoss] = [:]
     package var lane = CommitLane.plain
 
     package init(

@@ -1,7 +1,7 @@
 // What a task says of itself between its lines of output: how far it is, and what came of it.
 
 internal import Platform
-internal import Vocabulary
+package import Vocabulary
 
 /// Something a task has said of itself.
 package enum ProgressLine: Equatable, Sendable {
@@ -10,7 +10,7 @@ package enum ProgressLine: Equatable, Sendable {
     /// `::set name=value`.
     case result(name: String, value: String)
 
-    package static let nameLimit = 64
+    package static let nameLimit = ResultName.byteLimit
     /// The most bytes of a value, and of the words beside a percentage.
     package static let textLimit = 1_024
     package static let resultLimit = 64
@@ -49,17 +49,8 @@ package enum ProgressLine: Equatable, Sendable {
         guard let equals = text.firstIndex(of: "=") else { return nil }
         let name = text[..<equals]
         let value = text[equals...].dropFirst()
-        guard !name.isEmpty, name.utf8.count <= Self.nameLimit,
-            name.utf8.allSatisfy(Self.isNameByte), value.utf8.count <= Self.textLimit
-        else { return nil }
+        guard ResultName.isValid(name), value.utf8.count <= Self.textLimit else { return nil }
         self = .result(name: String(name), value: String(value))
-    }
-
-    private static func isNameByte(_ byte: UInt8) -> Bool {
-        switch byte {
-        case 0x61...0x7A, 0x30...0x39, 0x5F, 0x2E, 0x2D: true
-        case _: false
-        }
     }
 
     private static func percent(_ text: Substring) -> Int? {
@@ -85,6 +76,9 @@ package struct ProgressReader: Equatable, Sendable {
     /// Names that were set; no more than ``ProgressLine/resultLimit`` are.
     private var names: Set<String> = []
 
+    /// The first few results whose last `::set` has not counted.
+    package private(set) var dropped: [String: ResultLoss] = [:]
+
     package init() {}
 
     /// What `batch` says, in order: of progress and of each name only the last.
@@ -95,17 +89,38 @@ package struct ProgressReader: Equatable, Sendable {
         var results: [(name: String, line: ProgressLine)] = []
         Self.eachMarked(in: batch) { bytes in
             switch ProgressLine(bytes) {
-            case nil: break
+            case nil: noteRefusal(of: bytes)
             case .progress(let percent, let text):
                 progress = .progress(percent: percent, text: text)
             case .result(let name, let value):
-                guard names.contains(name) || names.count < ProgressLine.resultLimit else { return }
+                guard names.contains(name) || names.count < ProgressLine.resultLimit else {
+                    return drop(name, .count)
+                }
                 names.insert(name)
+                dropped[name] = nil
                 results.removeAll { $0.name == name }
                 results.append((name, .result(name: name, value: value)))
             }
         }
         return (progress.map { [$0] } ?? []) + results.map(\.line)
+    }
+
+    /// Notes a line that was meant to set a result, if it is one.
+    private mutating func noteRefusal(of line: [UInt8]) {
+        let start = ProgressLine.mark + "set ".utf8
+        guard line.starts(with: start), let sign = line.firstIndex(of: UInt8(ascii: "=")) else {
+            return
+        }
+        let name = String(decoding: line[start.count..<sign], as: UTF8.self)
+        guard ResultName.isValid(name) else {
+            return drop(name.cut(to: ResultName.byteLimit).plain, .name)
+        }
+        drop(name, line.count - sign - 1 > ProgressLine.textLimit ? .length : .encoding)
+    }
+
+    private mutating func drop(_ name: String, _ loss: ResultLoss) {
+        // An earlier value must not pass for the last, however many others are dropped.
+        if dropped.count < ResultLoss.namedLimit || names.contains(name) { dropped[name] = loss }
     }
 
     /// Calls `body` with each line of a task's that begins with the mark.

@@ -1,6 +1,7 @@
 // What must hold at every moment, kept in books of its own beside the store's.
 
 internal import LockLease
+internal import Manifests
 internal import Vocabulary
 
 /// Looks at each call when the store has decided it, and at each start.
@@ -287,6 +288,10 @@ struct Inspector {
         for record in records { close(record.id, .lost, world) }
     }
 
+    mutating func answered(_ run: RunID, as state: RunState, _ world: World) {
+        close(run, state, world)
+    }
+
     private mutating func close(_ run: RunID, _ state: RunState, _ world: World) {
         guard let claim = claimed[run], claim.state.isOpen else { return }
         claimed[run]?.state = state
@@ -348,7 +353,8 @@ struct Inspector {
         startsOfInstants[whole, default: 0] += claim.isForgotten ? 0 : 1
         guard let spec = current(start.key.job)?.job?.spec, spec.retries.limit == 0,
             spec.nodeLoss == .lost, (edits[start.key.job]?.count ?? 0) == 1,
-            startsOfInstants[whole, default: 0] > 1, world.evidence.rollbacks == 0
+            startsOfInstants[whole, default: 0] > 1, world.evidence.rollbacks == 0,
+            world.repairing?.graph?.members[start.name] == nil
         else { return }
         report("I4", start.name, "\(start.key.instant) was started more than once", world)
     }

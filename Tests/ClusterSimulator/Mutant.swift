@@ -72,4 +72,10 @@ package enum Mutant: String, CaseIterable, Sendable {
     case deadlineIgnored = "deadline-ignored"
     /// A courier's commit counts although another has taken over.
     case courierUnfenced = "courier-unfenced"
+    /// A retry by hand is a start like any other.
+    case retryIsNewInstant = "retry-is-new-instant"
+    /// A follower that has run for an instant does not run for it again.
+    case againLeavesFollowers = "again-leaves-followers"
+    /// A backfill's next instant waits only for the first job.
+    case backfillSideBySide = "backfill-side-by-side"
 }

@@ -48,6 +48,7 @@ package enum MutationGate {
         case .refusalIsFinal: [.alerts]
         case .sendingForgotten: [.alerts, .crash, .points]
         case .deadlineIgnored, .courierUnfenced: [.alerts, .pause, .points]
+        case .retryIsNewInstant, .againLeavesFollowers, .backfillSideBySide: [.repairs]
         }
     }
 

@@ -24,6 +24,8 @@ package struct ScenarioOutcome: Equatable, Sendable {
     package var alerts: (arrived: Int, compared: Int) { (arrivals, comparisons) }
     var arrivals: Int
     var comparisons: Int
+    /// Orders of a person that have changed a chain.
+    package var repairs: Int
     /// The last lines before and after the first violation, if they were asked for.
     package var timeline: [String]
 }
@@ -55,7 +57,9 @@ package struct Scenario: Sendable {
         func draw(_ range: ClosedRange<Int>) -> Int { .random(in: range, using: &chance) }
         var setup = Setup()
         // One that came later is drawn by itself: the others' seeds keep what they were known for.
-        let isLate = { [Trouble.masterClock, .flows, .quickRetries, .alerts].contains($0) }
+        let isLate = {
+            [Trouble.masterClock, .flows, .quickRetries, .alerts, .repairs].contains($0)
+        }
         var drawn = Trouble.allCases.filter { trouble in
             !isLate(trouble) && draw(0...(trouble == .blackout ? 29 : 3)) == 0
         }
@@ -83,6 +87,16 @@ package struct Scenario: Sendable {
     {
         let troubles = Self(seed: seed).troubles.filter { !Trouble.beyondAlerts.contains($0) }
         return Self(seed: seed, troubles: troubles + [.alerts], mutant: mutant, hours: hours)
+    }
+
+    /// The scenario of `seed` with a chain that somebody keeps repairing.
+    package static func withRepairs(
+        seed: UInt64,
+        mutant: Mutant? = nil,
+        hours: Int64? = nil
+    ) -> Self {
+        let troubles = Self(seed: seed).troubles + [.repairs]
+        return Self(seed: seed, troubles: troubles, mutant: mutant, hours: hours)
     }
 
     /// Days on which clocks change somewhere, and days like any other.
@@ -113,6 +127,7 @@ package struct Scenario: Sendable {
         world.nodes = (0..<setup.nodes).map { SimulatedNode($0, in: world) }
         world.makeJobs()
         if setup.has(.flows) { world.makeFlows() }
+        if setup.has(.repairs) { world.repairing = Repairing(world) }
         // Masters and nodes of a new cluster need a moment to find each other.
         world.evidence.trouble(nil, from: 0, to: setup.term)
         if setup.has(.alerts) { world.alerting = Alerting(world) }
@@ -132,6 +147,7 @@ package struct Scenario: Sendable {
             world.run(until: world.now + setup.term * 8 + .minutes(4))
             Checker(world).run()
             world.alerting?.finish()
+            if let graph = world.repairing?.graph { world.repairing?.checker.finish(graph) }
         }
         return outcome(of: world)
     }
@@ -152,6 +168,7 @@ package struct Scenario: Sendable {
             repeatsAfterRollback: evidence.repeatsAfterRollback,
             arrivals: world.alerting?.arrivals.count ?? 0,
             comparisons: world.alerting?.comparisons ?? 0,
+            repairs: world.repairing?.checker.repairs ?? 0,
             timeline: timeline(of: world)
         )
     }

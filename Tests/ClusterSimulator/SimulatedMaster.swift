@@ -34,14 +34,21 @@ final class SimulatedMaster {
         put(job, key(name), expecting: .absent, uid: uid, declaredAt: nil)
     }
 
-    /// Makes the jobs of a graph in one commit; nobody edits them.
+    /// Makes the jobs of a graph in one commit; they are not among ``names``.
     func create(_ graph: JobGraph?) {
-        let edits = (graph?.members ?? [:]).sorted { $0.key < $1.key }.map { name, member in
+        put(graph, expecting: (graph?.members ?? [:]).mapValues { _ in .absent })
+    }
+
+    /// Commits those jobs of a graph that are `expected`.
+    func put(_ graph: JobGraph?, expecting expected: [String: EditExpectation]) {
+        let members = (graph?.members ?? [:]).sorted { $0.key < $1.key }
+        let edits = members.compactMap { name, member -> ObjectEdit? in
+            guard let expectation = expected[name] else { return nil }
             let body = JobDocument.encodeBody(member.job)
             world.bodies[ChainDigest.digest(ofBody: body)] = member.job
             return ObjectEdit(
                 key: key(name),
-                expecting: .absent,
+                expecting: expectation,
                 uid: member.uid,
                 change: .put(body: body, gate: JobGate(member.job))
             )

@@ -43,7 +43,7 @@ extension SimulatedNode {
 
     private func read(_ question: @escaping () -> CourierMachine.Event) {
         var answer: CourierMachine.Event?
-        ask(.courier(isWriting: false) { answer = answer ?? question() }) { [unowned self] reply in
+        ask(.work(isWriting: false) { answer = answer ?? question() }) { [unowned self] reply in
             guard case .done = reply, let answer else { return tellCourier(.unread("\(reply)")) }
             tellCourier(answer)
         }
@@ -54,7 +54,7 @@ extension SimulatedNode {
         let kept =
             world.mutant == .courierUnfenced && writes.count > 2
             ? Array(writes.dropFirst()) : writes
-        let request = StoreRequest.courier(isWriting: true) { [world] () throws(StoreError) in
+        let request = StoreRequest.work(isWriting: true) { [world] () throws(StoreError) in
             do throws(StoreError) { try world.store.model.post(kept, at: world.storeClock) } catch {
                 guard case .ledgerChanged = error else { throw error }
                 result = .changed(to: world.store.model.ledger[MessageKeys.courier])

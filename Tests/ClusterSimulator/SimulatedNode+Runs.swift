@@ -177,6 +177,12 @@ struct TaskHabits {
     init() {}
 
     init(_ spec: JobSpec) {
+        // Unless somebody answers, its deadline refuses it.
+        if case .approval = spec.task {
+            shortest = .seconds(60)
+            longest = .seconds(60)
+            failsInPercent = 100
+        }
         guard case .shell(let task) = spec.task, case .line(let line) = task.form else { return }
         let numbers = line.split(separator: " ").dropFirst().compactMap { Int64($0) }
         guard numbers.count >= 4 else { return }

@@ -27,8 +27,8 @@ enum StoreRequest {
     case lastRun(UID)
     case prune(StoreRetention)
     case accept
-    /// A call of a courier, which does its work on the model itself.
-    case courier(isWriting: Bool, () throws(StoreError) -> Void)
+    /// A call of a courier or a person, which does its work on the model itself.
+    case work(isWriting: Bool, () throws(StoreError) -> Void)
 
     /// Whether a refused store must not answer it.
     var isWriting: Bool {
@@ -39,7 +39,7 @@ enum StoreRequest {
         case .open, .renew, .expire, .takeOver, .close, .claim, .finish, .commit, .trigger, .kill,
             .prune, .accept:
             true
-        case .courier(let isWriting, _): isWriting
+        case .work(let isWriting, _): isWriting
         }
     }
 }

@@ -66,6 +66,8 @@ package enum Trouble: String, CaseIterable, Sendable {
     case quickRetries = "quick-retries"
     /// Nodes are couriers, whose channels refuse, hang and recover; no seed draws it by itself.
     case alerts
+    /// Somebody retries, marks, backfills and edits a further chain; no seed draws it by itself.
+    case repairs
 }
 
 /// Where a process may stop or die, exactly.

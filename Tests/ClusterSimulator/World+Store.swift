@@ -10,7 +10,7 @@ extension World {
         defer { alerting?.readEvents() }
         do throws(StoreError) {
             switch request {
-            case .courier(_, let work):
+            case .work(_, let work):
                 try work()
                 return .done
             case .identify: return .identity(store.model.identity(at: clock))
@@ -34,7 +34,8 @@ extension World {
                 return .cursors(cursors)
             case .finish(let session, let completions):
                 defer { spoilFlows(after: completions) }
-                return .finished(finish(session, completions))
+                defer { repairing?.spoil(after: completions) }
+                return .finished(finish(session, completions.map(Repairing.stamped)))
             case .triggers: return .triggers(triggerOutlook())
             case .head: return .pulse(store.model.pulse)
             case .changes(let revision):
@@ -147,6 +148,13 @@ extension World {
         }
         let outcomes = try store.model.claim(claimant, id: id, items: taken, at: clock)
         inspector.claimed(items, outcomes, by: session, as: id, from: sender, self)
+        if let repairing, let graph = repairing.graph {
+            for case .won(let grants) in outcomes {
+                for run in grants.compactMap({ store.model.run($0.run) }) {
+                    repairing.checker.claimed(run, in: graph, isSerial: repairing.isSerial)
+                }
+            }
+        }
         nodes[sender].closeForgotten(outcomes, of: id, session)
         if mutant == .queueDropped {
             for trigger in store.model.waiting where trigger.cause == .queued {

@@ -38,6 +38,7 @@ final class World {
     let evidence: Evidence
     var inspector: Inspector
     var alerting: Alerting?
+    var repairing: Repairing?
     var triggerWaits = TriggerWaits()
     /// The jobs of the trouble `flows`.
     var graph: JobGraph?

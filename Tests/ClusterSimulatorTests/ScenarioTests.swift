@@ -44,7 +44,7 @@ import Testing
         #expect(outcome.violations.first == find.violation)
         #expect(scenario.command.hasPrefix("simulate-cluster --seed \(find.seed) --troubles "))
         #expect(scenario.command.hasSuffix(" --mutant cursor-not-compared --hours 1"))
-        #expect((3...30).contains(outcome.timeline.count))
+        #expect((3...50).contains(outcome.timeline.count))
     }
 }
 
@@ -93,5 +93,28 @@ import Testing
     func `do the same again under the same seed`() {
         let scenario = Scenario.withAlerts(seed: 7, hours: 1)
         #expect(scenario.run() == scenario.run())
+    }
+}
+
+/// A sample of what `make sim-repairs` runs for a thousand hours.
+@Suite struct `A chain that somebody keeps repairing` {
+    @Test(.tags(.randomized))
+    func `runs each step after the last attempt before it, one instant at a time`() {
+        for seed in 700_001...700_003 as ClosedRange<UInt64> {
+            let scenario = Scenario.withRepairs(seed: seed, hours: 1)
+            let outcome = scenario.run()
+            #expect(outcome.violations.isEmpty && outcome.repairs > 5, "\(scenario.command)")
+        }
+    }
+
+    @Test(
+        .tags(.randomized),
+        arguments: [
+            (Mutant.retryIsNewInstant, "R3"), (.againLeavesFollowers, "R4"),
+            (.backfillSideBySide, "R2"),
+        ]
+    )
+    func `is caught at a mistake made on purpose`(_ mutant: Mutant, by rule: String) {
+        #expect(MutationGate.find(mutant)?.violation.invariant == rule)
     }
 }

@@ -130,7 +130,7 @@ extension FakeStore {
     package func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
-    ) async throws(StoreError) -> [String] { throw .unavailable("no flows here") }
+    ) async throws(StoreError) -> FlowOutcome { throw .unavailable("no flows here") }
 
     package func cancel(
         _: TriggerID,

@@ -121,7 +121,49 @@ struct FlowBench {
         try await bench.skips(#require(jobs[name])).map(\.reason)
     }
 
+    /// The records of a job, newest first.
+    func runs(_ name: String) async throws -> [RunRecord] {
+        var filter = RunFilter()
+        filter.job = UID("uid-\(name)")
+        return try await bench.other.runs(filter)
+    }
+
+    /// Such as `b 60`: its job, and the seconds of its instant.
+    func label(_ grant: Grant) -> String {
+        let seconds = Bench.at(0).duration(to: grant.key.instant).milliseconds / 1_000
+        return "\(grant.key.job.text.dropFirst("uid-".count)) \(seconds)"
+    }
+
+    /// Adds instants to the one backfill that a job has.
+    func backfill(_ name: String, _ seconds: [Int64], isParallel: Bool = false) async throws {
+        var order = BackfillOrder(job: Bench.key(name), instants: seconds.map(Bench.at))
+        order.isParallel = isParallel
+        order.id = "of-\(name)"
+        _ = try await bench.store.backfill(order, id: bench.request(), author: "ann")
+    }
+
+    /// Orders the next attempt of a job at the first minute.
+    func rerun(
+        _ name: String,
+        _ scope: FlowOrder.Rerun.Scope = .failure
+    ) async throws -> FlowOutcome {
+        let order = FlowOrder.Rerun(UID("uid-\(name)"), Bench.at(60), scope, by: "ann")
+        return try await bench.other.steer(.rerun(order), posting: [])
+    }
+
+    /// Says that a job was done by hand at the first minute.
+    func mark(
+        _ name: String,
+        as state: RunState = .succeeded,
+        _ results: [String: String] = [:]
+    ) async throws -> FlowOutcome {
+        let id = RunID(bench.fresh("M"))
+        var order = FlowOrder.Mark(UID("uid-\(name)"), Bench.at(60), as: state, id, by: "ann")
+        order.results = results
+        return try await bench.other.steer(.mark(order), posting: [])
+    }
+
     func steer(_ order: (UID, Instant, String) -> FlowOrder) async throws -> [String] {
-        try await bench.other.steer(order(UID("uid-a"), Bench.at(60), "ann"), posting: [])
+        try await bench.other.steer(order(UID("uid-a"), Bench.at(60), "ann"), posting: []).jobs
     }
 }

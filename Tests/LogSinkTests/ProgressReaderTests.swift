@@ -71,4 +71,16 @@ import Vocabulary
         #expect(first.count == 50)
         #expect(second == (0..<64).map { .result(name: "n\($0)", value: "2") })
     }
+
+    @Test func `a result that does not count is named with its cause, until one does`() {
+        var reader = ProgressReader()
+        let long = String(repeating: "v", count: 3_000)
+        let lines = [
+            "::set Row-Count=4", "::set a=1", "::set a=\(long)", "::set b=\(long)", "::set b=2",
+        ]
+        _ = reader.read(LogBatch(lines.map { .out($0) }))
+        #expect(reader.dropped == ["Row-Count": .name, "a": .length])
+        _ = reader.read(LogBatch((0..<63).map { .out("::set n\($0)=1") }))
+        #expect(reader.dropped["n62"] == .count && reader.dropped["n61"] == nil)
+    }
 }

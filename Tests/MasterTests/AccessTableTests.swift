@@ -99,14 +99,24 @@ struct `Every route` {
                 /\{\w+\}/,
                 with: ids[noun] ?? "hidden"
             )
+            let demanded: [Substring: Value] = ["backfill": span, "mark": ["state": "skipped"]]
+            let verb = pattern.split(separator: ":").dropFirst().first ?? ""
+            let query = pattern.hasSuffix("graph:retry") ? "?at=2026-01-01T00:00:00Z" : ""
             let body: Value? =
-                pattern.hasSuffix(":backfill")
-                ? span : method == "PUT" && noun == "jobs" ? ["spec": ["shell": "true"]] : nil
+                demanded[verb] != nil
+                ? demanded[verb]
+                : method == "PUT" && noun == "jobs" ? ["spec": ["shell": "true"]] : nil
             let headers = pattern.contains("{name}") ? ["If-Match": "\"1\""] : [:]
             for (token, refusals) in [
                 (stranger, ["nodes", "cluster"].contains(noun) ? [403] : [404]), (app, [403, 404]),
             ] {
-                let answer = try await yard.send(method, path, body, headers: headers, token: token)
+                let answer = try await yard.send(
+                    method,
+                    path + query,
+                    body,
+                    headers: headers,
+                    token: token
+                )
                 #expect(
                     path == pattern
                         ? !answer.text.contains("hidden") : refusals.contains(answer.status),

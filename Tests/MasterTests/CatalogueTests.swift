@@ -31,6 +31,7 @@ import Workers
         Reasons.endings, Reasons.faults, Reasons.fields, Reasons.general, Reasons.incidents,
         Reasons.jobs,
         Reasons.messages, Reasons.obstacles, Reasons.omissions, Reasons.remedies, Reasons.requests,
+        Reasons.results,
         Reasons.scheduleFaults, Reasons.schedules,
         Reasons.skips, Reasons.steps, Reasons.tasks, Reasons.troubles,
         Reasons.waits, Reasons.warnings, Reasons.why,

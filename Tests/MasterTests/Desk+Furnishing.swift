@@ -64,6 +64,8 @@ extension Desk {
         let admin = Caller(name: "li", tenant: "default", role: .admin)
         try await yard.master.parts.operations.setDrained(true, host: "web3", as: admin)
         for line in [
+            "job add yearly --schedule @yearly --shell true",
+            "job backfill yearly --from 2020-01-01 --to 2020-06-01 --yes",
             "message send ops Hello", "silence add 'etl/*'", "tenant set shop",
             "user add grace --role reader", "token add pipeline",
             "context add acme --url http://127.0.0.1:\(yard.master.port)",

@@ -37,6 +37,8 @@ import Vocabulary
                 words.append(name)
             } else if let noun = Noun(argument.source) {
                 words.append(noun.word == "run" ? "hello" : try await first(noun.word, desk))
+            } else if argument.name == "STATE" {
+                words.append("skipped")
             } else if argument.name == "KEY=VALUE" {
                 words.append("description=new")
             }

@@ -1,6 +1,8 @@
 // Runs of a yard's jobs, claimed and ended by the test itself.
 
 import LockLease
+import MemberAPI
+import Operations
 import TestSupport
 import Testing
 import Vocabulary
@@ -51,6 +53,22 @@ struct TestRuns {
             return []
         }
         return grants
+    }
+
+    /// Claims the starts that are due.
+    func take() async throws -> [Grant] {
+        var items: [ClaimItem] = []
+        var chance = SystemRandomNumberGenerator()
+        let now = yard.master.parts.clock.now
+        for trigger in try await yard.store.dueTriggers(limit: 100) {
+            let job = try await yard.master.parts.operations.editor.current(trigger.name)
+            let subject = ClaimItem.Subject.trigger(trigger.id, run: .make(at: now, using: &chance))
+            let revision = try #require(job?.revision)
+            items.append(ClaimItem(job: trigger.key.job, revision: revision, subject: subject))
+        }
+        return try await yard.store.claim(session, id: .random, items: items).flatMap { outcome in
+            if case .won(let grants) = outcome { grants } else { [Grant]() }
+        }
     }
 
     func finish(_ grants: [Grant], as state: RunState) async throws {

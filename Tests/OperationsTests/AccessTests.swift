@@ -28,6 +28,7 @@ import Vocabulary
             _ = try await operations.cancelStarts(of: "a", as: caller)
         case .killRun: _ = try await operations.kill(run, as: caller)
         case .retryRun: _ = try await operations.retry(run, as: caller)
+        case .markRun: _ = try await operations.mark(run, MarkWish(.succeeded), as: caller)
         case .drainNode: _ = try await operations.drain(NodeName("n1"), as: caller)
         case .editJob: _ = try await operations.addJob("b", spec, as: caller)
         case .editCalendar:

@@ -89,10 +89,18 @@ import Vocabulary
         try await run("sign-off", to: .succeeded)
         let release = try await run("release", to: end)
         let before = await waiting()
-        #expect(await refusal { try await operations.retry(release, as: bo) } != "")
+        #expect(
+            await refusal {
+                try await operations.retry(release, isAgain: end == .succeeded, as: bo)
+            } != ""
+        )
         #expect(await refusal { try await operations.retryChain(of: first, as: bo) } != "")
         #expect(await waiting() == before)
-        #expect(await refusal { try await operations.retry(release, as: ada) } == "")
+        #expect(
+            await refusal {
+                try await operations.retry(release, isAgain: end == .succeeded, as: ada)
+            } == ""
+        )
     }
 
     @Test func `is retried only by an approver after it has run alone`() async throws {

@@ -71,6 +71,10 @@ private struct Furnisher {
                 greatestLiving: 1,
                 as: admin
             )
+        case .backfill:
+            try await apply(.job, "daily", ["shell": "true", "schedule": "@daily"])
+            let wish = BackfillWish(from: .epoch, to: .epoch, isAgain: true)
+            _ = try await operations.backfill("daily", wish, as: admin)
         case .workerDrain: try await operations.setDrained(true, host: "web1", as: admin)
         case .executor:
             try await operations.apps.register("http://a", token: "t", of: "x", as: admin)

@@ -37,12 +37,15 @@ struct CommandExit {
         Self(
             code: .runFailed,
             meaning: ExitCode.runFailed.meaning,
-            commands: ["job run", "run retry"]
+            commands: ["job run", "run retry", "job backfill", "backfill show"]
         ),
         Self(
             code: .timedOut,
             meaning: ExitCode.timedOut.meaning,
-            commands: ["job run", "run retry", "kill", "run kill", "channel test", "message send"]
+            commands: [
+                "job run", "run retry", "kill", "run kill", "channel test", "message send",
+                "job backfill", "backfill show",
+            ]
         ),
         Self(
             code: .unconfirmed,

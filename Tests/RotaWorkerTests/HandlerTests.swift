@@ -10,6 +10,7 @@ import Testing
             run.progress(140, "two\nlines")
             run.set("pages", 40)
         }
+        On("quote") { run in run.log("::set a=1\r\n::set b=2") }
         for name in ["a", "b"] { On(name) { _ in throw Skip(name) } }
     }
 
@@ -17,6 +18,11 @@ import Testing
         let run = try await worker.test("close", Month(month: "2026-11"))
         #expect(run.output == "closing 2026-11\n::progress 100 two lines\n::set pages=40\n")
         #expect(run.results == ["pages": "40"])
+    }
+
+    @Test func `takes no logged text for a result`() async throws {
+        let run = try await worker.test("quote")
+        #expect(run.output == " ::set a=1\r\n ::set b=2\n" && run.results.isEmpty)
     }
 
     @Test func `throws what the handler throws`() async {

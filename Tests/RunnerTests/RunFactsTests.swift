@@ -49,4 +49,14 @@ struct RunFactsTests {
         let notes = sink.noteTries
         #expect(notes >= 2 && notes < 30, "\(notes) notes")
     }
+
+    @Test func `a result that is dropped is named in the log, and no earlier value travels`()
+        async throws
+    {
+        let world = try RunFixture()
+        let order = RunOrder.shell("echo ::set a=1; printf '::set a=%2000d\\n' 2; echo ::set b=3")
+        let report = try await world.run(order)
+        #expect(report.results == ["b": "3"] && report.dropped == ["a": .length])
+        #expect("\(try await world.log(of: order))".contains("the result a "))
+    }
 }

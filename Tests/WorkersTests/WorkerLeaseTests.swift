@@ -34,6 +34,12 @@ import Workers
         #expect(lease.expiry.state == .lost)
     }
 
+    @Test mutating func `says that its worker was stopped`() throws {
+        hear(try report("a", "started"))
+        let end = hear(try report("a", "cancelled", ["why": "stop"])).end
+        #expect(end?.state == .lost && end?.reason.hasSuffix("told to stop") == true)
+    }
+
     @Test mutating func `takes each byte of the log once`() throws {
         #expect(hear(try report("a", "started", ["text": "é\n"])).output == Array("é\n".utf8))
         #expect(hear(try report("a", "running", ["text": "é\nb\n"])).output == Array("b\n".utf8))

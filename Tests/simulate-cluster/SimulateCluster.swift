@@ -5,7 +5,7 @@ internal import Glibc
 
 /// `simulate-cluster [--seeds COUNT] [--from SEED] [--troubles WORD,…] [--mutant WORD] [--hours N]`
 /// runs scenarios whose troubles each seed draws; `--seed SEED …` runs one and tells its story;
-/// `--troubles drawn,alerts` adds couriers to those;
+/// `--troubles drawn,alerts` adds couriers to those, and `drawn,repairs` a chain that is repaired;
 /// `mutants [COUNT] [WORD…]` counts the seeds that each mistake takes to be found.
 @main
 struct SimulateCluster {
@@ -24,7 +24,9 @@ struct SimulateCluster {
         }
         guard words.isEmpty else { return fail("unknown word \(words[0])") }
         var troubles: [Trouble]?
-        if let list = options["troubles"], !["drawn", "drawn,alerts"].contains(list) {
+        if let list = options["troubles"],
+            !["drawn", "drawn,alerts", "drawn,repairs"].contains(list)
+        {
             troubles = []
             for word in list.split(separator: ",") where word != "none" {
                 guard let trouble = Trouble(rawValue: String(word)) else {
@@ -39,11 +41,13 @@ struct SimulateCluster {
             guard mutant != nil else { return fail("no such mutant: \(word)") }
         }
         let hours = options["hours"].flatMap { Int64($0) }
-        let hasAlerts = options["troubles"] == "drawn,alerts"
+        let list = options["troubles"]
         let make = { @Sendable [troubles, mutant] (seed: UInt64) in
-            hasAlerts
-                ? Scenario.withAlerts(seed: seed, mutant: mutant, hours: hours)
-                : Scenario(seed: seed, troubles: troubles, mutant: mutant, hours: hours)
+            switch list {
+            case "drawn,alerts": Scenario.withAlerts(seed: seed, mutant: mutant, hours: hours)
+            case "drawn,repairs": Scenario.withRepairs(seed: seed, mutant: mutant, hours: hours)
+            case _: Scenario(seed: seed, troubles: troubles, mutant: mutant, hours: hours)
+            }
         }
         if let seed = options["seed"].flatMap({ UInt64($0) }) { return runOne(make(seed)) }
         let first = options["from"].flatMap { UInt64($0) } ?? 1

@@ -120,7 +120,13 @@ class Run:
         return self._unsent.decode()
 
     def log(self, line: object) -> None:
-        """Adds a line to the log; it never waits, and drops lines while 4 MiB are unsent."""
+        """Adds a line to the log; it never waits, and drops lines while 4 MiB are unsent.
+
+        A line that begins with `::` gets a blank before it, so that logged data sets no result.
+        """
+        self._log("\n".join(f" {part}" if part.startswith("::") else part for part in str(line).split("\n")))
+
+    def _log(self, line: str) -> None:
         data = f"{line}\n".encode(errors="replace")
         with self._lock:
             is_full = len(self._unsent) + len(data) > BACKLOG_BYTES
@@ -132,10 +138,12 @@ class Run:
 
     def progress(self, percent: float, text: object = "") -> None:
         """Tells how far it is, from 0 to 100."""
-        self.log(f"::progress {min(100, max(0, int(percent)))} {_line(text)}")
+        self._log(f"::progress {min(100, max(0, int(percent)))} {_line(text)}")
 
     def set(self, name: str, value: object) -> None:
-        """Sets a result for people and for later jobs; a run has at most 64, of 1 KiB each."""
+        """Sets a result for people and for later jobs; a run has at most 64, of 1 KiB each. A dict or a list is written as JSON."""
+        if isinstance(value, (dict, list)):
+            value = json.dumps(value, separators=(",", ":"), default=str)
         with self._lock:
             self.results[name] = _line(value)
             self._append(f"::set {_line(name)}={_line(value)}\n".encode(errors="replace"))
@@ -555,6 +563,7 @@ class Worker:
                 self._call(run._offer["handler"], run)
         except Cancelled:
             end = {"state": "cancelled"}
+            why = "stop" if self._left_at else ""
         except Skip as skip:
             end = {"state": "skipped"}
             why = str(skip)

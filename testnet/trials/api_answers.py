@@ -128,7 +128,9 @@ def jobs(api: API) -> None:
     api("POST /v1/jobs/{name}/versions/{version}:restore", name="report", version=1)
     api("POST /v1/jobs", {"name": "hourly", "spec": {"shell": "true", "schedule": "@hourly"}})
     api("POST /v1/import:crontab", {"text": "0 0 1 1 * true\n@reboot true\n", "prefix": "cron/"})
-    api("POST /v1/jobs/{name}:backfill", {"from": "2020-06-01T00:00:00Z", "to": "2021-06-01T00:00:00Z"}, name="a/yearly")
+    backfill = api("POST /v1/jobs/{name}:backfill", {"from": "2020-06-01T00:00:00Z", "to": "2021-06-01T00:00:00Z"}, name="a/yearly")["id"]
+    api("GET /v1/backfills/{id}", id=backfill)
+    api("POST /v1/backfills/{id}:cancel", id=backfill)
     api("POST /v1/jobs/{name}:pause", {"reason": "wrong sums"}, name="report")
     api("GET /v1/jobs/{name}", name="report")
     api("POST /v1/jobs/{name}:resume", name="report")
@@ -159,7 +161,9 @@ def runs(api: API) -> None:
     run = api.ended(api.start("report"))
     api("GET /v1/runs/{id}/log:search", id=run, q="report")
     api("GET /v1/runs/{id}/log", id=run)
-    api("POST /v1/runs/{id}:retry", id=run)
+    api("GET /v1/runs/{id}/retry-plan", id=run)
+    api("POST /v1/runs/{id}:mark", {"state": "skipped", "reason": "not needed", "results": {"rows": "0"}}, id=run)
+    api("POST /v1/runs/{id}:retry", id=run, again="true")
     api("POST /v1/runs", {"spec": {"shell": "true"}})
     for part in "", "/next", "/runs", "/versions", "/why":
         api("GET /v1/jobs/{name}" + part, name="report")
@@ -186,6 +190,7 @@ def chains(api: API) -> None:
     api.ended(refused)
     eventually(lambda: "not-run" in json.dumps(api("GET /v1/runs/{id}/tree", id=first)))
     api("POST /v1/runs/{id}/tree:retry", id=first)
+    api("POST /v1/jobs/{name}/graph:retry", name="ship", at=api("GET /v1/runs/{id}", id=first)["instant"])
     api("POST /v1/runs/{id}:approve", id=api.running("sign-off"))
     api.running("ship")
     secret = {"kind": "secret", "name": "db", "spec": {"value": "correct horse"}}

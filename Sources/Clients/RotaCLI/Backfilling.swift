@@ -8,6 +8,7 @@ internal import Vocabulary
 enum Backfilling {
     static let start = TimeOption("from", looking: .back, "The first instant, or a day")
     static let end = TimeOption("to", looking: .back, "The last instant; now if not given")
+    static let parallel = Option.flag("parallel", "Let several instants be in its chain at once")
 
     /// Instants in one request, so that there is progress to tell of.
     private static let part = 500
@@ -24,6 +25,7 @@ enum Backfilling {
             try session.time(end, from: wish.from) ?? session.world.clock.now
         wish.limit = given.number("limit")
         wish.isAgain = given.flag("again")
+        wish.isParallel = given.has(parallel)
         wish.isPlan = true
         let plan = try await send(wish, for: name, session)
         if given.flag("plan") || plan.starts == 0 {
@@ -63,6 +65,8 @@ enum Backfilling {
                 throw error
             }
             if let sum { total = total.changed { $0.include(earlier: sum.content) } }
+            wish.continued = wish.continued ?? total.id
+            total = total.changed { $0.id = wish.continued }
             sum = total
             let count = total.items.count
             if all > part { session.note("\(count) of \(all) instants") }
@@ -72,12 +76,15 @@ enum Backfilling {
                 continue
             }
             let paused = total.pause == nil ? "" : " once it is resumed"
-            session.report(
-                "job/\(name) will run for \(total.starts.counted("instant"))\(paused)",
-                revision: nil,
-                object: total.value,
-                as: ["job/\(name)"]
-            )
+            let words = "job/\(name) will run for \(total.starts.counted("instant"))\(paused)"
+            if let id = total.id, session.invocation.has(Backfills.wait) {
+                session.note("\(words): backfill/\(id)".plain)
+                return try await Backfills.follow(id, session)
+            }
+            session.report(words, revision: nil, object: total.value, as: ["job/\(name)"])
+            if let id = total.id, session.settings.format.isForPeople {
+                session.note("To follow it: rota backfill show \(id.plain) --wait")
+            }
             return .done
         }
     }
@@ -106,6 +113,14 @@ enum Backfilling {
         }
         if let next = plan.next {
             text += "  --limit ends it there; the next is \(session.times.iso(next))\n"
+        }
+        if !plan.preconditions.isEmpty {
+            let jobs = plan.preconditions.joined(separator: ", ").plain
+            text += "  each runs only if its precondition was met: \(jobs)\n"
+        }
+        if let isSerial = plan.isSerial {
+            let order = isSerial ? "one instant at a time" : "several instants at once"
+            text += "  the jobs after it run too, \(order)\n"
         }
         if plan.pause != nil { text += "  paused: nothing starts before it resumes\n" }
         return text

@@ -1,4 +1,4 @@
-// Adding, pausing and deleting jobs, which take more than other objects do.
+// Adding and deleting jobs, which take more than other objects do.
 
 internal import API
 internal import CommandTable
@@ -8,14 +8,6 @@ internal import Vocabulary
 
 /// Commands that change jobs.
 enum JobEditing {
-    static let reason = Option.text("reason", "TEXT", "Tell others why the job is paused")
-    static let term = TermOptions()
-    static let onlyReason = Option.text(
-        "reason",
-        "TEXT",
-        "Only the pause with this reason; others stay"
-    )
-
     private static let noun = ObjectNoun(.job)
 
     static func add(_ session: Session) async throws(Failure) -> ExitCode {
@@ -86,43 +78,6 @@ enum JobEditing {
             }
             let change = try await session.api.change(Endpoints.deleteJob(name), ifVersion: version)
             report.add(noun.title(name), "deleted", change)
-        }
-        return .done
-    }
-
-    static func pause(_ session: Session) async throws(Failure) -> ExitCode {
-        var body = PauseRequest()
-        body.reason = session.invocation.text(reason)
-        body.until = try session.end(of: term)
-        return try await changeEach(by: { Endpoints.pauseJob($0, body: body) }, session) { status in
-            if let held = status.holdsUp {
-                return "paused; that holds up \(held.joined(separator: ", "))"
-            }
-            guard let pause = status.pause, pause.parts.count > 1 else { return "paused" }
-            return "is paused: \(pause.reasons)"
-        }
-    }
-
-    static func resume(_ session: Session) async throws(Failure) -> ExitCode {
-        let body = ResumeRequest { $0.reason = session.invocation.text(onlyReason) }
-        return try await changeEach(by: { Endpoints.resumeJob($0, body: body) }, session) {
-            status in
-            status.pause.map { "is paused: \($0.reasons)" } ?? "resumed"
-        }
-    }
-
-    /// Sends each of the chosen jobs its `question`, and tells in `words` what has come of it.
-    private static func changeEach(
-        by question: (String) -> Question<JobView>,
-        _ session: Session,
-        words: (JobView.Status) -> String
-    ) async throws(Failure) -> ExitCode {
-        let names = try await noun.chosenNames(session)
-        var report = ChangeReport(of: names.count, session)
-        defer { report.finish() }
-        for name in names {
-            let change = try await session.api.change(question(name))
-            report.add(noun.title(name), words(change.answer.status), change)
         }
         return .done
     }

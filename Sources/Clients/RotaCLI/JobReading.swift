@@ -72,7 +72,7 @@ enum JobReading {
         for job in jobs {
             let status = job.status
             var row = [
-                Cell(job.head.name, .bold), StateSign.cell(status.state),
+                Cell(job.head.name, .bold), status.cell,
                 Cell(session.times.near(status.next)),
                 Cell(session.times.near(status.last?.claimed)),
                 Cell(job.words(session)),
@@ -97,9 +97,18 @@ enum JobReading {
             let until = pause.until.map { ", until \(times.absolute($0))" } ?? ""
             facts.add("paused", "\(pause.reasons) since \(times.absolute(pause.since))\(until)")
         }
+        for pause in status.plannedPauses {
+            let until = pause.until.map { " until \(times.absolute($0))" } ?? ""
+            facts.add(
+                "planned",
+                "pause from \(times.absolute(pause.since))\(until): \(pause.reasons)"
+            )
+        }
         facts.add("when", job.words(session))
         facts.add("next", status.next.map(times.inFull))
-        facts.add("last", status.last.map { "\($0.state.text)  \($0.id)" })
+        facts.add("last", status.last.map { "\($0.wholeStateWord)  \($0.id)" })
+        facts.add("parts", status.last?.parts?.words)
+        facts.add("approval", status.last?.approval?.terms(times.absolute))
         for warning in status.warnings { facts.add("warning", warning) }
         return facts
     }
@@ -127,7 +136,16 @@ extension JobView.Status {
     /// One word: paused, running, or how the last run ended.
     fileprivate var state: String {
         if pause != nil { return "paused" }
-        return openRuns > 0 ? RunState.runningWord : last?.state.text ?? "new"
+        if last?.approval != nil { return RunView.approvalWord }
+        return openRuns > 0 ? RunState.runningWord : last?.wholeStateWord ?? "new"
+    }
+
+    /// The same for a list, which says how many parts have failed.
+    fileprivate var cell: Cell {
+        guard pause == nil, openRuns == 0, let parts = last?.parts, parts.counts.failed > 0 else {
+            return StateSign.cell(state)
+        }
+        return StateSign.bad.cell(parts.words)
     }
 }
 

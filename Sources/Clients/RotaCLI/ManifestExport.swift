@@ -117,7 +117,11 @@ struct ManifestExport {
         var manifest = Manifest(.object(kind), name: object.head.name, spec: spec)
         manifest.applySet = object.head.applySet
         // So that nothing starts elsewhere that was stopped.
-        if kind == .job { manifest.pause = JobView(lenient: object.value).status.pause?.pause }
+        let status = kind == .job ? JobView(lenient: object.value).status : nil
+        manifest.pause = status?.pause?.pause
+        if status?.plannedPauses.isEmpty == false {
+            session.noteWarnings(["its planned pauses are not exported"], about: manifest.title)
+        }
         // A job that is older than a default would get it when it is made afresh.
         manifest.takesTenantDefaults = manifest.spec(under: settings, replacing: nil) == spec
         if PingUUID.text(in: spec) == PingUUID.mark {

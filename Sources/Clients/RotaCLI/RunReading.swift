@@ -23,6 +23,7 @@ enum RunReading {
         "Only runs on this node",
         from: Noun.node.source
     )
+    static let eachPart = Option.flag("parts", "A line for each part, not one for its instant")
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
@@ -31,16 +32,28 @@ enum RunReading {
             return try await WaitingStarts.list(session)
         }
         var trimming: Set<String> = []
+        // A state or a node is one part's, and programs get every run.
+        let foldsParts =
+            session.settings.format.isForPeople
+            && ![eachPart, states, failed, nodes].contains(where: given.has)
+        let rows = { table($0, foldingParts: foldsParts, session) }
+        let isWanted = try session.filter(over: rows)
+        var folded: Set<String> = []
+        func isListed(_ run: RunView) -> Bool {
+            let isFolded = foldsParts && run.parts != nil
+            return (!isFolded || folded.insert("\(run.instant) \(run.job)").inserted)
+                && isWanted?(run) != false
+        }
         let found = try await session.api.list(
             each: queries(session).map { Endpoints.runs(query: $0) },
             by: \.id,
             limit: limit,
-            keeping: session.filter { table($0, session) },
+            keeping: foldsParts || isWanted != nil ? isListed : nil,
             atEnd: { if let setting = $0.setting { trimming.insert(setting) } }
         )
         // An id begins with its time, so that this is the order in which the API lists them.
         let runs = Array(found.sorted { $0.id > $1.id }.prefix(limit))
-        session.print(runs, as: \.title, orSay: "There are no such runs.") { table($0, session) }
+        session.print(runs, as: \.title, orSay: "There are no such runs.") { rows($0) }
         if runs.isEmpty, session.settings.format.isForPeople {
             await NodeNotice.tell(nodes: given.texts(nodes), session)
         }
@@ -82,11 +95,17 @@ enum RunReading {
         return .done
     }
 
-    static func table(_ runs: [RunView], _ session: Session) -> TextTable {
+    /// `foldingParts`: A part stands for its instant, and its line leads to one that has failed.
+    static func table(
+        _ runs: [RunView],
+        foldingParts: Bool = false,
+        _ session: Session
+    ) -> TextTable {
         let isWide = session.settings.format == .wide
         var table = TextTable(
             [
-                .fixed("RUN"), .elastic("JOB"), .fixed("STATE").of(RunState.words), .fixed("NODE"),
+                .fixed("RUN"), .elastic("JOB"),
+                .fixed("STATE").of(RunState.words + [RunView.approvalWord]), .fixed("NODE"),
                 .fixed("STARTED"), .fixed("TOOK"), .fixed("EXIT"),
             ]
                 + (isWide
@@ -94,10 +113,16 @@ enum RunReading {
         )
         for run in runs {
             var row = [
-                Cell(run.id.text), Cell(run.job, .bold), run.state.cell,
+                Cell(run.id.text), Cell(run.job, .bold), StateSign.cell(run.stateWord),
                 Cell(run.node.text), Cell(session.times.near(run.claimed)), Cell(run.took),
                 Cell(run.exitWords),
             ]
+            if foldingParts, let parts = run.parts {
+                row = [
+                    Cell((parts.failedRun ?? run.id).text), row[1], parts.state.cell, Cell("-"),
+                    row[4], Cell("-"), Cell(parts.words),
+                ]
+            }
             if isWide {
                 row += [
                     Cell(run.origin.words), Cell(session.times.iso(run.instant)),
@@ -112,7 +137,7 @@ enum RunReading {
     private static func page(_ run: RunView, _ session: Session) -> String {
         let times = session.times
         var lines = [
-            ("run", run.id.text), ("job", run.job), ("state", run.state.text),
+            ("run", run.id.text), ("job", run.job), ("state", run.stateWord),
             ("reason", run.reason), ("exit", run.exitWords), ("node", run.node.text),
             ("cause", run.origin.words), ("due", times.withWeekday(run.instant)),
             ("started", times.withWeekday(run.claimed)),
@@ -123,11 +148,30 @@ enum RunReading {
             let text = progress.text.isEmpty ? "" : " \(progress.text)"
             lines.append(("progress", "\(progress.percent)%\(text)"))
         }
-        for (name, value) in run.results.sorted(by: { $0.key < $1.key }) {
-            lines.append(("result", "\(name)=\(value)"))
+        if let approval = run.approval {
+            lines += [
+                ("question", approval.question), ("approval", approval.terms(times.withWeekday)),
+                ("try", "rota run approve \(run.id), or refuse"),
+            ]
+        }
+        let handedOn = run.startParameters.filter { run.parameters[$0.key] != $0.value }
+        let values = [
+            ("parameter", run.parameters), ("chain", handedOn), ("given", run.givenResults),
+            ("result", run.results),
+        ]
+        for (label, values) in values {
+            lines += values.sorted { $0.key < $1.key }.map { (label, "\($0)=\($1)") }
+        }
+        lines += run.dropped.map { ("dropped", "\($0.name): \($0.why)") }
+        if let mark = run.mark, mark.run != run.id {
+            lines.append(("marked", "\(mark.state.text) by \(mark.author): \(mark.run)"))
         }
         lines.append(("attempt", "\(run.attempt)"))
         if run.shard != Shard.whole.description { lines.append(("shard", run.shard)) }
+        if let parts = run.parts {
+            let other = parts.failedRun.flatMap { $0 == run.id ? nil : ": rota run show \($0)" }
+            lines.append(("parts", parts.words + (other ?? "")))
+        }
         lines += [("fence", "\(run.fence)"), ("revision", run.revision.description)]
         if let kill = run.kill { lines.append(("kill", "ordered by \(kill.author)")) }
         if let doubt = EndInDoubt(run) {

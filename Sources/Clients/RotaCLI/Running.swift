@@ -44,13 +44,7 @@ enum Running {
 
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
         let given = session.invocation
-        var parameters: [String: Value] = [:]
-        for word in given.texts(parameter) {
-            guard let sign = word.firstIndex(of: "=") else {
-                throw .usage("-p is \(word.quoted). Write KEY=VALUE")
-            }
-            parameters[String(word[..<sign])] = .string(String(word[sign...].dropFirst()))
-        }
+        let parameters = try given.assignments(parameter).mapValues(Value.string)
         let body = StartRequest { $0.parameters = parameters.isEmpty ? nil : .object(parameters) }
         let noun = ObjectNoun(.job)
         let names = try await noun.chosenNames(session)
@@ -73,10 +67,16 @@ enum Running {
         for id in ids where ids.count > 1 {
             _ = try await session.api.get(Endpoints.run(RunID(id)))
         }
-        if session.invocation.has(graph) { return try await Chains.retry(session) }
+        let given = session.invocation
+        guard !given.has(graph) || !given.has(Repairs.again) else {
+            throw .usage("--again and --graph exclude each other. --again runs what follows too")
+        }
+        if given.has(Repairs.plan) { return try await Repairs.plan(ids, session) }
+        if given.has(graph) { return try await Chains.retry(session) }
+        let query = RetryQuery { $0.isAgain = given.has(Repairs.again) }
         let orders = ids.map { id in
             Order(
-                question: Endpoints.retryRun(RunID(id)),
+                question: Endpoints.retryRun(RunID(id), query: query),
                 job: nil,
                 words: "run \(id) will be run again"
             )
@@ -166,12 +166,13 @@ enum Running {
             let run = try await end(of: id, deadline, session)
             let isPart = run.origin.cause?.isPart == true
             if given.has(follow), isPart {
-                session.note("that was one part; the others: rota run list --job \(name)")
+                session.note("that was one part; the others: rota run list --job \(name) --parts")
             }
-            if given.has(graph) || isPart {
+            let isOfChain = given.has(graph) || given.has(Repairs.again)
+            if isOfChain || isPart {
                 return try await Chains.end(
                     of: id,
-                    only: given.has(graph) ? nil : name,
+                    only: isOfChain ? nil : name,
                     deadline,
                     session
                 )

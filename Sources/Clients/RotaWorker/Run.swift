@@ -58,7 +58,7 @@ public final class Run: Sendable {
 
     /// Tells how far it is, from 0 to 100.
     public func progress(_ percent: Int, _ text: String = "") {
-        log("::progress \(min(100, max(0, percent))) \(Self.oneLine(text))")
+        append("::progress \(min(100, max(0, percent))) \(Self.oneLine(text))")
     }
 
     /// Sets a result for people and for later jobs; a run has at most 64, of 1 KiB each.
@@ -71,7 +71,20 @@ public final class Run: Sendable {
     }
 
     /// Adds a line to the log; it never waits, and drops lines while 4 MiB are unsent.
+    ///
+    /// A line that begins with `::` gets a blank before it, so that logged data sets no result.
     public func log(_ line: String) {
+        var bytes: [UInt8] = []
+        for part in line.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        {
+            bytes += (part.starts(with: "::".utf8) ? " " : "").utf8
+            bytes += part
+            bytes += "\n".utf8
+        }
+        append(String(decoding: bytes.dropLast(), as: UTF8.self))
+    }
+
+    private func append(_ line: String) {
         state.withLock {
             let isFull = $0.pending.count + line.utf8.count > Self.backlogBytes
             if !isFull {

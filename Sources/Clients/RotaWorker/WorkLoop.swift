@@ -248,6 +248,8 @@ actor WorkLoop {
     }
 
     private func ended(_ id: String, _ end: [String: JSON]) {
+        var end = end
+        if end["state"] == .text("cancelled"), leftAt != nil { end["why"] = .text("stop") }
         if open[id]?.isDisowned == true { open[id] = nil } else { open[id]?.end = end }
         hasNews = true
         step()

@@ -61,7 +61,7 @@ extension RunOrder {
 
 extension RunReport {
     private enum Key: String {
-        case run, fence, state, exit, results, reason, retry
+        case run, fence, state, exit, results, dropped, reason, retry
     }
 
     var value: Value {
@@ -71,6 +71,9 @@ extension RunReport {
         members[.state] = .string(state.rawValue)
         members[.exit] = exit.map { .string($0.description) }
         if !results.isEmpty { members[.results] = .object(results.mapValues { .string($0) }) }
+        if !dropped.isEmpty {
+            members[.dropped] = .object(dropped.mapValues { .string($0.rawValue) })
+        }
         members[.reason] = .string(reason)
         members[.retry] = retry.map { .integer($0.milliseconds) }
         return members.value
@@ -92,6 +95,9 @@ extension RunReport {
         )
         retry = members[.retry]?.integer.map { .milliseconds($0) }
         results = members[.results]?.object?.compactMapValues(\.string) ?? [:]
+        dropped =
+            members[.dropped]?.object?.compactMapValues { $0.string.flatMap(ResultLoss.init) }
+            ?? [:]
     }
 }
 

@@ -359,7 +359,14 @@ package actor RunKeeper {
         let reason = logs[run]?.covered(words) ?? words
         log.debug("run.finished", ["run": run.text, "state": state.rawValue, "reason": reason])
         var report = RunReport(entry.order.grant, state, exit, reason)
-        report.results = logs[run]?.results(at: SystemClock.wall) ?? [:]
+        if let results = logs[run]?.results(at: SystemClock.wall) {
+            report.results = results.travelling
+            report.dropped = results.dropped
+        }
+        // That results do not travel matters only where a job follows, which the store knows.
+        for (name, loss) in report.dropped.sorted(by: { $0.key < $1.key }) where loss != .total {
+            note("the result \(name) \(loss.reason.text)", in: run)
+        }
         if [.failed, .returned].contains(state) { report.retry = entry.retry }
         conclude(report, of: entry.order)
         if entry.lease?.isInherited == true {

@@ -131,12 +131,17 @@ struct RunLog {
     /// them.
     func covered(_ text: String) -> String { mask.covering(text) }
 
-    /// What the task has set, also in lines that the sink has not had yet.
-    func results(at wall: Instant) -> [String: String] {
+    /// What the task has set, also in lines that the sink has not had yet, and what of that is lost.
+    func results(at wall: Instant) -> (travelling: [String: String], dropped: [String: ResultLoss])
+    {
         var rest = self
         rest.collector.endLines(at: wall)
         while case let batch = rest.collector.takeBatch(), !batch.isEmpty { rest.read(batch) }
-        return rest.facts.results.travelling
+        var dropped = rest.progress.dropped
+        let all = rest.facts.results.filter { dropped[$0.key] == nil }
+        let travelling = all.travelling
+        for name in all.keys where travelling[name] == nil { dropped[name] = .total }
+        return (travelling, dropped)
     }
 
     /// No more output comes.

@@ -41,6 +41,8 @@ package struct RunReport: Equatable, Sendable {
     package let reason: String
     /// What its task has printed with `::set`.
     package var results: [String: String] = [:]
+    /// Those that are not among them.
+    package var dropped: [String: ResultLoss] = [:]
     /// When its handler wants the next attempt; below zero: never.
     package var retry: Duration?
 

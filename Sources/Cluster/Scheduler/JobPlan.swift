@@ -49,6 +49,7 @@ struct JobPlan: Sendable {
     let audience: Ranking.Audience
     let misfires: Misfires
     let pause: Pause?
+    let plannedPauses: [Pause]
     /// For plans that are shared, or read anew when calendars change.
     var kept: Kept?
     var spans: [Span]
@@ -64,11 +65,8 @@ struct JobPlan: Sendable {
     /// How many jobs have it.
     var users = 0
 
-    /// Whether nothing may be claimed at `now`.
-    func isPaused(at now: Instant) -> Bool {
-        guard let pause else { return false }
-        return pause.until.map { now <= $0 } ?? true
-    }
+    /// The pause during which nothing may be claimed at `now`.
+    func pause(at now: Instant) -> Pause? { Pause.inForce(pause, planned: plannedPauses, at: now) }
 }
 
 /// All plans; the usual ones are made once and forgotten with their last user.
@@ -87,7 +85,7 @@ struct PlanLibrary: Sendable {
 
     /// Answered without a copy of the plan: every job that comes or rests asks.
     func hasTimes(_ index: JobPlan.Index) -> Bool { plans[index].hasTimes }
-    func pause(of index: JobPlan.Index) -> Pause? { plans[index].pause }
+    func pause(of index: JobPlan.Index, at now: Instant) -> Pause? { plans[index].pause(at: now) }
     func audience(of index: JobPlan.Index) -> Ranking.Audience { plans[index].audience }
     func tenant(of index: JobPlan.Index) -> String { plans[index].tenant }
 
@@ -95,7 +93,8 @@ struct PlanLibrary: Sendable {
 
     /// Whether nothing may be claimed under the plan at `now`.
     func isPaused(_ index: JobPlan.Index, at now: Instant) -> Bool {
-        plans[index].pause != nil && plans[index].isPaused(at: now)
+        (plans[index].pause != nil || !plans[index].plannedPauses.isEmpty)
+            && pause(of: index, at: now) != nil
     }
 
     /// The schedule of a plan that has but one, and was never edited or paused.
@@ -129,6 +128,7 @@ struct PlanLibrary: Sendable {
             audience: ranking.acquire(outline.job.spec, in: outline.tenant),
             misfires: JobPlan.Misfires(outline.job.spec),
             pause: outline.job.pause,
+            plannedPauses: outline.job.plannedPauses,
             kept: kept,
             spans: [],
             hasTimes: false,

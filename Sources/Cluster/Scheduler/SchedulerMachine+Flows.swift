@@ -28,25 +28,27 @@ extension SchedulerMachine {
             case .instants(_, _, let runs, _): runs.map(\.instant)
             case .trigger(let id, _): triggers.entries[id].map { [$0.trigger.key.instant] } ?? []
             }
-        for first in Set(links.firsts.values) {
-            // What falls into a pause counts: an older success must not stand in for it.
-            let stretches = stretches(of: first).map {
-                Timeline.Stretch(schedule: $0.schedule, isPaused: false, through: $0.through)
+        let own =
+            spec.flow.parameters.isEmpty && links.firsts.isEmpty ? [] : stretches(of: item.job)
+        sight.parameters = spec.flow.parameters
+        for instant in instants where !own.isEmpty {
+            let number = own.last?.schedule?.alternative(naming: instant)
+            sight.scheduled[instant] = number.flatMap {
+                spec.flow.scheduleParameters.dropFirst($0).first
             }
-            let timeline = Timeline(stretches: stretches, lastEraEnd: nil)
+            let delay = own.first { instant <= $0.through }?.schedule?.delay ?? .zero
+            if delay > .zero { sight.jitter[instant] = delay }
+        }
+        for first in Set(links.firsts.values) {
+            let timeline = Timeline(stretches: stretches(of: first), lastEraEnd: nil)
             for instant in instants {
+                let due = instant.advanced(by: .zero - (sight.jitter[instant] ?? .zero))
                 sight.lastDue[instant, default: [:]][first] = timeline.newest(
-                    after: .startOfTime,
-                    through: instant
-                ) { _ in nil }
+                    dueBeforeJitterBy: due
+                )
             }
         }
         return sight
-    }
-
-    /// Which of its job's present schedules is the first to name the instant of `key`.
-    package func schedule(naming key: RunKey) -> Int? {
-        stretches(of: key.job).last?.schedule?.alternative(naming: key.instant)
     }
 
     private func stretches(of job: UID) -> [Timeline.Stretch] {

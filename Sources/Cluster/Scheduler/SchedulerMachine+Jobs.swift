@@ -204,7 +204,7 @@ extension SchedulerMachine {
         }
         guard !plans.isPaused(plan, at: now.wall) else {
             enter(slot, .dormant)
-            if let until = plans.pause(of: plan)?.until {
+            if let until = plans.pause(of: plan, at: now.wall)?.until {
                 fires.alarm(slot, at: until.advanced(by: .milliseconds(1)), &jobs)
             }
             return false

@@ -79,6 +79,22 @@ package struct Timeline: Sendable {
         return instant.unixMilliseconds / step
     }
 
+    /// The newest instant that would be no later than `limit` without its jitter.
+    ///
+    /// What falls into a pause counts: an older success must not stand in for it.
+    package func newest(dueBeforeJitterBy limit: Instant) -> Instant? {
+        for (index, stretch) in stretches.enumerated().reversed() {
+            guard let schedule = stretch.schedule else { continue }
+            let floor = index == 0 ? .startOfTime : stretches[index - 1].through
+            let top = min(limit.advanced(by: schedule.delay), stretch.through)
+            if let due = schedule.previous(before: top.advanced(by: .milliseconds(1))), due > floor
+            {
+                return due
+            }
+        }
+        return nil
+    }
+
     /// The newest instant in `(lower, upper]` outside of pauses and of what `passing` leaves out.
     ///
     /// `passing` answers, for an instant to be left out, an earlier one to go on from, inclusive.

@@ -102,7 +102,7 @@ package struct JobQuery: Sendable {
     }
 
     private mutating func state(_ word: String, at now: Instant) throws(Problem) -> Test {
-        if word == "paused" { return { $0.job.pausedUntil.map { now <= $0 } ?? false } }
+        if word == "paused" { return { $0.job.isPaused(at: now) } }
         needsRuns = true
         switch (word, RunState(rawValue: word)) {
         case ("running", _): return { !$0.running.isEmpty }

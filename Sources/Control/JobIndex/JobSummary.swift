@@ -8,8 +8,8 @@ package struct JobSummary: Sendable {
     package let uid: UID
     package let updated: Instant
     package let next: Instant?
-    /// When its pause ends.
-    let pausedUntil: Instant?
+    private let pausedUntil: Instant?
+    private let plannedPauses: [Pause]
     package let owner: String
     package let description: String
     package let labels: [String]
@@ -22,12 +22,18 @@ package struct JobSummary: Sendable {
     package init(_ record: ObjectRecord, _ job: Job?, next: Instant?) {
         (key, uid, updated) = (record.key, record.uid, record.updatedAt)
         self.next = next
-        pausedUntil = job?.pause.map { $0.until ?? .endOfTime }
+        pausedUntil = job?.pause?.end
+        plannedPauses = job?.plannedPauses ?? []
         owner = job?.spec.owner.lowercased() ?? ""
         description = job?.spec.description.lowercased() ?? ""
         labels = job?.spec.labels.map { $0.lowercased() } ?? []
         calendars = job?.spec.rules.calendar?.names ?? []
         pool = job?.spec.flow.pool
         nodes = job?.spec.selector.nodes ?? []
+    }
+
+    func isPaused(at now: Instant) -> Bool {
+        now <= pausedUntil ?? .startOfTime
+            || Pause.inForce(nil, planned: plannedPauses, at: now) != nil
     }
 }

@@ -29,16 +29,29 @@ package struct LoadTable {
 
     package var end: Instant { parts.last?.span.upperBound ?? start }
 
-    /// Counts the instants of `schedule` from `first` on.
+    /// Counts the instants of `schedule` from `first` on, but for those in `pauses`.
     ///
     /// - Complexity: O(parts in which it starts), however often it does.
-    package mutating func add(_ job: String, _ schedule: Schedule, from first: Instant) {
+    package mutating func add(
+        _ job: String,
+        _ schedule: Schedule,
+        from first: Instant,
+        besides pauses: [Pause] = []
+    ) {
+        let tick = Duration.milliseconds(1)
         var rest = max(first, start)
-        while let due = schedule.next(after: rest.advanced(by: .milliseconds(-1))), due < end {
+        while let due = schedule.next(after: rest.advanced(by: .zero - tick)), due < end {
+            if let pause = Pause.inForce(nil, planned: pauses, at: due) {
+                rest = min(pause.end, end).advanced(by: tick)
+                continue
+            }
             let index = Int(start.duration(to: due).milliseconds / step.milliseconds)
-            rest = parts[index].span.upperBound
+            let nextPause = pauses.first { due <= $0.since }?.since.advanced(by: tick)
+            rest = min(parts[index].span.upperBound, nextPause ?? end)
             parts[index].starts += schedule.count(in: due..<rest)
-            if parts[index].jobs.count < Self.namedJobs { parts[index].jobs.append(job) }
+            if parts[index].jobs.count < Self.namedJobs, parts[index].jobs.last != job {
+                parts[index].jobs.append(job)
+            }
         }
     }
 }

@@ -36,9 +36,21 @@ package struct JobSchedules: Sendable {
 extension Job {
     /// The first instant of `schedule` after `instant` that no pause covers.
     package func next(after instant: Instant, by schedule: Schedule?) -> Instant? {
-        guard let pause = pause(at: instant) else {
-            return schedule?.next(after: instant)
+        let pause = pause.flatMap { instant <= $0.end ? $0 : nil }
+        guard let start = pause == nil ? instant : pause?.until else { return nil }
+        return next(after: start, by: schedule, besides: plannedPauses)
+    }
+
+    /// The same, of which only `pauses` take anything out.
+    package func next(
+        after instant: Instant,
+        by schedule: Schedule?,
+        besides pauses: [Pause]
+    ) -> Instant? {
+        var due = schedule?.next(after: instant)
+        while let pause = due.flatMap({ Pause.inForce(nil, planned: pauses, at: $0) }) {
+            due = pause.until.flatMap { schedule?.next(after: $0) }
         }
-        return pause.until.flatMap { schedule?.next(after: $0) }
+        return due
     }
 }

@@ -8,12 +8,13 @@ extension Operations {
     /// Refuses `caller` to start `jobs` by hand unless they may answer every approval before them.
     ///
     /// A start by hand waits for nothing, so it would go round the approval. An approval that
-    /// was given at the instant `excused` needs no approver.
+    /// was given at the instant `excused` needs no approver, nor one that is `askedAgain`.
     ///
     /// - Complexity: One read of the store for each job before them, however far.
     func demandApprover(
         before jobs: [ObjectRecord],
         unlessGivenAt excused: Instant? = nil,
+        besides askedAgain: Set<String> = [],
         _ caller: Caller
     ) async throws(Problem) {
         var seen: Set<String> = []
@@ -25,7 +26,7 @@ extension Operations {
                     let spec = record.jobSpec
                 else { continue }
                 if case .approval(let task) = spec.task, !task.admits(caller.name),
-                    try await !hasSucceeded(record, at: excused)
+                    !askedAgain.contains(name), try await !hasSucceeded(record, at: excused)
                 {
                     let approvers = task.approvers.joined(separator: ", ").plain
                     throw Refusals.starts.onlyApproversStart(job.key.name, name, approvers)
@@ -67,6 +68,33 @@ extension Operations {
         }
         try await demandApprover(before: retried, caller)
         try await demandApprover(before: askedAgain, unlessGivenAt: instant, caller)
+    }
+
+    /// The same for the jobs behind `name` that have run at `instant`, and would run once more.
+    ///
+    /// An approval that was given once does not cover a second run, unless it is asked again too.
+    func demandApprover(
+        toRepeatBehind name: String,
+        in graph: JobGraph,
+        at instant: Instant,
+        _ caller: Caller
+    ) async throws(Problem) {
+        let isGuarded = graph.members.values.contains { member in
+            if case .approval(let task) = member.job.spec.task {
+                !task.admits(caller.name)
+            } else {
+                false
+            }
+        }
+        guard isGuarded else { return }
+        let behind = graph.followers(of: name).filter { graph.firsts[$0] == graph.firsts[name] }
+        let steps = try await steps(in: graph, at: instant)
+        var repeated: [ObjectRecord] = []
+        // One whose step is no longer kept may have run.
+        for follower in behind where steps[follower]?.attempt != 0 {
+            repeated.append(try await editor.record(caller.job(follower)))
+        }
+        try await demandApprover(before: repeated, besides: Set(behind + [name]), caller)
     }
 
     private func hasSucceeded(

@@ -1,8 +1,10 @@
 // Past instants that are to run after all.
 
 internal import CronEval
+internal import Gossip
 package import LockLease
 internal import Manifests
+internal import Sealing
 package import Vocabulary
 
 /// What became of a wish to run instants of the past.
@@ -20,6 +22,12 @@ package struct Backfill: Equatable, Sendable {
     package let next: Instant?
     /// The pause of the job, during which nothing of it starts.
     package let pause: Pause?
+    /// By which it is listed; `nil` for a plan, and if nothing starts.
+    package let id: String?
+    /// Whether the job's chain has one of its instants at a time; `nil` if there is no chain.
+    package let isSerial: Bool?
+    /// The jobs whose ends each instant is judged by.
+    package let preconditions: [String]
 }
 
 extension Operations {
@@ -50,18 +58,51 @@ extension Operations {
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
         try expectation.check(record)
         try await demandApprover(before: [record], caller)
-        let (instants, next) = try await instants(of: record, job, wish)
-        try await demandRoomToWait(of: record, for: instants.count) { () throws(Problem) in
-            try await write(instants, of: record.key, wish, caller, .trial).count(where: \.isStart)
+        guard !wish.isParallel || !job.spec.flow.isSerial else {
+            throw .field("parallel", Refusals.starts.parallelOfSerial(name))
         }
-        let verdicts = try await write(instants, of: record.key, wish, caller, intent)
-        if intent != .trial, verdicts.contains(where: \.isStart) { await fleet.tellOfStarts() }
+        let (instants, next) = try await instants(of: record, job, wish)
+        var wish = wish
+        // A node of an earlier release would start the next instant all the same.
+        wish.isParallel = wish.isParallel || !fleet.lacking(.serialChains).isEmpty
+        let id = try await id(of: wish, record, intent)
+        try await demandRoomToWait(of: record, for: instants.count) { () throws(Problem) in
+            try await write(instants, of: record.key, wish, nil, caller, .trial).count(
+                where: \.isStart
+            )
+        }
+        let verdicts = try await write(instants, of: record.key, wish, id, caller, intent)
+        let hasStarts = intent != .trial && verdicts.contains(where: \.isStart)
+        if hasStarts { await fleet.tellOfStarts() }
         return Backfill(
             job: record.key,
             items: zip(instants, verdicts).map { .init(instant: $0, verdict: $1) },
             next: next,
-            pause: job.pause(at: clock.now)
+            pause: job.pause(at: clock.now),
+            id: hasStarts ? id : wish.continued,
+            isSerial: try await chain(of: record).count > 1 ? !wish.isParallel : nil,
+            preconditions: job.spec.flow.after.keys.sorted()
         )
+    }
+
+    /// The same for a repetition of the request.
+    private func id(
+        of wish: BackfillWish,
+        _ job: ObjectRecord,
+        _ intent: Intent
+    ) async throws(Problem) -> String? {
+        if let id = wish.continued {
+            let record = try await backfillRecord(id, in: job.key.tenant)
+            guard record?.job == job.uid, record?.cancelledBy == nil else {
+                throw .field(
+                    "continues",
+                    Refusals.starts.backfillNotContinued(id.cut(to: 40).plain)
+                )
+            }
+            return id
+        }
+        guard case .change(let request) = intent else { return nil }
+        return String(Hashing.digest(Array(request.text.utf8)).description.prefix(10))
     }
 
     /// What was due, as much of it as is wanted, and the first instant beyond that.
@@ -90,17 +131,20 @@ extension Operations {
         _ instants: [Instant],
         of job: ObjectKey,
         _ wish: BackfillWish,
+        _ backfill: String?,
         _ caller: Caller,
         _ intent: Intent
     ) async throws(Problem) -> [BackfillVerdict] {
         var verdicts: [BackfillVerdict] = []
         for start in stride(from: 0, to: instants.count, by: BackfillOrder.limit) {
-            let order = BackfillOrder(
+            var order = BackfillOrder(
                 job: job,
                 instants: Array(instants[start..<min(start + BackfillOrder.limit, instants.count)]),
                 isAgain: wish.isAgain,
                 isPlan: intent == .trial
             )
+            order.isParallel = wish.isParallel
+            order.id = backfill
             // Each order of one request is remembered by itself.
             let id =
                 switch intent {

@@ -11,7 +11,27 @@ extension Operations {
     package func retryChain(of id: RunID, as caller: Caller) async throws(Problem) -> [String] {
         try caller.demand(.retryRun)
         let (run, first) = try await chain(of: id, caller)
-        return try await retryInstant(of: run, from: first, caller)
+        try await demandApprover(toRetry: run.key.instant, from: first.name, caller)
+        let order = FlowOrder.retry(first.uid, run.key.instant, by: caller.name)
+        return try await steer(order, "chain.retry", run, caller).jobs
+    }
+
+    /// The same for one `instant`, from the job `name` on.
+    package func retryChain(
+        from name: String,
+        at instant: Instant,
+        as caller: Caller
+    ) async throws(Problem) -> [String] {
+        try caller.demand(.retryRun)
+        let record = try await editor.record(caller.job(name))
+        _ = try await graph(around: name, as: caller)
+        try await demandApprover(toRetry: instant, from: name, caller)
+        let entry = audit("chain.retry", name, by: caller, diff: ["instant: \(instant)"])
+        return try await steer(
+            .retry(record.uid, instant, by: caller.name),
+            of: name,
+            posting: entry
+        ).jobs
     }
 
     /// Kills what runs in the chain of a run, and lets nothing more of its instant start.
@@ -25,7 +45,7 @@ extension Operations {
             "chain.kill",
             run,
             caller
-        )
+        ).jobs
     }
 
     /// Ends a run that waits for a person; the first answer counts.
@@ -38,7 +58,8 @@ extension Operations {
         as caller: Caller
     ) async throws(Problem) -> RunRecord {
         try caller.demand(.approveRun)
-        let run = try await run(id, of: caller)
+        let run = try await asking(after: try await run(id, of: caller))
+        let id = run.id
         let (record, job) = try await editor.job(run.name.name, tenant: caller.tenant)
         guard record.uid == run.key.job, case .approval(let task) = job.spec.task else {
             throw Refusals.starts.notAnApproval(id)
@@ -70,42 +91,34 @@ extension Operations {
         return ended
     }
 
-    /// Has the failed instant of `run` go on, if others or parts hang on it.
-    func resume(
-        _ run: RunRecord,
-        of record: ObjectRecord,
-        as caller: Caller
-    ) async throws(Problem) -> Trigger? {
-        guard !run.state.wentWell,
-            run.cause.isPart || (try? Editor.decode(record))?.links.isEmpty == false
-        else { return nil }
-        let (job, instant) = (run.key.job, run.key.instant)
-        let step = try await ask { store async throws(StoreError) in
-            try await store.steps(of: [run.key])[0]
-        }
-        guard step?.state.wentWell != true || step?.phase != .ended,
-            try await retryInstant(of: run, from: (run.name.name, job), caller)
-                .contains(run.name.name)
-        else {
-            throw Refusals.starts.instantRunAgain(run.id)
-        }
-        let waiting = try await ask { store async throws(StoreError) in
-            try await store.waitingTriggers(of: job)
-        }
-        // A node may have claimed it already.
-        let key = RunKey(
-            job: job,
-            instant: instant,
-            attempt: (step?.attempt ?? run.key.attempt) + 1
+    /// Has another node ask what `run` asks; that costs the approval nothing.
+    func move(approval run: RunRecord, as caller: Caller) async throws(Problem) {
+        let reason = Reasons.endings.approvalMoved(run.node).text
+        _ = try await steer(
+            .decide(run.key.job, run.id, .returned, reason: reason),
+            "run.move",
+            run,
+            caller
         )
-        return waiting.first { $0.key.instant == instant }
-            ?? Trigger(
-                id: TriggerID(0),
-                key: key,
-                name: run.name,
-                cause: .after,
-                notBefore: clock.now
-            )
+        await fleet.tell(
+            KillOrder(run: run.id, author: caller.name, grace: nil, requestedAt: clock.now),
+            to: run.node
+        )
+    }
+
+    /// The attempt that asks now what `run` has asked before it was moved or lost; else `run`.
+    private func asking(after run: RunRecord) async throws(Problem) -> RunRecord {
+        guard run.state == .returned || run.state == .lost else { return run }
+        var filter = RunFilter()
+        filter.job = run.key.job
+        filter.from = run.key.instant
+        filter.through = run.key.instant
+        let later = try await tenancy.runs(filter).filter {
+            $0.key.attempt > run.key.attempt && $0.key.shard == run.key.shard
+        }
+        // After a refusal and a retry it is another question.
+        let isSame = later.allSatisfy { [.open, .returned, .lost].contains($0.state) }
+        return isSame ? later.first(where: \.state.isOpen) ?? run : run
     }
 
     /// The jobs around one, for a caller who may reach them all.
@@ -117,7 +130,7 @@ extension Operations {
         return graph
     }
 
-    private func chain(
+    func chain(
         of id: RunID,
         _ caller: Caller
     ) async throws(Problem) -> (RunRecord, first: (name: String, uid: UID)) {
@@ -132,32 +145,37 @@ extension Operations {
         return (run, (name, first.uid))
     }
 
-    private func retryInstant(
-        of run: RunRecord,
-        from first: (name: String, uid: UID),
-        _ caller: Caller
-    ) async throws(Problem) -> [String] {
-        let instant = run.key.instant
-        try await demandApprover(toRetry: instant, from: first.name, caller)
-        return try await steer(
-            .retry(first.uid, instant, by: caller.name),
-            "chain.retry",
-            run,
-            caller
-        )
-    }
-
     private func steer(
         _ order: FlowOrder,
         _ action: String,
         _ run: RunRecord,
         _ caller: Caller
-    ) async throws(Problem) -> [String] {
+    ) async throws(Problem) -> FlowOutcome {
         let entry = audit(action, run.name.name, by: caller, diff: ["run: \(run.id)"])
-        let names = try await ask { store async throws(StoreError) in
-            try await store.steer(order, posting: entry)
+        return try await steer(order, of: run.name.name, run: run.id, posting: entry)
+    }
+
+    /// Has the store carry out `order`, which is about the job `name` and perhaps its `run`.
+    ///
+    /// - Throws: What is in its way.
+    func steer(
+        _ order: FlowOrder,
+        of name: String,
+        run: RunID? = nil,
+        posting writes: [LedgerWrite] = []
+    ) async throws(Problem) -> FlowOutcome {
+        let outcome = try await ask { store async throws(StoreError) in
+            try await store.steer(order, posting: writes)
         }
-        await fleet.tellOfStarts()
-        return names
+        let subject = run?.text ?? name
+        switch outcome.obstacle {
+        case .underWay(let job)?: throw Refusals.starts.instantUnderWay(job, subject)
+        case .wentWell?: throw Refusals.starts.instantWentWell(name, subject)
+        case .notReached?: throw Refusals.starts.stepNotReached(name, subject)
+        case .chainBusy(let instant)?: throw Refusals.starts.chainBusy(name, instant)
+        case nil: break
+        }
+        if !writes.isEmpty { await fleet.tellOfStarts() }
+        return outcome
     }
 }

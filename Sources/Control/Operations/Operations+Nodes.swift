@@ -50,31 +50,35 @@ extension Operations {
         return try await editor.change(edit, as: caller, intent)
     }
 
-    /// Kills the runs of nodes whose drain is past its deadline, in the name of whoever set it.
+    /// Moves the approvals of draining nodes, and kills their other runs once the deadline is past,
+    /// in the name of whoever set it.
     ///
     /// Any number of masters may do so at once: a run's first order counts.
     package func enforceDrainDeadlines() async throws(Problem) {
         for node in fleet.nodes {
             let key = NodeDocument.key(of: node)
             // The copy says where to look; the store says whether the drain still holds.
-            guard isOverdue(try? await editor.replica.record(key)) else { continue }
+            guard let seen = try? await editor.replica.record(key),
+                NodeDocument.isDraining(seen.body)
+            else { continue }
             var filter = RunFilter()
             (filter.node, filter.states, filter.limit) = (node, [.open], 1_000)
             let runs = try await ask { store async throws(StoreError) in
                 try await store.runs(filter)
             }
-            guard !runs.isEmpty, let drain = try await editor.current(key), isOverdue(drain) else {
-                continue
-            }
+            guard !runs.isEmpty, let drain = try await editor.current(key),
+                NodeDocument.isDraining(drain.body)
+            else { continue }
+            let isOverdue = NodeDocument.deadline(drain.body).map { $0 <= clock.now } ?? false
             for run in runs where run.kill == nil {
                 var caller = Caller(name: drain.author, tenant: run.name.tenant, role: .operator)
                 caller.source = AuditSource(name: drain.author, via: "drain of \(node)")
-                _ = try await kill(run.id, as: caller)
+                if case .approval? = await editor.replica.spec(of: run.key.job)?.task {
+                    try await move(approval: run, as: caller)
+                } else if isOverdue {
+                    _ = try await kill(run.id, as: caller)
+                }
             }
         }
-    }
-
-    private func isOverdue(_ drain: ObjectRecord?) -> Bool {
-        drain.flatMap { NodeDocument.deadline($0.body) }.map { $0 <= clock.now } ?? false
     }
 }

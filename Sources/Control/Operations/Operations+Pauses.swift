@@ -1,5 +1,6 @@
 // Pauses and their ends.
 
+internal import Gossip
 internal import LockLease
 internal import Manifests
 package import Vocabulary
@@ -14,6 +15,7 @@ extension Operations {
     ///   - name: The job.
     ///   - reason: Why, for whoever wonders; ``resume(_:from:expecting:as:_:)`` can end what was
     ///     paused for one reason alone.
+    ///   - start: When it begins, for which it needs an `end`; `nil` or a time that is over: now.
     ///   - end: When it ends by itself, which must be to come; `nil`: when somebody resumes it.
     ///   - expectation: What the job is to be like.
     ///   - caller: Who pauses it.
@@ -26,6 +28,7 @@ extension Operations {
     package func pause(
         _ name: String,
         reason: String = "",
+        from start: Instant? = nil,
         until end: Instant? = nil,
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller,
@@ -33,11 +36,28 @@ extension Operations {
     ) async throws(Problem) -> ObjectRecord {
         try caller.demand(.pauseJob)
         if let end { try demandToCome(end) }
+        if let start, start > clock.now {
+            guard let end, end > start else {
+                throw .field("until", Refusals.starts.plannedPauseNeedsEnd(start))
+            }
+            try demandPlannable(start, for: name)
+        }
         return try await rebased(expectation) { () async throws(Problem) in
             let moment = await clock.moment()
             do throws(Problem) {
                 return try await editPause(of: name, expectation, caller, intent) {
-                    $0.paused(reason: reason, until: end, at: moment)
+                    job throws(Problem) in
+                    guard let start, start > moment else {
+                        return job.paused(reason: reason, until: end, at: moment)
+                    }
+                    let planned = job.planning(
+                        Pause(reason: reason, since: start, until: end),
+                        at: moment
+                    )
+                    guard planned.plannedPauses.count <= Job.plannedPauseLimit else {
+                        throw Refusals.starts.tooManyPlannedPauses(name, Job.plannedPauseLimit)
+                    }
+                    return planned
                 }
             } catch {
                 throw error.moved(from: "#/pause", to: "#")
@@ -61,8 +81,69 @@ extension Operations {
         return try await rebased(expectation) { () async throws(Problem) in
             let moment = await clock.moment()
             return try await editPause(of: name, expectation, caller, intent) { job in
-                job.pause == nil ? nil : job.resumed(from: reason, at: moment)
+                job.pause == nil && !job.isPaused(at: moment)
+                    ? nil : job.resumed(from: reason, at: moment)
             }
+        }
+    }
+
+    /// Takes back the pauses of a job that have not begun, or only those for `reason`.
+    ///
+    /// - Throws: That there is no such job, or that it is not as expected.
+    package func cancelPlannedPauses(
+        of name: String,
+        for reason: String? = nil,
+        expecting expectation: ObjectExpectation = .anything,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> ObjectRecord {
+        try caller.demand(.resumeJob)
+        return try await rebased(expectation) { () async throws(Problem) in
+            let moment = await clock.moment()
+            return try await editPause(of: name, expectation, caller, intent) { job in
+                let rest = job.withoutPlannedPauses(for: reason, at: moment)
+                let toCome = job.plannedPauses.count { $0.since > moment }
+                return rest.plannedPauses.count == toCome ? nil : rest
+            }
+        }
+    }
+
+    /// The instants of a chain that the last pause of the job has cut there, and that nobody has
+    /// gone on with; oldest first.
+    ///
+    /// - Complexity: Two reads of the store for a job that follows others.
+    package func cutInstants(of record: ObjectRecord) async throws(Problem) -> [Instant] {
+        guard let job = try? Editor.decode(record), job.spec.isFollower else { return [] }
+        let now = clock.now
+        let stretches = job.stretches
+        let starts = [.startOfTime] + stretches.map(\.through)
+        let spans = Array(zip(starts, stretches))
+        let paused = spans.last { $1.isPaused && $0 < now }
+        // Several stretches may be one pause.
+        let since = spans.last { !$1.isPaused && $0 < paused?.0 ?? now }?.1.through
+        return try await ask { store async throws(StoreError) in
+            let instants = try await store.stepInstants(of: record.uid)
+            let steps = try await store.steps(
+                of: instants.map { RunKey(job: record.uid, instant: $0) }
+            )
+            return zip(instants, steps).compactMap { instant, step in
+                guard let step, step.isCut else { return nil }
+                // The store's clock may be a little behind that of the edit.
+                let isOfLast =
+                    (step.cutAt ?? now).advanced(by: .seconds(1)) >= since ?? .startOfTime
+                return isOfLast ? instant : nil
+            }
+        }
+    }
+
+    /// Refuses a pause or a silence of `subject` that is to begin at `start`, if that cannot be.
+    func demandPlannable(_ start: Instant, for subject: String) throws(Problem) {
+        guard start <= clock.now.advanced(by: .seconds(366 * 86_400)) else {
+            throw .field("from", Refusals.starts.plannedTooFar(start))
+        }
+        let outdated = fleet.lacking(.plannedQuiet)
+        guard outdated.isEmpty else {
+            throw Refusals.edits.releaseLacksFeature(subject, "a later beginning", outdated, "read")
         }
     }
 
@@ -80,11 +161,11 @@ extension Operations {
         _ expectation: ObjectExpectation,
         _ caller: Caller,
         _ intent: Intent,
-        _ change: (Job) -> Job?
+        _ change: (Job) throws(Problem) -> Job?
     ) async throws(Problem) -> ObjectRecord {
         let record = try await editor.record(caller.job(name))
         let (job, faults) = try Editor.salvage(record)
-        guard let changed = change(job) else {
+        guard let changed = try change(job) else {
             try expectation.check(record)
             return record
         }
@@ -98,7 +179,7 @@ extension Operations {
         )
         // Pause and past are written anew: only the others' faults may stay.
         let known = faults.filter { fault in
-            !["#/pause", "#/eras"].contains { fault.pointer.hasPrefix($0) }
+            !["#/pause", "#/planned_pauses", "#/eras"].contains { fault.pointer.hasPrefix($0) }
         }
         return try await editor.change(edit, as: caller, intent, knowing: known)
     }

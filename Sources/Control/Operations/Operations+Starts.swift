@@ -32,41 +32,37 @@ extension Operations {
         try caller.demand(.startJob)
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
         try expectation.check(record)
-        return try await start(
-            record,
-            try job.spec.inputs(ofParameters: parameters).merging(inputs) { $1 },
-            caller,
-            id
-        )
+        let given = try job.spec.inputs(ofParameters: parameters)
+        try await demandTaken(given.under(InputName.parameterPrefix), behind: job, caller)
+        return try await start(record, given.merging(inputs) { $1 }, caller, id)
     }
 
-    /// Starts the job of a run that is over once more, by hand and with the same inputs.
+    /// Refuses `parameters` that would reach a job of the chain which does not take them.
     ///
-    /// In a chain, and of parts, an instant that has failed goes on instead, from this job.
-    ///
-    /// - Returns: What waits for a node now.
-    /// - Throws: That there is no such run, that it is still under way, or that its job is deleted,
-    ///   even if another has the name now.
-    /// - Complexity: Three reads of the store and one write.
-    package func retry(
-        _ run: RunID,
-        as caller: Caller,
-        _ id: RequestID = .random
-    ) async throws(Problem) -> Trigger {
-        try caller.demand(.retryRun)
-        let run = try await self.run(run, of: caller)
-        guard !run.state.isOpen else {
-            throw Refusals.starts.runUnderWay(run.id)
+    /// - Complexity: With parameters, one read of the store for each job of the chain.
+    private func demandTaken(
+        _ parameters: [String: String],
+        behind first: Job,
+        _ caller: Caller
+    ) async throws(Problem) {
+        guard !parameters.isEmpty, !first.spec.isFollower else { return }
+        var rest = first.links.followers.keys.sorted()
+        var seen = Set(rest)
+        while let name = rest.popLast() {
+            guard let record = try await editor.current(caller.job(name)),
+                let job = JobDocument.salvage(record.body)?.job, job.spec.isFollower
+            else { continue }
+            rest += job.links.followers.keys.sorted().filter { seen.insert($0).inserted }
+            for (parameter, value) in parameters.sorted(by: { $0.key < $1.key }) {
+                guard let declared = job.spec.flow.parameters[parameter] else { continue }
+                guard TokenScope.app(caller.app, reaches: name) else {
+                    throw Refusals.apps.chainBeyondApp()
+                }
+                guard let advice = declared.advice(on: value) else { continue }
+                let fault = Refusals.starts.followerRefusesParameter(parameter, name, advice)
+                throw .fault(fault, at: "#/parameters/\(parameter)")
+            }
         }
-        // A name is not the job: another one may have it now.
-        guard let job = try await editor.current(run.name), job.uid == run.key.job else {
-            throw Refusals.starts.jobOfRunDeleted(run.id, run.name.name)
-        }
-        if let resumed = try await resume(run, of: job, as: caller) { return resumed }
-        let step = try await ask { store async throws(StoreError) in
-            try await store.steps(of: [run.key])[0]
-        }
-        return try await start(job, step?.inputs ?? [:], caller, id)
     }
 
     /// Takes back every start of a job that waits: by hand, retries, what is queued, backfills.

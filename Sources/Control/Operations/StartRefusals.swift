@@ -63,11 +63,86 @@ package final class StartRefusals: Catalogue {
         "Run {run} has ended already: {why}.",
         hint: "rota run tree {run}"
     )
-    package let instantRunAgain = Refusal<RunID>(
-        "instant-run-again",
+    package let instantUnderWay = Refusal<String, String>(
+        "instant-under-way",
         .conflict,
-        "The instant of run {run} is under way again, or has gone well since.",
+        "{job} runs for this instant, or waits to.",
+        hint: "Wait for it, or end it: rota run tree {run}"
+    )
+    package let instantWentWell = Refusal<String, String>(
+        "instant-went-well",
+        .conflict,
+        "{job} has gone well for this instant.",
+        hint: "rota run retry {run} --again runs it once more, with the jobs after it"
+    )
+    package let stepNotReached = Refusal<String, String>(
+        "step-not-reached",
+        .conflict,
+        "The jobs before {job} have not ended as it wants for this instant.",
         hint: "rota run tree {run}"
+    )
+    package let chainBusy = Refusal<String, Instant>(
+        "chain-busy",
+        .conflict,
+        "The chain of {job} has one instant at a time, and is busy with {instant}.",
+        hint:
+            "Wait for it, or retry its first job with --again: rota job graph {job} --at {instant}"
+    )
+    package let againOrGraph = PlainRefusal(
+        "again-or-graph",
+        .badRequest,
+        "again is for one job, and graph for all that has failed; give one of them."
+    )
+    package let instantNeeded = PlainRefusal(
+        "instant-needed",
+        .badRequest,
+        "Say with the parameter at which instant is to go on."
+    )
+    package let jobNotInChain = Refusal<String, RunID>(
+        "job-not-in-chain",
+        .conflict,
+        "{job} is not in the chain of run {run}.",
+        hint: "rota run tree {run}"
+    )
+    package let approvalNotMarked = Refusal<String, RunID>(
+        "approval-not-marked",
+        .conflict,
+        "{job} is an approval, which only an answer can end.",
+        hint: "Have it asked again: rota run retry {run} --graph"
+    )
+    package let markStateWrong = PlainSentence("mark-state-wrong", "write succeeded or skipped")
+    package let markResultWrong = Sentence<String>(
+        "mark-result-wrong",
+        """
+        {name} cannot be passed on; write names in small letters, and values of one line, of at \
+        most 1 KiB each and 4 KiB together
+        """
+    )
+    package let followerRefusesParameter = Sentence<String, String, String>(
+        "follower-refuses-parameter",
+        "{name} also goes to {job}, which takes {advice}"
+    )
+    package let plannedPauseNeedsEnd = Sentence<Instant>(
+        "planned-pause-needs-end",
+        "a pause that begins at {start} needs an end after that"
+    )
+    package let plannedTooFar = Sentence<Instant>(
+        "planned-too-far",
+        "{start} is more than a year away; write an earlier time"
+    )
+    package let tooManyPlannedPauses = Refusal<String, Int>(
+        "too-many-planned-pauses",
+        .conflict,
+        "{job} has {limit} planned pauses already, and may have no more.",
+        hint: "Use a calendar, or take some back: rota job resume {job} --planned"
+    )
+    package let parallelOfSerial = Sentence<String>(
+        "parallel-of-serial",
+        "{job} is serial, so its chain has one instant at a time; leave parallel out"
+    )
+    package let backfillNotContinued = Sentence<String>(
+        "backfill-not-continued",
+        "{id} is no backfill of this job that goes on"
     )
     package let runInNoChain = Refusal<RunID>(
         "run-in-no-chain",

@@ -54,7 +54,7 @@ extension RunRecord {
 extension Trigger {
     /// What it waits for; `isDue`: whether it is its turn, so that only a `hindrance` can hold it.
     package func wait(at now: Instant, isDue: Bool = true, hindrance: Hindrance? = nil) -> Reason {
-        if isDue, let hindrance { return hindrance.wait }
+        if isDue, let hindrance, hindrance != .busyChain(key.instant) { return hindrance.wait }
         return switch cause {
         case .manual where !isDue: Reasons.waits.awaitsRun(nil)
         case .queued, .replacement, .catchUp: Reasons.waits.awaitsRun(cause.word)

@@ -7,6 +7,9 @@ package import Vocabulary
 package enum Hindrance: Equatable, Sendable {
     /// With what keeps each node out; `nil` if there is no node at all.
     case noNode(Reason?)
+    case noWorker(app: String)
+    /// Its chain has one instant at a time, and has this one now.
+    case busyChain(Instant)
     case fullPool(String, limit: Int)
     case usedUp(Quota, limit: Int)
 
@@ -17,6 +20,8 @@ package enum Hindrance: Equatable, Sendable {
     package var wait: Reason {
         switch self {
         case .noNode(let nodes): Reasons.waits.awaitsAbleNode(nodes)
+        case .noWorker(let app): Reasons.waits.awaitsWorker(app)
+        case .busyChain(let instant): Reasons.waits.awaitsChain(instant)
         case .fullPool(let name, let limit): Reasons.waits.awaitsPool(name, limit)
         case .usedUp(let quota, let limit): Reasons.waits.awaitsQuota(quota.rawValue, limit)
         }

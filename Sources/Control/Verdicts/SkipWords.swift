@@ -64,14 +64,17 @@ struct SkipWords: Equatable, Sendable {
     }
 
     private static func paused(_ facts: WhyFacts) -> Self {
-        var reason = Reasons.skips.skippedInPause(nil, facts.clock.until, "")
-        if let pause = facts.job.pause, facts.at > pause.since,
-            pause.until.map({ facts.at <= $0 }) ?? true
-        {
+        // A chain's instant is passed over when its turn comes, and has its first job's clock.
+        let isCut = facts.job.spec.isFollower
+        let time = facts.step?.cutAt ?? facts.at
+        var reason = Reasons.skips.skippedInPause(nil, isCut ? nil : facts.clock.until, "")
+        if let pause = facts.job.pause(at: time), time > pause.since {
             reason = Reasons.skips.skippedInPause(pause.since, pause.until, PauseParts(pause).words)
         }
         let remedy =
-            facts.job.isPaused(at: facts.now) ? facts.resuming(Reasons.remedies.endPause()) : nil
+            if isCut { facts.continuing } else if facts.job.isPaused(at: facts.now) {
+                facts.resuming(Reasons.remedies.endPause())
+            } else { VerdictView.Remedy?.none }
         return Self(verdict: .skipped, reason: reason, remedy: remedy)
     }
 

@@ -37,6 +37,18 @@ package final class WaitReasons: Catalogue {
         "awaits-able-node",
         "for a node that may run it[[: {nodes}]]"
     )
+    package let awaitsWorker = Sentence<String>(
+        "awaits-worker",
+        "for a worker of {app}; none is there, or all are drained"
+    )
+    package let awaitsChain = Sentence<Instant>(
+        "awaits-chain",
+        "for its chain to be done with {instant}"
+    )
+    package let ranBeforeRetry = Sentence<RunID>(
+        "ran-before-retry",
+        "it ran before the retry, as {run}"
+    )
     package let awaitsPool = Sentence<String, Int>(
         "awaits-pool",
         "for a place in the pool {pool}, which has {limit}"

@@ -47,7 +47,7 @@ package struct JobSight: Sendable {
         self.uid = uid
         spec = job.spec
         isPaused = job.isPaused(at: now)
-        let resumed = job.pause?.until ?? .epoch
+        let resumed = job.pauseEnd(by: now) ?? .epoch
         // Only a start by hand passes a pause.
         let free = starts.filter { [isPaused] in !isPaused || $0.cause.isByHand }
         let scheduled = isPaused ? [] : [unclaimed, ping].compactMap(\.self)

@@ -148,7 +148,7 @@ struct PatrolRound: Sendable {
             }
             var unclaimed: Instant?
             if let cursor = cursors[record.uid] {
-                let start = max(cursor, record.updatedAt, job.pause?.until ?? cursor)
+                let start = max(cursor, record.updatedAt, job.pauseEnd(by: now) ?? cursor)
                 unclaimed = await schedules.schedule(of: record, job)?.next(after: start)
             }
             let ping = try await host.store.nextPing(of: record.uid, job, zones: host.zones)

@@ -4,6 +4,8 @@ package import Vocabulary
 
 /// Lets exactly one worker start a run, and takes that worker's output and end once.
 package struct WorkerLease: Sendable {
+    /// The `why` of a cancellation by a worker that was told to stop.
+    private static let stop = "stop"
     /// After so long without a report a run is lost.
     static let silence = Duration.seconds(30)
     /// A worker gives up well before that.
@@ -116,7 +118,9 @@ package struct WorkerLease: Sendable {
         case .succeeded: return End(state: .succeeded, reason: "")
         case .skipped: return End(state: .skipped, reason: item.why)
         case .cancelled:
-            return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name).text)
+            let words =
+                item.why == Self.stop ? Reasons.endings.workerStopped : Reasons.endings.workerGaveUp
+            return End(state: .lost, reason: words(worker.name).text)
         case .failed:
             let why = item.why.isEmpty ? Reasons.endings.handlerFailed().text : item.why
             return End(

@@ -32,8 +32,23 @@ package struct FlowStep: Equatable, Sendable {
     package internal(set) var attempt = 0
     /// Started by hand in the middle of a chain: no other job has this instant.
     package internal(set) var isAlone = false
+    /// The parameters that its chain was started with, by their own names.
+    package internal(set) var startParameters: [String: String] = [:]
+    /// Its own results that do not travel.
+    package internal(set) var dropped: [String: ResultLoss] = [:]
+    /// The inputs that it lacks although they may have been set, by ``InputName``.
+    package internal(set) var withheld: [String: ResultLoss] = [:]
+    /// When a pause has passed it over.
+    package internal(set) var cutAt: Instant?
+    /// Whether its chain works on no other instant meanwhile.
+    var isSerial = false
+    /// Whether it is no longer kept itself, and was made of what its runs tell; never stored.
+    var isRebuilt = false
 
     package var isOver: Bool { phase == .ended || phase == .passed }
+
+    /// Whether it would have run but for a pause of its job.
+    package var isCut: Bool { phase == .passed && reason == Reasons.steps.stepPaused().text }
 
     /// Where all is kept that the store knows of a job's steps.
     package static func prefix(of job: UID) -> String { "local/flow/\(job)/" }
@@ -60,6 +75,10 @@ package struct StepParts: Equatable, Sendable {
     var isStopped = false
     /// Of a broadcast, the node of each.
     var nodes: [NodeName] = []
+    /// For each of the step's results, the part whose value it is.
+    var owners: [String: Int] = [:]
+    /// The value that each part has given each result.
+    var results: [String: [Int: String]] = [:]
 
     package var ended: Int { issued - live.count - again.count }
 
@@ -115,6 +134,18 @@ extension FlowStep {
             writer.put(each: list) { $0.put(Int64($1)) }
         }
         writer.put(each: parts.nodes) { $0.put($1.text) }
+        // Members before 0.3.0 stop reading here.
+        writer.put(named: startParameters) { $0.put($1) }
+        for losses in [dropped, withheld] { writer.put(losses: losses) }
+        writer.put(cutAt) { $0.put($1) }
+        writer.put(isSerial)
+        writer.put(named: parts.owners) { $0.put(Int64($1)) }
+        writer.put(named: parts.results) { writer, values in
+            writer.put(each: values.sorted { $0.key < $1.key }) { writer, pair in
+                writer.put(Int64(pair.key))
+                writer.put(pair.value)
+            }
+        }
         return writer.bytes
     }
 
@@ -123,8 +154,8 @@ extension FlowStep {
         (phase, state, reason) = try (reader.choice(), reader.choice(), reader.text())
         heard = try reader.named { reader throws(UnreadableValue) in try reader.choice() }
         awaited = try reader.named { reader throws(UnreadableValue) in try reader.instant() }
-        inputs = try reader.named { reader throws(UnreadableValue) in try reader.text() }
-        results = try reader.named { reader throws(UnreadableValue) in try reader.text() }
+        inputs = try reader.namedTexts()
+        results = try reader.namedTexts()
         (attempt, parts.count) = try (Int(reader.number()), Int(reader.number()))
         (parts.issued, parts.firstAttempt) = try (Int(reader.number()), Int(reader.number()))
         (isAlone, parts.isStopped) = try (reader.flag(), reader.flag())
@@ -132,6 +163,20 @@ extension FlowStep {
             reader.numbers(), reader.numbers(), reader.numbers()
         )
         parts.nodes = try reader.texts().map { NodeName($0) }
+        guard !reader.isAtEnd else { return }
+        startParameters = try reader.namedTexts()
+        dropped = try reader.losses()
+        withheld = try reader.losses()
+        cutAt = try reader.flag() ? reader.instant() : nil
+        isSerial = try reader.flag()
+        parts.owners = try reader.named { reader throws(UnreadableValue) in Int(try reader.number())
+        }
+        parts.results = try reader.named { reader throws(UnreadableValue) in
+            let pairs = try reader.list { reader throws(UnreadableValue) in
+                (Int(try reader.number()), try reader.text())
+            }
+            return Dictionary(pairs) { $1 }
+        }
     }
 }
 
@@ -188,7 +233,9 @@ extension LeaseStore {
         return outcomes.map { outcome in
             guard case .won(var grants) = outcome else { return outcome }
             for index in grants.indices {
-                grants[index].inputs = found[grants[index].key]??.inputs ?? [:]
+                let step = found[grants[index].key] ?? nil
+                grants[index].inputs = step?.inputs ?? [:]
+                grants[index].withheld = step?.withheld ?? [:]
             }
             return .won(grants)
         }

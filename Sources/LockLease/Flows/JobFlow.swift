@@ -25,6 +25,8 @@ package struct JobFlow: Equatable, Sendable {
     var pool: String?
     var priority = 0
     var pausedUntil: Instant?
+    var plannedPauses: [Pause] = []
+    var isSerial = false
 
     init() {}
 
@@ -42,12 +44,19 @@ package struct JobFlow: Equatable, Sendable {
         inputNames = job.spec.inputNames.sorted()
         (shards, startDeadline) = (flow.shards, job.spec.startDeadline)
         (pool, priority) = (flow.pool, flow.priority)
-        pausedUntil = job.pause.map { $0.until ?? .endOfTime }
+        pausedUntil = job.pause?.end
+        plannedPauses = job.plannedPauses.map { Pause(reason: "", since: $0.since, until: $0.end) }
+        isSerial = flow.isSerial
     }
 
     var isFollower: Bool { !needs.isEmpty && within == nil }
     /// Whether the claim of an instant starts nothing, and leaves triggers instead.
-    var defers: Bool { within != nil || shards != nil || pool != nil }
+    var defers: Bool { within != nil || shards != nil || pool != nil || isSerial }
+
+    func isPaused(at now: Instant) -> Bool {
+        now <= pausedUntil ?? .startOfTime
+            || Pause.inForce(nil, planned: plannedPauses, at: now) != nil
+    }
 }
 
 extension JobFlow {
@@ -65,6 +74,11 @@ extension JobFlow {
         writer.put(pool) { $0.put($1) }
         writer.put(Int64(priority))
         writer.put(pausedUntil) { $0.put($1) }
+        // Members before 0.3.0 stop reading here.
+        writer.put(each: plannedPauses) { writer, pause in
+            for instant in [pause.since, pause.end] { writer.put(instant) }
+        }
+        writer.put(isSerial)
         return writer.bytes
     }
 
@@ -86,6 +100,11 @@ extension JobFlow {
         pool = try reader.flag() ? reader.text() : nil
         priority = Int(try reader.number())
         pausedUntil = try reader.flag() ? reader.instant() : nil
+        guard !reader.isAtEnd else { return }
+        plannedPauses = try reader.list { reader throws(UnreadableValue) in
+            Pause(reason: "", since: try reader.instant(), until: try reader.instant())
+        }
+        isSerial = try reader.flag()
     }
 }
 
@@ -96,7 +115,15 @@ package struct ClaimSight: Equatable, Sendable {
     /// The nodes that may run the job.
     package var nodes: [NodeName] = []
     /// For each claimed instant, and each first job in ``JobLinks``: when that was last due.
+    ///
+    /// Both are compared before their jitter.
     package var lastDue: [Instant: [UID: Instant]] = [:]
+    /// By how much jitter has delayed each claimed instant, if at all.
+    package var jitter: [Instant: Duration] = [:]
+    /// Those that the job declares.
+    package var parameters: [String: JobParameter] = [:]
+    /// The values that the job's schedules give each claimed instant.
+    package var scheduled: [Instant: [String: String]] = [:]
     /// Whether its runs are to be given their inputs.
     package var needsInputs = false
 

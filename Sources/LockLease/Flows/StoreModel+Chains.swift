@@ -3,16 +3,47 @@
 internal import Vocabulary
 
 extension StoreModel {
-    /// Notes that an attempt at `key` begins.
-    ///
-    /// An instant that runs anew has the jobs after it wait for it again.
-    mutating func begin(_ key: RunKey, _ cause: Cause, of job: JobCursor, at now: Instant) {
+    /// Notes that an attempt at `key` begins, and answers its step.
+    @discardableResult
+    mutating func begin(
+        _ key: RunKey,
+        _ cause: Cause,
+        of job: JobCursor,
+        _ sight: ClaimSight?,
+        at now: Instant
+    ) -> FlowStep {
         var step = step(job.uid, key.instant)
         let before = step
-        if case .backfill = cause { reopenFollowers(of: job, key.instant, at: now) }
-        (step.phase, step.reason, step.attempt) = (.begun, "", max(step.attempt, key.attempt))
-        if !cause.isPart { (step.results, step.parts) = ([:], StepParts()) }
+        if cause.isBackfill, step.phase != .begun { renew(&step, of: job, key.instant, at: now) }
+        step.phase = .begun
+        step.reason = ""
+        step.cutAt = nil
+        step.attempt = max(step.attempt, key.attempt)
+        step.isSerial = step.isSerial || job.flow.isSerial
+        step.settleParameters(by: sight, at: key.instant)
+        if !cause.isPart {
+            step.results = [:]
+            step.dropped = [:]
+            step.parts = StepParts()
+        }
         if step != before { save(step, job.uid, key.instant, at: now) }
+        return step
+    }
+
+    /// Has a backfilled instant begin as if it had never run; the jobs after it wait for it again.
+    mutating func renew(
+        _ step: inout FlowStep,
+        of job: JobCursor,
+        _ instant: Instant,
+        at now: Instant
+    ) {
+        step.phase = .waiting
+        step.heard = [:]
+        step.awaited = [:]
+        step.parts = StepParts()
+        step.isSerial = isSerialBackfill(of: job, instant)
+        step.forgetParameters()
+        reopenFollowers(of: job, instant, at: now)
     }
 
     /// Notes that no further attempt at `key` comes.
@@ -21,12 +52,13 @@ extension StoreModel {
         _ cause: Cause,
         as state: RunState,
         results: [String: String] = [:],
+        dropped: [String: ResultLoss] = [:],
         at now: Instant
     ) {
         guard let job = jobs[key.job]?.cursor, !job.isDeleted, job.gate.flow != nil || cause.isPart
         else { return }
         var step = step(job.uid, key.instant)
-        step.results = step.results.merging(results) { $1 }.travelling
+        step.take(results, dropped: dropped, part: cause.isPart ? key.shard.index : nil)
         guard cause.isPart else {
             (step.phase, step.state) = (.ended, state)
             return end(step, of: job, key.instant, at: now)
@@ -43,7 +75,7 @@ extension StoreModel {
         pending[trigger.id] = nil
         guard jobs[trigger.key.job]?.cursor.gate.flow != nil || trigger.cause.isPart else { return }
         var step = step(trigger.key.job, trigger.key.instant)
-        if case .manual = trigger.cause {
+        if case .manual = trigger.cause, step.phase != .begun {
             (step.phase, step.reason) = (.passed, Reasons.steps.startTakenBack().text)
             return save(step, trigger.key.job, trigger.key.instant, at: now)
         }
@@ -78,7 +110,8 @@ extension StoreModel {
         }
         if !step.meets(job.flow) {
             pass(step, of: job, instant, because: .after, at: now)
-        } else if now <= job.flow.pausedUntil ?? .startOfTime {
+        } else if job.flow.isPaused(at: now) {
+            step.cutAt = now
             step.reason = Reasons.steps.stepPaused().text
             pass(step, of: job, instant, because: .paused, at: now)
         } else if isBacklogged(job) {
@@ -98,7 +131,9 @@ extension StoreModel {
         at now: Instant
     ) {
         var step = step
-        (step.phase, step.reason) = (.begun, "")
+        step.phase = .begun
+        step.reason = ""
+        step.cutAt = nil
         guard step.parts.count == 0 else { return resumeParts(step, of: job, instant, at: now) }
         save(step, job.uid, instant, at: now)
         let key = RunKey(job: job.uid, instant: instant, attempt: step.attempt + 1)
@@ -129,6 +164,8 @@ extension StoreModel {
             (step.phase, step.heard[job.name.name], step.parts, step.reason) = (
                 .waiting, nil, StepParts(), ""
             )
+            step.cutAt = nil
+            step.forgetParameters()
             save(step, uid, instant, at: now)
             if wasOver { reopenFollowers(of: follower, instant, at: now) }
         }
@@ -144,15 +181,20 @@ extension StoreModel {
         let theirs = self.step(need.job, instant)
         guard theirs.isOver else { return }
         step.heard[need.name] = theirs.state
+        if job.flow.isFollower {
+            step.startParameters.merge(theirs.startParameters) { $1 }
+            step.isSerial = step.isSerial || theirs.isSerial
+        }
         let prefix = InputName.result("", of: need.name)
         for name in job.flow.inputNames where name.hasPrefix(prefix) {
             // A name with a dot in it may be another job's.
             let isOthers = job.flow.needs.contains {
                 $0.name.count > need.name.count && name.hasPrefix(InputName.result("", of: $0.name))
             }
-            if !isOthers {
-                step.inputs[name] = theirs.results[String(name.dropFirst(prefix.count))]
-            }
+            guard !isOthers else { continue }
+            let (value, loss) = theirs.result(String(name.dropFirst(prefix.count)))
+            step.inputs[name] = value
+            step.withheld[name] = loss
         }
     }
 
@@ -163,20 +205,23 @@ extension StoreModel {
 
     // MARK: Jobs with a schedule of their own
 
-    /// The step of `instant`, with what it is to wait for and what of that has ended.
-    mutating func awaiting(_ job: JobCursor, _ instant: Instant, _ sight: ClaimSight?) -> FlowStep {
-        var step = step(job.uid, instant)
+    /// Gives the `step` of `instant` what it is to wait for, and what of that has ended.
+    mutating func findNeeds(
+        of step: inout FlowStep,
+        _ job: JobCursor,
+        _ instant: Instant,
+        _ sight: ClaimSight?
+    ) {
+        let due = instant.advanced(by: .zero - (sight?.jitter[instant] ?? .zero))
         for need in job.flow.needs {
             guard let first = need.first else { continue }
             // Starts by hand are in no schedule, and what is due just now may have no step yet.
             let begun = index(of: first).map { $0.open + $0.over } ?? []
             let known =
-                begun.filter { $0 <= instant }
-                + [sight?.lastDue[instant]?[first]].compactMap(\.self)
+                begun.filter { $0 <= due } + [sight?.lastDue[instant]?[first]].compactMap(\.self)
             step.awaited[need.name] = known.max()
             if let newest = known.max() { hear(need, newest, &step, for: job) }
         }
-        return step
     }
 
     /// Has an instant wait for its needs; a node that claims its trigger finds that time is up.
@@ -185,12 +230,14 @@ extension StoreModel {
             return pass(step, of: job, key.instant, because: .after, at: now)
         }
         save(step, job.uid, key.instant, at: now)
+        // Jitter may have put what it waits for behind it.
+        let start = max(now, step.awaited.values.max() ?? now)
         _ = add(
             key,
             of: job.name,
             .after,
             Lineage(),
-            notBefore: now.advanced(by: job.flow.within ?? .zero)
+            notBefore: start.advanced(by: job.flow.within ?? .zero)
         )
     }
 

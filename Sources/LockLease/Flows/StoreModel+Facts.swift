@@ -98,21 +98,24 @@ extension StoreModel {
         let key = FlowStep.key(job, instant)
         let isLoaded = [has(.ledger(key)), has(.ledger(StepIndex.key(job)))].allSatisfy(\.self)
         if let kept = ledger[key].flatMap({ try? FlowStep($0) }) { return kept }
-        var step = FlowStep()
-        guard isLoaded, instant <= index(of: job)?.horizon ?? .endOfTime else { return step }
+        guard isLoaded, instant <= index(of: job)?.horizon ?? .endOfTime else { return FlowStep() }
+        return rebuiltStep(job, instant)
+    }
+
+    /// What the runs of an instant tell, whether or not a step is kept.
+    mutating func rebuiltStep(_ job: UID, _ instant: Instant) -> FlowStep {
         has(.past(job, instant))
         let isWaiting = triggers(of: job).contains {
             $0.key.instant == instant && $0.key.attempt > 1
         }
         let found = runs.values.map(\.record).filter {
             $0.key.job == job && $0.key.instant == instant
-        }.sorted { $0.fence < $1.fence }
-        guard let attempt = found.map(\.key.attempt).max() else { return step }
-        let states = Dictionary(found.map { ($0.key.shard.index, $0.state) }) { $1 }.values
-        step.attempt = attempt
-        step.state = states.reduce(.skipped) { $0.worse($1) }
-        step.phase = isWaiting || states.contains(.open) ? .begun : .ended
-        return step
+        }
+        return FlowStep(
+            rebuiltFrom: found.sorted { $0.fence < $1.fence },
+            isWaiting: isWaiting,
+            under: jobs[job]?.cursor.flow ?? JobFlow()
+        )
     }
 
     mutating func save(_ step: FlowStep, _ job: UID, _ instant: Instant, at now: Instant) {

@@ -8,6 +8,7 @@ extension StoreModel {
         guard job.gate.flow?.defers == true else { return job }
         var job = job
         job.open = instantsUnderWay(of: job.uid) { $0.isPart || $0 == .schedule }.count
+        if job.flow.isSerial, job.open == 0, busyInstant(inChainOf: job) != nil { job.open = 1 }
         return job
     }
 
@@ -44,6 +45,7 @@ extension StoreModel {
         {
             return .taken(cursor: job.at)
         }
+        guard !awaitsChain(trigger, of: job) else { return .taken(cursor: job.at) }
         guard divert(trigger.key, trigger.cause, of: job, sight, at: now) else {
             return poolRefusal(of: trigger, job, at: now)
         }
@@ -59,24 +61,37 @@ extension StoreModel {
         _ sight: ClaimSight?,
         at now: Instant
     ) -> Bool {
-        if job.flow.within != nil, case let known = step(job.uid, key.instant),
-            known.phase == .waiting || known.phase == .passed
-        {
-            guard cause != .after else {
-                pass(known, of: job, key.instant, because: .after, at: now)
-                return true
-            }
-            var step = awaiting(job, key.instant, sight)
-            // What a person starts does not wait.
-            guard step.meets(job.flow) || !cause.isOfSchedule else {
-                wait(step, of: job, key, at: now)
-                return true
-            }
-            step.phase = .begun
-            save(step, job.uid, key.instant, at: now)
+        if job.flow.within != nil, isHeldByPrecondition(key, cause, of: job, sight, at: now) {
+            return true
         }
         guard job.flow.shards != nil else { return false }
-        divide(key, cause, of: job, among: sight?.nodes ?? [], at: now)
+        divide(key, cause, of: job, sight, at: now)
         return true
+    }
+
+    /// Judges an instant that has not begun; a backfill's is judged also if it has run before.
+    private mutating func isHeldByPrecondition(
+        _ key: RunKey,
+        _ cause: Cause,
+        of job: JobCursor,
+        _ sight: ClaimSight?,
+        at now: Instant
+    ) -> Bool {
+        var step = step(job.uid, key.instant)
+        if cause.isBackfill, step.phase != .begun { renew(&step, of: job, key.instant, at: now) }
+        guard step.phase == .waiting || step.phase == .passed else { return false }
+        guard cause != .after else {
+            pass(step, of: job, key.instant, because: .after, at: now)
+            return true
+        }
+        findNeeds(of: &step, job, key.instant, sight)
+        // What a person starts does not wait.
+        guard step.meets(job.flow) || !cause.isOfSchedule && !cause.isBackfill else {
+            wait(step, of: job, key, at: now)
+            return true
+        }
+        step.phase = .begun
+        save(step, job.uid, key.instant, at: now)
+        return false
     }
 }

@@ -8,12 +8,12 @@ extension StoreModel {
         _ key: RunKey,
         _ cause: Cause,
         of job: JobCursor,
-        among nodes: [NodeName],
+        _ sight: ClaimSight?,
         at now: Instant
     ) {
+        let nodes = sight?.nodes ?? []
         let lastAttempt = step(job.uid, key.instant).attempt
-        begin(key, cause, of: job, at: now)
-        var step = step(job.uid, key.instant)
+        var step = begin(key, cause, of: job, sight, at: now)
         (step.state, step.parts.firstAttempt) = (.skipped, max(key.attempt, lastAttempt + 1))
         switch job.flow.shards {
         case .count(let count): step.parts.count = count
@@ -27,7 +27,8 @@ extension StoreModel {
             } else {
                 step.state = .failed
                 step.reason =
-                    "{{\(name)}} is \(text?.quoted ?? "not set"); write 0 to \(Sharding.limit)"
+                    step.withheld[name].map { "{{\(name)}} \($0.reason.text)" }
+                    ?? "{{\(name)}} is \(text?.quoted ?? "not set"); write 0 to \(Sharding.limit)"
             }
         case nil: break
         }

@@ -20,19 +20,27 @@ private struct PoolUse {
     /// How long a free place is kept for the start whose turn it is; no node may want that one.
     static let precedence = Duration.seconds(2)
 
+    /// For so long no place is kept again for a job that has let one go by.
+    static let lapse = Duration.seconds(30)
+
     var jobs: [UID] = []
     var freedAt = Instant.epoch
+    /// When each job has last let a place go by, by the text of its uid.
+    var lapsed: [String: Instant] = [:]
 
     init(_ bytes: [UInt8]?) {
         var reader = CompactReader(bytes ?? [])
         jobs = ((try? reader.texts()) ?? []).map { UID($0) }
         freedAt = (try? reader.instant()) ?? .epoch
+        let times = try? reader.named { reader throws(UnreadableValue) in try reader.instant() }
+        lapsed = times ?? [:]
     }
 
     var bytes: [UInt8] {
         var writer = CompactWriter()
         writer.put(each: jobs) { $0.put($1.text) }
         writer.put(freedAt)
+        writer.put(named: lapsed) { $0.put($1) }
         return writer.bytes
     }
 }
@@ -62,15 +70,23 @@ extension StoreModel {
         let members = Set(use.jobs + [job.uid]).filter { jobs[$0]?.cursor.poolKey == key }
         let free = members.reduce(limit) { $0 - (jobs[$1]?.cursor.open ?? 0) }
         guard free > 0 else { return .taken(cursor: job.at) }
-        let ahead = dueTriggers(limit: .max, at: now).count { rival in
+        use.lapsed = use.lapsed.filter { $1.duration(to: now) < PoolUse.lapse }
+        use.lapsed[job.uid.text] = nil
+        let ahead = dueTriggers(limit: .max, at: now).filter { rival in
             guard rival.key.job != job.uid, members.contains(rival.key.job),
-                max(rival.notBefore, use.freedAt).duration(to: now) < PoolUse.precedence
+                use.lapsed[rival.key.job.text] == nil
             else { return false }
             let priority = jobs[rival.key.job]?.cursor.flow.priority ?? 0
             guard priority == job.flow.priority else { return priority > job.flow.priority }
             return (rival.notBefore, rival.id) < (trigger.notBefore, trigger.id)
         }
-        guard ahead < free else { return .early(clock: now) }
+        let lapsed = ahead.filter {
+            max($0.notBefore, use.freedAt).duration(to: now) >= PoolUse.precedence
+        }
+        guard ahead.count - lapsed.count < free else { return .early(clock: now) }
+        if ahead.count >= free {
+            for rival in lapsed { use.lapsed[rival.key.job.text] = now }
+        }
         let waiting = Set(pending.values.map(\.trigger.key.job))
         use.jobs = members.filter { waiting.contains($0) || jobs[$0]?.cursor.open != 0 }.sorted()
         ledger["local/" + key] = use.bytes

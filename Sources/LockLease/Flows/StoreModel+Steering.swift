@@ -2,25 +2,15 @@
 
 package import Vocabulary
 
-/// An order of a person; given twice, it finds nothing left to do.
-package enum FlowOrder: Equatable, Sendable {
-    /// Runs again what has not gone well of an instant, from `job` on, and what follows that.
-    case retry(UID, Instant, by: String)
-    /// Ends what runs of an instant, from `job` on, and lets nothing more of it start.
-    case kill(UID, Instant, by: String)
-    /// Closes an open run of a job without waiting for its node.
-    case decide(UID, RunID, RunState, reason: String)
-}
-
 extension StoreModel {
-    /// Answers the names of the jobs that the order has changed something of.
-    package mutating func steer(_ order: FlowOrder, at now: Instant) -> [String] {
-        var changed: [JobCursor] = []
+    /// An order that is refused has changed nothing.
+    package mutating func steer(_ order: FlowOrder, at now: Instant) -> FlowOutcome {
+        var outcome = FlowOutcome()
         switch order {
         case .retry(let job, let instant, let author):
-            changed = retry(chain(from: job), instant, by: author, at: now)
+            outcome = retry(chain(from: job), instant, by: author, at: now)
         case .kill(let job, let instant, let author):
-            changed = kill(chain(from: job), instant, by: author, at: now)
+            outcome.jobs = kill(chain(from: job), instant, by: author, at: now).map(\.name.name)
         case .decide(let uid, let id, let state, let reason):
             guard has(.work(uid)), let job = jobs[uid]?.cursor, let run = runs[id],
                 run.record.state.isOpen
@@ -30,14 +20,26 @@ extension StoreModel {
                 RunEnding(state: state, exit: nil, reason: reason, retryDelay: .zero),
                 at: now
             )
-            changed = [job]
+            outcome.jobs = [job.name.name]
+        case .rerun(let order): outcome = rerun(order, at: now)
+        case .mark(let order): outcome = mark(order, at: now)
+        case .takeBack(let starts): outcome = takeBack(starts, at: now)
+        case .askTurn(let uid):
+            outcome.obstacle = job(uid).flatMap { busyInstant(inChainOf: $0) }.map {
+                .chainBusy($0)
+            }
+        case .plan(let order):
+            var trial = self
+            outcome = trial.steer(order, at: now)
+            facts = trial.facts
+            return outcome
         }
-        if changed.isEmpty { isInFlow = false } else { count(kills: true) }
-        return changed.map(\.name.name)
+        if outcome.jobs.isEmpty { isInFlow = false } else { count(kills: true) }
+        return outcome
     }
 
     /// `first`, and all jobs that have its instants.
-    private mutating func chain(from first: UID) -> [JobCursor] {
+    mutating func chain(from first: UID) -> [JobCursor] {
         var (found, rest, seen) = ([JobCursor](), [first][...], Set([first]))
         while let uid = rest.popFirst() {
             guard has(.work(uid)), let job = job(uid), uid == first || job.flow.isFollower else {
@@ -54,23 +56,46 @@ extension StoreModel {
         _ instant: Instant,
         by author: String,
         at now: Instant
-    ) -> [JobCursor] {
+    ) -> FlowOutcome {
         let wanting = chain.filter { wantsRetry($0, instant) }
+        for job in wanting {
+            if let busy = rivalInstant(of: job, instant) { return FlowOutcome(.chainBusy(busy)) }
+        }
+        let before = wanting.map { step($0.uid, instant) }
         for job in wanting {
             var step = step(job.uid, instant)
             step.phase = .waiting
             save(step, job.uid, instant, at: now)
             reopenFollowers(of: job, instant, at: now)
         }
-        for job in wanting {
-            let step = step(job.uid, instant)
+        for (job, step) in zip(wanting, before) {
             if job.flow.isFollower, !step.isAlone {
                 follow(job, instant, at: now)
             } else {
-                start(step, of: job, instant, .backfill(by: author), at: now)
+                restart(step, of: job, instant, by: author, at: now)
             }
         }
-        return wanting
+        return FlowOutcome(jobs: wanting.map(\.name.name))
+    }
+
+    private mutating func takeBack(_ starts: [RunKey], at now: Instant) -> FlowOutcome {
+        guard let uid = starts.first?.job, has(.work(uid)), let job = job(uid) else {
+            return FlowOutcome()
+        }
+        let wanted = Set(starts)
+        var outcome = FlowOutcome()
+        for trigger in triggers(of: uid) where wanted.contains(trigger.key) {
+            if trigger.cause.isBackfill {
+                pending[trigger.id] = nil
+            } else if trigger.cause == .after {
+                withdraw(trigger, at: now)
+            } else {
+                continue
+            }
+            outcome.takenBack += 1
+            outcome.jobs = [job.name.name]
+        }
+        return outcome
     }
 
     private mutating func wantsRetry(_ job: JobCursor, _ instant: Instant) -> Bool {

@@ -304,7 +304,7 @@ extension WitnessedStore {
     package func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
-    ) async throws(StoreError) -> [String] {
+    ) async throws(StoreError) -> FlowOutcome {
         try await writing { store async throws(StoreError) in
             try await store.steer(order, posting: writes)
         }

@@ -14,6 +14,10 @@ package struct BackfillOrder: Equatable, Sendable {
     package let isAgain: Bool
     /// Whether nothing is written: the answer is what would become of each instant.
     package let isPlan: Bool
+    /// Whether several of the instants may be in the job's chain at once.
+    package var isParallel = false
+    /// The backfill that it is a piece of; `nil`: it is listed nowhere.
+    package var id: String?
 
     package init(job: ObjectKey, instants: [Instant], isAgain: Bool = false, isPlan: Bool = false) {
         self.job = job

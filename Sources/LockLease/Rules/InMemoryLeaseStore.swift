@@ -191,7 +191,7 @@ package actor InMemoryLeaseStore: LeaseStore {
     package func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
-    ) throws(StoreError) -> [String] {
+    ) throws(StoreError) -> FlowOutcome {
         try model.posting(writes, at: clock()) { $0.steer(order, at: clock()) }
     }
 

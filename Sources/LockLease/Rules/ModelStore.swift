@@ -149,9 +149,23 @@ package struct ModelStore: Sendable {
         _ job: ObjectKey,
         id: RequestID,
         author: String,
+        inputs: [String: String] = [:],
         at now: Instant
     ) throws(StoreError) -> Trigger {
-        try model.trigger(job, id: id, author: author, at: now)
+        try model.trigger(job, id: id, author: author, inputs: inputs, at: now)
+    }
+
+    package mutating func steer(_ order: FlowOrder, at now: Instant) -> FlowOutcome {
+        model.steer(order, at: now)
+    }
+
+    package mutating func backfill(
+        _ order: BackfillOrder,
+        id: RequestID,
+        author: String,
+        at now: Instant
+    ) throws(StoreError) -> [BackfillVerdict] {
+        try model.backfill(order, id: id, author: author, at: now)
     }
 
     package func triggerOutlook(limit: Int, at now: Instant) -> TriggerOutlook {

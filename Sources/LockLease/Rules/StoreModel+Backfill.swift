@@ -27,6 +27,23 @@ extension StoreModel {
             let cause = Cause.backfill(by: author)
             _ = add(key, of: order.job, cause, Lineage(isByHand: true), notBefore: now)
         }
+        noteBackfill(
+            of: job.cursor,
+            wanted[0].instant...wanted[wanted.count - 1].instant,
+            isParallel: order.isParallel
+        )
+        if let name = order.id {
+            let isSerial = job.cursor.flow.isSerial || !order.isParallel && leadsChain(job.cursor)
+            let piece = BackfillRecord(
+                name,
+                of: job.cursor,
+                wanted,
+                isSerial: isSerial,
+                by: author,
+                at: now
+            )
+            try apply(piece.writes, at: now)
+        }
         remember(id, .backfill(plan.verdicts), at: now)
         count(triggers: true)
         return plan.verdicts

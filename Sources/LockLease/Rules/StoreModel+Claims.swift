@@ -39,10 +39,16 @@ extension StoreModel {
         runs.reserveCapacity(runs.count + items.count)
         openRuns.reserveCapacity(openRuns.count + items.count)
         var hasKilled = false
+        var valueBytes = 0
         let outcomes = items.map { item -> ClaimOutcome in
-            // Parts must not make one commit larger than a store takes: the rest comes later.
-            let isFull = item.sight != nil && counters.triggers - triggersBefore >= 1_000
-            return isFull ? .early(clock: now) : decide(item, for: claim, &hasKilled)
+            guard item.sight != nil else { return decide(item, for: claim, &hasKilled) }
+            // Parts and values must not make a commit larger than a store takes: the rest comes later.
+            guard counters.triggers - triggersBefore < 1_000, valueBytes < 256 << 10 else {
+                return .early(clock: now)
+            }
+            let outcome = decide(item, for: claim, &hasKilled)
+            for run in item.runIDs { valueBytes += runs[run]?.record.values.bytes.count ?? 0 }
+            return outcome
         }
         guard outcomes.contains(where: \.isWon) else {
             isInFlow = false
@@ -105,7 +111,9 @@ extension StoreModel {
             guard admit(1, of: job.name.tenant, at: claim.now) else { return .overQuota }
             pending[id] = nil
             let (key, cause) = (waiting.trigger.key, waiting.trigger.cause)
-            return .won([open(run, key, cause, waiting.lineage, of: job.uid, for: claim)])
+            return .won([
+                open(run, key, cause, waiting.lineage, of: job.uid, item.sight, for: claim)
+            ])
         }
     }
 
@@ -134,7 +142,7 @@ extension StoreModel {
                 postpone(key, planned.cause, of: job, sight, at: claim.now)
             case .start:
                 grants.append(
-                    open(planned.run, key, planned.cause, Lineage(), of: job.uid, for: claim)
+                    open(planned.run, key, planned.cause, Lineage(), of: job.uid, sight, for: claim)
                 )
             case .wait(let cause):
                 _ = add(key, of: job.name, cause, Lineage(), notBefore: claim.now)
@@ -151,14 +159,16 @@ extension StoreModel {
         _ cause: Cause,
         _ lineage: Lineage,
         of uid: UID,
+        _ sight: ClaimSight?,
         for claim: Claim
     ) -> Grant {
         guard var job = jobs[uid]?.cursor else { preconditionFailure("job \(uid) is gone") }
-        if job.gate.flow != nil || cause.isPart { begin(key, cause, of: job, at: claim.now) }
+        let hasStep = job.gate.flow != nil || cause.isPart
+        let step = hasStep ? begin(key, cause, of: job, sight, at: claim.now) : nil
         let node = if case .part(let owner?) = cause { owner } else { claim.node }
         let fence = job.takeFence()
         jobs[uid]?.cursor = job
-        let record = RunRecord(
+        var record = RunRecord(
             id: id,
             key: key,
             name: job.name,
@@ -170,6 +180,7 @@ extension StoreModel {
             state: .open,
             claimedAt: claim.now
         )
+        if let step { record.values = step.values(for: key) }
         runs[id] = StoredRun(record: record, lineage: lineage)
         openRuns.insert(id)
         tell(.claimed(record), at: claim.now)
@@ -241,7 +252,9 @@ extension StoreModel {
         )
         if let flow = job.gate.flow {
             var step = step(job.uid, trigger.key.instant)
-            (step.inputs, step.isAlone) = (inputs, flow.isFollower)
+            step.inputs = inputs
+            step.startParameters = inputs.under(InputName.parameterPrefix)
+            step.isAlone = flow.isFollower
             save(step, job.uid, trigger.key.instant, at: now)
         }
         remember(id, .trigger(trigger), at: now)
@@ -261,20 +274,33 @@ extension StoreModel {
         return instant
     }
 
+    /// Of each job no more than it has room for, the oldest first.
+    ///
+    /// A job with a flow may refuse a start for as long as another instant goes on. So its further
+    /// attempts go first, and of its backfills only one start is listed.
     package func dueTriggers(limit: Int, at now: Instant) -> [Trigger] {
         guard !pending.isEmpty else { return [] }
-        var places: [UID: Int] = [:]
         let due = pending.values.map(\.trigger).filter { $0.notBefore <= now }
             .sorted { ($0.notBefore, $0.id) < ($1.notBefore, $1.id) }
-            .filter { trigger in
-                guard let job = jobs[trigger.key.job]?.cursor, job.admits(trigger.cause) else {
-                    return false
-                }
-                if trigger.cause.isPart { return true }
-                places[job.uid, default: 0] += 1
-                return places[job.uid, default: 0] <= max(0, job.capacity - job.open)
+        func goesFirst(_ trigger: Trigger) -> Bool {
+            trigger.cause.isFurtherAttempt && jobs[trigger.key.job]?.cursor.gate.flow != nil
+        }
+        var places: [UID: Int] = [:]
+        var backfilled: Set<UID> = []
+        let listed = (due.filter(goesFirst) + due.filter { !goesFirst($0) }).filter { trigger in
+            guard let job = jobs[trigger.key.job]?.cursor, job.admits(trigger.cause) else {
+                return false
             }
-        return Array(due.prefix(max(0, limit)))
+            if trigger.cause.isPart { return true }
+            if trigger.cause.isBackfill, job.gate.flow != nil, !backfilled.insert(job.uid).inserted
+            {
+                return false
+            }
+            places[job.uid, default: 0] += 1
+            return places[job.uid, default: 0] <= max(0, job.capacity - job.open)
+        }
+        let ids = Set(listed.map(\.id))
+        return Array(due.filter { ids.contains($0.id) }.prefix(max(0, limit)))
     }
 
     package func waitingTriggers(in tenant: String?, limit: Int) -> [Trigger] {

@@ -5,6 +5,7 @@ internal import Vocabulary
 extension StoreModel {
     /// Notes what the running call makes of a run; the call will be counted as one write.
     mutating func tell(_ event: RunEvent, at now: Instant) {
+        let event = event.withoutValues
         let commit = counters.writes + 1
         if events.last?.position.commit == commit {
             events[events.count - 1].events.append(event)
@@ -41,5 +42,21 @@ extension StoreModel {
         let old = events.prefix { $0.at < oldest }
         if let last = old.last { eventFloor = last.position }
         events.removeFirst(old.count)
+    }
+}
+
+extension RunEvent {
+    /// Every member reads every event, and none of them for its values.
+    fileprivate var withoutValues: Self {
+        func bare(_ run: RunRecord) -> RunRecord {
+            var run = run
+            run.values = RunValues()
+            return run
+        }
+        return switch self {
+        case .claimed(let run): run.values.isEmpty ? self : .claimed(bare(run))
+        case .ended(let run, let sequel): run.values.isEmpty ? self : .ended(bare(run), sequel)
+        case .skipped: self
+        }
     }
 }

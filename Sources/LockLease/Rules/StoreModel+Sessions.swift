@@ -9,6 +9,7 @@ struct RunEnding {
     var reason: String
     var retryDelay: Duration
     var results: [String: String] = [:]
+    var dropped: [String: ResultLoss] = [:]
     var isFinal = false
 }
 
@@ -22,6 +23,7 @@ extension Completion {
             reason: reason,
             retryDelay: retryDelay,
             results: results,
+            dropped: dropped,
             isFinal: isFinal
         )
     }
@@ -216,7 +218,14 @@ extension StoreModel {
         if run.retry == nil {
             // Only a kill or a deletion keeps a returned run from its next attempt.
             let state = ending.state == .returned ? .killed : ending.state
-            conclude(key, run.record.cause, as: state, results: ending.results, at: now)
+            conclude(
+                key,
+                run.record.cause,
+                as: state,
+                results: ending.results,
+                dropped: ending.dropped,
+                at: now
+            )
             if run.record.cause.isPart { tellOfParts(behind: run.record) }
         }
         return (run.retry, hasPending(key.job))
@@ -228,6 +237,11 @@ extension StoreModel {
         run.record.exit = ending.exit
         run.record.reason = ending.reason
         run.record.finishedAt = now
+        if !ending.results.isEmpty || !ending.dropped.isEmpty {
+            let isFollowed = jobs[run.record.key.job]?.cursor.flow.followers.isEmpty == false
+            if isFollowed { run.record.values.results = ending.results }
+            run.record.values.dropped = ending.dropped.filter { isFollowed || $1 != .total }
+        }
         runs[run.record.id] = run
         openRuns.remove(run.record.id)
         tell(.ended(run.record, run.retry == nil ? .over(ending.state) : .attempt), at: now)

@@ -104,6 +104,8 @@ extension StoredRun {
         writer.put(record.reason)
         writer.put(record.kill) { $0.put($1) }
         writer.put(retry?.rawValue) { $0.put($1) }
+        // Behind where members before 0.3.0 stop reading.
+        if !record.values.isEmpty { writer.put(record.values.bytes) }
         return writer.bytes
     }
 
@@ -141,6 +143,7 @@ extension StoredRun {
         retry = try reader.optional { reader throws(UnreadableValue) in
             TriggerID(try reader.number())
         }
+        if !reader.isAtEnd { record.values = RunValues(try reader.data()) }
     }
 }
 

@@ -9,6 +9,8 @@ package struct FlowSpec: Hashable, Sendable {
     package var after: [String: WantedEnd] = [:]
     /// How long an instant of the job's own schedule waits for them.
     package var within = standardWait
+    /// Whether its chain works on one instant at a time.
+    package var isSerial = false
     package var shards: Sharding?
     package var pool: String?
     /// Inside its pool; the higher goes first.

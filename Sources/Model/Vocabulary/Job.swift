@@ -5,6 +5,8 @@ package struct Job: Hashable, Sendable {
     package var spec: JobSpec
     /// Set while the job is paused.
     package var pause: Pause?
+    /// Pauses that had not begun at the last edit, the earliest first; each has an end.
+    package var plannedPauses: [Pause] = []
     /// Schedules and pauses that were in force before the last edits, oldest first.
     ///
     /// An instant's existence is decided by the era it falls in, so an instant that was due just
@@ -23,10 +25,20 @@ package struct Job: Hashable, Sendable {
 }
 
 extension Job {
+    /// So many pauses of one job may be planned.
+    package static let plannedPauseLimit = 8
+
     /// The pause in force at `instant`; one with an end ends by itself, just after `until`.
+    ///
+    /// Of several, it is the one that lasts longest.
     package func pause(at instant: Instant) -> Pause? {
-        guard let pause, pause.until.map({ instant <= $0 }) ?? true else { return nil }
-        return pause
+        Pause.inForce(pause, planned: plannedPauses, at: instant)
+    }
+
+    /// The end of the last pause that has begun by `instant`, unless an edit has seen it over.
+    package func pauseEnd(by instant: Instant) -> Instant? {
+        ([pause?.until] + plannedPauses.filter { $0.since < instant }.map(\.until))
+            .compactMap(\.self).max()
     }
 }
 
@@ -42,6 +54,18 @@ package struct Pause: Hashable, Sendable {
         self.since = since
         self.until = until
     }
+
+    /// The longest of those that hold at `instant`; one that is `present` has begun by any clock.
+    package static func inForce(_ present: Self?, planned: [Self], at instant: Instant) -> Self? {
+        var longest = present.flatMap { instant <= $0.end ? $0 : nil }
+        for pause in planned where pause.since < instant && instant <= pause.end {
+            if longest.map({ $0.end < pause.end }) ?? true { longest = pause }
+        }
+        return longest
+    }
+
+    /// Its last instant.
+    package var end: Instant { until ?? .endOfTime }
 }
 
 /// One past stretch of a job's life, up to and including `until`.

@@ -23,6 +23,10 @@ package struct JobOutline: Hashable, Sendable {
         spec.selector = job.spec.selector
         spec.route = job.spec.route
         let pause = job.pause.map { Pause(reason: "", since: $0.since, until: $0.until) }
-        self.job = Job(spec: spec, pause: pause, eras: job.eras)
+        var outline = Job(spec: spec, pause: pause, eras: job.eras)
+        outline.plannedPauses = job.plannedPauses.map {
+            Pause(reason: "", since: $0.since, until: $0.until)
+        }
+        self.job = outline
     }
 }

@@ -54,17 +54,14 @@ extension Job {
                 )
             )
         }
-        if let pause {
+        for pause in [pause].compactMap(\.self) + plannedPauses {
             append(isPaused: false, through: pause.since)
-            append(isPaused: true, through: pause.until ?? .endOfTime)
+            append(isPaused: true, through: pause.end)
         }
         append(isPaused: false, through: .endOfTime)
         return stretches
     }
 
     /// Whether nothing may be claimed for this job at `now`.
-    package func isPaused(at now: Instant) -> Bool {
-        guard let pause else { return false }
-        return pause.until.map { now <= $0 } ?? true
-    }
+    package func isPaused(at now: Instant) -> Bool { pause(at: now) != nil }
 }

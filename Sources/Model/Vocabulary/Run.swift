@@ -66,6 +66,15 @@ extension Cause {
         }
     }
 
+    /// Whether it is a further attempt that the job's own policies have granted.
+    package var isFurtherAttempt: Bool {
+        switch self {
+        case .retry, .nodeLoss: true
+        case .schedule, .catchUp, .manual, .queued, .replacement, .backfill, .after, .part: false
+        }
+    }
+
+    package var isBackfill: Bool { if case .backfill = self { true } else { false } }
     package var isPart: Bool { if case .part = self { true } else { false } }
 
     package init?(word: String, detail: String) {
@@ -149,6 +158,8 @@ package struct RunRecord: Equatable, Sendable {
     package var reason: String
     /// Set once a kill has been recorded for it.
     package var kill: KillOrder?
+    /// Events leave these out.
+    package var values = RunValues()
 
     package init(
         id: RunID,

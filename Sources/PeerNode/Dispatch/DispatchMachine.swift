@@ -88,6 +88,8 @@ package struct DispatchMachine: Sendable {
 
     /// How many items make a claim that waits in its lane full.
     private static let laneBatch = 250
+    /// Approvals beyond so many take a slot each, so that a node's runs stay bounded.
+    private static let freeApprovals = 1_000
 
     private let me: NodeName
     /// How many runs this node takes at once.
@@ -99,6 +101,8 @@ package struct DispatchMachine: Sendable {
     /// What the jobs are of the claim whose answer is being carried out.
     private var granted: [UID: JobDefinition] = [:]
     private var openRuns: [RunID: OpenRun] = [:]
+    /// Those of them that only wait for a person, and take no slot.
+    private var approvals: Set<RunID> = []
     private var sticky = StickyOutlines()
     private var isDraining = false
     package private(set) var session: SessionID?
@@ -138,6 +142,7 @@ package struct DispatchMachine: Sendable {
                     // An order does not tell whether other jobs follow.
                     lane: .flows(tenant: order.name.tenant)
                 )
+                if case .approval = order.spec.task { approvals.insert(order.grant.run) }
             }
             return schedule(.slots(free: freeSlots), at: now)
         case .ended(let report): return end(report, at: now)
@@ -190,16 +195,20 @@ package struct DispatchMachine: Sendable {
     package var scheduling: SchedulerStatus { scheduler.status }
     package var calendarNames: Set<ObjectKey> { scheduler.calendarNames }
 
-    private var freeSlots: Int { isDraining ? 0 : max(0, slots - openRuns.count) }
+    private var freeSlots: Int { isDraining ? 0 : max(0, slots - takenSlots) }
+    private var takenSlots: Int { openRuns.count - min(approvals.count, Self.freeApprovals) }
 
     // MARK: The scheduler's wishes
 
     private mutating func schedule(_ event: SchedulerEvent, at now: Moment) -> [Action] {
         let wishes = scheduler.handle(event, at: now)
         // All that was granted takes its slot before any of it gives one back.
+        let approvalsBefore = approvals.count
         for case .start(let grant) in wishes { open(grant) }
+        let hasNewApproval = approvals.count > approvalsBefore
         var actions: [Action] = []
         var refused: [(grant: Grant, why: Refusal)] = []
+        var unfit: [RunReport] = []
         for wish in wishes {
             switch wish {
             case .claim(let id, let items): actions += claim(id, items, at: now)
@@ -208,6 +217,8 @@ package struct DispatchMachine: Sendable {
                 if let why = refusal(of: grant, at: now.monotonic) {
                     if why == .differs { actions.append(.refresh([grant.key.job])) }
                     refused.append((grant, why))
+                } else if let report = granted[grant.key.job]?.spec.failure(ofInputsOf: grant) {
+                    unfit.append(report)
                 } else if let known = granted[grant.key.job] {
                     var order = RunOrder(
                         grant: withInputs(grant, of: known),
@@ -228,6 +239,9 @@ package struct DispatchMachine: Sendable {
             }
         }
         for (grant, why) in refused { actions += refuse(grant, why, at: now) }
+        for report in unfit { actions += end(report, at: now) }
+        // The scheduler has counted a slot for each.
+        if hasNewApproval { actions += schedule(.slots(free: freeSlots), at: now) }
         return actions
     }
 
@@ -343,6 +357,7 @@ package struct DispatchMachine: Sendable {
     private mutating func open(_ grant: Grant) {
         guard let session else { return }
         let retries = granted[grant.key.job]?.spec.retries
+        if case .approval? = granted[grant.key.job]?.spec.task { approvals.insert(grant.run) }
         openRuns[grant.run] = OpenRun(
             session: session,
             retries: retries,
@@ -351,26 +366,12 @@ package struct DispatchMachine: Sendable {
     }
 
     private func withInputs(_ grant: Grant, of job: JobDefinition) -> Grant {
-        var grant = withParameters(grant, job.spec.flow)
+        var grant = grant
         if !job.executors.isEmpty {
             grant.inputs[ExecutorTask.executorsInput] = String(
                 decoding: JSON.bytes(.object(job.executors.mapValues(Value.string))),
                 as: UTF8.self
             )
-        }
-        return grant
-    }
-
-    /// What was given by hand goes before the schedule's values, and those before the defaults.
-    private func withParameters(_ grant: Grant, _ flow: FlowSpec) -> Grant {
-        guard !flow.parameters.isEmpty else { return grant }
-        let scheduled = scheduler.schedule(naming: grant.key).flatMap {
-            flow.scheduleParameters.dropFirst($0).first
-        }
-        var grant = grant
-        for (name, parameter) in flow.parameters
-        where grant.inputs[InputName.parameter(name)] == nil {
-            grant.inputs[InputName.parameter(name)] = scheduled?[name] ?? parameter.standard
         }
         return grant
     }
@@ -400,6 +401,7 @@ package struct DispatchMachine: Sendable {
     /// Hands on how a run has ended, and gives its slot back.
     private mutating func end(_ report: RunReport, at now: Moment) -> [Action] {
         guard let run = openRuns.removeValue(forKey: report.run) else { return [] }
+        approvals.remove(report.run)
         let ended = EndedRun(
             session: run.session,
             report: report,
@@ -429,6 +431,7 @@ package struct EndedRun: Sendable {
                 ?? retries.delay(beforeAttempt: report.key.attempt + 1, chance: chance)
         )
         completion.results = report.results
+        completion.dropped = report.dropped
         completion.lane = lane
         completion.isFinal = completion.retryDelay < .zero
         return completion

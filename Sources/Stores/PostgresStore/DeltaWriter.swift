@@ -62,6 +62,7 @@ struct DeltaWriter {
         writer.putCursors()
         writer.putRuns()
         writer.putRestoredRuns()
+        writer.putRunValues()
         writer.putTriggers()
         writer.putSkips()
         writer.putLedger()
@@ -214,7 +215,7 @@ struct DeltaWriter {
         return """
             INSERT INTO closed_run(\(columns)) SELECT \(columns) FROM unnest($1::new_run[]) AS o
             JOIN unnest($2::run_end[]) AS e USING (id, state)
-            JOIN unnest($3::run_kill[]) AS k USING (id)
+            JOIN unnest($3::run_kill[]) AS k USING (id), (SELECT NULL::bytea AS given) AS later
             """
     }()
 
@@ -239,6 +240,24 @@ struct DeltaWriter {
         if !opened.isEmpty { add(Self.openRun, "new_run", opened.map(\.opening)) }
         if !killed.isEmpty { add(Self.killRun, "run_kill", killed.map(\.kill)) }
         if !closed.isEmpty { add(Self.closeRun, "run_end", closed.map(\.ending)) }
+    }
+
+    /// Apart from the types of runs, which older releases send as well; most runs have none.
+    private mutating func putRunValues() {
+        let changed = delta.runs.put.lazy.map(\.value.record).filter { [before] run in
+            !run.values.isEmpty && run.values != before.runs[run.id]?.record.values
+        }
+        for (isOpen, table) in [(true, "open_run"), (false, "closed_run")] {
+            let runs = Array(changed.filter { $0.state.isOpen == isOpen })
+            guard !runs.isEmpty else { continue }
+            add(
+                """
+                UPDATE \(table) SET given=v.given FROM unnest($1::text[], $2::bytea[]) AS v(id, given)
+                WHERE \(table).id=v.id AND \(table).id=ANY($1)
+                """,
+                [.texts(runs.map(\.id)), .blobs(runs.map(\.values.bytes))]
+            )
+        }
     }
 
     private static let addTrigger = """

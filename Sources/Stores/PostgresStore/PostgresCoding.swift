@@ -190,6 +190,7 @@ extension StoredRun {
         record.reason = columns.text()
         record.kill = KillOrder(of: id, &columns)
         let retry = columns.optionalInteger().map(TriggerID.init)
+        record.values = RunValues(columns.optionalBytes() ?? [])
         self.init(record: record, lineage: lineage, retry: retry)
     }
 }

@@ -164,13 +164,14 @@ extension PendingTrigger {
 }
 
 extension StoredRun {
+    /// Those of its tables; no type has them all.
     static let postgresColumns = ColumnList(
         """
         id text, uid text, instant int8, shard int8, shards int8, attempt int8, tenant text,
         name text, cause text, detail text, by_hand bool, retries int8, losses int8, fence int8,
         epoch int8, sequence int8, node text, session int8, state text, claimed_at int8,
         finished_at int8, exit_kind text, exit int8, reason text, kill_author text,
-        kill_grace_ms int8, kill_at int8, retry int8
+        kill_grace_ms int8, kill_at int8, retry int8, given bytea
         """
     )
 

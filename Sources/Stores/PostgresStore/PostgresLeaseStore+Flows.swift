@@ -31,7 +31,7 @@ extension PostgresLeaseStore {
     package func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
-    ) throws(StoreError) -> [String] {
+    ) throws(StoreError) -> FlowOutcome {
         let deadline = link.deadline()
         let call = WriteCall(counter: .store, writes: writes) { model, now in
             model.steer(order, at: now)

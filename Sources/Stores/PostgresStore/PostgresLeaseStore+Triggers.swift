@@ -84,16 +84,20 @@ extension PostgresLeaseStore {
         """
 
     package func triggerOutlook(limit: Int) throws(StoreError) -> TriggerOutlook {
-        // Per job no more than it has room for: a long queue of one must not hide the others.
+        // As `StoreModel.dueTriggers` has it: a long queue of one job must not hide the others.
         let sql = """
             SELECT \(PendingTrigger.postgresColumns.names("due.")) FROM (
-                SELECT pending.*, row_number() OVER (
-                    PARTITION BY pending.uid, cause='part'
-                    ORDER BY not_before, pending.id) AS place,
-                CASE WHEN overlap='allow' THEN overlap_limit ELSE 1 END - open AS room
-                FROM pending JOIN cursor ON cursor.uid=pending.uid
-                WHERE not_before<=\(Self.fixedClock)
-                    AND (enabled OR cause IN ('manual', 'part'))) AS due
+                SELECT *, row_number() OVER (
+                    PARTITION BY uid, cause='part'
+                    ORDER BY NOT (has_flow AND cause IN ('retry', 'node-loss')), not_before, id
+                ) AS place FROM (
+                    SELECT pending.*, coalesce(length(flow), 0)>0 AS has_flow, row_number() OVER (
+                        PARTITION BY pending.uid, cause ORDER BY not_before, pending.id) AS in_cause,
+                    CASE WHEN overlap='allow' THEN overlap_limit ELSE 1 END - open AS room
+                    FROM pending JOIN cursor ON cursor.uid=pending.uid
+                    WHERE not_before<=\(Self.fixedClock)
+                        AND (enabled OR cause IN ('manual', 'part'))) AS admitted
+                WHERE NOT (has_flow AND cause='backfill' AND in_cause>1)) AS due
             WHERE room IS NULL OR place<=room OR cause='part' ORDER BY not_before, id LIMIT $2
             """
         let times = """

@@ -84,8 +84,8 @@ struct StoreTables {
 
     /// Whether the schema has what a release may lack that made it, and that does not mind it.
     private func hasAdditions() throws(StoreError) -> Bool {
-        let sql = "SELECT true FROM pg_attribute WHERE attrelid=to_regclass($1) AND attname='flow'"
-        return try ask(Step.once(sql, [.text("\(schema).cursor")])).first?.flag(0) == true
+        let sql = "SELECT true FROM pg_attribute WHERE attrelid=to_regclass($1) AND attname='given'"
+        return try ask(Step.once(sql, [.text("\(schema).closed_run")])).first?.flag(0) == true
     }
 
     private func checkIsOurs() throws(StoreError) {
@@ -150,6 +150,8 @@ struct Migration {
         CREATE TABLE IF NOT EXISTS ledger(key text COLLATE "C" PRIMARY KEY, value bytea NOT NULL)
             WITH (fillfactor=80, autovacuum_vacuum_scale_factor=0.02);
         ALTER TABLE cursor ADD COLUMN IF NOT EXISTS flow bytea;
+        ALTER TABLE open_run ADD COLUMN IF NOT EXISTS given bytea;
+        ALTER TABLE closed_run ADD COLUMN IF NOT EXISTS given bytea;
         """
 
     static let all = [first]

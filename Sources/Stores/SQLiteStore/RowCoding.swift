@@ -254,7 +254,7 @@ extension StoredRun {
     static let columns = """
         id, uid, instant, shard, shards, attempt, tenant, name, cause, detail, by_hand, retries, \
         losses, fence, epoch, sequence, node, session, state, claimed_at, finished_at, exit_kind, \
-        exit, reason, kill_author, kill_grace_ms, kill_at, retry
+        exit, reason, kill_author, kill_grace_ms, kill_at, retry, given
         """
 
     init?(row: borrowing Row) {
@@ -289,6 +289,7 @@ extension StoredRun {
         record.reason = columns.text(row)
         record.kill = KillOrder(of: id, &columns, row)
         let retry = columns.optionalInteger(row).map(TriggerID.init)
+        record.values = RunValues(columns.blob(row))
         self.init(record: record, lineage: lineage, retry: retry)
     }
 }

@@ -8,7 +8,7 @@ extension SQLiteLeaseStore {
     package func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
-    ) throws(StoreError) -> [String] {
+    ) throws(StoreError) -> FlowOutcome {
         let file = try file()
         return try file.write { () throws(StoreError) in
             let now = settings.clock()

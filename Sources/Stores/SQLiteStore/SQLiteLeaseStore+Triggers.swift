@@ -28,15 +28,19 @@ extension SQLiteLeaseStore {
     }
 
     package func triggerOutlook(limit: Int) throws(StoreError) -> TriggerOutlook {
-        // Per job no more than it has room for: a long queue of one must not hide the others.
+        // As `StoreModel.dueTriggers` has it: a long queue of one job must not hide the others.
         let sql = """
             SELECT \(PendingTrigger.columns) FROM (
-                SELECT pending.*, row_number() OVER (
-                    PARTITION BY pending.uid, cause='part'
-                    ORDER BY not_before, pending.id) AS place,
-                CASE WHEN overlap='allow' THEN overlap_limit ELSE 1 END - open AS room
-                FROM pending JOIN cursor ON cursor.uid=pending.uid
-                WHERE not_before<=? AND (enabled=1 OR cause IN ('manual', 'part')))
+                SELECT *, row_number() OVER (
+                    PARTITION BY uid, cause='part'
+                    ORDER BY NOT (has_flow AND cause IN ('retry', 'node-loss')), not_before, id
+                ) AS place FROM (
+                    SELECT pending.*, coalesce(length(flow), 0)>0 AS has_flow, row_number() OVER (
+                        PARTITION BY pending.uid, cause ORDER BY not_before, pending.id) AS in_cause,
+                    CASE WHEN overlap='allow' THEN overlap_limit ELSE 1 END - open AS room
+                    FROM pending JOIN cursor ON cursor.uid=pending.uid
+                    WHERE not_before<=? AND (enabled=1 OR cause IN ('manual', 'part')))
+                WHERE NOT (has_flow AND cause='backfill' AND in_cause>1))
             WHERE room IS NULL OR place<=room OR cause='part'
             ORDER BY not_before, id LIMIT ?
             """

@@ -78,6 +78,11 @@ extension StoreFile {
             case (true, false): try restore(entry.value)
             case (false, _): try update(entry.value)
             }
+            let record = entry.value.record
+            if !record.values.isEmpty, record.values != before.runs[record.id]?.record.values {
+                let values: [SQLValue] = [.blob(record.values.bytes), .text(record.id.text)]
+                try run("UPDATE run SET given=? WHERE id=?", values)
+            }
         }
         for id in delta.triggers.removed {
             try run("DELETE FROM pending WHERE id=?", [.integer(id.rawValue)])

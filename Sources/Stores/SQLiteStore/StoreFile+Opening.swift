@@ -161,9 +161,11 @@ extension StoreFile {
             try execute("BEGIN IMMEDIATE; \(script) PRAGMA user_version=\(next); COMMIT")
         }
         try execute(StoreSchema.additions)
-        let column = "SELECT 1 FROM pragma_table_info('cursor') WHERE name='flow'"
-        guard try first(column, row: { $0.integer(0) }) == nil else { return }
-        try execute("ALTER TABLE cursor ADD COLUMN flow BLOB")
+        for (table, column) in StoreSchema.addedColumns {
+            let question = "SELECT 1 FROM pragma_table_info('\(table)') WHERE name='\(column)'"
+            guard try first(question, row: { $0.integer(0) }) == nil else { continue }
+            try execute("ALTER TABLE \(table) ADD COLUMN \(column) BLOB")
+        }
     }
 
     /// Looks through the whole file for damage.

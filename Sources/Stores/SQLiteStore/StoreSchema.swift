@@ -39,6 +39,9 @@ enum StoreSchema {
         \(events)
         """
 
+    /// Columns of bytes that such a file may lack.
+    static let addedColumns = [(table: "cursor", name: "flow"), (table: "run", name: "given")]
+
     /// SQLite uses a partial index only for a query that has its condition word for word.
     ///
     /// For `IN` it would build a table at every write of a run.

@@ -25,7 +25,12 @@ import Vocabulary
             schedule: "* * * * *"
         )
 
-        init(storeLoss: StoreLossPolicy = .hold) {
+        init(
+            storeLoss: StoreLossPolicy = .hold,
+            slots: Int = 8,
+            _ change: (inout JobSpec) -> Void = { _ in }
+        ) {
+            change(&spec)
             spec.storeLoss = storeLoss
             let scheduler = SchedulerMachine(
                 me: name,
@@ -33,7 +38,7 @@ import Vocabulary
                 zones: ZoneCatalog(load: ZoneInfoFiles.bytes(named:)),
                 seed: 1
             )
-            machine = DispatchMachine(me: name, scheduler: scheduler, slots: 8)
+            machine = DispatchMachine(me: name, scheduler: scheduler, slots: slots)
             let hour = MonotonicInstant(sinceBoot: .seconds(3_600))
             let entries = [a, b].map { uid in
                 JobEntry(
@@ -152,6 +157,45 @@ import Vocabulary
         sent = claims(node.at(65.1, .failed(id, isUnknown: false)))
         sent += claims(node.at(75, .heard(.deadlineReached)))
         #expect(sent == [jobs])
+    }
+
+    @Test func `a run that lacks a result or has a wrong parameter fails by name, for good`() throws
+    {
+        var node = Node { spec in
+            var task = ShellTask(command: "true")
+            task.environment = ["N": "{{after.x.rows}}"]
+            spec.task = .shell(task)
+            spec.retries.limit = 3
+            spec.flow.parameters["day"] = JobParameter()
+            spec.flow.parameters["day"]?.choices = ["monday"]
+        }
+        let id = try node.firstClaim()
+        _ = node.at(60.1, .defined(id, node.definitions([Self.a, Self.b])))
+        var grants = [grant(Self.a), grant(Self.b)]
+        grants[0].withheld = ["after.x.rows": .length]
+        grants[1].inputs = ["after.x.rows": "1", "parameters.day": "friday"]
+        var reasons: [String] = []
+        for action in node.at(60.2, .claimed(id, grants.map { .won([$0]) })) {
+            if case .start = action { Issue.record("it has started") }
+            guard case .finish(let run) = action else { continue }
+            #expect(run.report.state == .failed && run.report.retry ?? .zero < .zero)
+            reasons.append(run.report.reason)
+        }
+        try #require(reasons.count == 2)
+        #expect(reasons[0].contains("{{after.x.rows}} \(ResultLoss.length.reason.text)"))
+        #expect(reasons[1].contains("friday") && reasons[1].contains("monday"))
+    }
+
+    @Test func `an approval takes no slot`() throws {
+        func claims(of task: TaskSpec) throws -> Bool {
+            var node = Node(slots: 2) { $0.task = task }
+            let id = try node.firstClaim()
+            _ = node.at(60.1, .defined(id, node.definitions([Self.a, Self.b])))
+            _ = node.at(60.2, .claimed(id, [Self.a, Self.b].map { .won([grant($0)]) }))
+            return node.at(120.1, .heard(.deadlineReached)).contains(where: \.isDefine)
+        }
+        #expect(try claims(of: .approval(ApprovalTask())))
+        #expect(try !claims(of: .shell(ShellTask(command: "true"))))
     }
 
     @Test func `what differs from the store's copy is reported as lost, the rest starts`() throws {

@@ -71,7 +71,7 @@ extension PartialStore {
     func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
-    ) async throws(StoreError) -> [String] { throw .unavailable("no flows here") }
+    ) async throws(StoreError) -> FlowOutcome { throw .unavailable("no flows here") }
 
     func cancel(
         _: TriggerID,

@@ -284,6 +284,15 @@ class WithoutANode(unittest.TestCase):
         self.assertEqual(self.worker.test("count", [1, 2]).results, {"count": "2"})
         self.assertRaises(Skip, self.worker.test, "count", [])
 
+    def test_logged_text_sets_no_result_and_a_mapping_is_json(self) -> None:
+        @self.worker.on("quote")
+        def quote(run: Run) -> None:
+            run.log("note\n::set x=1")
+            run.set("obj", {"a": True})
+
+        run = self.worker.test("quote")
+        self.assertEqual(run.output, 'note\n ::set x=1\n::set obj={"a":true}\n')
+
     def test_the_caller_may_be_async_itself(self) -> None:
         async def caller() -> str:
             return self.worker.test("count", "abc").output

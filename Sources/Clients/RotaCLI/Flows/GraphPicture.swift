@@ -26,11 +26,15 @@ struct GraphPicture {
         instant = graph.instant?.description ?? ""
         jobs = graph.items.map { item in
             let run = item.run ?? nil
-            let notes = [run?.id.text, item.note, run?.reason, item.schedule]
+            let approval = run?.approval
+            let notes = [
+                run?.id.text, item.note, approval?.question, approval?.terms(\.description),
+                run?.reason, item.schedule,
+            ]
             return Job(
                 name: safe(item.name),
                 after: item.after.map { (safe($0), safe($1.text)) }.sorted { $0 < $1 },
-                state: safe(item.state?.text ?? ""),
+                state: approval == nil ? safe(item.state?.text ?? "") : RunView.approvalWord,
                 notes: notes.compactMap { $0?.plain }.filter { !$0.isEmpty },
                 column: item.column,
                 row: item.row
@@ -124,7 +128,8 @@ struct GraphPicture {
 extension GraphPicture.Job {
     fileprivate var colour: String {
         guard let ended = RunState(rawValue: state) else {
-            return state == RunState.runningWord ? "#cfe1f8" : "#f5f6f7"
+            return [RunState.runningWord, RunView.approvalWord].contains(state)
+                ? "#cfe1f8" : "#f5f6f7"
         }
         return ended.wentWell ? "#d5efe3" : "#fbd9d6"
     }

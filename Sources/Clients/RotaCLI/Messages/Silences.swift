@@ -14,7 +14,7 @@ enum Silences {
         "A job or node; a last * stands for any rest",
         from: Noun.job.source
     )
-    static let term = TermOptions(standard: "1h")
+    static let term = TermOptions(standard: "1h", isPlannable: true)
     static let reason = Option.text("reason", "TEXT", "Why")
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
@@ -46,7 +46,8 @@ enum Silences {
     static func add(_ session: Session) async throws(Failure) -> ExitCode {
         var body = SilenceRequest()
         body.subject = session.invocation.word(subject)
-        body.quiet = try quiet(for: term, session)
+        body.start = try session.start(of: term)
+        body.quiet = try quiet(for: term, from: body.start, session)
         let fitsAnything = try await fitsAnything(body.subject, session)
         // A pattern may be meant for jobs that are still to come.
         guard fitsAnything || body.subject.contains("*") else {
@@ -54,8 +55,9 @@ enum Silences {
         }
         let silence = try await session.api.change(Endpoints.addSilence(body: body)).answer
         let end = session.times.inFull(silence.until)
+        let start = silence.start.map { "from \(session.times.inFull($0)) " } ?? ""
         session.report(
-            "\(silence.title) of \(body.subject) lasts until \(end)",
+            "\(silence.title) of \(body.subject) lasts \(start)until \(end)",
             revision: nil,
             object: silence.value,
             as: [silence.title]
@@ -72,9 +74,15 @@ enum Silences {
     }
 
     /// For how long, and why, nothing is to be told.
-    static func quiet(for term: TermOptions, _ session: Session) throws(Failure) -> QuietRequest {
+    static func quiet(
+        for term: TermOptions,
+        from start: Instant? = nil,
+        _ session: Session
+    ) throws(Failure) -> QuietRequest {
         var quiet = QuietRequest()
-        quiet.length = try session.end(of: term).map(session.times.now.duration)
+        quiet.length = try session.end(of: term, from: start).map(
+            (start ?? session.times.now).duration
+        )
         quiet.reason = session.invocation.text(reason) ?? ""
         return quiet
     }
@@ -109,10 +117,11 @@ enum Silences {
         let needsIncidents = silences.contains { $0.incident != nil }
         let incidents = needsIncidents ? try await session.api.list(Endpoints.incidents()) : []
         let subjects = Dictionary(incidents.map { ($0.id, $0.subject) }) { first, _ in first }
+        let beginning = ListColumn<SilenceView>(.fixed("FROM")) { $0.start.map(time) }
         return [
             ListColumn(.fixed("SILENCE")) { $0.id },
             ListColumn(.fixed("OF")) { $0.subject ?? $0.incident.flatMap { subjects[$0] } },
-            ListColumn(.fixed("INCIDENT")) { $0.incident },
+            ListColumn(.fixed("INCIDENT")) { $0.incident }, beginning,
             ListColumn(.fixed("UNTIL")) { time($0.until) }, ListColumn(.fixed("BY")) { $0.author },
             ListColumn(.elastic("REASON")) { $0.reason },
         ]

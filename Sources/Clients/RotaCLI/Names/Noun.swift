@@ -12,6 +12,7 @@ package enum Noun: Hashable, Sendable {
     /// A run by its id, or by the name of its job.
     case runOrJob(RunChoice)
     case node, key, worker, host, app, message, incident, silence, tenant, user, token, context
+    case backfill
 
     static let job = Self.object(.job)
     static let run = Self.runOrJob(.newest)
@@ -19,7 +20,7 @@ package enum Noun: Hashable, Sendable {
     private static let all: [Self] =
         ManifestKind.allCases.map(object) + RunChoice.allCases.map(runOrJob) + [
             .node, .key, .worker, .host, .app, .message, .incident, .silence, .tenant, .user,
-            .token, .context,
+            .token, .context, .backfill,
         ]
     /// How many of the newest are looked at, of what is kept by the thousand.
     private static let recent = 50
@@ -36,7 +37,7 @@ package enum Noun: Hashable, Sendable {
         case .object(let kind): kind.rawValue
         case .runOrJob: "run"
         case .node, .key, .worker, .host, .app, .message, .incident, .silence, .tenant, .user,
-            .token, .context:
+            .token, .context, .backfill:
             "\(self)"
         }
     }
@@ -54,7 +55,7 @@ package enum Noun: Hashable, Sendable {
         case .incident: [word, Self.job.word]
         case .host: [Self.worker.word]
         case .object, .node, .key, .worker, .app, .message, .silence, .tenant, .user, .token,
-            .context:
+            .context, .backfill:
             [word]
         }
     }
@@ -63,7 +64,8 @@ package enum Noun: Hashable, Sendable {
     var hasChosenNames: Bool {
         switch self {
         case .object, .node, .app, .tenant, .user, .context: true
-        case .runOrJob, .key, .worker, .host, .message, .incident, .silence, .token: false
+        case .runOrJob, .key, .worker, .host, .message, .incident, .silence, .token, .backfill:
+            false
         }
     }
 
@@ -73,7 +75,7 @@ package enum Noun: Hashable, Sendable {
         case .key: "rota cluster key list"
         case .host, .app: Self.worker.listCommand
         case .object, .runOrJob, .node, .worker, .message, .incident, .silence, .tenant, .user,
-            .token, .context:
+            .token, .context, .backfill:
             "rota \(word) list"
         }
     }
@@ -132,6 +134,9 @@ package enum Noun: Hashable, Sendable {
             }
         case .silence:
             return try await names(Endpoints.silences(), limit: limit) { ($0.id, $0.subject ?? "") }
+        case .backfill:
+            let backfills = try await api.get(Endpoints.backfills()).items
+            return backfills.map { CompletionWord($0.id, "\($0.job) \($0.state.text)") }
         case .tenant:
             return try await names(Endpoints.tenants(), limit: limit) { ($0.name, "") }
         case .user:

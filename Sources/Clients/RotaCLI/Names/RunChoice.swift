@@ -35,7 +35,8 @@ package enum RunChoice: CaseIterable, Sendable {
             let ids = runs.map(\.id.text).joined(separator: ", ")
             throw .usage("several runs of job/\(word.plain) wait. Name one, such as \(ids)")
         }
-        return run.id.text
+        // Of parts, people mean the one that has failed.
+        return (run.state == .open ? run.id : run.parts?.failedRun ?? run.id).text
     }
 
     /// Asks for those that come into question, the newest first.

@@ -13,24 +13,31 @@ package struct RevisionMemory: Sendable {
 
     private let path: String
     private let key: String
+    /// A few bits of the token, which is another one in a new cluster at the same address.
+    private let mark: Value
     private let world: World
 
     init(settings: Settings, world: World) {
         self.world = world
         path = world.folders.state + "/revisions.json"
         key = settings.cluster.key
+        let token = (try? settings.token.get()) ?? ""
+        mark = .integer(Int64(StableHash.of(token) % 65_536))
     }
 
     func recall() -> String? {
         guard let entry = entries()[key], let text = entry["revision"]?.string,
-            Revision(text) != nil
+            Revision(text) != nil, entry["token"] ?? mark == mark
         else { return nil }
         return text
     }
 
     func remember(_ revision: String) {
         var entries = entries()
-        entries[key] = ["revision": .string(revision), "at": .string(world.clock.now.description)]
+        entries[key] = [
+            "revision": .string(revision), "at": .string(world.clock.now.description),
+            "token": mark,
+        ]
         try? world.files.write(path, Wire.bytes(.object(entries)), mode: 0o600)
     }
 

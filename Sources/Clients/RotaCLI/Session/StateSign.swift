@@ -13,6 +13,7 @@ enum StateSign {
         let others: [String: Self] = [
             "alive": .good, "dead": .bad, "left": .bad, "suspect": .doubtful, "draining": .doubtful,
             "stale": .doubtful, "paused": .paused, RunState.runningWord: .active,
+            RunView.approvalWord: .doubtful,
         ]
         return (RunState(rawValue: word)?.sign ?? others[word] ?? .other).cell(word)
     }
@@ -78,6 +79,30 @@ extension WorkerView.State: Signed {
         case .draining, .leaving: .doubtful
         case .drained: .paused
         case .silent: .bad
+        }
+    }
+}
+
+extension BackfillStatusView.State: Signed {
+    var sign: StateSign {
+        switch self {
+        case .running: .active
+        case .succeeded: .good
+        case .failed: .bad
+        case .cancelled: .over
+        }
+    }
+}
+
+extension BackfillStatusView.InstantState: Signed {
+    var sign: StateSign {
+        switch self {
+        case .waiting, .unknown: .other
+        case .running: .active
+        case .succeeded: .good
+        case .failed: .bad
+        case .cut: .paused
+        case .notRun: .over
         }
     }
 }

@@ -1,4 +1,4 @@
-// The commands of chains and approvals.
+// The commands of chains, backfills and approvals.
 
 internal import CommandTable
 
@@ -18,6 +18,30 @@ extension RotaTable {
             "Show what became of a run's instant in its whole chain",
             arguments: [runID],
             examples: [Example("rota run tree 01JD8ZQ4V0000000000000000A", "")]
+        ),
+        Command(
+            "run mark",
+            "Record that a step was done by hand",
+            details: "The jobs after it go on. The audit log and the run say who did it.",
+            arguments: [runID, Repairs.end],
+            options: [Chains.reason, Repairs.result, Repairs.job],
+            examples: [Example("rota run mark etl/load succeeded --set rows=1200", "")]
+        ),
+        .list("backfill", "List the backfills of the last 30 days", options: [Backfills.job]),
+        Command(
+            "backfill show",
+            "Show how far each instant of a backfill is",
+            arguments: [Backfills.id],
+            options: [Backfills.wait, Running.timeout],
+            examples: [Example("rota backfill show 5f0c9a41d2 --wait", "")]
+        ),
+        Command(
+            "backfill cancel",
+            "Take back the instants that have not begun",
+            details: "An instant that has begun goes through its whole chain.",
+            arguments: [Backfills.id],
+            options: [confirmed],
+            examples: [Example("rota backfill cancel 5f0c9a41d2", "")]
         ),
         answer("approve", "Let a run that waits for a person succeed"),
         answer("refuse", "Let a run that waits for a person fail"),

@@ -34,14 +34,15 @@ extension RotaTable {
             "Run a job for instants of the past",
             details: "Starts one run for each instant between --from and --to, the oldest first. "
                 + "The job's overlap policy applies. An instant that has run, is under way or "
-                + "may have run is left out.",
+                + "may have run is left out. A chain has one instant at a time.",
             arguments: [jobName],
             options: [
                 Backfilling.start.option,
                 Backfilling.end.option,
                 .number("limit", short: "n", "N", "The oldest N only", in: 1...10_000),
                 .flag("again", "Include instants that have run, or may have run"),
-                .flag("plan", "Only show what would be run"), confirmed,
+                Backfilling.parallel, .flag("plan", "Only show what would be run"), Backfills.wait,
+                Running.timeout, confirmed,
             ],
             examples: [
                 Example("rota job backfill etl/orders --from 2026-11-20 --plan", "Look first."),
@@ -92,18 +93,20 @@ extension RotaTable {
             details:
                 "A job that is paused twice, for two reasons, runs when both pauses have ended.",
             arguments: [someJobs],
-            options: jobSelectors + [JobEditing.reason] + JobEditing.term.options,
+            options: jobSelectors + [Pausing.reason] + Pausing.term.options,
             examples: [
                 Example("rota job pause etl/orders --reason 'schema change'", ""),
                 Example("rota job pause '*' --reason maintenance", "All jobs."),
                 Example("rota job pause --filter state:failed --until 06:00", "For the night."),
+                Example("rota job pause 'db/*' --from 22:00 --for 2h", "Planned."),
             ]
         ),
         Command(
             "job resume",
             "End pauses",
+            details: "Names the instants of a chain that have stopped at the paused job.",
             arguments: [someJobs],
-            options: jobSelectors + [JobEditing.onlyReason],
+            options: jobSelectors + [Pausing.onlyReason, Pausing.continuing, Pausing.planned],
             examples: [
                 Example("rota job resume etl/orders", ""),
                 Example(
@@ -165,6 +168,7 @@ extension RotaTable {
             options: [
                 RunReading.jobs, RunReading.states, RunReading.failed, RunReading.nodes,
                 RunReading.since.option, RunReading.start.option, RunReading.end.option,
+                RunReading.eachPart,
             ],
             examples: [
                 Example(
@@ -204,7 +208,9 @@ extension RotaTable {
         killCommand("run kill"),
         Command(
             "run retry",
-            "Run it again",
+            "Give a run's instant its next attempt",
+            details: "The attempt has the same due time and parameters, and the jobs after it "
+                + "wait for it. Of parts, only those run that have not gone well.",
             arguments: [
                 Argument(
                     runID.name,
@@ -214,9 +220,13 @@ extension RotaTable {
                 )
             ],
             options: waiting + [
-                .flag("graph", "All that has failed in its chain, and what follows")
+                .flag("graph", "All that has failed in its chain, and what follows"),
+                Repairs.again, Repairs.plan,
             ],
-            examples: [Example("rota run retry 01JD8ZQ4V0000000000000000A", "")]
+            examples: [
+                Example("rota run retry 01JD8ZQ4V0000000000000000A", ""),
+                Example("rota run retry etl/load --again --plan", "After wrong data: look first."),
+            ]
         ),
         killCommand("kill"),
     ]

@@ -60,7 +60,10 @@ extension RotaTable {
                 "Tell nothing new of some jobs for a time",
                 arguments: [Silences.subject],
                 options: Silences.term.options + [Silences.reason],
-                examples: [Example("rota silence add 'etl/*' --for 2h", "")]
+                examples: [
+                    Example("rota silence add 'etl/*' --for 2h", ""),
+                    Example("rota silence add 'db/*' --from 22:00 --until 23:30", "Planned."),
+                ]
             ),
             Command(
                 "silence rm",

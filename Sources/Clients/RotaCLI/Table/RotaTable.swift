@@ -16,6 +16,7 @@ package enum RotaTable {
         groups: ObjectNoun.all.map(\.group) + [
             CommandGroup("job import", "Take jobs over from elsewhere"),
             CommandGroup("run", "What ran or is running, and its output"),
+            CommandGroup("backfill", "Runs for instants of the past"),
             CommandGroup("node", "The machines that run jobs"),
             CommandGroup("cluster", "The members, and what they trust one another by"),
             CommandGroup("cluster key", "The keys that gossip is sealed with"),

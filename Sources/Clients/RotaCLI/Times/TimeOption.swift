@@ -26,14 +26,18 @@ package struct TimeOption: Sendable {
 struct TermOptions: Sendable {
     let length: Option
     let end: TimeOption
+    /// `--from`, where it may begin later.
+    let start: TimeOption?
 
     /// `standard`: The length without either, for help.
-    init(standard: String? = nil) {
+    init(standard: String? = nil, isPlannable: Bool = false) {
+        start =
+            isPlannable ? TimeOption("from", looking: .forward, "Begin later, as in 22:00") : nil
         length = .duration("for", "DURATION", "For how long" + (standard.map { " (\($0))" } ?? ""))
         end = TimeOption("until", looking: .forward, "Or until when, as in 06:00")
     }
 
-    var options: [Option] { [length, end.option] }
+    var options: [Option] { [length, end.option, start?.option].compactMap(\.self) }
 }
 
 extension Session {
@@ -66,17 +70,31 @@ extension Session {
         return setting
     }
 
-    /// When a `term` is to end; `nil` if neither of its options is given.
+    /// When a `term` is to begin; `nil` if that is now.
     ///
-    /// - Throws: Also for an end that is over.
-    func end(of term: TermOptions) throws(Failure) -> Instant? {
+    /// - Throws: Also for a time that is over.
+    func start(of term: TermOptions) throws(Failure) -> Instant? {
+        guard let option = term.start, let text = invocation.text(option.option),
+            let start = try time(option), start != times.now
+        else { return nil }
+        guard start > times.now else {
+            throw .usage("--from is \(text.quoted), which is over. Leave it out to begin now")
+        }
+        return start
+    }
+
+    /// When a `term` is to end that begins at `start` or now; `nil` if neither option is given.
+    ///
+    /// - Throws: Also for an end that is over by then.
+    func end(of term: TermOptions, from start: Instant? = nil) throws(Failure) -> Instant? {
         guard let length = invocation.duration(term.length) else {
-            guard let text = invocation.text(term.end.option), let end = try time(term.end) else {
-                return nil
-            }
-            guard end > times.now else {
+            guard let text = invocation.text(term.end.option),
+                let end = try time(term.end, from: start)
+            else { return nil }
+            guard end > start ?? times.now else {
+                let flaw = start == nil ? "over" : "not after --from"
                 throw .usage(
-                    "--until is \(text.quoted), which is over. Write a time that is to come"
+                    "--until is \(text.quoted), which is \(flaw). Write a time that is to come"
                 )
             }
             return end
@@ -84,6 +102,6 @@ extension Session {
         guard !invocation.has(term.end.option) else {
             throw .usage("--for and --until exclude each other. Give one of them")
         }
-        return times.now.advanced(by: length)
+        return (start ?? times.now).advanced(by: length)
     }
 }

@@ -21,6 +21,7 @@ struct LogFinding {
 
     /// The log of `run` where it can be read, and its first line or so.
     func find(_ run: RunRecord) async throws(Problem) -> (log: RemoteLog, page: LogPage) {
+        guard !run.values.isMark else { throw Refusals.logs.logOfMark(run.id, run.cause.detail) }
         let refusal: Problem
         do throws(Problem) {
             let own = try await holder(of: run)

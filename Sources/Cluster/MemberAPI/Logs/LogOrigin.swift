@@ -39,7 +39,7 @@ package struct LogOrigin: Sendable {
 
     /// What `run` has said of itself; `nil` if its node does not say so within a second.
     package func facts(of run: RunRecord) async -> RunFacts? {
-        await LogFinding(origin: self).facts(of: run)
+        run.values.isMark ? nil : await LogFinding(origin: self).facts(of: run)
     }
 
     /// The end of what `run` has printed, without Rota's notes; waits a little for the log to be

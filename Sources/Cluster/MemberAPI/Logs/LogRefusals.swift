@@ -19,6 +19,12 @@ package final class LogRefusals: Catalogue {
         "The log of run {run} is on {node}, which is not in the cluster.",
         hint: "rota node list"
     )
+    package let logOfMark = Refusal<RunID, String>(
+        "log-of-mark",
+        .notFound,
+        "Run {run} has no log: nothing ran, and {author} has said how it ended.",
+        hint: "rota run show {run}"
+    )
     package let logRemoved = Refusal<RunID, NodeName>(
         "log-removed",
         .notFound,

@@ -1,6 +1,7 @@
 // Runs: list, show, kill, retry.
 
 internal import API
+internal import Manifests
 internal import Membership
 internal import Documents
 internal import Gossip
@@ -30,6 +31,8 @@ struct RunRoutes: Sendable {
             Route(Endpoints.run, .role(.reader), show),
             Route(Endpoints.killRun, .to(.killRun), kill),
             Route(Endpoints.retryRun, .to(.retryRun), retry),
+            Route(Endpoints.planRetry, .to(.retryRun), plan),
+            Route(Endpoints.markRun, .to(.markRun), mark),
         ]
     }
 
@@ -52,8 +55,8 @@ struct RunRoutes: Sendable {
         let shown = Array(runs.prefix(limit))
         let live = shown.contains { $0.state.isOpen } ? try await master.liveSessions() : []
         let next = runs.count > limit ? shown.last?.id.text : nil
-        var page: RunListing = ListSlice(shown, next: next, cursor: \.id.text)
-            .listing(of: shown.map { RunView($0, isLost: Self.isLost($0, live)) })
+        let views = try await RunViewer(master: master).views(of: shown) { Self.isLost($0, live) }
+        var page: RunListing = ListSlice(shown, next: next, cursor: \.id.text).listing(of: views)
         // Who sees the end of a list is to know whether it is the beginning of the story.
         if page.next == nil, let record { page.more.setting = try await trimming(record) }
         return page
@@ -97,6 +100,7 @@ struct RunRoutes: Sendable {
         let facts = await said
         view.progress = facts?.progress.map { RunView.Progress(percent: $0.percent, text: $0.text) }
         view.results = facts?.results ?? [:]
+        try await RunViewer(master: master).addValues(of: run, to: &view)
         return view
     }
 
@@ -104,7 +108,7 @@ struct RunRoutes: Sendable {
     private func view(of run: RunRecord) async throws(Problem) -> RunView {
         let isLost = Self.isLost(run, run.state.isOpen ? try await master.liveSessions() : [])
         let doubt = try await master.logs.unconfirmedEnd(of: run, isLost: isLost)
-        var view = RunView(run, isLost: isLost)
+        var view = try await RunViewer(master: master).views(of: [run]) { _ in isLost }[0]
         view.doubt = .some(doubt.map { RunView.Doubt($0, on: run.node) })
         return view
     }
@@ -123,17 +127,59 @@ struct RunRoutes: Sendable {
         return try await view(of: run)
     }
 
-    /// Starts the job of a closed run again, by hand.
     private func retry(
-        _ request: APIRequest<RunID, WaitQuery, Nothing>
+        _ request: APIRequest<RunID, RetryQuery, Nothing>
     ) async throws(Problem) -> StartView {
         let call = request.call
         let trigger = try await master.operations.retry(
             request.path,
+            isAgain: request.query.isAgain,
             as: master.caller(call),
             try call.requestID()
         )
-        return await master.view(ofNew: trigger, waiting: request.query.wait)
+        return await master.view(ofNew: trigger, waiting: request.query.waiting.wait)
+    }
+
+    private func plan(
+        _ request: APIRequest<RunID, RetryPlanQuery, Nothing>
+    ) async throws(Problem) -> RetryPlanView {
+        let query = request.query
+        guard !query.isAgain || !query.isOfChain else { throw Refusals.starts.againOrGraph() }
+        let plan = try await master.operations.planRetry(
+            of: request.path,
+            isAgain: query.isAgain,
+            isOfChain: query.isOfChain,
+            as: master.caller(request.call)
+        )
+        return RetryPlanView { view in
+            view.instant = plan.instant
+            view.attempt = plan.attempt
+            view.parts = plan.parts
+            view.jobs = plan.jobs
+            view.following = plan.following
+            view.paused = plan.paused
+        }
+    }
+
+    private func mark(
+        _ request: APIRequest<RunID, Nothing, MarkRequest>
+    ) async throws(Problem) -> RunView {
+        let body = request.body
+        guard let end = body.end?.known else {
+            throw .field("state", Refusals.starts.markStateWrong())
+        }
+        var wish = MarkWish(end.state)
+        wish.job = body.job
+        wish.why = body.reason ?? ""
+        wish.results = body.results
+        let run = try await master.operations.mark(
+            request.path,
+            wish,
+            as: master.caller(request.call)
+        )
+        var view = RunView(run)
+        try await RunViewer(master: master).addValues(of: run, to: &view)
+        return view
     }
 }
 

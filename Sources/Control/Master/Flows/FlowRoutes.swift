@@ -20,6 +20,17 @@ struct FlowRoutes: Sendable {
                 return try await graph(run.name.name, at: run.key.instant, request.call)
             },
             Route(Endpoints.retryChain, .to(.retryRun), retry),
+            Route(Endpoints.continueChain, .to(.retryRun)) { request async throws(Problem) in
+                guard let instant = request.query.at else { throw Refusals.starts.instantNeeded() }
+                let caller = master.caller(request.call)
+                return SteeredView(
+                    jobs: try await master.operations.retryChain(
+                        from: request.path,
+                        at: instant,
+                        as: caller
+                    )
+                )
+            },
             Route(Endpoints.killChain, .to(.killRun), kill),
             answering(Endpoints.approveRun, approving: true),
             answering(Endpoints.refuseRun, approving: false),

@@ -72,7 +72,13 @@ struct GraphViewer {
         if let step, step.phase == .ended, step.parts.count > 0 { filter.states = [step.state] }
         let run = try await master.runs(filter).first
         var item = item
-        item.run = .some(run.map { RunView($0) })
+        item.run = .some(
+            run.map { run in
+                var view = RunView(run)
+                view.approval = RunView.Approval(run, of: job.spec)
+                return view
+            }
+        )
         guard let step else {
             item.state = Word(run.map { .run($0.state) } ?? (isToCome ? .waiting : .notRun))
             return item
@@ -87,15 +93,13 @@ struct GraphViewer {
         item.state = Word(state)
         item.reasons =
             run?.approvalWait(job.spec).map { [$0] } ?? step.reasons(under: job.spec.flow)
+        if let run, step.phase == .passed {
+            item.run = .some(nil)
+            item.reasons.append(Reasons.waits.ranBeforeRetry(run.id))
+        }
         item.note = item.reasons.map(\.text).joined(separator: "; ")
         item.results = step.results
-        if step.parts.count > 0 {
-            item.parts = GraphView.Parts { parts in
-                parts.count = step.parts.count
-                parts.ended = step.parts.ended
-                parts.failed = step.parts.failed.count
-            }
-        }
+        if step.parts.count > 0 { item.parts = GraphView.Parts(step.parts) }
         return item
     }
 }

@@ -7,11 +7,50 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// `POST /v1/jobs/{name}:backfill`: triggers for the instants of a stretch of the past.
+/// `POST /v1/jobs/{name}:backfill`, and the routes under `/v1/backfills`.
 struct BackfillRoutes: Sendable {
     let master: MasterParts
 
-    var routes: [Route] { [Route(Endpoints.backfillJob, .to(.backfillJob), replying: backfill)] }
+    var routes: [Route] {
+        [
+            Route(Endpoints.backfillJob, .to(.backfillJob), replying: backfill),
+            Route(Endpoints.backfills, .role(.reader), list),
+            Route(Endpoints.backfill, .role(.reader)) { request async throws(Problem) in
+                let caller = master.caller(request.call)
+                return BackfillStatusView(
+                    try await master.operations.backfill(request.path, as: caller)
+                )
+            },
+            Route(Endpoints.cancelBackfill, .to(.cancelStarts)) { request async throws(Problem) in
+                let caller = master.caller(request.call)
+                return BackfillStatusView(
+                    try await master.operations.cancelBackfill(request.path, as: caller)
+                )
+            },
+        ]
+    }
+
+    private func list(
+        _ request: APIRequest<Nothing, TriggersQuery, Nothing>
+    ) async throws(Problem) -> BackfillListing {
+        let limit = request.query.limit ?? 20
+        let (found, hasMore) = try await master.operations.backfills(
+            of: request.query.job,
+            limit: limit,
+            as: master.caller(request.call)
+        )
+        var page = ListPage<Written<BackfillStatusView>>(limit: limit)
+        for progress in found {
+            var view = BackfillStatusView(progress)
+            view.items = nil
+            guard page.add(view, cursor: "") else { break }
+        }
+        page.next = nil
+        return Listing(
+            page,
+            more: RestView { $0.isThere = hasMore || page.items.count < found.count }
+        )
+    }
 
     private func backfill(
         _ request: APIRequest<String, TrialQuery, BackfillRequest>
@@ -46,6 +85,41 @@ extension BackfillView {
         items = backfill.items.map { Written(Item($0.instant, $0.verdict.outcome)) }
         next = backfill.next
         pause = backfill.pause.map(PauseView.init)
+        id = backfill.id
+        isSerial = backfill.isSerial
+        preconditions = backfill.preconditions
+    }
+}
+
+extension BackfillStatusView {
+    fileprivate init(_ progress: BackfillProgress) {
+        self.init()
+        let record = progress.record
+        id = record.id
+        job = record.name.name
+        author = record.author
+        created = record.created
+        from = progress.items.first?.instant ?? .epoch
+        to = progress.items.last?.instant ?? .epoch
+        isSerial = record.isSerial
+        cancelledBy = record.cancelledBy
+        total = progress.items.count
+        for state in InstantState.allCases {
+            counts[state.word] = progress.items.count { $0.state == state }
+        }
+        let goesOn = count(of: .waiting) + count(of: .running) > 0
+        let hasGaps = count(of: .failed) + count(of: .cut) + count(of: .notRun) > 0
+        state = Word(
+            goesOn ? .running : cancelledBy != nil ? .cancelled : hasGaps ? .failed : .succeeded
+        )
+        items = progress.items.map { found in
+            Item { item in
+                item.instant = found.instant
+                item.state = Word(found.state)
+                item.job = found.run?.name.name
+                item.run = found.run?.id
+            }
+        }
     }
 }
 

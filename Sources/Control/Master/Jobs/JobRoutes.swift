@@ -54,9 +54,13 @@ struct JobRoutes: Sendable {
         let schedule = await master.schedule(of: record, job)
         // The first instant itself counts, as it does for people.
         let start = query.from?.advanced(by: .milliseconds(-1)) ?? now
-        let due = schedule?.upcoming(query.count ?? 10, after: start) ?? []
+        let due = sequence(state: start) { last in
+            let next = job.next(after: last, by: schedule, besides: job.plannedPauses)
+            last = next ?? last
+            return next
+        }
         return InstantsView { view in
-            view.items = due.filter { $0 <= query.to ?? $0 }
+            view.items = due.prefix(query.count ?? 10).filter { $0 <= query.to ?? $0 }
             view.words = job.spec.words(for: schedule)
             view.timeZone = schedule?.zoneName
             view.pause = job.pause(at: now).map(PauseView.init)

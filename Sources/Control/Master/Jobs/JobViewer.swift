@@ -35,8 +35,14 @@ struct JobViewer {
             let pause = job.pause(at: now)
             view.spec = SpecTree(job.spec.written)
             view.status.pause = pause.map { Written(PauseView($0)) }
+            view.status.plannedPauses = job.plannedPauses.filter { $0.since >= now }.map(
+                PauseView.init
+            )
+            if let last = recent.runs[record.uid]?.first, view.status.last?.state.known == .open {
+                view.status.last?.approval = RunView.Approval(last, of: job.spec)
+            }
             view.status.followers = job.links.followers.keys.sorted()
-            view.status.next = pause == nil ? schedule?.next(after: now) : nil
+            view.status.next = pause == nil ? job.next(after: now, by: schedule) : nil
             view.status.words = job.spec.words(for: schedule, in: detail.wording.language)
             view.status.codedWords = job.spec.reasonInPlace(of: schedule)
             view.status.codedWarnings = job.spec.warnings(ofJob: record.uid)
@@ -61,10 +67,13 @@ struct JobViewer {
         var status = JobView.Status()
         status.openRuns = runs.count(where: \.state.isOpen)
         status.last = views.first
-        if let last = runs.first, last.cause.isPart,
-            let failed = try? await master.store.speaking(for: last), failed != last
-        {
-            status.last = RunView(failed)
+        if let last = runs.first, last.cause.isPart {
+            if let failed = try? await master.store.speaking(for: last), failed != last {
+                status.last = RunView(failed)
+            }
+            status.last?.parts = try? await RunViewer(master: master).parts(of: [last])[
+                last.key.whole
+            ]
         }
         if runCount > 0 { status.runs = views.map(JobView.BriefRun.init) }
         return status

@@ -26,6 +26,7 @@ struct PauseRoutes: Sendable {
         let record = try await master.operations.pause(
             name,
             reason: request.body.reason ?? "",
+            from: request.body.start,
             until: request.body.until,
             expecting: try Conditions(call.request).expectation,
             as: master.caller(call),
@@ -42,13 +43,18 @@ struct PauseRoutes: Sendable {
         _ request: APIRequest<String, TrialQuery, ResumeRequest>
     ) async throws(Problem) -> Reply<JobView> {
         let call = request.call
-        let record = try await master.operations.resume(
+        let operations = master.operations
+        let end = request.body.isOfPlanned ? operations.cancelPlannedPauses : operations.resume
+        let record = try await end(
             request.path,
-            from: request.body.reason,
-            expecting: try Conditions(call.request).expectation,
-            as: master.caller(call),
+            request.body.reason,
+            try Conditions(call.request).expectation,
+            master.caller(call),
             try call.intent(request.query)
         )
-        return try await master.reply(withJob: record, to: request)
+        return try await master.reply(withJob: record, to: request) { job in
+            guard job.status.pause == nil, !request.body.isOfPlanned else { return }
+            job.status.cut = (try? await operations.cutInstants(of: record)) ?? []
+        }
     }
 }

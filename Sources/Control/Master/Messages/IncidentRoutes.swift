@@ -60,6 +60,7 @@ struct IncidentRoutes: Sendable {
         SilenceView(
             try await master.operations.silence(
                 request.body.subject,
+                from: request.body.start,
                 for: request.body.quiet.length ?? .seconds(3_600),
                 reason: request.body.quiet.reason,
                 as: master.caller(request.call)

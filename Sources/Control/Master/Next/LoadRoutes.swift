@@ -42,7 +42,7 @@ struct LoadRoutes: Sendable {
                 let job = try? Editor.decode(record),
                 let schedule = await master.schedule(of: record, job)
             {
-                table.add(turn.name, schedule, from: turn.due)
+                table.add(turn.name, schedule, from: turn.due, besides: job.plannedPauses)
             }
             isComplete = SystemClock.monotonic < deadline
         }

@@ -40,7 +40,21 @@ struct HindranceSight {
         if let usedUp = try await quota(of: key.tenant) { return usedUp }
         let members = master.gossip.members
         let placement = Placement(of: record.uid, spec, tenant: key.tenant, among: members)
-        return placement.able.isEmpty ? .noNode(placement.whoNot) : nil
+        guard placement.able.isEmpty else { return try await chain(of: record.uid, spec) }
+        let lacksWorker = placement.places.contains {
+            $0.obstacle?.code == Reasons.obstacles.nodeHasNoWorker.code
+        }
+        if lacksWorker, let app = spec.task.app { return .noWorker(app: app) }
+        return .noNode(placement.whoNot)
+    }
+
+    private func chain(of job: UID, _ spec: JobSpec) async throws(Problem) -> Hindrance? {
+        guard spec.flow.isSerial else { return nil }
+        let outcome = try await master.ask { store async throws(StoreError) in
+            try await store.steer(.askTurn(job), posting: [])
+        }
+        guard case .chainBusy(let instant)? = outcome.obstacle else { return nil }
+        return .busyChain(instant)
     }
 
     private mutating func pool(_ key: ObjectKey) async throws(Problem) -> Hindrance? {

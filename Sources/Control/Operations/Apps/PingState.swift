@@ -63,17 +63,27 @@ package struct PingState: Equatable, Sendable {
 
     /// When the next end is expected; time in a pause does not count.
     func due(_ task: PingTask, of job: Job, zones: ZoneCatalog) -> Instant? {
-        guard !isDown, let last = ended.map({ max($0, job.resumedAt) }) else { return nil }
-        guard let text = task.schedule else { return last.advanced(by: task.period) }
-        return (try? Schedule(parsing: text, zone: job.spec.timeZone, in: zones, seed: "0"))?.next(
-            after: last
-        )
+        guard !isDown, var last = ended.map({ max($0, job.resumedAt) }) else { return nil }
+        let schedule = task.schedule.map {
+            try? Schedule(parsing: $0, zone: job.spec.timeZone, in: zones, seed: "0")
+        }
+        func next(after last: Instant) -> Instant? {
+            schedule.map { $0?.next(after: last) } ?? last.advanced(by: task.period)
+        }
+        for pause in job.plannedPauses where last < pause.end {
+            guard let due = next(after: last), pause.since < due.advanced(by: task.grace) else {
+                break
+            }
+            last = pause.end
+        }
+        return next(after: last)
     }
 
     /// Why the job has gone down by `now`.
     func silence(_ task: PingTask, of job: Job, zones: ZoneCatalog, at now: Instant) -> String? {
         guard job.pause(at: now) == nil else { return nil }
-        if let started, max(started, job.resumedAt).advanced(by: task.grace) < now {
+        let resumed = max(job.resumedAt, job.pauseEnd(by: now) ?? .startOfTime)
+        if let started, max(started, resumed).advanced(by: task.grace) < now {
             return "down: it started at \(started), and has not ended"
         }
         guard let due = due(task, of: job, zones: zones), due.advanced(by: task.grace) < now else {

@@ -11,6 +11,8 @@ package enum Permission: CaseIterable, Sendable {
     case cancelStarts
     case killRun
     case retryRun
+    /// Saying that a step was done by hand.
+    case markRun
     case approveRun
     case sendMessage
     case silenceIncidents
@@ -33,7 +35,7 @@ package enum Permission: CaseIterable, Sendable {
     package var role: Role {
         switch self {
         case .pauseJob, .resumeJob, .startJob, .backfillJob, .cancelStarts, .killRun, .retryRun,
-            .approveRun, .sendMessage, .silenceIncidents,
+            .markRun, .approveRun, .sendMessage, .silenceIncidents,
             .drainNode:
             .operator
         case .editJob, .editCalendar, .applyManifests: .editor
@@ -48,7 +50,7 @@ package enum Permission: CaseIterable, Sendable {
         switch self {
         case .drainNode, .backUpCluster, .restoreCluster, .governTenants, .governAccess: true
         case .pauseJob, .resumeJob, .startJob, .backfillJob, .cancelStarts, .killRun, .retryRun,
-            .approveRun, .sendMessage, .silenceIncidents,
+            .markRun, .approveRun, .sendMessage, .silenceIncidents,
             .editJob, .editCalendar, .applyManifests, .editTenant, .manageUsers, .manageTokens,
             .readAudit:
             false

@@ -1,6 +1,7 @@
 // What an edit leaves in the ledger: its entry in the audit log, and the version that it replaces.
 
 internal import Documents
+internal import Fields
 package import LockLease
 internal import Manifests
 package import Vocabulary
@@ -80,11 +81,15 @@ package struct EditTrail {
 
     /// What differs in the specs, pauses and sets of two objects.
     static func diff(from old: Value, to new: Value) -> [String] {
+        let planned = Job.name(of: \.plannedPauses)
         func fields(_ object: Value) -> Value {
             let followers = object["links"]?["followers"]?.object.map { Value.of($0.keys.sorted()) }
             return (object["spec"] ?? object).with(
-                ["pause": object[.pause], "set": object[.set], "followers": followers]
-                    .compactMapValues(\.self)
+                [
+                    "pause": object[.pause], planned: object[planned], "set": object[.set],
+                    "followers": followers,
+                ]
+                .compactMapValues(\.self)
             )
         }
         let isRewritten = old[SealedValues.timeField] != new[SealedValues.timeField]

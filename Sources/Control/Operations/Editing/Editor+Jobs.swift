@@ -73,6 +73,11 @@ extension Editor {
         try holdBack("a script or files", from: outdated, whoCannot: "read", in: steps) {
             !$0.brought.isEmpty
         }
+        let older = fleet.lacking(.serialChains)
+        try holdBack("serial", from: older, whoCannot: "read", in: steps, isUsed: \.flow.isSerial)
+        try holdBack("the results of all parts", from: older, whoCannot: "fill", in: steps) {
+            $0.hasPartResults
+        }
         try holdBackSets(in: steps)
         try holdBackChannelFields(in: steps)
         try await holdBackSecrets(in: steps)

@@ -18,6 +18,10 @@ struct TiedJob {
         spec.flow.scheduleParameters = []
         var outline = Job(spec: spec)
         outline.links = job.links
+        outline.pause = job.pause.map { Pause(reason: "", since: $0.since, until: $0.until) }
+        outline.plannedPauses = job.plannedPauses.map {
+            Pause(reason: "", since: $0.since, until: $0.until)
+        }
         version = record.version
         member = (record.uid, outline)
     }

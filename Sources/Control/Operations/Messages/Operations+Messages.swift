@@ -107,8 +107,11 @@ extension Operations {
     }
 
     /// Tells nothing new of the jobs or members that fit `subject` for `time`.
+    ///
+    /// `start`: When that begins; `nil` or a time that is over: now.
     package func silence(
         _ subject: String,
+        from start: Instant? = nil,
         for time: Duration,
         reason: String,
         as caller: Caller
@@ -118,11 +121,21 @@ extension Operations {
         guard (1...200).contains(subject.utf8.count), !subject.dropLast().contains("*") else {
             throw .field("subject", Refusals.messages.silenceSubjectWrong())
         }
+        var silence = Silence(subject: subject)
+        if let start, start > clock.now {
+            try demandPlannable(start, for: subject)
+            silence.start = start
+        }
         return try await addSilence(
-            Silence(subject: subject),
+            silence,
             time,
             reason,
-            audit("silence.create", subject, by: caller),
+            audit(
+                "silence.create",
+                subject,
+                by: caller,
+                diff: silence.start.map { ["from: \($0)"] } ?? []
+            ),
             caller
         )
     }
@@ -145,7 +158,7 @@ extension Operations {
         silence.id = String(RequestID.random.text.suffix(10))
         silence.tenant = caller.tenant
         silence.since = clock.now
-        silence.until = clock.now.advanced(by: time)
+        silence.until = (silence.start ?? clock.now).advanced(by: time)
         silence.author = caller.name
         silence.reason = reason.cut(to: 500)
         try await Ledger(store).post(

@@ -18,6 +18,10 @@ package struct BackfillWish: Equatable, Sendable {
     package let limit: Int?
     /// Whether what has run already, or may have, runs once more.
     package let isAgain: Bool
+    /// Whether several instants may be in the job's chain at once.
+    package var isParallel = false
+    /// The backfill that this adds to; `nil`: it is a new one.
+    package var continued: String?
 
     package init(from: Instant, to: Instant, limit: Int? = nil, isAgain: Bool = false) {
         self.from = from
@@ -35,6 +39,8 @@ package struct BackfillWish: Equatable, Sendable {
             throw Self.fault(name, Refusals.starts.backfillEndNoInstant(name))
         }
         self.init(from: from, to: to, limit: request.limit, isAgain: request.isAgain)
+        isParallel = request.isParallel
+        continued = request.continued
     }
 
     /// Refuses what is no stretch of the past, and more than anybody gets.

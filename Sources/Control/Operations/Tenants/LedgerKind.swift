@@ -15,6 +15,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
 
     case version = "version/"
     case flowStep = "local/flow/"
+    case backfill = "local/backfill/"
     case ping = "ping/"
     case pingUUID = "ping-uuid/"
     case origin = "origin/"
@@ -92,7 +93,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case .totals: .dayAndTenant
         case .poolLimit, .poolUse: .tenantAnd(":")
         case .messageLog, .origin, .workerCode, .workerSets, .workerDrain, .executor,
-            .quotaReceipt:
+            .quotaReceipt, .backfill:
             .tenantAnd(" ")
         case .executorGroups, .settings, .addition, .runQuota, .starts, .editTurn, .graphTurn,
             .laterQuotas, .postedMessages:

@@ -13,6 +13,8 @@ package struct Silence: Equatable, Sendable {
     package var incident: String?
     /// When it was made; masters of 0.2.0 do not say.
     package var since: Instant?
+    /// When it begins, if that was not at once.
+    package var start: Instant?
     package var until = Instant.epoch
     package var author = ""
     package var reason = ""
@@ -23,7 +25,9 @@ package struct Silence: Equatable, Sendable {
     }
 
     package func covers(_ incident: Incident, at now: Instant) -> Bool {
-        guard now < until, tenant == incident.topic.tenant else { return false }
+        guard start ?? now <= now, now < until, tenant == incident.topic.tenant else {
+            return false
+        }
         if subject.map(incident.topic.subject.fits) == true { return true }
         // Every outage of all nodes has the same id, on which masters agree without a store.
         if self.incident == incident.id, incident.topic.subject != Incident.nodesSubject {
@@ -45,6 +49,7 @@ extension Silence: Document {
         Field("subject", \.subject, .anyText, help: "What it covers."),
         Field("incident", \.incident, .anyText, help: "What it acknowledges."),
         Field("since", \.since, .instant, help: "When it was made."),
+        Field("from", \.start, .instant, help: "When it begins."),
         Field("until", \.until, .instant, help: "When it ends.").demanded,
         Field("by", \.author, .anyText, help: "Who has asked for it.").demanded,
         Field("reason", \.reason, .anyText, help: "Why.").demanded,

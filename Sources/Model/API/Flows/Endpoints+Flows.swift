@@ -19,6 +19,11 @@ extension Endpoints {
         "/v1/runs/{id}/tree:retry",
         "Runs again what has failed in its chain, and what follows"
     )
+    package static let continueChain = Endpoint<String, GraphQuery, Nothing, SteeredView>(
+        .post,
+        "/v1/jobs/{name}/graph:retry",
+        "Goes on with one instant of a chain from this job, as after a pause"
+    )
     package static let killChain = Endpoint<RunID, Nothing, Nothing, SteeredView>(
         .post,
         "/v1/runs/{id}/tree:kill",

@@ -10,6 +10,21 @@ extension Endpoints {
         "Runs past instants after all",
         statuses: [200, 201]
     )
+    package static let backfills = Endpoint<Nothing, TriggersQuery, Nothing, BackfillListing>(
+        .get,
+        "/v1/backfills",
+        "Lists the backfills of the last 30 days, newest first"
+    )
+    package static let backfill = Endpoint<String, Nothing, Nothing, BackfillStatusView>(
+        .get,
+        "/v1/backfills/{id}",
+        "Shows how far each instant of a backfill is"
+    )
+    package static let cancelBackfill = Endpoint<String, Nothing, Nothing, BackfillStatusView>(
+        .post,
+        "/v1/backfills/{id}:cancel",
+        "Takes back the starts of a backfill that have not begun"
+    )
 }
 
 /// A stretch of the past, and how much of it is to run.
@@ -22,6 +37,8 @@ package struct BackfillRequest: Payload {
     package var limit: Int?
     package var isAgain = false
     package var isPlan = false
+    package var isParallel = false
+    package var continued: String?
 
     package init() {}
 
@@ -39,6 +56,19 @@ package struct BackfillRequest: Payload {
         ),
         .refusingNull(.standard("again", \.isAgain, "Also instants that have run, or may have.")),
         .refusingNull(.standard("plan", \.isPlan, "The same as the parameter `dry_run`.")),
+        .refusingNull(
+            .standard(
+                "parallel",
+                \.isParallel,
+                "Several instants may be in the job's chain at once."
+            )
+        ),
+        .optional(
+            "continues",
+            \.continued,
+            "The id of a backfill that this adds to.",
+            as: .of(BackfillStatusView.exampleID)
+        ),
     ])
 }
 
@@ -82,6 +112,9 @@ package struct BackfillView: Payload {
     package var items: [Written<Item>] = []
     package var next: Instant?
     package var pause: PauseView?
+    package var id: String?
+    package var isSerial: Bool?
+    package var preconditions: [String] = []
 
     package init() {}
 
@@ -103,5 +136,18 @@ package struct BackfillView: Payload {
         .always("items", \.items, "The instants, oldest first."),
         .always("next", \.next, "The `from` to go on with, if `limit` has cut the stretch."),
         .always("paused", \.pause, "The job's pause, during which none of them starts."),
+        .optional(
+            "id",
+            \.id,
+            "By which it is listed, if anything starts.",
+            as: .of(BackfillStatusView.exampleID)
+        ),
+        .optional("serial", \.isSerial, "Of a chain: whether it has one instant at a time."),
+        .standard(
+            "preconditions",
+            \.preconditions,
+            "The jobs by whose ends each instant is judged.",
+            as: ["sync"]
+        ),
     ])
 }

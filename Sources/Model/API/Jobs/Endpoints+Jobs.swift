@@ -150,6 +150,7 @@ package struct JobDetailQuery: Payload {
 /// Why, and for how long, a job is to pause.
 package struct PauseRequest: Payload {
     package var reason: String?
+    package var start: Instant?
     package var until: Instant?
 
     package init() {}
@@ -160,6 +161,9 @@ package struct PauseRequest: Payload {
             \.reason,
             "Why; pauses with different reasons stand side by side.",
             as: "moving the disk"
+        ),
+        .refusingNull(
+            .optional("from", \.start, "When it begins, within a year; then it needs `until`.")
         ),
         .optional(
             "until",
@@ -173,10 +177,18 @@ package struct PauseRequest: Payload {
 /// Which pause of a job is to end.
 package struct ResumeRequest: Payload {
     package var reason: String?
+    package var isOfPlanned = false
 
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .optional("reason", \.reason, "Only the pause with this reason.", as: "moving the disk")
+        .optional("reason", \.reason, "Only the pause with this reason.", as: "moving the disk"),
+        .refusingNull(
+            .standard(
+                "planned",
+                \.isOfPlanned,
+                "Take back pauses that are still to begin, and end none."
+            )
+        ),
     ])
 }

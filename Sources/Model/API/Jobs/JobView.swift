@@ -33,6 +33,8 @@ extension JobView {
         package var next: Instant?
         /// Of a job that cannot be read, it is written as it is stored.
         package var pause: Written<PauseView>?
+        package var plannedPauses: [PauseView] = []
+        package var cut: [Instant] = []
         package var openRuns = 0
         package var last: RunView?
         package var runs: [BriefRun]?
@@ -48,6 +50,12 @@ extension JobView {
             .coded("words", \.codedWords),
             .always("next", \.next, "When it is next due; null while it is paused, or if never."),
             .always("paused", \.pause, "Its pause, if one lasts."),
+            .standard("planned_pauses", \.plannedPauses, "Its pauses that are still to begin."),
+            .standard(
+                "cut",
+                \.cut,
+                "In the answer to a resume: the instants of its chain that the pause has cut."
+            ),
             .always("open_runs", \.openRuns, "How many of its runs are under way."),
             .always("last", \.last, "Its newest run; of parts, one that says why they failed."),
             .optional("runs", \.runs, "With the parameter `runs`: the newest, newest first."),

@@ -184,6 +184,7 @@ package struct SilenceView: Payload {
     package var tenant = ""
     package var subject: String?
     package var incident: String?
+    package var start: Instant?
     package var until = Instant.epoch
     package var author = ""
     package var reason = ""
@@ -195,6 +196,7 @@ package struct SilenceView: Payload {
         tenant = silence.tenant
         subject = silence.subject
         incident = silence.incident
+        start = silence.start
         until = silence.until
         author = silence.author
         reason = silence.reason
@@ -210,6 +212,7 @@ package struct SilenceView: Payload {
             "Of an acknowledgement: the one incident.",
             as: IncidentView.exampleID
         ),
+        .optional("from", \.start, "When it begins, if it was planned."),
         .always("until", \.until, "When it ends."),
         .always("by", \.author, "Who has asked for it.", as: "ada"),
         .always("reason", \.reason, "Why.", as: "moving the disk"),
@@ -237,6 +240,7 @@ package struct QuietRequest: Payload {
 /// Of what nothing is to be told.
 package struct SilenceRequest: Payload {
     package var subject = ""
+    package var start: Instant?
     package var quiet = QuietRequest()
 
     package init() {}
@@ -248,7 +252,10 @@ package struct SilenceRequest: Payload {
                 \.subject,
                 "A job or node; a last `*` stands for any rest.",
                 as: "etl/*"
-            )
+            ),
+            .refusingNull(
+                .optional("from", \.start, "When it begins, within a year; `for` counts from then.")
+            ),
         ],
         .fields(of: \.quiet)
     )

@@ -26,10 +26,21 @@ extension Endpoints {
         "/v1/runs/{id}:kill",
         "Ends a run"
     )
-    package static let retryRun = Endpoint<RunID, WaitQuery, Nothing, StartView>(
+    package static let retryRun = Endpoint<RunID, RetryQuery, Nothing, StartView>(
         .post,
         "/v1/runs/{id}:retry",
-        "Starts a run's job again",
+        "Gives a run's instant its next attempt",
+        statuses: [201]
+    )
+    package static let planRetry = Endpoint<RunID, RetryPlanQuery, Nothing, RetryPlanView>(
+        .get,
+        "/v1/runs/{id}/retry-plan",
+        "Says what a retry would run"
+    )
+    package static let markRun = Endpoint<RunID, Nothing, MarkRequest, RunView>(
+        .post,
+        "/v1/runs/{id}:mark",
+        "Records that a step was done by hand, and lets its chain go on",
         statuses: [201]
     )
 }

@@ -39,6 +39,14 @@ package struct RunView: Payload {
     package var doubt: Doubt??
     package var progress: Progress?
     package var results: [String: String] = [:]
+    package var dropped: [DroppedResult] = []
+    package var parameters: [String: String] = [:]
+    /// Other jobs' results, each by that job's name, a dot, and its own.
+    package var givenResults: [String: String] = [:]
+    package var startParameters: [String: String] = [:]
+    package var parts: Parts?
+    package var approval: Approval?
+    package var mark: Mark?
 
     package init() {}
 
@@ -63,6 +71,7 @@ package struct RunView: Payload {
         ending = run.reason.isEmpty ? nil : run.ending
         kill = run.kill.map(Kill.init)
         self.isLost = isLost
+        mark = Mark(run)
     }
 
     /// Whether it is over, and what comes after it may go on.
@@ -100,6 +109,38 @@ package struct RunView: Payload {
                 \.results,
                 "Of a single run: what `::set` has said.",
                 as: ["rows": "1200"]
+            ),
+        ],
+        [
+            .standard(
+                "dropped",
+                \.dropped,
+                "Of a single run: results that do not reach the next job."
+            ),
+            .standard(
+                "parameters",
+                \.parameters,
+                "Of a single run: the values that it was given.",
+                as: ["day": "2026-12-01"]
+            ),
+            .standard(
+                "given",
+                \.givenResults,
+                "Of a single run: other jobs' results that it was given.",
+                as: ["load.rows": "1200"]
+            ),
+            .standard(
+                "start_parameters",
+                \.startParameters,
+                "Of a single run: what its chain was started with.",
+                as: ["day": "2026-12-01"]
+            ),
+            .optional("parts", \.parts, "Of a part: how all parts of its instant stand."),
+            .optional("approval", \.approval, "What it waits for, while it waits for a person."),
+            .optional(
+                "marked",
+                \.mark,
+                "Who has done its instant by hand; lists have it only for that record."
             ),
         ]
     )

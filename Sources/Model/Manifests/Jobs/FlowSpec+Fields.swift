@@ -27,6 +27,14 @@ extension FlowSpec: Document {
             help: "How long an instant of the job's own schedule waits for the jobs in `after`."
         ),
         Field(
+            "serial",
+            \.isSerial,
+            .flag,
+            [.declarableByCode],
+            help: "Of a chain's first job: the whole chain works on one instant at a time.",
+            example: true
+        ),
+        Field(
             "shards",
             \.shards,
             .sharding,

@@ -12,7 +12,7 @@ extension Job {
         let isSameClock =
             newSpec.schedule == spec.schedule && newSpec.timeZone == spec.timeZone
             && newSpec.rules == spec.rules
-        job.endPauseIfOver(by: instant)
+        job.advance(to: instant)
         if !isSameClock { job.closeEra(until: instant, isPaused: job.pause != nil) }
         job.spec = newSpec
         return job
@@ -24,7 +24,7 @@ extension Job {
     /// when both have ended.
     package func paused(reason: String, until end: Instant? = nil, at instant: Instant) -> Job {
         var job = self
-        job.endPauseIfOver(by: instant)
+        job.advance(to: instant)
         if let pause = job.pause {
             var parts = PauseParts(pause)
             parts.removeEnded(by: instant)
@@ -37,12 +37,30 @@ extension Job {
         return job
     }
 
+    /// The job with a `pause` that is to begin after `instant`; it replaces one of the same
+    /// beginning and reason.
+    package func planning(_ pause: Pause, at instant: Instant) -> Job {
+        var job = self
+        job.advance(to: instant)
+        job.plannedPauses.removeAll { $0.since == pause.since && $0.reason == pause.reason }
+        job.plannedPauses = (job.plannedPauses + [pause]).sorted { $0.since < $1.since }
+        return job
+    }
+
+    /// The job without the pauses that have not begun by `instant`, or without those for `reason`.
+    package func withoutPlannedPauses(for reason: String?, at instant: Instant) -> Job {
+        var job = self
+        job.advance(to: instant)
+        job.plannedPauses.removeAll { $0.reason == reason ?? $0.reason }
+        return job
+    }
+
     /// The job without its pause; what was due while it lasted stays skipped.
     ///
     /// `reason`: Ends only the pause that has it; others keep the job paused. `nil`: ends all.
     package func resumed(from reason: String? = nil, at instant: Instant) -> Job {
         var job = self
-        job.endPauseIfOver(by: instant)
+        job.advance(to: instant)
         guard let pause = job.pause else { return job }
         if let reason {
             var parts = PauseParts(pause)
@@ -56,6 +74,16 @@ extension Job {
         job.closeEra(until: instant, isPaused: true)
         job.pause = nil
         return job
+    }
+
+    /// Has planned pauses begin, and pauses end, as if somebody had been there at their times.
+    private mutating func advance(to instant: Instant) {
+        let begun = plannedPauses.filter { $0.since <= instant }
+        plannedPauses.removeAll { $0.since <= instant }
+        for pause in begun {
+            self = paused(reason: pause.reason, until: pause.until, at: pause.since)
+        }
+        endPauseIfOver(by: instant)
     }
 
     /// A pause that ran out before `instant` ended at its own end, not at the edit that sees it.

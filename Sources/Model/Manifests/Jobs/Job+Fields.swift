@@ -10,6 +10,13 @@ extension Job: Document {
         Field("spec", \.spec, .document, [.scheduling], help: "What people wrote.").required(),
         Field("pause", \.pause, .document, [.scheduling], help: "Why it is paused, if it is."),
         Field(
+            "planned_pauses",
+            \.plannedPauses,
+            .list(of: .document, count: Job.plannedPauseLimit),
+            [.scheduling],
+            help: "The pauses that are still to begin, the earliest first."
+        ),
+        Field(
             "eras",
             \.eras,
             .eras(count: JobSpec.eraLimit),

@@ -75,7 +75,9 @@ package enum JobDocument {
     package static func encodeBody(_ job: Job, over bytes: [UInt8]) -> [UInt8] {
         let fresh = job.written
         guard var members = (try? Value(stored: bytes))?.object else { return JSON.bytes(fresh) }
-        for name in [Job.name(of: \.pause), Job.name(of: \.eras)] { members[name] = fresh[name] }
+        for name in [\Job.pause, \Job.plannedPauses, \Job.eras].map(Job.name) {
+            members[name] = fresh[name]
+        }
         return JSON.bytes(.object(members))
     }
 }

@@ -33,6 +33,21 @@ package final class JobReasons: Catalogue {
         "calendar-of-follower",
         "this job has the instants of its first job; write it there"
     )
+    package let serialOfFollower = PlainSentence(
+        "serial-of-follower",
+        "serial is for the first job of a chain; write it there"
+    )
+    package let serialNeedsOverlap = PlainSentence(
+        "serial-needs-overlap",
+        "serial goes with the overlap forbid or queue; write one of them"
+    )
+    package let resultNeverSet = Sentence<String>(
+        "result-never-set",
+        """
+        {name} can never have a value; write a result's name in small letters, digits, dots, \
+        dashes and underscores
+        """
+    )
     package let priorityNeedsPool = PlainSentence(
         "priority-needs-pool",
         "this counts inside a pool; write pool as well"

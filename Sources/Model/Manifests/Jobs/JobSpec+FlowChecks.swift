@@ -1,7 +1,7 @@
 // What a job's chain, pool and parameters ask of its other fields.
 
 internal import Fields
-internal import Vocabulary
+package import Vocabulary
 
 extension JobSpec {
     /// Tells of fields that could never do anything, and of inputs that nothing gives.
@@ -24,6 +24,11 @@ extension JobSpec {
             Members<ScheduleRules>(members)
                 .fault(\.calendar, Reasons.jobs.calendarOfFollower())
         }
+        if flow.isSerial, isFollower {
+            members.fault(\.isSerial, Reasons.jobs.serialOfFollower())
+        } else if flow.isSerial, overlap != .forbid, overlap != .queue {
+            members.fault(\.isSerial, Reasons.jobs.serialNeedsOverlap())
+        }
         if flow.priority != 0, flow.pool == nil {
             members.fault(\.priority, Reasons.jobs.priorityNeedsPool())
         }
@@ -39,7 +44,16 @@ extension JobSpec {
 
     private func checkInputs(_ members: Members<FlowSpec>) {
         let declared = flow.parameters.keys.map(InputName.parameter)
-        for name in inputNames.subtracting(declared).sorted() where !isResultBefore(name) {
+        for name in inputNames.subtracting(declared).sorted() {
+            let results = results(namedBy: name)
+            guard results.isEmpty else {
+                if !results.contains(where: {
+                    ResultName.isValid($0.trimmingPrefix(ResultName.partsPrefix))
+                }) {
+                    members.fault(\.after, Reasons.jobs.resultNeverSet(name))
+                }
+                continue
+            }
             let isResult = name.hasPrefix(InputName.resultPrefix)
             let field = FlowSpec.name(of: isResult ? \FlowSpec.after : \FlowSpec.parameters)
             members.place[field].fault(Reasons.jobs.inputUndeclared(name, field))
@@ -67,13 +81,21 @@ extension JobSpec {
         }
     }
 
-    /// Whether the input `name` is a result of a job in `after`, whose names may have dots too.
-    private func isResultBefore(_ name: String) -> Bool {
-        guard name.hasPrefix(InputName.resultPrefix) else { return false }
+    /// What the input `name` may ask of a job in `after`, whose names may have dots too.
+    private func results(namedBy name: String) -> [Substring] {
+        guard name.hasPrefix(InputName.resultPrefix) else { return [] }
+        let rest = name.dropFirst(InputName.resultPrefix.count)
         // A job's name has at most 127 characters, and a dot follows it.
-        let start = name.dropFirst(InputName.resultPrefix.count).prefix(128)
-        return start.indices.contains {
-            start[$0] == "." && flow.after[String(start[..<$0])] != nil
-        }
+        return rest.prefix(128).indices
+            .filter { rest[$0] == "." && flow.after[String(rest[..<$0])] != nil }
+            .map { rest[$0...].dropFirst() }
+    }
+
+    /// Whether it asks for the results of all parts of a job, which release 0.2.0 does not gather.
+    package var hasPartResults: Bool {
+        !flow.after.isEmpty
+            && inputNames.contains {
+                results(namedBy: $0).contains { $0.hasPrefix(ResultName.partsPrefix) }
+            }
     }
 }

@@ -60,6 +60,14 @@ package final class EndingReasons: Catalogue {
         "worker-gave-up",
         "its worker {worker} has given it up"
     )
+    package let workerStopped = Sentence<String>(
+        "worker-stopped",
+        "its worker {worker} has given it up, since it was told to stop"
+    )
+    package let approvalMoved = Sentence<NodeName>(
+        "approval-moved",
+        "node {node} was drained, so another one asks"
+    )
     package let handlerFailed = PlainSentence("handler-failed", "its handler has failed")
     package let handlerStopped = PlainSentence("handler-stopped", "its handler has stopped")
     package let handlerUnconfirmed = PlainSentence(

@@ -7,7 +7,7 @@ extension EtcdLeaseStore {
     package func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]
-    ) async throws(StoreError) -> [String] {
+    ) async throws(StoreError) -> FlowOutcome {
         try await ready()
         return try await withTurn("steering a chain") { turn throws(StoreError) in
             while true {
@@ -15,11 +15,11 @@ extension EtcdLeaseStore {
                 var slice = slice()
                 try add(counters: first.answers[0], in: &slice)
                 slice.revision = first.revision
-                var (model, names) = try await decide(on: &slice) {
+                var (model, outcome) = try await decide(on: &slice) {
                     $0.steer(order, at: gateway.clock)
                 }
                 try await post(writes, &slice, &model)
-                if try await write(slice, model, .whole, in: &turn) == [] { return names }
+                if try await write(slice, model, .whole, in: &turn) == [] { return outcome }
                 try await wait(for: &turn)
             }
         }

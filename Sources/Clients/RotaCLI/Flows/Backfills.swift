@@ -1,0 +1,120 @@
+// Backfills that have been asked for: listed, followed and cancelled.
+
+internal import API
+internal import CommandTable
+internal import Vocabulary
+
+/// The commands under `backfill`.
+enum Backfills {
+    static let id = Argument("BACKFILL", "Its id in backfill list", from: Noun.backfill.source)
+    static let job = Option.text("job", "JOB", "Only this job's", from: Noun.job.source)
+    static let wait = Option.flag("wait", "Wait until it is over; exit 6 if it does not succeed")
+
+    private typealias Status = BackfillStatusView
+
+    /// Between two looks at one that is waited for.
+    private static let pace = Duration.milliseconds(500)
+    /// So many instants are listed for people.
+    private static let shown = 100
+
+    static func list(_ session: Session) async throws(Failure) -> ExitCode {
+        var query = TriggersQuery()
+        query.job = session.invocation.text(job)
+        query.limit = session.invocation.number(RotaTable.limit).map { min($0, PageLimits.items) }
+        let page = try await session.api.get(Endpoints.backfills(query: query))
+        try session.list(
+            page.items,
+            as: \.title,
+            orSay: "There are no backfills.",
+            columns: columns(session.times.iso)
+        )
+        if page.more.isThere { session.note("There are older ones; --limit lists more.") }
+        return .done
+    }
+
+    static func show(_ session: Session) async throws(Failure) -> ExitCode {
+        let id = session.invocation.word(id)
+        guard !session.invocation.has(wait) else { return try await follow(id, session) }
+        print(try await session.api.get(Endpoints.backfill(id)), session)
+        return .done
+    }
+
+    static func cancel(_ session: Session) async throws(Failure) -> ExitCode {
+        let id = session.invocation.word(id)
+        let before = try await session.api.get(Endpoints.backfill(id))
+        let waiting = before.content.count(of: .waiting).counted("instant")
+        try session.confirm("Cancel \(before.title) of job/\(before.job), with \(waiting) to come")
+        let after = try await session.api.change(Endpoints.cancelBackfill(id)).answer
+        let running = after.content.count(of: .running)
+        let rest = running == 0 ? "" : "; what has begun goes on: \(running.counted("instant"))"
+        let words = after.cancelledBy == nil ? "has nothing left to cancel" : "is cancelled"
+        session.report(
+            "\(after.title) \(words)\(rest)",
+            revision: nil,
+            object: after.value,
+            as: [after.title]
+        )
+        return .done
+    }
+
+    /// Stays with a backfill until it is over, and shows it then.
+    static func follow(_ id: String, _ session: Session) async throws(Failure) -> ExitCode {
+        let deadline = Deadline(session.invocation.duration(Running.timeout), session.world.clock)
+        var asking = PatientAsking(session, deadline)
+        defer { session.showProgress("") }
+        while true {
+            if let status = try await asking.get(Endpoints.backfill(id)) {
+                guard status.state == .running else {
+                    session.showProgress("")
+                    print(status, session)
+                    return status.state == .succeeded ? .done : .runFailed
+                }
+                session.showProgress(status.content.progress)
+            }
+            try await asking.pause(pace, while: "it goes on: rota backfill show \(id)")
+        }
+    }
+
+    private static func columns(_ time: @escaping TimeText.Writing) -> [ListColumn<Status>] {
+        [
+            ListColumn(.fixed("BACKFILL")) { $0.id }, ListColumn(.elastic("JOB")) { $0.job },
+            ListColumn(.fixed("STATE").of(Status.State.words)) { $0.state.cell },
+            ListColumn(.fixed("FROM")) { time($0.from) }, ListColumn(.fixed("TO")) { time($0.to) },
+            ListColumn(.fixed("BY")) { $0.author },
+            ListColumn(.elastic("INSTANTS")) { $0.progress },
+        ]
+    }
+
+    private static func print(_ status: Written<Status>, _ session: Session) {
+        var facts = FactSheet(columns(session.times.withWeekday), of: status.content)
+        facts.add("order", status.isSerial ? "one instant of the chain at a time" : nil)
+        facts.add("cancelled", status.cancelledBy.map { "by \($0)" })
+        session.print(status.value, as: status.title, facts: facts)
+        guard session.settings.format.isForPeople, let all = status.items else { return }
+        let items = all.count > shown ? all.filter { $0.state != .succeeded } : all
+        guard !items.isEmpty else { return }
+        let times = session.times
+        let columns: [ListColumn<Status.Item>] = [
+            ListColumn(.fixed("DUE")) { times.iso($0.instant) },
+            ListColumn(.fixed("STATE")) { $0.state.cell }, ListColumn(.elastic("JOB")) { $0.job },
+            ListColumn(.fixed("RUN")) { $0.run?.text },
+        ]
+        session.print("\n")
+        session.print(TextTable(columns, of: Array(items.prefix(shown))))
+        if all.count > shown { session.note("Not all instants are listed; -o json has them.") }
+    }
+}
+
+extension BackfillStatusView {
+    /// As `-o name` prints it.
+    var title: String { "backfill/\(id)" }
+
+    /// Such as `12 of 30 succeeded, 1 running, 17 waiting`.
+    fileprivate var progress: String {
+        let others = InstantState.allCases.reversed().filter {
+            $0 != .succeeded && count(of: $0) > 0
+        }
+        let good = "\(count(of: .succeeded)) of \(total) \(InstantState.succeeded.word)"
+        return ([good] + others.map { "\(count(of: $0)) \($0.word)" }).joined(separator: ", ")
+    }
+}

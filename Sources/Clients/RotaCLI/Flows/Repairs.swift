@@ -1,0 +1,91 @@
+// Further attempts at an instant: planned, or done by hand.
+
+internal import API
+internal import CommandTable
+internal import Vocabulary
+
+/// The commands `run retry --plan` and `run mark`.
+enum Repairs {
+    static let again = Option.flag("again", "Also if it has succeeded, with the jobs after it")
+    static let plan = Option.flag("plan", "Only show what would run")
+    static let end = Argument(
+        "STATE",
+        "How it is to count",
+        from: .choices(MarkRequest.End.spoken.map(\.word))
+    )
+    static let job = Option.text(
+        "job",
+        "JOB",
+        "Another job of its chain, which has no run",
+        from: Noun.job.source
+    )
+    static let result = Option.repeated("set", "NAME=VALUE", "A result for the jobs after it")
+
+    /// Shows what a retry of each of the runs would do.
+    static func plan(_ ids: [String], _ session: Session) async throws(Failure) -> ExitCode {
+        var query = RetryPlanQuery()
+        query.isAgain = session.invocation.has(again)
+        query.isOfChain = session.invocation.has(Running.graph)
+        var plans: [Written<RetryPlanView>] = []
+        for id in ids {
+            plans.append(try await session.api.get(Endpoints.planRetry(RunID(id), query: query)))
+        }
+        let titles = plans.flatMap { $0.jobs + $0.following }.map { "job/\($0)" }
+        let value = plans.count == 1 ? plans[0].value : .array(plans.map(\.value))
+        session.print(
+            session.settings.format.text(of: value, as: titles)
+                ?? plans.map { page($0.content, session) }.joined(separator: "\n")
+        )
+        return .done
+    }
+
+    private static func page(_ plan: RetryPlanView, _ session: Session) -> String {
+        let details = [plan.attempt.map { "attempt \($0)" }, plan.parts?.counted("part")]
+        let first = plan.jobs.isEmpty ? ["nothing"] : plan.jobs + details.compactMap(\.self)
+        let facts = FactSheet([
+            "due": session.times.withWeekday(plan.instant),
+            "runs": first.joined(separator: ", "),
+            "then": plan.following.joined(separator: ", "),
+            "paused": plan.paused.joined(separator: ", "),
+        ])
+        return facts.text(paint: session.settings.paint)
+    }
+
+    static func mark(_ session: Session) async throws(Failure) -> ExitCode {
+        let given = session.invocation
+        var body = MarkRequest()
+        body.end = Word(text: given.word(end))
+        guard body.end?.known != nil else {
+            throw .usage("STATE is \(given.word(end).quoted). Write succeeded or skipped")
+        }
+        body.job = given.text(job)
+        body.reason = given.text(Chains.reason)
+        body.results = try given.assignments(result)
+        let question = Endpoints.markRun(RunID(given.run), body: body)
+        let mark = try await session.api.change(question, key: session.world.clock.uniqueKey())
+            .answer
+        let instant = session.times.withWeekday(mark.instant)
+        session.report(
+            "job/\(mark.job) counts as \(mark.state.text) for \(instant)",
+            revision: nil,
+            object: mark.value,
+            as: [mark.title]
+        )
+        return .done
+    }
+}
+
+extension Invocation {
+    /// The values of an `option` that is written `KEY=VALUE`; of one key, the last.
+    func assignments(_ option: Option) throws(Failure) -> [String: String] {
+        var values: [String: String] = [:]
+        for word in texts(option) {
+            guard let sign = word.firstIndex(of: "=") else {
+                let name = option.short.map { "-\($0)" } ?? "--\(option.name)"
+                throw .usage("\(name) is \(word.quoted). Write KEY=VALUE")
+            }
+            values[String(word[..<sign])] = String(word[sign...].dropFirst())
+        }
+        return values
+    }
+}

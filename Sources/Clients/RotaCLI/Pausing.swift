@@ -1,0 +1,109 @@
+// Pauses: begun, planned and ended.
+
+internal import API
+internal import CommandTable
+internal import Manifests
+internal import Vocabulary
+
+/// The commands `job pause` and `job resume`.
+enum Pausing {
+    static let reason = Option.text("reason", "TEXT", "Tell others why the job is paused")
+    static let term = TermOptions(isPlannable: true)
+    static let onlyReason = Option.text(
+        "reason",
+        "TEXT",
+        "Only the pause with this reason; others stay"
+    )
+    static let planned = Option.flag("planned", "Take back pauses that are still to begin")
+    static let continuing = Option.flag("continue", "Go on with the instants that it has cut")
+
+    private static let noun = ObjectNoun(.job)
+    /// So many cut instants of a job are named.
+    private static let named = 5
+
+    static func pause(_ session: Session) async throws(Failure) -> ExitCode {
+        var body = PauseRequest()
+        body.reason = session.invocation.text(reason)
+        body.start = try session.start(of: term)
+        body.until = try session.end(of: term, from: body.start)
+        guard body.start == nil || body.until != nil else {
+            throw .usage("A pause with --from needs an end. Give --until or --for")
+        }
+        let question = { Endpoints.pauseJob($0, body: body) }
+        _ = try await changeEach(by: question, session) { status in
+            if let start = body.start, let end = body.until {
+                let times = session.times
+                return "will be paused from \(times.absolute(start)) until \(times.absolute(end))"
+            }
+            if let held = status.holdsUp {
+                return "paused; that holds up \(held.joined(separator: ", "))"
+            }
+            guard let pause = status.pause, pause.parts.count > 1 else { return "paused" }
+            return "is paused: \(pause.reasons)"
+        }
+        return .done
+    }
+
+    static func resume(_ session: Session) async throws(Failure) -> ExitCode {
+        let given = session.invocation
+        guard !given.has(planned) || !given.has(continuing) else {
+            throw .usage("--planned and --continue exclude each other. Give one of them")
+        }
+        var body = ResumeRequest()
+        body.reason = given.text(onlyReason)
+        body.isOfPlanned = given.has(planned)
+        let question = { Endpoints.resumeJob($0, body: body) }
+        let jobs = try await changeEach(by: question, session) { status in
+            let toCome = status.plannedPauses.count.counted("planned pause")
+            guard !body.isOfPlanned else { return "has \(toCome)" }
+            let rest = status.plannedPauses.isEmpty ? "" : "; it has \(toCome)"
+            return status.pause.map { "is paused: \($0.reasons)" } ?? "resumed" + rest
+        }
+        for job in jobs where !job.status.cut.isEmpty {
+            try await offer(job.status.cut, of: job.head.name, session)
+        }
+        return .done
+    }
+
+    /// Names the instants that a pause of `job` has cut, and goes on with them if that is wanted.
+    private static func offer(
+        _ cut: [Instant],
+        of job: String,
+        _ session: Session
+    ) async throws(Failure) {
+        let more = cut.count > named ? ["and \(cut.count - named) more"] : []
+        let list = (cut.prefix(named).map(session.times.iso) + more).joined(separator: ", ")
+        let count = cut.count.counted("instant")
+        session.note("The pause has cut the chain at job/\(job.plain) in \(count): \(list)")
+        let isWanted =
+            session.invocation.has(continuing)
+            || session.canAsk && (try? session.confirm("Go on with them")) != nil
+        guard isWanted else {
+            return session.note("  To go on with them: rota job resume \(job.plain) --continue")
+        }
+        for instant in cut {
+            _ = try await session.api.change(
+                Endpoints.continueChain(job, query: GraphQuery(at: instant))
+            )
+        }
+        session.note("job/\(job.plain) goes on with \(count)")
+    }
+
+    /// Sends each of the chosen jobs its `question`, and tells in `words` what has come of it.
+    private static func changeEach(
+        by question: (String) -> Question<JobView>,
+        _ session: Session,
+        words: (JobView.Status) -> String
+    ) async throws(Failure) -> [JobView] {
+        let names = try await noun.chosenNames(session)
+        var report = ChangeReport(of: names.count, session)
+        defer { report.finish() }
+        var jobs: [JobView] = []
+        for name in names {
+            let change = try await session.api.change(question(name))
+            report.add(noun.title(name), words(change.answer.status), change)
+            jobs.append(change.answer.content)
+        }
+        return jobs
+    }
+}

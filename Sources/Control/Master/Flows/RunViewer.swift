@@ -1,0 +1,93 @@
+// Runs with what only their steps and jobs can say of them.
+
+internal import API
+internal import JobList
+internal import LockLease
+internal import Operations
+internal import Vocabulary
+
+/// Adds parts, approvals, values and marks to the views of runs.
+struct RunViewer {
+    let master: MasterParts
+
+    /// `runs` for a list; `isLost` says of each whether its session is gone.
+    ///
+    /// - Complexity: With parts, one read of the store, and one for each instant that has failed.
+    func views(of runs: [RunRecord], isLost: (RunRecord) -> Bool) async throws(Problem) -> [RunView]
+    {
+        let parts = try await parts(of: runs)
+        var specs: [UID: JobSpec?] = [:]
+        var views: [RunView] = []
+        for run in runs {
+            var view = RunView(run, isLost: isLost(run))
+            if run.cause.isPart { view.parts = parts[run.key.whole] }
+            if view.state == .open {
+                if specs[run.key.job] == nil {
+                    specs[run.key.job] = .some(await master.replica.spec(of: run.key.job))
+                }
+                view.approval = specs[run.key.job]?.flatMap { RunView.Approval(run, of: $0) }
+            }
+            views.append(view)
+        }
+        return views
+    }
+
+    /// How the instants stand that `runs` are parts of, as far as their steps are kept.
+    func parts(of runs: [RunRecord]) async throws(Problem) -> [RunKey: RunView.Parts] {
+        let keys = Array(Set(runs.filter(\.cause.isPart).map(\.key.whole)))
+        guard !keys.isEmpty else { return [:] }
+        return try await master.ask { store async throws(StoreError) in
+            var found: [RunKey: RunView.Parts] = [:]
+            for case (let key, let step?) in zip(keys, try await store.steps(of: keys))
+            where step.parts.count > 0 {
+                var parts = RunView.Parts()
+                parts.counts = GraphView.Parts(step.parts)
+                parts.state = Word(step.isOver ? step.state : .open)
+                parts.failedRun = try await store.failedPart(of: step, key)?.id
+                found[key] = parts
+            }
+            return found
+        }
+    }
+
+    /// Gives the `view` of a single run what that was given, and who has done it by hand since.
+    func addValues(of run: RunRecord, to view: inout RunView) async throws(Problem) {
+        var values = run.values
+        if values.inputs.isEmpty, run.cause.isPart,
+            let step = try await master.ask({ store async throws(StoreError) in
+                try await store.steps(of: [run.key])[0]
+            })
+        {
+            values.inputs = step.inputs
+            values.startParameters = step.startParameters
+        }
+        view.parameters = values.inputs.under(InputName.parameterPrefix)
+        view.givenResults = values.inputs.under(InputName.resultPrefix)
+        view.startParameters = values.startParameters
+        view.results.merge(values.results) { $1 }
+        // The log has what was set before a value that is dropped.
+        view.results = view.results.filter { [nil, .total].contains(values.dropped[$0.key]) }
+        view.dropped = values.dropped.sorted { $0.key < $1.key }.map(RunView.DroppedResult.init)
+        guard !run.state.isOpen, !run.state.wentWell else { return }
+        var filter = RunFilter()
+        filter.job = run.key.job
+        filter.from = run.key.instant
+        filter.through = run.key.instant
+        filter.limit = 1
+        view.mark = try await master.runs(filter).first.flatMap(RunView.Mark.init)
+    }
+}
+
+extension GraphView.Parts {
+    init(_ parts: StepParts) {
+        self.init()
+        count = parts.count
+        ended = parts.ended
+        failed = parts.failed.count
+    }
+}
+
+extension RunKey {
+    /// That of its instant's first attempt, undivided.
+    var whole: Self { Self(job: job, instant: instant) }
+}

@@ -1,0 +1,112 @@
+// Backfills that have been asked for: how far they are, and ending them.
+
+internal import LockLease
+internal import Manifests
+package import Vocabulary
+
+extension Operations {
+    /// So many runs of one job are looked at for one backfill.
+    private static let runLimit = 20_000
+
+    /// The newest `limit` backfills of the tenant or of one job, and whether there are more.
+    ///
+    /// Those of deleted jobs are left out.
+    ///
+    /// - Complexity: Four reads of the store for each job of each one's chain.
+    package func backfills(
+        of job: String?,
+        limit: Int,
+        as caller: Caller
+    ) async throws(Problem) -> (found: [BackfillProgress], hasMore: Bool) {
+        if let job { _ = try await editor.record(caller.job(job)) }
+        let all = try await ask { store async throws(StoreError) in
+            try await store.backfills(in: caller.tenant)
+        }
+        var found: [BackfillProgress] = []
+        for record in all where record.name.name == job ?? record.name.name {
+            guard found.count < limit else { return (found, true) }
+            if let progress = try await progress(of: record) { found.append(progress) }
+        }
+        return (found, false)
+    }
+
+    /// - Throws: That there is none with this `id`, or that its job is deleted.
+    package func backfill(_ id: String, as caller: Caller) async throws(Problem) -> BackfillProgress
+    {
+        guard let record = try await backfillRecord(id, in: caller.tenant),
+            let progress = try await progress(of: record)
+        else { throw .noSuch("backfill", id.cut(to: 40).plain) }
+        return progress
+    }
+
+    /// Takes back the starts of a backfill that have not begun; instants under way go on.
+    ///
+    /// - Complexity: One commit for each 500 instants.
+    package func cancelBackfill(
+        _ id: String,
+        as caller: Caller
+    ) async throws(Problem) -> BackfillProgress {
+        try caller.demand(.cancelStarts)
+        let record = try await backfill(id, as: caller).record
+        let name = record.name.name
+        let writes =
+            audit("backfill.cancel", name, by: caller, diff: ["backfill: \(id)"])
+            + [record.cancelling(by: caller.name)]
+        // From the end, so that no later instant moves up and begins meanwhile.
+        for start in stride(from: 0, to: record.starts.count, by: BackfillOrder.limit).reversed() {
+            let some = Array(record.starts[start...].prefix(BackfillOrder.limit))
+            _ = try await steer(.takeBack(some), of: name, posting: writes)
+        }
+        return try await backfill(id, as: caller)
+    }
+
+    func backfillRecord(_ id: String, in tenant: String) async throws(Problem) -> BackfillRecord? {
+        guard id.utf8.count <= 40, id.allSatisfy(\.isHexDigit) else { return nil }
+        return try await ask { store async throws(StoreError) in
+            try await store.backfills(in: tenant, id: id).first
+        }
+    }
+
+    /// `first`, and the jobs that have its instants.
+    func chain(of first: ObjectRecord) async throws(Problem) -> [UID] {
+        guard (try? Editor.decode(first))?.links.followers.isEmpty == false else {
+            return [first.uid]
+        }
+        let graph = try await editor.graph(around: first.key.name, tenant: first.key.tenant)
+        return graph.order.filter { graph.firsts[$0] == first.key.name }.compactMap {
+            graph.members[$0]?.uid
+        }
+    }
+
+    private func progress(of record: BackfillRecord) async throws(Problem) -> BackfillProgress? {
+        guard let first = try await editor.current(record.name), first.uid == record.job,
+            let from = record.starts.first?.instant, let through = record.starts.last?.instant
+        else { return nil }
+        let chain = try await chain(of: first)
+        let keep = (try? Editor.decode(first))?.spec.keep ?? Retention()
+        return try await ask { store async throws(StoreError) in
+            var traces = BackfillProgress.Traces()
+            // In the order in which work moves on, so that none is missed on its way.
+            for job in chain {
+                traces.waiting += try await store.waitingTriggers(of: job)
+                var filter = RunFilter()
+                filter.job = job
+                filter.from = from
+                filter.through = through
+                filter.limit = Self.runLimit
+                traces.runs += try await store.runs(filter)
+                traces.waiting += try await store.waitingTriggers(of: job).filter(
+                    \.cause.isFurtherAttempt
+                )
+                let skips = try await store.skips(
+                    of: job,
+                    from: from,
+                    through: through,
+                    limit: Self.runLimit
+                )
+                traces.skips[job] = skips
+            }
+            return BackfillProgress(record, traces, keeping: keep.runs)
+        }
+    }
+}

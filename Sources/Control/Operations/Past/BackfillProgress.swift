@@ -1,0 +1,83 @@
+// How far each instant of a backfill is; pure.
+
+package import API
+package import LockLease
+package import Vocabulary
+
+/// A backfill, and what has become of its instants in the whole chain.
+package struct BackfillProgress: Equatable, Sendable {
+    package struct Item: Equatable, Sendable {
+        package let instant: Instant
+        package let state: BackfillStatusView.InstantState
+        /// The run that is under way, or has gone wrong; else the last.
+        package var run: RunRecord?
+    }
+
+    /// What the store has of the chain's jobs.
+    package struct Traces {
+        package var waiting: [Trigger] = []
+        package var runs: [RunRecord] = []
+        package var skips: [UID: [SkipRange]] = [:]
+
+        package init() {}
+    }
+
+    package let record: BackfillRecord
+    /// Oldest first.
+    package let items: [Item]
+
+    /// `keptRuns`: How many runs the first job keeps.
+    package init(_ record: BackfillRecord, _ traces: Traces, keeping keptRuns: Int) {
+        self.record = record
+        let runs = Dictionary(
+            grouping: traces.runs.filter { $0.claimedAt >= record.created },
+            by: \.key.instant
+        )
+        let waiting = Dictionary(grouping: traces.waiting, by: \.key.instant)
+        var cut: [Instant: [UID]] = [:]
+        for (job, skips) in traces.skips where job != record.job {
+            for skip in skips where skip.reason == .paused {
+                cut[skip.through, default: []].append(job)
+            }
+        }
+        let unmet = Set(
+            (traces.skips[record.job] ?? []).filter { $0.reason == .after }.map(\.through)
+        )
+        // Later runs may have pushed out those of the first instants.
+        let lastRun = runs.keys.max() ?? (record.cancelledBy == nil ? .endOfTime : .startOfTime)
+        let mayBeTrimmed = record.starts.count > keptRuns || record.cancelledBy == nil
+        items = record.starts.map { start in
+            let instant = start.instant
+            let own = runs[instant] ?? []
+            if let open = own.first(where: \.state.isOpen) {
+                return Item(instant: instant, state: .running, run: open)
+            }
+            if let triggers = waiting[instant] {
+                let hasBegun = !own.isEmpty || triggers.contains(where: \.cause.isPart)
+                return Item(instant: instant, state: hasBegun ? .running : .waiting)
+            }
+            guard let last = own.max(by: { $0.id < $1.id }) else {
+                let isUnknown = !unmet.contains(instant) && mayBeTrimmed && instant < lastRun
+                return Item(instant: instant, state: isUnknown ? .unknown : .notRun)
+            }
+            if let failure = Self.failure(among: own) {
+                return Item(instant: instant, state: .failed, run: failure)
+            }
+            let isCut =
+                cut[instant]?.contains { job in !own.contains { $0.key.job == job } } == true
+            return Item(instant: instant, state: isCut ? .cut : .succeeded, run: last)
+        }
+    }
+
+    /// The earliest run that has gone wrong and was not mended by a later attempt.
+    private static func failure(among runs: [RunRecord]) -> RunRecord? {
+        runs.sorted { $0.id < $1.id }.first { run in
+            !run.state.wentWell
+                && !runs.contains { later in
+                    later.key.job == run.key.job && later.fence > run.fence
+                        && (later.key.shard == run.key.shard
+                            || later.key.shard.count != run.key.shard.count)
+                }
+        }
+    }
+}

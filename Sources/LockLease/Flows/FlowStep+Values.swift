@@ -1,0 +1,122 @@
+// How parameters and results get from one step to the next.
+
+internal import Vocabulary
+
+extension FlowStep {
+    /// The most bytes that the values of all parts may have together.
+    private static let partResultBytes = 16_384
+
+    /// Gives each parameter that it lacks its value, which then holds for all its attempts.
+    ///
+    /// What the chain was started with goes before the schedule's values, and those before the
+    /// defaults.
+    mutating func settleParameters(by sight: ClaimSight?, at instant: Instant) {
+        for (name, parameter) in sight?.parameters ?? [:]
+        where inputs[InputName.parameter(name)] == nil {
+            startParameters[name] = startParameters[name] ?? sight?.scheduled[instant]?[name]
+            inputs[InputName.parameter(name)] = startParameters[name] ?? parameter.standard
+        }
+    }
+
+    /// Has its parameters settled anew.
+    mutating func forgetParameters() {
+        startParameters = [:]
+        inputs = inputs.filter { !$0.key.hasPrefix(InputName.parameterPrefix) }
+    }
+
+    /// Takes in the results of a last attempt; `part`: its number, if it is one.
+    ///
+    /// Of parts that set the same name, the one with the highest number counts.
+    mutating func take(_ given: [String: String], dropped lost: [String: ResultLoss], part: Int?) {
+        var all = results
+        for (name, value) in given where part ?? .max >= parts.owners[name] ?? 0 {
+            all[name] = value
+            parts.owners[name] = part
+        }
+        results = all.travelling
+        parts.owners = parts.owners.filter { results[$0.key] != nil }
+        for name in all.keys.sorted() where results[name] == nil { drop(name, .total) }
+        for (name, loss) in lost.sorted(by: { $0.key < $1.key }) { drop(name, loss) }
+        if let part { collect(given, of: part) }
+    }
+
+    private mutating func drop(_ name: String, _ loss: ResultLoss) {
+        // Room for all that one run can report; parts may report more.
+        if dropped.count < 128 { dropped[name] = dropped[name] ?? loss }
+    }
+
+    private mutating func collect(_ given: [String: String], of part: Int) {
+        for name in Set(parts.results.keys).union(given.keys)
+        where dropped[ResultName.partsPrefix + name] == nil {
+            parts.results[name, default: [:]][part] = given[name]
+        }
+        func size(_ name: String) -> Int {
+            (parts.results[name] ?? [:]).values.reduce(name.utf8.count) { $0 + $1.utf8.count + 3 }
+        }
+        while parts.results.keys.map(size).reduce(0, +) > Self.partResultBytes,
+            let largest = parts.results.keys.max(by: { (size($0), $0) < (size($1), $1) })
+        {
+            parts.results[largest] = nil
+            // Whatever the limit of names: a list that began again would lack its first values.
+            dropped[ResultName.partsPrefix + largest] = .parts
+        }
+    }
+
+    /// What `{{after.JOB.NAME}}` is for its job, or why it is nothing although it may have been set.
+    func result(_ name: String) -> (value: String?, loss: ResultLoss?) {
+        if let loss = dropped[name] { return (nil, loss) }
+        if let value = results[name] { return (value, nil) }
+        let unknown: ResultLoss? = isRebuilt ? .forgotten : nil
+        guard name.hasPrefix(ResultName.partsPrefix) else { return (nil, unknown) }
+        let own = String(name.dropFirst(ResultName.partsPrefix.count))
+        if let loss = dropped[own] { return (nil, loss) }
+        let values =
+            parts.count == 0
+            ? results[own].map { [$0] } ?? []
+            : (parts.results[own] ?? [:]).sorted { $0.key < $1.key }.map(\.value)
+        guard !values.isEmpty else { return (nil, unknown) }
+        let texts = values.map { "\"" + TaskTemplate.escapedForJSON($0) + "\"" }
+        return ("[" + texts.joined(separator: ",") + "]", nil)
+    }
+
+    /// What the record of the run `key` keeps of it.
+    ///
+    /// Large inputs stand only with the first part: every commit has to fit every store.
+    func values(for key: RunKey) -> RunValues {
+        var values = RunValues()
+        let given = inputs.filter { InputName.isOne($0.key) }
+        let limit = key.shard.index == 1 ? 65_536 : 1_024
+        guard given.byteCount + startParameters.byteCount <= limit else { return values }
+        values.inputs = given
+        values.startParameters = startParameters
+        return values
+    }
+
+    /// What the `runs` of one instant tell of a step that is not kept; they come oldest first.
+    init(rebuiltFrom runs: [RunRecord], isWaiting: Bool, under flow: JobFlow) {
+        self.init()
+        guard let first = runs.first, let last = runs.last else { return }
+        // A run of the whole stands for all parts before it.
+        let since = runs.lastIndex { !$0.cause.isPart } ?? 0
+        let counted = runs[since...].filter { $0.cause.isPart == last.cause.isPart }
+        let states = Dictionary(counted.map { ($0.key.shard.index, $0.state) }) { $1 }.values
+        isRebuilt = true
+        attempt = runs.map(\.key.attempt).max() ?? 0
+        state = states.reduce(.skipped) { $0.worse($1) }
+        phase = isWaiting || states.contains(.open) ? .begun : .ended
+        if let given = runs.last(where: { !$0.values.inputs.isEmpty })?.values {
+            inputs = given.inputs
+        }
+        startParameters = runs.map(\.values.startParameters).last { !$0.isEmpty } ?? [:]
+        if !last.cause.isPart {
+            results = last.values.results
+            dropped = last.values.dropped
+        }
+        guard flow.isFollower else { return }
+        if case .manual = first.cause { isAlone = first.key.attempt == 1 && !first.values.isMark }
+        // It has run, so the jobs before it had ended as it wants.
+        for need in flow.needs where !isAlone {
+            heard[need.name] = need.end == .failed ? .failed : .succeeded
+        }
+    }
+}

@@ -1,0 +1,110 @@
+// A backfill as a thing that can be listed.
+
+package import Vocabulary
+
+/// Which starts one backfill has asked for.
+///
+/// The ledger has an entry for each of its orders, written in that order's commit.
+package struct BackfillRecord: Equatable, Sendable {
+    package static let prefix = "local/backfill/"
+    /// For so long after it was asked for, a backfill is listed.
+    package static let term = Duration.seconds(30 * 86_400)
+
+    package let id: String
+    package let name: ObjectKey
+    package let job: UID
+    package let author: String
+    package let created: Instant
+    /// Whether its chain has one of its instants at a time.
+    package let isSerial: Bool
+    /// Oldest first; never empty.
+    package private(set) var starts: [RunKey]
+    package private(set) var cancelledBy: String?
+
+    private static let cancellation = "cancelled"
+
+    init(
+        _ id: String,
+        of job: JobCursor,
+        _ starts: [RunKey],
+        isSerial: Bool,
+        by author: String,
+        at now: Instant
+    ) {
+        self.id = id
+        name = job.name
+        self.job = job.uid
+        self.author = author
+        created = now
+        self.isSerial = isSerial
+        self.starts = starts
+    }
+
+    fileprivate static func place(_ id: String?, in tenant: String) -> String {
+        prefix + tenant + " " + (id.map { $0 + "/" } ?? "")
+    }
+
+    private var place: String { Self.place(id, in: name.tenant) }
+
+    var writes: [LedgerWrite] {
+        var writer = CompactWriter()
+        for text in [id, job.text, author] { writer.put(text) }
+        writer.put(job: name)
+        writer.put(created)
+        writer.put(isSerial)
+        writer.put(each: starts) { writer, start in
+            writer.put(start.instant)
+            writer.put(Int64(start.attempt))
+        }
+        return [
+            .put(place + "\(starts[0].instant.unixMilliseconds)", writer.bytes),
+            .expire(place, at: created.advanced(by: Self.term)),
+        ]
+    }
+
+    /// Notes who has cancelled it.
+    package func cancelling(by author: String) -> LedgerWrite {
+        .put(place + Self.cancellation, Array(author.utf8))
+    }
+
+    private init(_ bytes: [UInt8]) throws(UnreadableValue) {
+        var reader = CompactReader(bytes)
+        id = try reader.text()
+        let job = UID(try reader.text())
+        self.job = job
+        author = try reader.text()
+        name = try reader.jobName()
+        created = try reader.instant()
+        isSerial = try reader.flag()
+        starts = try reader.list { reader throws(UnreadableValue) in
+            RunKey(job: job, instant: try reader.instant(), attempt: Int(try reader.number()))
+        }
+        guard !starts.isEmpty else { throw UnreadableValue() }
+    }
+
+    /// The backfills that `entries` are the pieces of, the newest first.
+    fileprivate static func all(in entries: [LedgerEntry]) -> [Self] {
+        let values = Dictionary(entries.map { ($0.key, $0.value) }) { $1 }
+        let pieces = entries.filter { !$0.key.hasSuffix(cancellation) }
+            .compactMap { try? Self($0.value) }
+        return Dictionary(grouping: pieces, by: \.id).values.compactMap { pieces in
+            guard var whole = pieces.min(by: { $0.created < $1.created }) else { return nil }
+            whole.starts = pieces.flatMap(\.starts).sorted { $0.instant < $1.instant }
+            whole.cancelledBy = values[whole.place + cancellation].map {
+                String(decoding: $0, as: UTF8.self)
+            }
+            return whole
+        }
+        .sorted { ($0.created, $0.id) > ($1.created, $1.id) }
+    }
+}
+
+extension LeaseStore {
+    /// The backfills of `tenant` that are listed, the newest first; or only the one with `id`.
+    package func backfills(
+        in tenant: String,
+        id: String? = nil
+    ) async throws(StoreError) -> [BackfillRecord] {
+        BackfillRecord.all(in: try await ledger(under: BackfillRecord.place(id, in: tenant)))
+    }
+}

@@ -1,0 +1,44 @@
+// What a run was given and has set, as bytes.
+
+package import Vocabulary
+
+extension RunValues {
+    /// None if there are no values.
+    package var bytes: [UInt8] {
+        guard !isEmpty else { return [] }
+        var writer = CompactWriter()
+        for texts in [inputs, startParameters, results] { writer.put(named: texts) { $0.put($1) } }
+        writer.put(losses: dropped)
+        writer.put(isMark)
+        return writer.bytes
+    }
+
+    /// Bytes that make no sense are no values: nothing is decided by them that a run depends on.
+    package init(_ bytes: [UInt8]) {
+        self = Self()
+        guard !bytes.isEmpty else { return }
+        var reader = CompactReader(bytes)
+        do throws(UnreadableValue) {
+            inputs = try reader.namedTexts()
+            startParameters = try reader.namedTexts()
+            results = try reader.namedTexts()
+            dropped = try reader.losses()
+            isMark = try reader.flag()
+        } catch { self = Self() }
+    }
+}
+
+extension CompactWriter {
+    mutating func put(losses: [String: ResultLoss]) { put(named: losses) { $0.put($1.rawValue) } }
+}
+
+extension CompactReader {
+    mutating func namedTexts() throws(UnreadableValue) -> [String: String] {
+        try named { reader throws(UnreadableValue) in try reader.text() }
+    }
+
+    /// Those that only a later release knows are left out.
+    mutating func losses() throws(UnreadableValue) -> [String: ResultLoss] {
+        try namedTexts().compactMapValues(ResultLoss.init)
+    }
+}

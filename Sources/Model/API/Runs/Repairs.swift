@@ -1,0 +1,108 @@
+// What is asked and answered about a further attempt.
+
+package import Fields
+package import Vocabulary
+
+/// How an instant is to be retried.
+package struct RetryQuery: Payload {
+    package var waiting = WaitQuery()
+    package var isAgain = false
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(.fields(of: \.waiting), [.again(\.isAgain)])
+}
+
+/// Which retry a plan is to be of.
+package struct RetryPlanQuery: Payload {
+    package var isAgain = false
+    package var isOfChain = false
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .again(\.isAgain),
+        .standard(
+            "graph",
+            \.isOfChain,
+            "All that has failed in the run's chain, as `tree:retry` has it."
+        ),
+    ])
+}
+
+/// What a retry would run.
+package struct RetryPlanView: Payload {
+    package var instant = Instant.epoch
+    package var attempt: Int?
+    package var parts: Int?
+    package var jobs: [String] = []
+    package var following: [String] = []
+    package var paused: [String] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("instant", \.instant, "The instant that all runs would have."),
+        .always("jobs", \.jobs, "The jobs that would start at once.", as: ["load"]),
+        .optional("attempt", \.attempt, "Of a single job: which attempt it would be.", as: 2),
+        .optional("parts", \.parts, "Of a single job: how many parts would run, if not all."),
+        .always(
+            "following",
+            \.following,
+            "The jobs that would follow if every run succeeds.",
+            as: ["report"]
+        ),
+        .always(
+            "paused",
+            \.paused,
+            "The jobs that would be passed over, since they are paused.",
+            as: ["mail"]
+        ),
+    ])
+}
+
+/// What a person says of a step that they have done by hand.
+package struct MarkRequest: Payload {
+    /// The ends that it can be given.
+    package enum End: String, Worded {
+        case succeeded, skipped
+
+        package var state: RunState { self == .succeeded ? .succeeded : .skipped }
+    }
+
+    package var end: Word<End>?
+    package var job: String?
+    package var reason: String?
+    package var results: [String: String] = [:]
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional("state", \.end, "How it is to count.").demanded,
+        .refusingNull(
+            .optional(
+                "job",
+                \.job,
+                "Another job of the run's chain, at the run's instant.",
+                as: "load"
+            )
+        ),
+        .optional("reason", \.reason, "Why; the new run keeps it.", as: "loaded by hand"),
+        .standard(
+            "results",
+            \.results,
+            "What it hands on to the jobs after it.",
+            as: ["rows": "1200"]
+        ),
+    ])
+}
+
+extension Field where Owner: Payload {
+    fileprivate static func again(_ path: Path<Bool>) -> Self {
+        .standard(
+            "again",
+            path,
+            "Also if it has succeeded, with all its parts and the jobs after it."
+        )
+    }
+}

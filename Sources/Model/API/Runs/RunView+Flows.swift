@@ -1,0 +1,95 @@
+// What a run has to say of its parts, its approval and its results.
+
+package import Fields
+package import Vocabulary
+
+extension ApprovalTask.Fallback: Worded {}
+
+extension RunView {
+    /// All parts of one instant.
+    package struct Parts: Payload {
+        package var counts = GraphView.Parts()
+        package var state = Word(RunState.open)
+        package var failedRun: RunID?
+
+        package init() {}
+
+        package static let table = FieldTable<Self>(
+            .fields(of: \.counts),
+            [
+                .always("state", \.state, "That of the whole; the worst, once all have ended."),
+                .always("failed_run", \.failedRun, "A part that has not gone well."),
+            ]
+        )
+    }
+
+    /// The question that an open approval asks.
+    package struct Approval: Payload {
+        package var question = ""
+        package var approvers: [String] = []
+        package var deadline = Instant.epoch
+        package var otherwise = Word(ApprovalTask.Fallback.refuse)
+
+        package init() {}
+
+        /// `nil` unless `run` waits for a person.
+        package init?(_ run: RunRecord, of job: JobSpec) {
+            guard run.state.isOpen, case .approval(let task) = job.task else { return nil }
+            question = job.description
+            approvers = task.approvers
+            deadline = run.claimedAt.advanced(by: task.deadline)
+            otherwise = Word(task.otherwise)
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("question", \.question, "Its job's description.", as: "Ship 4.2.1?"),
+            .always("by", \.approvers, "Who may answer; empty: every operator.", as: ["ada"]),
+            .always("deadline", \.deadline, "Until when it waits."),
+            .always("otherwise", \.otherwise, "What happens then."),
+        ])
+    }
+
+    /// A person's word that an instant is done.
+    package struct Mark: Payload {
+        package var author = ""
+        package var state = Word(RunState.succeeded)
+        package var run = RunID("")
+
+        package init() {}
+
+        /// `nil` unless `record` is that of a mark.
+        package init?(_ record: RunRecord) {
+            guard record.values.isMark else { return nil }
+            author = record.cause.detail
+            state = Word(record.state)
+            run = record.id
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("by", \.author, "Who.", as: "ada"),
+            .always("state", \.state, "How it counts."),
+            .always("run", \.run, "The record of the mark."),
+        ])
+    }
+
+    /// A result that does not reach the next job.
+    package struct DroppedResult: Payload {
+        package var name = ""
+        package var why = ""
+        package var reason: Reason?
+
+        package init() {}
+
+        package init(_ name: String, _ loss: ResultLoss) {
+            self.name = name
+            why = loss.reason.text
+            reason = loss.reason
+        }
+
+        package static let table = FieldTable<Self>([
+            .always("name", \.name, "As the task has printed it.", as: "rows"),
+            .always("why", \.why, "What is said of it.", as: .of(ResultLoss.length.reason.text)),
+            .coded("why", \.reason),
+        ])
+    }
+}

@@ -1,0 +1,40 @@
+// Why a value has not reached a run.
+
+extension Reasons {
+    package static let results = ResultReasons()
+}
+
+/// Most are said of a result, whose name stands before them.
+package final class ResultReasons: Catalogue {
+    package let resultNameWrong = Sentence<Int>(
+        "result-name-wrong",
+        """
+        is dropped, since a result's name has at most {limit} small letters, digits, dots, \
+        dashes and underscores
+        """
+    )
+    package let resultTooLong = PlainSentence(
+        "result-too-long",
+        "is dropped, since its value has more than 1 KiB"
+    )
+    package let resultNoText = PlainSentence(
+        "result-no-text",
+        "is dropped, since its value is not UTF-8"
+    )
+    package let resultsTooMany = PlainSentence(
+        "results-too-many",
+        "is dropped, since the run has set 64 other results"
+    )
+    package let resultsTooLarge = PlainSentence(
+        "results-too-large",
+        "is not passed on, since the results have more than 4 KiB together"
+    )
+    package let partResultsTooLarge = PlainSentence(
+        "part-results-too-large",
+        "is not passed on, since the results of all parts have more than 16 KiB together"
+    )
+    package let resultForgotten = PlainSentence(
+        "result-forgotten",
+        "is not among what is still kept of that run"
+    )
+}

@@ -1,0 +1,75 @@
+// What a run hands on, and what it is kept with.
+
+/// The names that a task may give its results.
+package enum ResultName {
+    package static let byteLimit = 64
+    /// Before a name in `{{after.JOB.NAME}}`: the values of all parts.
+    package static let partsPrefix = "parts."
+
+    /// Whether `name` has only small letters, digits, `_`, `.` and `-`, and is not too long.
+    package static func isValid(_ name: some StringProtocol) -> Bool {
+        (1...byteLimit).contains(name.utf8.count)
+            && name.utf8.allSatisfy { byte in
+                (0x61...0x7A).contains(byte) || (0x30...0x39).contains(byte)
+                    || "_.-".utf8.contains(byte)
+            }
+    }
+}
+
+/// Why a result has not reached the next job.
+package enum ResultLoss: String, CaseIterable, Sendable {
+    case name
+    case length
+    case encoding
+    case count
+    case total
+    /// The values of all parts are too much together.
+    case parts
+    /// The run that may have set it is no longer kept with its results.
+    case forgotten
+
+    /// So many dropped results of one run are named.
+    package static let namedLimit = 16
+
+    package var reason: Reason {
+        switch self {
+        case .name: Reasons.results.resultNameWrong(ResultName.byteLimit)
+        case .length: Reasons.results.resultTooLong()
+        case .encoding: Reasons.results.resultNoText()
+        case .count: Reasons.results.resultsTooMany()
+        case .total: Reasons.results.resultsTooLarge()
+        case .parts: Reasons.results.partResultsTooLarge()
+        case .forgotten: Reasons.results.resultForgotten()
+        }
+    }
+}
+
+/// What a run was given, and what came of it; most runs have none of this.
+package struct RunValues: Equatable, Sendable {
+    /// Parameters and other jobs' results, by ``InputName``.
+    package var inputs: [String: String] = [:]
+    /// The parameters that its chain was started with, by their own names.
+    package var startParameters: [String: String] = [:]
+    /// Those that travel; only of a job that others follow.
+    package var results: [String: String] = [:]
+    package var dropped: [String: ResultLoss] = [:]
+    /// Whether a person has said how it ended, and nothing ran.
+    package var isMark = false
+
+    package init() {}
+
+    package var isEmpty: Bool {
+        inputs.isEmpty && startParameters.isEmpty && results.isEmpty && dropped.isEmpty && !isMark
+    }
+}
+
+extension [String: String] {
+    /// The bytes of all names and values.
+    package var byteCount: Int { reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count } }
+
+    /// Those whose names begin with `prefix`, without it.
+    package func under(_ prefix: String) -> Self {
+        let pairs = filter { $0.key.hasPrefix(prefix) }
+        return Self(uniqueKeysWithValues: pairs.map { (String($0.dropFirst(prefix.count)), $1) })
+    }
+}

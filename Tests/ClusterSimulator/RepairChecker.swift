@@ -1,0 +1,204 @@
+// The rules of a chain that people repair, from its runs and their orders alone.
+
+internal import LockLease
+internal import Manifests
+internal import Vocabulary
+
+/// Keeps its own books of attempts, and never reads the store's steps.
+struct RepairChecker {
+    /// One job at one instant.
+    private struct Place: Hashable {
+        let job: String
+        let instant: Instant
+    }
+
+    private struct Attempt {
+        let record: RunRecord
+        /// When it was claimed or marked.
+        let at: Int64
+    }
+
+    /// The last attempt at each part of a step.
+    private struct Standing {
+        let states: [RunState]
+        let newest: Attempt
+        let endedAt: Int64
+
+        var hasSucceeded: Bool { states.allSatisfy { $0 == .succeeded } }
+    }
+
+    /// The instants whose whole chain somebody has killed.
+    var killed: Set<Instant> = []
+    /// How many orders have changed something.
+    var repairs = 0
+    private unowned let world: World
+    private var attempts: [Place: [Attempt]] = [:]
+    /// When a next attempt was last ordered.
+    private var orders: [Place: Int64] = [:]
+    /// Whether each backfilled instant is to have the chain to itself.
+    private var backfills: [Instant: Bool] = [:]
+    private var lastClaim: Int64 = 0
+
+    init(_ world: World) { self.world = world }
+
+    mutating func ordered(_ job: String, _ instant: Instant) {
+        orders[Place(job: job, instant: instant)] = world.now
+    }
+
+    mutating func backfilled(_ instants: [Instant], isParallel: Bool) {
+        for instant in instants { backfills[instant] = !isParallel }
+    }
+
+    mutating func marked(_ record: RunRecord) {
+        let place = Place(job: record.name.name, instant: record.key.instant)
+        attempts[place, default: []].append(Attempt(record: record, at: world.now))
+    }
+
+    private func report(_ rule: String, _ place: Place, _ text: String) {
+        // A store that went back has forgotten steps, and says so by other means.
+        guard world.evidence.rollbacks == 0 else { return }
+        world.evidence.report(rule, at: world.now, place.job, "at \(place.instant) \(text)")
+    }
+
+    private func standing(_ place: Place) -> Standing? {
+        guard let all = attempts[place], let newest = all.last else { return nil }
+        guard !newest.record.values.isMark else {
+            return Standing(states: [newest.record.state], newest: newest, endedAt: newest.at)
+        }
+        let claims = all.compactMap { world.inspector.claimed[$0.record.id] }
+        let last = Dictionary(claims.map { ($0.record.key.shard.index, $0) }) { $1 }.values
+        return Standing(
+            states: last.map(\.state),
+            newest: newest,
+            endedAt: last.map { $0.closedAt ?? .max }.max() ?? 0
+        )
+    }
+
+    /// What runs in the chain, and what waits for a node.
+    private func work(in graph: JobGraph) -> (open: [Place], waiting: [Trigger]) {
+        let model = world.store.model
+        let open = model.openRuns.map { Place(job: $0.name.name, instant: $0.key.instant) }
+        return (
+            open.filter { graph.members[$0.job] != nil },
+            model.waiting.filter { graph.members[$0.name.name] != nil }
+        )
+    }
+
+    // MARK: At each claim (R1, R2, R3)
+
+    mutating func claimed(_ run: RunRecord, in graph: JobGraph, isSerial: Bool) {
+        guard let job = graph.members[run.name.name]?.job else { return }
+        let place = Place(job: run.name.name, instant: run.key.instant)
+        guard attempts[place]?.contains(where: { $0.record.id == run.id }) != true else { return }
+        let (open, waiting) = work(in: graph)
+        if run.cause == .after {
+            let busy = open + waiting.map { Place(job: $0.name.name, instant: $0.key.instant) }
+            for (need, end) in job.spec.flow.after.sorted(by: { $0.key < $1.key }) {
+                check(run, at: place, after: need, end, busy: Set(busy))
+            }
+        }
+        let isTurn = run.cause.isBackfill && backfills[place.instant] == true
+        let midway = waiting.filter { $0.name.name != Repairing.first }.map(\.key.instant)
+        if isSerial || isTurn,
+            let other = (open.map(\.instant) + midway).first(where: { $0 != place.instant })
+        {
+            report("R2", place, "it begins while \(other) is in the chain")
+        }
+        if case .manual = run.cause, run.key.attempt == 1, place.job == Repairing.first {
+            report("R3", place, "a retry has an instant of its own")
+        }
+        attempts[place, default: []].append(Attempt(record: run, at: world.now))
+        lastClaim = world.now
+    }
+
+    /// A follower begins after the last attempt of its `need`, and with that attempt's result.
+    private func check(
+        _ run: RunRecord,
+        at place: Place,
+        after need: String,
+        _ end: WantedEnd,
+        busy: Set<Place>
+    ) {
+        let before = Place(job: need, instant: place.instant)
+        if busy.contains(before) { report("R1", place, "it begins while \(need) goes on") }
+        guard end == .succeeded else { return }
+        guard let standing = standing(before), standing.hasSucceeded else {
+            return report("R1", place, "it begins although \(need) has not succeeded")
+        }
+        // An approval sets no result, and a result that is missing fails the run by name.
+        if let given = run.values.inputs[InputName.result(Repairing.stamp, of: need)],
+            standing.states.count == 1, given != standing.newest.record.id.text
+        {
+            report("R1", place, "it is given the result of a former attempt of \(need)")
+        }
+    }
+
+    // MARK: When all is over (R3, R4, R5)
+
+    func finish(_ graph: JobGraph) {
+        let (open, waiting) = work(in: graph)
+        let busy = Set(open.map(\.instant) + waiting.map(\.key.instant))
+        if let trigger = waiting.first, open.isEmpty, world.now - lastClaim > .minutes(3),
+            trigger.notBefore.duration(to: world.instant(world.now)) > .seconds(180),
+            !world.setup.has(.narrow)
+        {
+            let place = Place(job: trigger.name.name, instant: trigger.key.instant)
+            report("R5", place, "it still waits in an idle chain")
+        }
+        let instants = Set(attempts.keys.map(\.instant)).union(backfills.keys)
+        for instant in instants.subtracting(busy).subtracting(killed).sorted() {
+            for name in graph.order { finish(Place(job: name, instant: instant), in: graph) }
+        }
+    }
+
+    private func finish(_ place: Place, in graph: JobGraph) {
+        guard let (uid, job) = graph.members[place.job] else { return }
+        let began = attempts[place]?.last?.at ?? .min
+        if backfills[place.instant] != nil, place.job == Repairing.first, began == .min {
+            report("R3", place, "its backfill has not run")
+        }
+        let ends = job.spec.flow.after.keys.map { standing(Place(job: $0, instant: place.instant)) }
+        let since = ends.compactMap { $0?.endedAt }.max() ?? .min
+        // A step before it that ran again has taken the order back.
+        if let order = orders[place], began < order, since < order, !isExcused(uid, since: order),
+            !isReopened(place, since: order, in: graph)
+        {
+            report("R3", place, "its retry has not run")
+        }
+        let isMet = !ends.isEmpty && ends.allSatisfy { $0?.hasSucceeded == true }
+        guard isMet, began < since, !isExcused(uid, since: since),
+            !isReopened(place, since: since, in: graph), !isEverTied(place.job, uid)
+        else { return }
+        report("R4", place, "it has not run after the last attempt of those before it")
+    }
+
+    /// Whether a pause of the job may have been in its way since then.
+    private func isExcused(_ uid: UID, since time: Int64) -> Bool {
+        (world.inspector.edits[uid] ?? []).contains { edit in
+            edit.job?.pause != nil && edit.committedAt > time - .minutes(3)
+                || edit.job?.pause != nil && world.setup.hasWrongClocks
+        }
+    }
+
+    /// Whether anything further up has been ordered or has run since then.
+    private func isReopened(_ place: Place, since time: Int64, in graph: JobGraph) -> Bool {
+        graph.order.prefix { $0 != place.job }.contains { name in
+            let before = Place(job: name, instant: place.instant)
+            return orders[before] ?? .min > time || attempts[before]?.last?.at ?? .min > time
+        }
+    }
+
+    /// With the loose tie it may have waited for a job that did not succeed.
+    private func isEverTied(_ name: String, _ uid: UID) -> Bool {
+        let (job, need) = Repairing.looseTie
+        let edits = world.inspector.edits[uid] ?? []
+        return name == job && edits.contains { $0.job?.spec.flow.after[need] != nil }
+    }
+}
+
+extension Setup {
+    /// Whether a pause may last longer than it says.
+    fileprivate var hasWrongClocks: Bool {
+        has(.storeClock) || has(.wildClock) || has(.masterClock)
+    }
+}

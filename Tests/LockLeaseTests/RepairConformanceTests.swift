@@ -1,0 +1,127 @@
+import LockLease
+import Testing
+import Vocabulary
+
+/// What these are to catch: a repair that works on another instant, or runs what it should not.
+@Suite struct `A repair` {
+    private let line: [String: Value] = [
+        "a": [:], "b": ["after": "a"],
+        "c": [
+            "after": "b", "shell": ["command": "true", "environment": ["N": "{{after.b.rows}}"]],
+        ],
+    ]
+
+    @Test(arguments: BackEnd.allCases)
+    func `of a job without a chain is the next attempt of its instant`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(backEnd, ["a": [:]])
+        try await flow.end(flow.tick("a"), as: .failed)
+        try await flow.end(flow.tick("a", minute: 2))
+        #expect(try await flow.rerun("a").attempt == 2)
+        #expect(try await flow.rerun("a").obstacle == .underWay("a"))
+        let again = try await flow.take()
+        #expect(again.map(\.key) == [RunKey(job: UID("uid-a"), instant: Bench.at(60), attempt: 2)])
+        try await flow.end(again)
+        #expect(try await flow.rerun("a").obstacle == .wentWell)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `that is asked again runs what follows, and not what went before`(
+        _ backEnd: BackEnd
+    ) async throws {
+        var flow = try await FlowBench(backEnd, line)
+        flow.sight.needsInputs = true
+        try await flow.end(flow.tick("a"))
+        try await flow.end(flow.take(), ["rows": "1"])
+        let last = try await flow.take()
+        #expect(try await flow.rerun("b", .again).obstacle == .underWay("c"))
+        try await flow.end(last)
+        #expect(try await flow.rerun("b", .alone).obstacle == .wentWell)
+        #expect(try await flow.rerun("b", .again).jobs == ["b"])
+        #expect(try await flow.due() == ["b"])
+        try await flow.end(flow.take(), ["rows": "2"])
+        let again = try await flow.take()
+        #expect(again.map(\.inputs) == [["after.b.rows": "2"]])
+        #expect(again.map(\.key.instant) == [Bench.at(60)])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `that is planned changes nothing`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(backEnd, line)
+        try await flow.end(flow.tick("a"), as: .failed)
+        let order = FlowOrder.rerun(.init(UID("uid-a"), Bench.at(60), .failure, by: "ann"))
+        let plan = try await flow.bench.other.steer(.plan(order), posting: [])
+        #expect(try await flow.due() == [])
+        #expect(try await flow.bench.other.steer(order, posting: []) == plan)
+        #expect(try await flow.due() == ["a"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `starts no step whose parent has failed`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(backEnd, line)
+        try await flow.end(flow.tick("a"), as: .failed)
+        #expect(try await flow.rerun("b", .again).obstacle == .notReached)
+        #expect(try await flow.due() == [])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `by hand is recorded once, and hands on only the person's results`(
+        _ backEnd: BackEnd
+    ) async throws {
+        var flow = try await FlowBench(backEnd, line)
+        flow.sight.needsInputs = true
+        try await flow.end(flow.tick("a"))
+        let open = try await flow.take()
+        #expect(try await flow.mark("b").obstacle == .underWay("b"))
+        try await flow.end(open, as: .failed, ["rows": "1", "half": "done"])
+        #expect(try await flow.mark("b", ["rows": "7"]).attempt == 2)
+        #expect(try await flow.mark("b").obstacle == .wentWell)
+        #expect(try await flow.take().map(\.inputs) == [["after.b.rows": "7"]])
+        let record = try #require(try await flow.runs("b").first { $0.values.isMark })
+        #expect(record.state == .succeeded && record.cause == .manual(by: "ann"))
+        #expect(record.values.results == ["rows": "7"] && record.fence > open[0].fence)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `that skips a step starts only what waits for any end`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(
+            backEnd,
+            ["a": [:], "b": ["after": "a"], "tidy": ["after": ["a": "ended"]]]
+        )
+        try await flow.end(flow.tick("a"), as: .failed)
+        try await flow.end(flow.take())
+        _ = try await flow.mark("a", as: .skipped)
+        #expect(try await flow.due() == ["tidy"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `runs the parts that have failed, and all if it is asked again`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(backEnd, ["a": ["shards": 3]])
+        try await flow.tick("a")
+        let parts = try await flow.take()
+        try await flow.end(parts.prefix(1), as: .failed)
+        try await flow.end(parts.dropFirst())
+        #expect(try await flow.rerun("a").parts == 1)
+        try await flow.end(flow.take())
+        #expect(try await flow.rerun("a", .again).parts == nil)
+        try await flow.take()
+        #expect(try await flow.take().map(\.key.shard.description) == ["1/3", "2/3", "3/3"])
+    }
+
+    @Test func `of an instant whose steps are forgotten has the results of its records`()
+        async throws
+    {
+        var flow = try await FlowBench(.sqlite, line)
+        flow.sight.needsInputs = true
+        for minute: Int64 in 1...103 {
+            try await flow.end(flow.tick("a", minute: minute))
+            try await flow.end(flow.take(), ["rows": "\(minute)"])
+            try await flow.end(flow.take(), as: .failed)
+        }
+        _ = try await flow.rerun("c")
+        #expect(try await flow.take().map(\.inputs) == [["after.b.rows": "1"]])
+    }
+}

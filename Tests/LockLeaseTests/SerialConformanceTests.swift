@@ -1,0 +1,151 @@
+import LockLease
+import Testing
+import Vocabulary
+
+/// What these are to catch: a step that reads what the next instant has written.
+@Suite struct `One instant at a time` {
+    private let line: [String: Value] = [
+        "a": ["overlap": "allow"], "b": ["after": "a", "retries": 1], "c": ["after": "b"],
+    ]
+    private var serial: [String: Value] {
+        line.merging(["a": ["serial": true, "overlap": "queue"]]) { $1 }
+    }
+
+    /// Ends all runs in turn; answers each as its job and the seconds of its instant.
+    private func drain(_ flow: FlowBench) async throws -> [String] {
+        var order: [String] = []
+        while case let grants = try await flow.take(), !grants.isEmpty {
+            order += grants.map(flow.label)
+            try await flow.end(grants)
+        }
+        return order
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `is how a chain is backfilled`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(backEnd, line)
+        try await flow.backfill("a", [-120, -60])
+        #expect(
+            try await drain(flow) == ["a -120", "b -120", "c -120", "a -60", "b -60", "c -60"]
+        )
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `is not how a parallel backfill goes`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(backEnd, line)
+        try await flow.backfill("a", [-120, -60], isParallel: true)
+        #expect(try await flow.take().count == 2)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `waits for a further attempt, and goes on after a failure`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(backEnd, line)
+        try await flow.backfill("a", [-120, -60])
+        try await flow.end(flow.take())
+        for _ in 1...2 {
+            let attempt = try await flow.take()
+            #expect(attempt.map(flow.label) == ["b -120"])
+            try await flow.end(attempt, as: .failed)
+        }
+        #expect(try await flow.take().map(flow.label) == ["a -60"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `holds the schedule's next instant where the first job asks for it`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(backEnd, serial)
+        try await flow.end(flow.tick("a"))
+        #expect(try await flow.tick("a", minute: 2) == [])
+        #expect(try await drain(flow) == ["b 60", "c 60", "a 120", "b 120", "c 120"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `refuses a repair in mid-chain while another instant is under way`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(backEnd, serial)
+        try await flow.end(flow.tick("a"))
+        try await flow.end(flow.take())
+        try await flow.end(flow.take(), as: .failed)
+        let next = try await flow.tick("a", minute: 2)
+        #expect(try await flow.rerun("c").obstacle == .chainBusy(Bench.at(120)))
+        try await flow.end(next)
+        _ = try await drain(flow)
+        #expect(try await flow.rerun("c").jobs == ["c"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `holds when two claims race`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(backEnd, line)
+        let rival = try await flow.bench.session("n2")
+        try await flow.backfill("a", [-120, -60])
+        let job = try #require(flow.jobs["a"])
+        let items = try await flow.bench.due().map { flow.bench.item(job, $0) }
+        let (one, other) = (flow.bench.request(), flow.bench.request())
+        async let first = flow.bench.store.claim(flow.session, id: one, items: [items[0]])
+        async let second = flow.bench.other.claim(rival, id: other, items: [items[1]])
+        #expect(try await (first + second).flatMap(\.grants).count == 1)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `lets a backfill be listed, and what has not begun be taken back`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(backEnd, line)
+        try await flow.backfill("a", [-180, -120])
+        try await flow.backfill("a", [-60])
+        let record = try #require(try await flow.bench.other.backfills(in: "default").first)
+        #expect(record.starts.map(\.instant) == [-180, -120, -60].map(Bench.at) && record.isSerial)
+        try await flow.end(flow.take())
+        let outcome = try await flow.bench.other.steer(.takeBack(record.starts), posting: [])
+        #expect(outcome.takenBack == 2)
+        #expect(try await drain(flow) == ["b -180", "c -180"])
+    }
+}
+
+/// What these are to catch: a job that runs by a success of another instant than its own.
+@Suite struct `A precondition` {
+    private let pay: [String: Value] = [
+        "a": [:], "pay": ["after": "a", "schedule": "@hourly", "within": "30s"],
+    ]
+
+    @Test(arguments: BackEnd.allCases)
+    func `holds for each instant of a backfill`(_ backEnd: BackEnd) async throws {
+        var flow = try await FlowBench(backEnd, pay)
+        let instants: [Int64] = [-180, -120, -60]
+        for due in instants.map(Bench.at) { flow.sight.lastDue[due] = [UID("uid-a"): due] }
+        try await flow.backfill("a", instants)
+        for state in [RunState.failed, .succeeded, .failed] {
+            try await flow.end(flow.take(), as: state)
+        }
+        try await flow.backfill("pay", instants)
+        var paid: [String] = []
+        for _ in 1...6 {
+            let grants = try await flow.take()
+            paid += grants.map(flow.label)
+            if !grants.isEmpty { try await flow.end(grants) }
+        }
+        #expect(paid == ["pay -120"])
+        #expect(try await flow.due() == [])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `holds for the retry of an instant that it has kept back`(
+        _ backEnd: BackEnd
+    ) async throws {
+        var flow = try await FlowBench(backEnd, pay)
+        flow.sight.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
+        try await flow.end(flow.tick("a"), as: .failed)
+        try await flow.tick("pay")
+        flow.bench.advance(to: 100)
+        try await flow.take()
+        _ = try await flow.rerun("pay")
+        #expect(try await flow.take() + flow.take() == [])
+        _ = try await flow.mark("a")
+        _ = try await flow.rerun("pay")
+        #expect(try await (flow.take() + flow.take()).map(flow.label) == ["pay 60"])
+    }
+}

@@ -1,0 +1,87 @@
+import LockLease
+import Testing
+import Vocabulary
+
+/// What these are to catch: a value that is lost or changed between two steps without a word.
+@Suite struct `A value in a chain` {
+    private func reading(_ names: String..., more: Value = [:]) -> Value {
+        let variables = zip(0..., names).map { ("V\($0)", Value.string("{{after.a.\($1)}}")) }
+        let environment = Value.object(Dictionary(uniqueKeysWithValues: variables))
+        return more.with(["after": "a", "shell": ["command": "true", "environment": environment]])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `that a start was given reaches those who declare it, and its retry`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let day: Value = ["parameters": ["day": ["default": "all"]]]
+        var flow = try await FlowBench(
+            backEnd,
+            ["a": day, "b": ["after": "a"], "c": day.with(["after": "b"])]
+        )
+        flow.sight.needsInputs = true
+        var parameter = JobParameter()
+        parameter.standard = "all"
+        let given = [InputName.parameter("day"): "monday"]
+        let start = try await flow.bench.store.trigger(
+            Bench.key("a"),
+            id: flow.bench.request(),
+            author: "ann",
+            inputs: given,
+            posting: []
+        )
+        var seen: [[String: String]] = []
+        for (name, state) in [("a", RunState.succeeded), ("b", .succeeded), ("c", .failed)] {
+            flow.sight.parameters = name == "b" ? [:] : ["day": parameter]
+            let grants = try await flow.take()
+            seen += grants.map(\.inputs)
+            try await flow.end(grants, as: state)
+        }
+        let order = FlowOrder.Rerun(UID("uid-c"), start.key.instant, .failure, by: "ann")
+        _ = try await flow.bench.other.steer(.rerun(order), posting: [])
+        seen += try await flow.take().map(\.inputs)
+        #expect(seen == [given, [:], given, given])
+        #expect(try await flow.runs("c").map(\.values.inputs) == [given, given])
+        #expect(try await flow.runs("b").map(\.values.startParameters) == [["day": "monday"]])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `that is too much is named in its run and to the follower`(
+        _ backEnd: BackEnd
+    ) async throws {
+        var flow = try await FlowBench(backEnd, ["a": [:], "b": reading("r1", "r5")])
+        flow.sight.needsInputs = true
+        let long = String(repeating: "x", count: 900)
+        let results = Dictionary(uniqueKeysWithValues: (1...5).map { ("r\($0)", long) })
+        try await flow.end(flow.tick("a"), results)
+        let grant = try #require(try await flow.take().first)
+        #expect(grant.inputs == ["after.a.r1": long] && grant.withheld == ["after.a.r5": .total])
+        #expect(try await flow.runs("a").map(\.values.dropped) == [["r5": .total]])
+    }
+
+    @Test(arguments: BackEnd.allCases, [[0, 1, 2], [2, 0, 1]])
+    func `of parts is the highest part's, or all in their order`(
+        _ backEnd: BackEnd,
+        order: [Int]
+    ) async throws {
+        var flow = try await FlowBench(
+            backEnd,
+            ["a": ["shards": 3], "b": reading("rows", "parts.rows")]
+        )
+        flow.sight.needsInputs = true
+        try await flow.tick("a")
+        let parts = try await flow.take()
+        for index in order { try await flow.end([parts[index]], ["rows": "\(index)\""]) }
+        let wanted = ["after.a.rows": "2\"", "after.a.parts.rows": #"["0\"","1\"","2\""]"#]
+        #expect(try await flow.take().map(\.inputs) == [wanted])
+    }
+
+    @Test func `of all parts is withheld as a whole when it is too long`() async throws {
+        var flow = try await FlowBench(.sqlite, ["a": ["shards": 30], "b": reading("parts.rows")])
+        flow.sight.needsInputs = true
+        try await flow.tick("a")
+        try await flow.end(flow.take(), ["rows": String(repeating: "x", count: 1_000)])
+        let grant = try #require(try await flow.take().first)
+        #expect(grant.inputs.isEmpty && grant.withheld == ["after.a.parts.rows": .parts])
+    }
+}

@@ -1,0 +1,247 @@
+// Retries, marks, backfills and planned pauses, from the command to the store.
+
+import LockLease
+import RotaCLI
+import Testing
+import Vocabulary
+
+/// A desk before the chain `extract`, `load`, `report`, whose runs the test makes itself.
+struct ChainDesk {
+    let desk: Desk
+    let runs: TestRuns
+
+    static func with(_ work: (Self) async throws -> Void) async throws {
+        try await Desk.with { desk in
+            await desk.done("job add extract --schedule '0 2 * * *' --shell true")
+            try await desk.yard.put("load", ["after": "extract", "shell": "true"])
+            try await desk.yard.put("report", ["after": "load", "shell": "true"])
+            try await work(Self(desk: desk, runs: try await TestRuns(desk.yard)))
+        }
+    }
+
+    /// Claims what is due and ends it, once for each of `states`; answers the runs' ids.
+    @discardableResult
+    func pass(_ states: RunState...) async throws -> [String] {
+        var ids: [String] = []
+        for state in states {
+            let grants = try await runs.take()
+            try #require(grants.count == 1)
+            try await runs.finish(grants, as: state)
+            ids.append(grants[0].run.text)
+        }
+        return ids
+    }
+
+    /// The jobs whose starts wait.
+    func waiting() async -> [String] {
+        let starts = await desk.done("run list --state waiting -o json").document
+        return (starts.array ?? []).map { $0.text("job") }
+    }
+}
+
+extension ClusterYard {
+    /// Makes or replaces a job.
+    func put(_ name: String, _ spec: Value) async throws {
+        let items: Value = ["items": [["name": .string(name), "spec": spec]]]
+        let answer = try await ask("POST", "/v1/apply", items)
+        #expect(answer.status == 200, "\(answer.document)")
+    }
+}
+
+@Suite struct `The command for a retry` {
+    @Test func `keeps the instant and the parameters of a job without a chain`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            try await desk.yard.put("close", ["shell": "true", "parameters": ["day": [:]]])
+            await desk.done("job run close -p day=monday")
+            let first = try await chain.pass(.failed)[0]
+            await desk.done("run retry close")
+            let second = try await chain.pass(.succeeded)[0]
+            let before = await desk.done("run show \(first) -o json").document
+            let after = await desk.done("run show \(second) -o json").document
+            #expect(after["instant"] == before["instant"] && after["attempt"] == 2)
+            #expect(after["parameters"] == ["day": "monday"])
+            #expect(await desk.done("run show close").output.contains("day=monday"))
+        }
+    }
+
+    @Test func `asks for --again before it repeats a success, and plans it`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            await desk.done("job run extract")
+            try await chain.pass(.succeeded, .succeeded, .succeeded)
+            #expect(await desk.rota("run retry load").errors.contains("--again"))
+            #expect(await desk.rota("run retry load --again --graph").code == .usage)
+            let plan = await desk.done("run retry load --again --plan -o json").document
+            #expect(plan["jobs"] == ["load"] && plan["following"] == ["report"])
+            #expect(await desk.done("run retry load --again --plan").output.contains("attempt 2"))
+            #expect(await chain.waiting() == [])
+            await desk.done("run retry load --again")
+            #expect(await chain.waiting() == ["load"])
+            try await chain.pass(.succeeded)
+            #expect(await chain.waiting() == ["report"])
+        }
+    }
+}
+
+@Suite struct `The command for a step done by hand` {
+    @Test func `lets the chain go on, and says who did it`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            await desk.done("job run extract")
+            let failed = try await chain.pass(.succeeded, .failed)[1]
+            #expect(await desk.rota("run mark load failed").code == .usage)
+            #expect(await desk.rota("run mark load succeeded --set Rows=1").code != .done)
+            #expect(await chain.waiting() == [])
+            let line = "run mark load succeeded --set rows=7 --reason 'by psql' -o json"
+            let mark = await desk.done(line).document
+            #expect(mark["results"] == ["rows": "7"] && mark.text("reason").contains("by psql"))
+            #expect(await chain.waiting() == ["report"])
+            let author = try #require(mark["marked"]?["by"]?.string)
+            #expect(await desk.done("run show \(failed)").output.contains("succeeded by \(author)"))
+            let entry = await desk.done("audit list -n 1 -o json").document.array?.first
+            #expect(entry?["action"] == "run.mark" && "\(entry as Any)".contains("by psql"))
+            #expect(await desk.rota("run mark load succeeded").code != .done)
+        }
+    }
+
+    @Test func `gives no approval`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            try await desk.yard.put("load", ["after": "extract", "approval": [:]])
+            await desk.done("job run extract")
+            try await chain.pass(.succeeded, .failed)
+            #expect(await desk.rota("run mark load succeeded").code != .done)
+            #expect(await chain.waiting() == [])
+        }
+    }
+}
+
+@Suite struct `The commands for a backfill` {
+    private let line = "job backfill extract --from 2020-01-01 --to 2020-01-04 --yes -o json"
+
+    @Test func `follow each instant through its chain, and cancel the rest`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            let id = await desk.done(line).document.text("id")
+            try await chain.pass(.succeeded, .failed, .succeeded)
+            func states() async -> [Value] {
+                await desk.done("backfill show \(id) -o json").document.each("state")
+            }
+            #expect(await states() == ["failed", "running", "waiting"])
+            #expect(await desk.done("backfill list").output.contains("0 of 3 succeeded, 1 failed"))
+            #expect(await desk.rota("backfill cancel \(id)").code == .refused)
+            await desk.done("backfill cancel \(id) --yes")
+            try await chain.pass(.succeeded, .succeeded)
+            #expect(await chain.waiting() == [])
+            #expect(await states().prefix(2) == ["failed", "succeeded"])
+            let end = await desk.rota("backfill show \(id) --wait")
+            #expect(end.code == .runFailed && end.output.contains("cancelled"))
+        }
+    }
+
+    @Test func `list one that was sent in several pieces as one`() async throws {
+        try await ChainDesk.with { chain in
+            await chain.desk.done("job backfill extract --from 2020-01-01 --to 2021-06-01 --yes")
+            let all = await chain.desk.done("backfill list -o json").document.array
+            #expect(all?.map { $0["instants"] } == [517])
+        }
+    }
+
+    @Test func `let instants run side by side only if they are told to`() async throws {
+        try await ChainDesk.with { chain in
+            try await chain.desk.yard.put(
+                "extract",
+                ["schedule": "0 2 * * *", "shell": "true", "overlap": "allow"]
+            )
+            #expect(await chain.desk.done(line + " --parallel").document["serial"] == false)
+            #expect(try await chain.runs.take().count == 3)
+        }
+    }
+}
+
+@Suite struct `The commands for pauses` {
+    @Test func `name what a pause has cut, and go on with it when asked`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            await desk.done("job pause load")
+            await desk.done("job run extract")
+            try await chain.pass(.succeeded)
+            #expect(await desk.done("job resume load").errors.contains("resume load --continue"))
+            #expect(await chain.waiting() == [])
+            await desk.done("job resume load --continue")
+            try await chain.pass(.succeeded, .succeeded)
+            #expect(await desk.done("job resume load").errors.contains("cut") == false)
+        }
+    }
+
+    @Test func `plan one, which the next starts leave out, and take it back`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            func next() async -> [String] {
+                let all = await desk.done("job next extract -n 4 -o json").output
+                return all.matches(of: /\d{4}-\d\d-\d\dT02:00:00Z/).map { String($0.0) }
+            }
+            let before = await next()
+            try #require(before.count == 4)
+            let start = before[1].replacing("T02", with: "T01")
+            #expect(await desk.rota("job pause extract --from \(start)").code == .usage)
+            #expect(await desk.rota("job pause extract --from 2020-01-01 --for 1h").code == .usage)
+            await desk.done("job pause extract --from \(start) --for 26h --reason disks")
+            #expect(await next().prefix(2) == [before[0], before[3]])
+            let page = await desk.done("job show extract").output
+            #expect(page.contains("planned") && !page.contains("paused"))
+            #expect(await desk.done("export job").errors.contains("planned pauses"))
+            await desk.done("job resume extract")
+            #expect(await next() != before)
+            await desk.done("job resume extract --planned")
+            #expect(await next() == before)
+        }
+    }
+
+    @Test func `plan a silence whose length counts from its beginning`() async throws {
+        try await ChainDesk.with { chain in
+            let line = "silence add load --from 'tomorrow 22:00' --for 2h -o json"
+            let silence = await chain.desk.done(line).document
+            let start = try #require(silence["from"]?.instant)
+            #expect(silence["until"]?.instant == start.advanced(by: .seconds(7_200)))
+        }
+    }
+}
+
+@Suite struct `Lists and pages` {
+    @Test func `show parts as one instant, and lead to the one that failed`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            try await desk.yard.put("thumbs", ["shell": "true", "shards": 4])
+            await desk.done("job run thumbs")
+            _ = try await chain.runs.take()
+            let parts = try await chain.runs.take()
+            let failed = parts[1].run.text
+            try await chain.runs.finish([parts[1]], as: .failed)
+            try await chain.runs.finish([parts[0], parts[2], parts[3]], as: .succeeded)
+            let rows = await desk.done("run list").output.split(separator: "\n").dropFirst()
+            #expect(rows.map { $0.hasPrefix(failed) && $0.hasSuffix("1 of 4 failed") } == [true])
+            #expect(await desk.done("run list --parts").output.split(separator: "\n").count == 5)
+            #expect(await desk.done("run list -o json").document.array?.count == 4)
+            #expect(await desk.done("job list").output.contains("1 of 4 failed"))
+            #expect(await desk.done("run show thumbs -o name").output == "run/\(failed)\n")
+            #expect(await desk.done("run show \(parts[3].run)").output.contains(failed))
+        }
+    }
+
+    @Test func `show an approval as such, and scripts as running`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            try await desk.yard.put("gate", ["approval": ["by": ["ada"]], "description": "Ship?"])
+            await desk.done("job run gate")
+            #expect(try await chain.runs.take().count == 1)
+            for line in ["run list", "job list", "run show gate", "run tree gate"] {
+                #expect(await desk.done(line).output.contains("needs-approval"), "\(line)")
+            }
+            let page = await desk.done("run show gate").output
+            #expect(page.contains("Ship?") && page.contains("ada may answer until"))
+            #expect(await desk.done("run show gate -o json").document["state"] == "running")
+        }
+    }
+}
