@@ -150,12 +150,62 @@ declare namespace API {
     next: string | null;
     /** The job's pause, during which none of them starts. */
     paused: Pause | null;
+    /** By which it is listed, if anything starts. */
+    id?: string;
+    /** Of a chain: whether it has one instant at a time. */
+    serial?: boolean;
+    /** The jobs by whose ends each instant is judged. */
+    preconditions?: Array<string>;
   }
   interface BackfillItem {
     /** When it was due. */
     instant: string;
     /** It runs for `start` and `start-again` only. */
     outcome: 'start' | 'start-again' | 'has-run' | 'under-way' | 'to-come' | 'unknown';
+  }
+  interface BackfillStatus {
+    /** By which it is shown and cancelled. */
+    id: string;
+    /** The name of its job. */
+    job: string;
+    /** Who has asked for it. */
+    by: string;
+    /** When. */
+    created: string;
+    /** Its first instant. */
+    from: string;
+    /** Its last instant. */
+    to: string;
+    /** Whether its chain has one instant at a time. */
+    serial: boolean;
+    /** `failed` once it is over and an instant has failed, was cut or was not run. */
+    state: 'running' | 'succeeded' | 'failed' | 'cancelled';
+    /** Who has cancelled it. */
+    cancelled_by: string | null;
+    /** How many instants it has. */
+    instants: number;
+    /** How many of them are in each state. */
+    counts: Record<string, number>;
+    /** Of a single backfill: its instants, oldest first. */
+    items?: Array<BackfillStatusItem>;
+  }
+  interface BackfillStatusItem {
+    /** When it was due. */
+    instant: string;
+    /** How it stands in the whole chain. */
+    state: 'waiting' | 'running' | 'succeeded' | 'failed' | 'cut' | 'not-run' | 'unknown';
+    /** The job of `run`. */
+    job: string | null;
+    /** The run that is under way or has gone wrong; else the last. */
+    run: string | null;
+  }
+  interface BackfillStatusPageWithRest {
+    /** Those of this page. */
+    items: Array<BackfillStatus>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+    /** Whether there are more than these. */
+    more: boolean;
   }
   interface Backup {
     /** What is to be kept as it is, and handed back in a restore. */
@@ -681,6 +731,10 @@ declare namespace API {
     next: string | null;
     /** Its pause, if one lasts. */
     paused: Pause | null;
+    /** Its pauses that are still to begin. */
+    planned_pauses?: Array<Pause>;
+    /** In the answer to a resume: the instants of its chain that the pause has cut. */
+    cut?: Array<string>;
     /** How many of its runs are under way. */
     open_runs: number;
     /** Its newest run; of parts, one that says why they failed. */
@@ -1274,6 +1328,20 @@ declare namespace API {
     /** Objects that are not restored, since this cluster has its own of that name. */
     taken: Array<string>;
   }
+  interface RetryPlan {
+    /** The instant that all runs would have. */
+    instant: string;
+    /** The jobs that would start at once. */
+    jobs: Array<string>;
+    /** Of a single job: which attempt it would be. */
+    attempt?: number;
+    /** Of a single job: how many parts would run, if not all. */
+    parts?: number;
+    /** The jobs that would follow if every run succeeds. */
+    following: Array<string>;
+    /** The jobs that would be passed over, since they are paused. */
+    paused: Array<string>;
+  }
   interface Run {
     /** Begins with its time, so that ids sort by age. */
     id: string;
@@ -1321,6 +1389,30 @@ declare namespace API {
     progress?: RunProgress;
     /** Of a single run: what `::set` has said. */
     results?: Record<string, string>;
+    /** Of a single run: results that do not reach the next job. */
+    dropped?: Array<RunDroppedResult>;
+    /** Of a single run: the values that it was given. */
+    parameters?: Record<string, string>;
+    /** Of a single run: other jobs' results that it was given. */
+    given?: Record<string, string>;
+    /** Of a single run: what its chain was started with. */
+    start_parameters?: Record<string, string>;
+    /** Of a part: how all parts of its instant stand. */
+    parts?: RunParts;
+    /** What it waits for, while it waits for a person. */
+    approval?: RunApproval;
+    /** Who has done its instant by hand; lists have it only for that record. */
+    marked?: RunMark;
+  }
+  interface RunApproval {
+    /** Its job's description. */
+    question: string;
+    /** Who may answer; empty: every operator. */
+    by: Array<string>;
+    /** Until when it waits. */
+    deadline: string;
+    /** What happens then. */
+    otherwise: 'refuse' | 'approve' | 'skip';
   }
   interface RunDoubt {
     /** Who has not confirmed the end. */
@@ -1329,6 +1421,14 @@ declare namespace API {
     detail: string;
     /** What to do about it. */
     hint: string;
+  }
+  interface RunDroppedResult {
+    /** As the task has printed it. */
+    name: string;
+    /** What is said of it. */
+    why: string;
+    /** `why` with its code and values, if it has any. */
+    why_coded?: Reason;
   }
   interface RunExit {
     /** What `value` is. */
@@ -1344,6 +1444,14 @@ declare namespace API {
     /** Between TERM and KILL; null: the job's own. */
     grace: string | null;
   }
+  interface RunMark {
+    /** Who. */
+    by: string;
+    /** How it counts. */
+    state: 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned';
+    /** The record of the mark. */
+    run: string;
+  }
   interface RunPageWithTrimming {
     /** Those of this page. */
     items: Array<Run>;
@@ -1351,6 +1459,18 @@ declare namespace API {
     next: string | null;
     /** On the last page of one job's runs: the setting by which older ones are gone. */
     trimmed_by?: string;
+  }
+  interface RunParts {
+    /** How many there are. */
+    count: number;
+    /** How many of them are over. */
+    ended: number;
+    /** How many of those have not gone well. */
+    failed: number;
+    /** That of the whole; the worst, once all have ended. */
+    state: 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned';
+    /** A part that has not gone well. */
+    failed_run: string | null;
   }
   interface RunProgress {
     /** From 0 to 100. */
@@ -1484,6 +1604,8 @@ declare namespace API {
     subject?: string;
     /** Of an acknowledgement: the one incident. */
     incident?: string;
+    /** When it begins, if it was planned. */
+    from?: string;
     /** When it ends. */
     until: string;
     /** Who has asked for it. */

@@ -11,7 +11,7 @@ import Vocabulary
         Instant(rfc3339: "2026-\(text):00Z") ?? .epoch
     }
 
-    /// Runs `sync` in Berlin, `load` after it, and `pay` in New York by its success, for three days.
+    /// Three days of `sync` in Berlin, `load` after it, and `pay` in New York by its success.
     ///
     /// - Returns: For each run of the two, its instant and that of the `sync` whose result it has.
     private func days(
@@ -59,7 +59,7 @@ import Vocabulary
         }
     }
 
-    /// The day before the first, and then each `pay` with its `sync`; all in UTC.
+    /// The day on whose noon the cluster starts, and each `pay` with its `sync`; all in UTC.
     @Test(arguments: [
         // New York goes forward: its evening comes before Berlin's night.
         (

@@ -74,7 +74,8 @@ struct FlowBench {
     func end(
         _ grants: some Collection<Grant>,
         as state: RunState = .succeeded,
-        _ results: [String: String] = [:]
+        _ results: [String: String] = [:],
+        dropping dropped: [String: ResultLoss] = [:]
     ) async throws {
         #expect(!grants.isEmpty)
         let completions = grants.map { grant in
@@ -87,6 +88,7 @@ struct FlowBench {
                 retryDelay: .zero
             )
             completion.results = results
+            completion.dropped = dropped
             return completion
         }
         // Twice, as after an answer that was lost.

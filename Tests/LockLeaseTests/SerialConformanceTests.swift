@@ -34,7 +34,7 @@ import Vocabulary
     func `is not how a parallel backfill goes`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowBench(backEnd, line)
         try await flow.backfill("a", [-120, -60], isParallel: true)
-        #expect(try await flow.take().count == 2)
+        #expect(try await (flow.take() + flow.take()).map(flow.label) == ["a -120", "a -60"])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -57,7 +57,7 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowBench(backEnd, serial)
-        try await flow.end(flow.tick("a"))
+        try await flow.end(flow.tick("a") + flow.take())
         #expect(try await flow.tick("a", minute: 2) == [])
         #expect(try await drain(flow) == ["b 60", "c 60", "a 120", "b 120", "c 120"])
     }
@@ -67,10 +67,10 @@ import Vocabulary
         _ backEnd: BackEnd
     ) async throws {
         let flow = try await FlowBench(backEnd, serial)
-        try await flow.end(flow.tick("a"))
+        try await flow.end(flow.tick("a") + flow.take())
         try await flow.end(flow.take())
         try await flow.end(flow.take(), as: .failed)
-        let next = try await flow.tick("a", minute: 2)
+        let next = try await flow.tick("a", minute: 2) + flow.take()
         #expect(try await flow.rerun("c").obstacle == .chainBusy(Bench.at(120)))
         try await flow.end(next)
         _ = try await drain(flow)
@@ -83,7 +83,9 @@ import Vocabulary
         let rival = try await flow.bench.session("n2")
         try await flow.backfill("a", [-120, -60])
         let job = try #require(flow.jobs["a"])
-        let items = try await flow.bench.due().map { flow.bench.item(job, $0) }
+        let starts = try await flow.bench.store.waitingTriggers(of: job.uid)
+        let items = starts.map { flow.bench.item(job, $0) }
+        try #require(items.count == 2)
         let (one, other) = (flow.bench.request(), flow.bench.request())
         async let first = flow.bench.store.claim(flow.session, id: one, items: [items[0]])
         async let second = flow.bench.other.claim(rival, id: other, items: [items[1]])

@@ -52,8 +52,8 @@ import Vocabulary
         var flow = try await FlowBench(backEnd, ["a": [:], "b": reading("r1", "r5")])
         flow.sight.needsInputs = true
         let long = String(repeating: "x", count: 900)
-        let results = Dictionary(uniqueKeysWithValues: (1...5).map { ("r\($0)", long) })
-        try await flow.end(flow.tick("a"), results)
+        let results = Dictionary(uniqueKeysWithValues: (1...4).map { ("r\($0)", long) })
+        try await flow.end(flow.tick("a"), results, dropping: ["r5": .total])
         let grant = try #require(try await flow.take().first)
         #expect(grant.inputs == ["after.a.r1": long] && grant.withheld == ["after.a.r5": .total])
         #expect(try await flow.runs("a").map(\.values.dropped) == [["r5": .total]])

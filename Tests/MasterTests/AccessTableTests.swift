@@ -91,7 +91,6 @@ struct `Every route` {
         let ids = [
             "runs": "\(run)", "triggers": "\(trigger)", "tokens": token, "tenants": "default",
         ].merging(try await hideMessages(yard)) { $1 }
-        let span: Value = ["from": "2026-01-01T00:00:00Z", "to": "2026-01-02T00:00:00Z"]
         for (method, pattern) in try await routes(yard)
         where pattern != "/v1/events" && (method == "GET" || pattern.contains("{")) {
             let noun = String(pattern.split(separator: "/").dropFirst().first ?? "")
@@ -99,13 +98,7 @@ struct `Every route` {
                 /\{\w+\}/,
                 with: ids[noun] ?? "hidden"
             )
-            let demanded: [Substring: Value] = ["backfill": span, "mark": ["state": "skipped"]]
-            let verb = pattern.split(separator: ":").dropFirst().first ?? ""
-            let query = pattern.hasSuffix("graph:retry") ? "?at=2026-01-01T00:00:00Z" : ""
-            let body: Value? =
-                demanded[verb] != nil
-                ? demanded[verb]
-                : method == "PUT" && noun == "jobs" ? ["spec": ["shell": "true"]] : nil
+            let (query, body) = Self.demands(of: method, pattern)
             let headers = pattern.contains("{name}") ? ["If-Match": "\"1\""] : [:]
             for (token, refusals) in [
                 (stranger, ["nodes", "cluster"].contains(noun) ? [403] : [404]), (app, [403, 404]),
@@ -169,5 +162,15 @@ struct `Every route` {
             }
         }
         try await yard.end()
+    }
+
+    /// What a route needs before it looks for its object.
+    private static func demands(of method: String, _ pattern: String) -> (query: String, Value?) {
+        let span: Value = ["from": "2026-01-01T00:00:00Z", "to": "2026-01-02T00:00:00Z"]
+        if pattern.hasSuffix(":backfill") { return ("", span) }
+        if pattern.hasSuffix(":mark") { return ("", ["state": "skipped"]) }
+        if pattern.hasSuffix("graph:retry") { return ("?at=2026-01-01T00:00:00Z", nil) }
+        let isOfJob = method == "PUT" && pattern.hasPrefix("/v1/jobs/")
+        return ("", isOfJob ? ["spec": ["shell": "true"]] : nil)
     }
 }

@@ -1,6 +1,7 @@
 // Retries, marks, backfills and planned pauses, from the command to the store.
 
 import LockLease
+import Platform
 import RotaCLI
 import Testing
 import Vocabulary
@@ -15,7 +16,9 @@ struct ChainDesk {
             await desk.done("job add extract --schedule '0 2 * * *' --shell true")
             try await desk.yard.put("load", ["after": "extract", "shell": "true"])
             try await desk.yard.put("report", ["after": "load", "shell": "true"])
-            try await work(Self(desk: desk, runs: try await TestRuns(desk.yard)))
+            try await work(
+                Self(desk: desk, runs: try await TestRuns(desk.yard, boot: BootIdentity.current))
+            )
         }
     }
 
@@ -35,7 +38,7 @@ struct ChainDesk {
     /// The jobs whose starts wait.
     func waiting() async -> [String] {
         let starts = await desk.done("run list --state waiting -o json").document
-        return (starts.array ?? []).map { $0.text("job") }
+        return starts.each("job").compactMap(\.string)
     }
 }
 
@@ -99,7 +102,7 @@ extension ClusterYard {
             #expect(await chain.waiting() == ["report"])
             let author = try #require(mark["marked"]?["by"]?.string)
             #expect(await desk.done("run show \(failed)").output.contains("succeeded by \(author)"))
-            let entry = await desk.done("audit list -n 1 -o json").document.array?.first
+            let entry = await desk.done("audit list -n 1 -o json").document["items"]?.array?.first
             #expect(entry?["action"] == "run.mark" && "\(entry as Any)".contains("by psql"))
             #expect(await desk.rota("run mark load succeeded").code != .done)
         }
@@ -143,8 +146,8 @@ extension ClusterYard {
     @Test func `list one that was sent in several pieces as one`() async throws {
         try await ChainDesk.with { chain in
             await chain.desk.done("job backfill extract --from 2020-01-01 --to 2021-06-01 --yes")
-            let all = await chain.desk.done("backfill list -o json").document.array
-            #expect(all?.map { $0["instants"] } == [517])
+            let all = await chain.desk.done("backfill list -o json").document
+            #expect(all.each("instants") == [517])
         }
     }
 
@@ -155,7 +158,7 @@ extension ClusterYard {
                 ["schedule": "0 2 * * *", "shell": "true", "overlap": "allow"]
             )
             #expect(await chain.desk.done(line + " --parallel").document["serial"] == false)
-            #expect(try await chain.runs.take().count == 3)
+            for _ in 1...3 { #expect(try await chain.runs.take().count == 1) }
         }
     }
 }
@@ -223,7 +226,7 @@ extension ClusterYard {
             let rows = await desk.done("run list").output.split(separator: "\n").dropFirst()
             #expect(rows.map { $0.hasPrefix(failed) && $0.hasSuffix("1 of 4 failed") } == [true])
             #expect(await desk.done("run list --parts").output.split(separator: "\n").count == 5)
-            #expect(await desk.done("run list -o json").document.array?.count == 4)
+            #expect(await desk.done("run list -o json").document.each("id").count == 4)
             #expect(await desk.done("job list").output.contains("1 of 4 failed"))
             #expect(await desk.done("run show thumbs -o name").output == "run/\(failed)\n")
             #expect(await desk.done("run show \(parts[3].run)").output.contains(failed))

@@ -14,9 +14,10 @@ struct TestRuns {
     let yard: ClusterYard
     let session: SessionID
 
-    init(_ yard: ClusterYard) async throws {
+    /// `boot`: Of another one than this machine's, an open run counts as lost.
+    init(_ yard: ClusterYard, boot: String = "b") async throws {
         self.yard = yard
-        let node = NodeIdentity(name: NodeName("n9"), bootID: "b", processID: 1, address: "")
+        let node = NodeIdentity(name: NodeName("n9"), bootID: boot, processID: 1, address: "")
         session = try await yard.store.openSession(node, term: .seconds(600))
     }
 

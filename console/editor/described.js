@@ -142,6 +142,7 @@ export default {
   'mailto': { form: "list", example: "ops@example.com", help: "Who is mailed what a run has printed, if anything, as under cron." },
   'after': { form: "text", example: "load", help: "The jobs that must have succeeded first: a name, or a list. {JOB: failed} and {JOB: ended} wait for other ends." },
   'within': { form: "text", standard: "1h", help: "How long an instant of the job's own schedule waits for the jobs in after." },
+  'serial': { form: "flag", standard: false, example: true, help: "Of a chain's first job: the whole chain works on one instant at a time." },
   'shards': { form: "number", words: ["nodes","executors"], example: 4, help: "Into how many parts each instant is divided: a number, one for each of the nodes or executors, or as many as a result says." },
   'pool': { form: "text", example: "warehouse", help: "The pool in which each of its runs needs a place." },
   'priority': { form: "number", standard: 0, help: "Of the runs that wait for a pool, the higher goes first." },

@@ -158,6 +158,7 @@ export const sections = () => [
     [
       ['after', t`After`, { form: 'after', hint: 'load, rates=ended' }],
       ['within', t`Wait for them up to`],
+      ['serial', t`One due time in its chain at a time`],
       ['shards', t`Parts: a number, or nodes`],
       ['pool', t`Pool`],
       ['priority', t`Priority`],

@@ -1,13 +1,13 @@
 // What people do to one job or to many, and how it is undone.
 
-import { path, problemOf, send } from '../core/api.js';
+import { get, path, problemOf, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { refresh } from '../core/feed.js';
 import { go, may, tenant } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { fromWall } from '../core/time.js';
 import { listOf } from '../editor/typing.js';
-import { button, input, link, sentence } from './elements.js';
+import { button, input, link, sentence, time } from './elements.js';
 import { ask, notify } from './overlays.js';
 
 /**
@@ -100,17 +100,31 @@ export function start({ name, spec }) {
 }
 
 /**
- * With the same inputs; in a chain, what follows goes on too.
+ * Gives the run's instant its next attempt; where that would repeat a success, it first says what would run.
  * @param {Run} run
  */
-export const startAgain = run => begin(path`runs/${run.id}:retry`);
+export async function startAgain(run) {
+  const route = path`runs/${run.id}:retry`;
+  if (run.state !== 'succeeded' || run.parts?.failed) return begin(route);
+  const { following, paused } = await get(path`runs/${run.id}/retry-plan`, { again: true });
+  ask(
+    t`Run ${run.job} once more for the same due time?`,
+    () => [
+      h('p', time(run.instant)),
+      following.length > 0 && h('p', t`These follow: ${following.join(', ')}`),
+      paused.length > 0 && h('p', t`These are paused, and are passed over: ${paused.join(', ')}`),
+    ],
+    t`Start`,
+    () => begin(route, {}, { again: true }),
+  );
+}
 
 /**
  * Orders a start, and shows its run.
  * @param {string} route
  */
-async function begin(route, body = {}) {
-  const { run, instant, job: name } = await send('POST', route, body, { query: { wait: '3s' } });
+async function begin(route, body = {}, query = {}) {
+  const { run, instant, job: name } = await send('POST', route, body, { query: { wait: '3s', ...query } });
   if (run) go('run', run);
   else notify([t`The start waits.`, ' ', link(t`Why?`, 'why', name, { at: instant })]);
 }

@@ -6,7 +6,7 @@ import { address, may } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { button, card, sentence, time } from './elements.js';
 import { ask } from './overlays.js';
-import { icon, stateText, tone } from './states.js';
+import { icon, partsText, runState, stateText, tone } from './states.js';
 
 /**
  * @typedef {{ name: string, after: Record<string, string>, column: number, row: number, state?: string, note?: string,
@@ -42,15 +42,16 @@ function edge(from, to) {
 function box({ name, after, column, row, state, note, note_coded, run, parts }, instant, current) {
   const href = run ? address('run', run.id) : state ? address('why', name, { at: instant }) : address('job', name);
   const style = { left: `${column * COLUMN}px`, top: `${row * ROW}px` };
+  const shown = run?.approval ? runState(run) : state;
   const title = note_coded?.map(sentence).join('; ') ?? sentence(note || name);
   return h(
     'a.line',
     { key: name, href, style, title, 'aria-current': name === current },
-    icon(state ?? 'new'),
+    icon(shown ?? 'new'),
     h(
       'div',
       h('b.clipped', name),
-      h('small.clipped', state && stateText(state), ' ', parts && t`${parts.ended} of ${parts.count}`),
+      h('small.clipped', parts ? partsText(parts) : shown && stateText(shown)),
       column > 0 && h('span.unseen', t`After`, ' ', Object.keys(after).join(', ')),
     ),
   );

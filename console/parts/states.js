@@ -13,6 +13,7 @@ import { jobLink, link, table, time } from './elements.js';
 const STATES = {
   succeeded: ['good', 'M4.5 8.5l2.5 2.5 4.5-5.5', () => t`Succeeded`],
   running: ['busy', 'M6.5 5v6l4.5-3z', () => t`Running`],
+  'needs-approval': ['held', 'M6 6a2 2 0 1 1 2 2v1M8 11.5v.1', () => t`Waits for approval`],
   failed: ['bad', 'M5 5l6 6M11 5l-6 6', () => t`Failed`],
   'timed-out': ['bad', 'M8 4v4.5h3.5', () => t`Timed out`],
   lost: ['bad', 'M8 4v4.5M8 11.5v.1', () => t`Lost`],
@@ -40,8 +41,15 @@ export const icon = (state, label = '') =>
     h('path', { d: (STATES[state] ?? STATES.new)[1] }),
   );
 /** @param {Job} job */
-export const jobState = ({ status }) =>
-  status.open_runs ? 'running' : status.paused ? 'paused' : (status.last?.state ?? 'new');
+export function jobState({ status: { open_runs, paused, last } }) {
+  if (last?.approval) return 'needs-approval';
+  return open_runs ? 'running' : paused ? 'paused' : (last?.parts?.state ?? last?.state ?? 'new');
+}
+/** @param {Run} run */
+export const runState = run => (run.approval ? 'needs-approval' : run.state);
+/** @param {Mapping} parts How many there are, have ended and have failed. */
+export const partsText = ({ count, ended, failed }) =>
+  failed ? t`${failed} of ${count} failed` : t`${ended} of ${count} ended`;
 /**
  * In milliseconds, so far.
  * @param {BriefRun} run
@@ -53,7 +61,7 @@ export const briefText = run => `${stateText(run.state)} · ${timeText(run.claim
 /** @param {Run} run */
 function isLostWithWorker({ reason_coded: reason }) {
   const first = /** @type {Coded | undefined} */ (reason?.code === 'with-note' ? reason.values.reason : reason);
-  return ['worker-silent', 'unnamed-worker-silent', 'worker-gave-up'].includes(first?.code ?? '');
+  return ['worker-silent', 'unnamed-worker-silent', 'worker-gave-up', 'worker-stopped'].includes(first?.code ?? '');
 }
 
 /**
@@ -62,6 +70,8 @@ function isLostWithWorker({ reason_coded: reason }) {
  */
 export function outcomeText(run) {
   const [length, value] = [lengthText(lengthOf(run)), run.exit?.value];
+  if (run.marked?.run === run.id) return t`Done by hand by ${run.marked.by}`;
+  if (run.approval && !run.kill) return t`Waits for approval`;
   if (run.state === 'running') return run.kill ? t`Being killed by ${run.kill.by}` : t`Running for ${length}`;
   if (run.state === 'succeeded') return t`Succeeded in ${length}`;
   if (run.state === 'timed-out') return t`Ran out of time after ${length}`;
@@ -124,7 +134,7 @@ export function bars(runs) {
 /** @param {Run[]} runs */
 export const runTable = (runs, namesJob = false) =>
   table(runs, [
-    [t`Outcome`, run => h('.line', icon(run.state), link(outcomeText(run), 'run', run.id))],
+    [t`Outcome`, run => h('.line', icon(runState(run)), link(outcomeText(run), 'run', run.id))],
     namesJob && [t`Job`, run => jobLink(run.job)],
     [t`Started`, run => time(run.claimed)],
     [t`Node`, run => run.node, '.wide'],

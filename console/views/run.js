@@ -14,7 +14,7 @@ import { chain } from '../parts/chain.js';
 import { button, card, facts, heading, input, jobLink, link, loaded, sentence, time } from '../parts/elements.js';
 import { Log } from '../parts/log.js';
 import { ask } from '../parts/overlays.js';
-import { causeText, icon, outcomeText, runTable } from '../parts/states.js';
+import { causeText, icon, outcomeText, partsText, runState, runTable } from '../parts/states.js';
 
 /** @param {Run} run */
 const kill = run =>
@@ -49,6 +49,28 @@ function doubt({ unconfirmed, node }) {
     'survived-kill': t`Processes were still there after KILL. Look on ${node} for what they wait for.`,
   };
   return h('p.banner', { role: 'status' }, texts[unconfirmed.cause] ?? unconfirmed.detail);
+}
+
+/** @param {Run} run */
+const approval = ({ approval }) =>
+  approval &&
+  card(
+    approval.question || t`Waits for approval`,
+    facts([
+      [t`Who may answer`, approval.by.join(', ') || t`Every operator`],
+      [t`Until`, time(approval.deadline)],
+      [t`Then`, { approve: t`Approve`, refuse: t`Refuse`, skip: t`Nothing to do` }[approval.otherwise]],
+    ]),
+  );
+
+/**
+ * What else has become of the run's instant: a part has failed, or somebody has done it by hand.
+ * @param {Run} run
+ */
+function wholeInstant({ id, parts, marked }) {
+  if (marked && marked.run !== id) return h('p.banner', link(t`Done by hand by ${marked.by}`, 'run', marked.run));
+  if (!parts?.failed_run) return undefined;
+  return h('p.banner', parts.failed_run === id ? partsText(parts) : link(partsText(parts), 'run', parts.failed_run));
 }
 
 /**
@@ -106,7 +128,7 @@ function details({ id, job, instant, claimed, state }) {
         '.heading',
         h(
           '.verdict',
-          icon(run.state),
+          icon(runState(run)),
           h(
             'div',
             jobLink(job),
@@ -120,6 +142,8 @@ function details({ id, job, instant, claimed, state }) {
             : action),
       ),
       doubt(run),
+      approval(run),
+      wholeInstant(run),
       run.state === 'running' &&
         run.progress &&
         h('label.line', h('progress', { max: 100, value: run.progress.percent }), run.progress.text),
@@ -127,7 +151,11 @@ function details({ id, job, instant, claimed, state }) {
       chain(tree.value, job),
       log.draw(),
       attempts.value?.items.length > 1 && card(t`Attempts`, runTable(attempts.value.items)),
+      run.parameters && card(t`Parameters`, facts(Object.entries(run.parameters))),
+      run.given && card(t`Results of the jobs before it`, facts(Object.entries(run.given))),
       run.results && card(t`Results`, facts(Object.entries(run.results))),
+      run.dropped &&
+        card(t`Dropped results`, facts(run.dropped.map(lost => [lost.name, sentence(lost.why_coded ?? lost.why)]))),
       spec &&
         !(spec.approval && !Object.keys(spec.approval).length) &&
         card(t`Task and limits`, specFacts(limits, spec)),

@@ -37,18 +37,16 @@ enum RunReading {
             session.settings.format.isForPeople
             && ![eachPart, states, failed, nodes].contains(where: given.has)
         let rows = { table($0, foldingParts: foldsParts, session) }
-        let isWanted = try session.filter(over: rows)
-        var folded: Set<String> = []
-        func isListed(_ run: RunView) -> Bool {
-            let isFolded = foldsParts && run.parts != nil
-            return (!isFolded || folded.insert("\(run.instant) \(run.job)").inserted)
-                && isWanted?(run) != false
-        }
+        var instants: Set<String> = []
         let found = try await session.api.list(
             each: queries(session).map { Endpoints.runs(query: $0) },
             by: \.id,
             limit: limit,
-            keeping: foldsParts || isWanted != nil ? isListed : nil,
+            keeping: session.filter(over: rows),
+            folding: { run in
+                foldsParts && run.parts != nil
+                    && !instants.insert("\(run.instant) \(run.job)").inserted
+            },
             atEnd: { if let setting = $0.setting { trimming.insert(setting) } }
         )
         // An id begins with its time, so that this is the order in which the API lists them.

@@ -131,7 +131,7 @@ struct RunLog {
     /// them.
     func covered(_ text: String) -> String { mask.covering(text) }
 
-    /// What the task has set, also in lines that the sink has not had yet, and what of that is lost.
+    /// What the task has set, also in lines that the sink has not had yet, and what is lost.
     func results(at wall: Instant) -> (travelling: [String: String], dropped: [String: ResultLoss])
     {
         var rest = self

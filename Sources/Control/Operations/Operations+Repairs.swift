@@ -17,8 +17,8 @@ extension Operations {
     ///   - caller: Who wants it.
     ///   - id: Under the same one again nothing new starts.
     /// - Returns: What waits for a node now; its id is 0 if a node has claimed it already.
-    /// - Throws: That there is no such run, that its job is deleted, that its instant is under way or
-    ///   has gone well, or that it comes after an approval that is others'.
+    /// - Throws: That there is no such run, that its job is deleted, that its instant is under way
+    ///   or has gone well, or that it comes after an approval that is others'.
     package func retry(
         _ run: RunID,
         isAgain: Bool = false,
@@ -27,7 +27,7 @@ extension Operations {
     ) async throws(Problem) -> Trigger {
         try caller.demand(.retryRun)
         let run = try await self.run(run, of: caller)
-        let memory = LedgerKind.request.key("retry/\(Hashing.digest(Array(id.text.utf8)))/")
+        let memory = LedgerKind.request.key("retry-\(Hashing.digest(Array(id.text.utf8)))/")
         if let attempt = try await Ledger(store).value(memory)?.integer {
             return try await start(ofAttempt: Int(attempt), after: run, caller)
         }
@@ -86,8 +86,8 @@ extension Operations {
     ///   - wish: How it has ended, and for which job of the run's chain.
     ///   - caller: Who has done it.
     /// - Returns: The record of the mark, which is the instant's next attempt.
-    /// - Throws: That the step is under way, has gone well or is an approval, or that it comes after
-    ///   an approval that is others' and was not given.
+    /// - Throws: That the step is under way, has gone well or is an approval, or that it comes
+    ///   after an approval that is others' and was not given.
     package func mark(
         _ id: RunID,
         _ wish: MarkWish,

@@ -25,7 +25,7 @@ extension WhyFacts {
 
     /// Ends the pause, and starts the steps of chains that it has kept back.
     var continuing: VerdictView.Remedy {
-        .init(.resume, "rota job resume \(name) --continue", Reasons.remedies.goOnWithCut())
+        .init(.retry, "rota job resume \(name) --continue", Reasons.remedies.goOnWithCut())
     }
 
     private var backfillCommand: String { "rota job backfill \(name) --from \(at) --to \(at)" }

@@ -62,7 +62,7 @@ extension FlowStep {
         }
     }
 
-    /// What `{{after.JOB.NAME}}` is for its job, or why it is nothing although it may have been set.
+    /// What `{{after.JOB.NAME}}` is for its job, or why it is nothing though it may have been set.
     func result(_ name: String) -> (value: String?, loss: ResultLoss?) {
         if let loss = dropped[name] { return (nil, loss) }
         if let value = results[name] { return (value, nil) }

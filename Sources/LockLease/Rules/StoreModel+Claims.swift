@@ -42,7 +42,7 @@ extension StoreModel {
         var valueBytes = 0
         let outcomes = items.map { item -> ClaimOutcome in
             guard item.sight != nil else { return decide(item, for: claim, &hasKilled) }
-            // Parts and values must not make a commit larger than a store takes: the rest comes later.
+            // Parts and values must not make a commit too large for a store; the rest comes later.
             guard counters.triggers - triggersBefore < 1_000, valueBytes < 256 << 10 else {
                 return .early(clock: now)
             }

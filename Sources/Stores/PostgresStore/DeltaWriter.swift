@@ -252,7 +252,8 @@ struct DeltaWriter {
             guard !runs.isEmpty else { continue }
             add(
                 """
-                UPDATE \(table) SET given=v.given FROM unnest($1::text[], $2::bytea[]) AS v(id, given)
+                UPDATE \(table) SET given=v.given
+                FROM unnest($1::text[], $2::bytea[]) AS v(id, given)
                 WHERE \(table).id=v.id AND \(table).id=ANY($1)
                 """,
                 [.texts(runs.map(\.id)), .blobs(runs.map(\.values.bytes))]

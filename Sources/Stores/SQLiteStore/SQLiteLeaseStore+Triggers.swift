@@ -36,7 +36,8 @@ extension SQLiteLeaseStore {
                     ORDER BY NOT (has_flow AND cause IN ('retry', 'node-loss')), not_before, id
                 ) AS place FROM (
                     SELECT pending.*, coalesce(length(flow), 0)>0 AS has_flow, row_number() OVER (
-                        PARTITION BY pending.uid, cause ORDER BY not_before, pending.id) AS in_cause,
+                        PARTITION BY pending.uid, cause ORDER BY not_before, pending.id
+                    ) AS in_cause,
                     CASE WHEN overlap='allow' THEN overlap_limit ELSE 1 END - open AS room
                     FROM pending JOIN cursor ON cursor.uid=pending.uid
                     WHERE not_before<=? AND (enabled=1 OR cause IN ('manual', 'part')))

@@ -76,6 +76,13 @@ import Vocabulary
             return try #require(ids.first)
         }
 
+        /// The claim that is sent for both jobs after a minute; one of flows has an id of its own.
+        mutating func sentClaim() throws -> RequestID {
+            let actions = at(60.1, .defined(try firstClaim(), definitions([a, b])))
+            let ids = actions.compactMap { if case .claim(let id, _, _) = $0 { id } else { nil } }
+            return try #require(ids.first)
+        }
+
         func definitions(_ uids: [UID]) -> [UID: JobDefinition] {
             Dictionary(
                 uniqueKeysWithValues: uids.map { uid in
@@ -169,8 +176,7 @@ import Vocabulary
             spec.flow.parameters["day"] = JobParameter()
             spec.flow.parameters["day"]?.choices = ["monday"]
         }
-        let id = try node.firstClaim()
-        _ = node.at(60.1, .defined(id, node.definitions([Self.a, Self.b])))
+        let id = try node.sentClaim()
         var grants = [grant(Self.a), grant(Self.b)]
         grants[0].withheld = ["after.x.rows": .length]
         grants[1].inputs = ["after.x.rows": "1", "parameters.day": "friday"]
@@ -189,8 +195,7 @@ import Vocabulary
     @Test func `an approval takes no slot`() throws {
         func claims(of task: TaskSpec) throws -> Bool {
             var node = Node(slots: 2) { $0.task = task }
-            let id = try node.firstClaim()
-            _ = node.at(60.1, .defined(id, node.definitions([Self.a, Self.b])))
+            let id = try node.sentClaim()
             _ = node.at(60.2, .claimed(id, [Self.a, Self.b].map { .won([grant($0)]) }))
             return node.at(120.1, .heard(.deadlineReached)).contains(where: \.isDefine)
         }

@@ -26,7 +26,7 @@ enum Backfills {
             page.items,
             as: \.title,
             orSay: "There are no backfills.",
-            columns: columns(session.times.iso)
+            columns: columns(session.times.near)
         )
         if page.more.isThere { session.note("There are older ones; --limit lists more.") }
         return .done

@@ -8,22 +8,27 @@ extension APIClient {
     /// reached.
     ///
     /// `question` has no `limit` and no `cursor` of its own. Only the items that `isWanted` count,
-    /// and the list ends before the first that `isBeyond`.
+    /// and the list ends before the first that `isBeyond`. One that `isFolded` is left out as well;
+    /// few are expected to be.
     func list<Item, More>(
         _ question: Question<Listing<Item, More>>,
         limit: Int = .max,
         keeping isWanted: ((Item) -> Bool)? = nil,
+        folding isFolded: (Item) -> Bool = { _ in false },
         until isBeyond: (Item) -> Bool = { _ in false },
         atEnd: (More) -> Void = { _ in }
     ) async throws(Failure) -> [Written<Item>] {
         var items: [Written<Item>] = []
         var cursor: String?
+        var leavesOut = isWanted != nil
         repeat {
-            let lacking = isWanted == nil ? limit - items.count : .max
+            let lacking = leavesOut ? .max : limit - items.count
             let page = PageQuery(limit: min(PageLimits.items, lacking), cursor: cursor)
             let answer = try await get(question.adding(page))
             let within = answer.items.prefix { !isBeyond($0.content) }
-            items += within.filter { isWanted?($0.content) ?? true }
+            let unfolded = within.filter { !isFolded($0.content) }
+            leavesOut = leavesOut || unfolded.count < within.count
+            items += unfolded.filter { isWanted?($0.content) ?? true }
             guard within.count == answer.items.count else { break }
             if answer.next == nil { atEnd(answer.more) }
             // A cursor that does not move would be asked for ever.
@@ -38,12 +43,19 @@ extension APIClient {
         by id: (Item) -> ID,
         limit: Int = .max,
         keeping isWanted: ((Item) -> Bool)? = nil,
+        folding isFolded: (Item) -> Bool = { _ in false },
         atEnd: (More) -> Void = { _ in }
     ) async throws(Failure) -> [Written<Item>] {
         var found: [Written<Item>] = []
         for question in questions {
             let seen = Set(found.map { id($0.content) })
-            let items = try await list(question, limit: limit, keeping: isWanted, atEnd: atEnd)
+            let items = try await list(
+                question,
+                limit: limit,
+                keeping: isWanted,
+                folding: isFolded,
+                atEnd: atEnd
+            )
             found += items.filter { !seen.contains(id($0.content)) }
         }
         return found

@@ -95,7 +95,8 @@ extension EtcdSlice {
         let (id, record) = (run.key, run.value.record)
         write.operations.append(.put(keys.run(id), run.value.bytes))
         guard record.state.isOpen else {
-            cursor.open.remove(id)
+            // A mark is closed from the first.
+            if !run.isNew { cursor.open.remove(id) }
             write.closed.append(id)
             write.operations.append(.delete(keys.open(id, by: record.session)))
             write.operations.append(

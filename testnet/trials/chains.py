@@ -1,0 +1,122 @@
+"""The manual's repairs of a chain do what it says, and a backfill keeps its days apart while nodes are killed. Words name the parts."""
+
+import json
+import re
+import shlex
+import sys
+from collections import Counter
+from datetime import date, timedelta
+
+from cluster import ROOT, Cluster, check, choose, eventually
+
+PAGE = (ROOT / "docs/jobs/chains.md").read_text()
+STEPS = ["extract", "clean", "load", "report"]
+
+
+class Chain:
+    """A daily chain whose steps share one staging file, and note which day they have found in it."""
+
+    def __init__(self, cluster: Cluster, pause: float = 0) -> None:
+        self.cluster = cluster
+        self.folder = cluster.folder / "chain"
+        self.folder.mkdir()
+        self.folder.chmod(0o777)
+        specs = {}
+        for before, name in zip([None, *STEPS], STEPS):
+            stage = "echo $day >staging" if before is None else "true"
+            command = (
+                f"cd {self.folder}; day=${{ROTA_SCHEDULED_AT%T*}}; [ ! -e break-{name} ] || exit 1; {stage}; sleep {pause}; "
+                f'echo "{name} $day $(cat staging) $ROWS" >>journal; echo ::set rows=1'
+            )
+            environment = {"ROWS": "{{after.load.rows}}"} if name == "report" else {}
+            specs[name] = {"shell": {"command": command, "environment": environment}, "node_loss": "retry(5)"}
+            specs[name] |= {"after": before} if before else {"schedule": "0 2 * * *"}
+        cluster.add(specs)
+
+    def journal(self) -> list[list[str]]:
+        """What has run since this was last asked: the step, its day, the day in the file, and what it was given."""
+        file = self.folder / "journal"
+        lines = file.read_text().splitlines() if file.exists() else []
+        file.unlink(missing_ok=True)
+        return [line.split() for line in lines]
+
+    def run_day(self, day: date, broken: str | None = None) -> None:
+        if broken:
+            (self.folder / f"break-{broken}").touch()
+        span = ["--from", str(day), "--to", str(day + timedelta(1))]
+        self.cluster.rota("--utc", "job", "backfill", "extract", *span, "--yes", "--wait", codes=(6 if broken else 0,))
+        if broken:
+            (self.folder / f"break-{broken}").unlink()
+        self.journal()
+
+    def follow(self, heading: str) -> list[list[str]]:
+        """Types the commands under a heading of the page, and answers what has run. RUN is the first run that a list has shown."""
+        block = re.search(rf"^### {heading}\n.*?```sh\n(.*?)```", PAGE, re.M | re.S)
+        assert block, f"the page has no recipe for {heading}"
+        run = ""
+        for line in block[1].splitlines():
+            words = [run if word == "RUN" else word for word in shlex.split(line, comments=True)[1:]]
+            output = self.cluster.rota("--utc", *words)
+            run = run or "".join(re.findall(r"^\w{26}\b", output, re.M)[:1])
+        return self.journal()
+
+    def await_report(self, day: date) -> None:
+        eventually(lambda: self.cluster.ask("GET", "runs", job="report", state="succeeded", instant=f"{day}T02:00:00Z")["items"])
+
+
+def recipes() -> None:
+    with Cluster() as cluster:
+        chain = Chain(cluster)
+        chain.run_day(date(2020, 3, 1), broken="load")
+        ran = chain.follow("A step has failed")
+        check("a failed middle step runs for its own day, and the rest follows", [row[:2] for row in ran] == pairs(STEPS[2:], ["2020-03-01"]))
+        chain.run_day(date(2020, 3, 2), broken="load")
+        ran = chain.follow("A step was done by hand")
+        chain.await_report(date(2020, 3, 2))
+        check("after a mark only the rest runs, with the person's result", ran + chain.journal() == [["report", *["2020-03-02"] * 2, "1200"]])
+        chain.run_day(date(2026, 12, 1))
+        chain.run_day(date(2026, 12, 2))
+        ran = chain.follow("A step has succeeded with wrong data")
+        check("wrong data is made anew from that step on, for that day", [row[:2] for row in ran] == pairs(STEPS[2:], ["2026-12-01"]))
+        ran = chain.follow("A week is missing")
+        week = [f"2026-11-0{day}" for day in range(2, 9)]
+        check("a missed week goes through the chain day by day", [row[:2] for row in ran] == pairs(STEPS, week))
+
+
+def pairs(steps: list[str], days: list[str]) -> list[list[str]]:
+    return [[step, day] for day in days for step in steps]
+
+
+def staging(store: str) -> None:
+    with Cluster(store=store, nodes=3) as cluster:
+        chain = Chain(cluster, pause=0.05)
+        span = ["--from", "2020-04-01", "--to", "2020-05-01"]
+        backfill = json.loads(cluster.rota("--utc", "job", "backfill", "extract", *span, "--yes", "-o", "json"))["id"]
+        for done in 5, 18:
+            eventually(lambda: cluster.ask("GET", f"backfills/{backfill}")["counts"]["succeeded"] >= done, 180)
+            victim = eventually(lambda: cluster.ask("GET", "runs", state="running")["items"])[0]["node"]
+            cluster.testnet("kill", victim)
+            cluster.testnet("start", victim)
+        cluster.rota("backfill", "show", backfill, "--wait", "--timeout", "5m")
+        ran = chain.journal()
+        days = [str(date(2020, 4, 1) + timedelta(count)) for count in range(30)]
+        check(f"on {store}, each of {len(ran)} runs has read its own day", all(row[1] == row[2] for row in ran))
+        # A run that was lost with its node may have done its work, and is repeated.
+        check("and all 30 days went through the chain in order", list(map(list, Counter(tuple(row[:2]) for row in ran))) == pairs(STEPS, days))
+
+
+def staging_on_sqlite() -> None:
+    staging("sqlite")
+
+
+def staging_on_postgres() -> None:
+    staging("postgres")
+
+
+def staging_on_etcd() -> None:
+    staging("etcd")
+
+
+if __name__ == "__main__":
+    for part in choose([recipes, staging_on_sqlite, staging_on_postgres, staging_on_etcd], sys.argv[1:], long=[]):
+        part()
