@@ -1,6 +1,7 @@
 // Reads the evidence when all is over: the history of edits, what tasks left, and the last dump.
 
 internal import LockLease
+internal import Manifests
 internal import Vocabulary
 
 /// The account of one scenario, worked out without the product's schedules or rules.
@@ -58,7 +59,8 @@ struct Checker {
                 cursor: model.cursor(of: uid)
             )
             guard let last = account.edits.last, let first = account.edits.first else { continue }
-            if last.job?.spec.needsFlows == true { continue }
+            let isRepaired = world.repairing?.graph?.members[last.key.name] != nil
+            if last.job?.spec.needsFlows == true || isRepaired { continue }
             let targets = targets(of: account, from: first.createdAt)
             checkVerdicts(account, targets)
             checkOrigins(account, targets)

@@ -179,7 +179,9 @@ package struct Scenario: Sendable {
             return []
         }
         let job = world.inspector.edits.values.first { $0.last?.key.name == first.subject }
-        let words = [first.subject] + (job?.last.map { [$0.key.name] } ?? [])
+        var words = [first.subject] + (job?.last.map { [$0.key.name] } ?? [])
+        // The story of a repair is that of its instant, in all jobs.
+        if first.invariant.hasPrefix("R") { words = [String(first.text.split(separator: " ")[1])] }
         func isOwn(_ text: String) -> Bool {
             let text = text.split(separator: " from n")[0]
             return words.contains {
@@ -187,7 +189,9 @@ package struct Scenario: Sendable {
                     || text.contains("\($0):")
             }
         }
-        func isOfAll(_ text: String) -> Bool { !text.contains("job-") && !text.contains(" gets ") }
+        func isOfAll(_ text: String) -> Bool {
+            !["job-", "step-", " gets "].contains { text.contains($0) }
+        }
         let before = lines.indices.filter { lines[$0].at <= first.at + 60_000 }
         let near =
             before.filter { isOwn(lines[$0].text) }.suffix(20)

@@ -107,6 +107,44 @@ import Vocabulary
         #expect(verdicts(world) == Verdicts(skipped: [.paused: 24], rows: 1))
     }
 
+    @Test
+    func `a planned pause holds from its beginning to just before its end, but for starts by hand`()
+        throws
+    {
+        var setup = Setup()
+        setup.epoch = instant(hour: 0)
+        setup.nodes = 1
+        setup.term = .minutes(2)
+        let world = World(seed: 7, setup: setup, mutant: nil)
+        world.nodes = [SimulatedNode(0, in: world)]
+        let master = SimulatedMaster(world)
+        world.master = master
+        let uid = UID(Digest(high: 1, low: 2).description)
+        var hourly = spec("0 * * * *", .all(limit: 9))
+        hourly.overlap = .queue
+        master.create("slept", Job(spec: hourly), uid: uid)
+        world.nodes[0].start()
+        world.run(until: .minutes(5))
+        let pause = Pause(reason: "", since: instant(hour: 1), until: instant(hour: 3))
+        master.edit("slept") { job, now in job.planning(pause, at: now) }
+        world.run(until: .hours(1) + .minutes(5))
+        let past = BackfillOrder(job: master.key("slept"), instants: [instant(hour: -1)])
+        _ = try world.store.model.backfill(
+            past,
+            id: RequestID("past"),
+            author: "",
+            at: world.storeClock
+        )
+        master.trigger("slept")
+        world.run(until: .hours(2) + .minutes(59))
+        #expect(world.store.model.runs.map(\.cause) == [.manual(by: "somebody")])
+        world.run(until: .hours(4) + .minutes(1))
+        let scheduled = world.store.model.runs.filter { $0.cause != .manual(by: "somebody") }
+        #expect(scheduled.map(\.key.instant).sorted() == [-1, 3, 4].map { instant(hour: $0) })
+        let skips = world.store.model.skips(of: uid)
+        #expect(skips.allSatisfy { $0.reason == .paused } && skips.map(\.count).reduce(0, +) == 2)
+    }
+
     @Test func `a job with store_loss skip skips what nobody could claim`() {
         var spec = spec("30 * * * *", .latest)
         spec.storeLoss = .skip

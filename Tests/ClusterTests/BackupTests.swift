@@ -153,6 +153,7 @@ import Testing
         spec:
           schedule: "0 0 29 2 *"
           calendar: {except: [freeze]}
+          parameters: {region: {default: lisbon}}
           where: {nodes: [n2]}
           shell: echo ::set rows=12; echo oops >&2; printf 'no newline \\377'
         ---
@@ -187,6 +188,7 @@ import Testing
                 answers[question] = try await cluster.run("rota", words).out
             }
         }
+        #expect(answers.values.contains { $0.contains("lisbon") && $0.contains("\"fence\"") })
         #expect(answers.count == 12 && !answers.values.contains(""))
         return answers
     }

@@ -98,4 +98,21 @@ import Vocabulary
         flow.bench.advance(to: 72)
         #expect(try await flow.take("a").count == 1)
     }
+
+    @Test(arguments: BackEnd.allCases)
+    func `a pool keeps its place only once for a start that nobody takes`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(
+            backEnd,
+            ["a": ["pool": "db", "shards": 3], "b": ["pool": "db", "priority": 5]]
+        )
+        try await flow.bench.other.post([
+            PoolLimit.write(1, for: ObjectKey(tenant: "default", kind: .pool, name: "db"))
+        ])
+        for name in ["a", "b"] { try await flow.tick(name) }
+        flow.bench.advance(to: 62)
+        for _ in 1...3 { try await flow.end(flow.take("a")) }
+        #expect(try await flow.due() == ["b"])
+    }
 }

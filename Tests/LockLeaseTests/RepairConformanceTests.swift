@@ -124,4 +124,53 @@ import Vocabulary
         _ = try await flow.rerun("c")
         #expect(try await flow.take().map(\.inputs) == [["after.b.rows": "1"]])
     }
+
+    @Test(arguments: BackEnd.allCases)
+    func `goes on behind a job that was added since`(_ backEnd: BackEnd) async throws {
+        var flow = try await FlowBench(backEnd, ["a": [:], "c": ["after": "a"]])
+        try await flow.end(flow.tick("a"))
+        try await flow.end(flow.take())
+        try await flow.put(["a": [:], "b": ["after": "a"], "c": ["after": "b"]])
+        _ = try await flow.rerun("a", .again)
+        for _ in 1...2 { try await flow.end(flow.take()) }
+        #expect(try await flow.due() == ["c"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `by a backfill leaves out an instant whose followers still run`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(backEnd, line)
+        try await flow.end(flow.tick("a"))
+        try await flow.take()
+        for isPlan in [true, false] {
+            let order = BackfillOrder(
+                job: Bench.key("a"),
+                instants: [Bench.at(60)],
+                isAgain: true,
+                isPlan: isPlan
+            )
+            let verdicts = try await flow.bench.other.backfill(
+                order,
+                id: flow.bench.request(),
+                author: "ann"
+            )
+            #expect(verdicts == [.isUnderWay])
+        }
+    }
+
+    @Test func `of an instant whose steps are forgotten runs only its failed part`() async throws {
+        let flow = try await FlowBench(.sqlite, ["a": ["shards": 2, "keep": ["runs": 1_000]]])
+        for minute: Int64 in 1...102 {
+            try await flow.tick("a", minute: minute)
+            let parts = try await flow.take()
+            try await flow.end(parts.prefix(1), as: .failed)
+            try await flow.end(parts.suffix(1))
+        }
+        let key = RunKey(job: UID("uid-a"), instant: Bench.at(60))
+        #expect(try await flow.bench.store.steps(of: [key]) == [nil])
+        #expect(try await flow.bench.store.dividedStep(of: key)?.parts.failed == [1])
+        _ = try await flow.rerun("a")
+        #expect(try await flow.take().map(\.key.shard.description) == ["1/2"])
+    }
 }

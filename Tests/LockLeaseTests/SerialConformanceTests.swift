@@ -74,7 +74,49 @@ import Vocabulary
         #expect(try await flow.rerun("c").obstacle == .chainBusy(Bench.at(120)))
         try await flow.end(next)
         _ = try await drain(flow)
-        #expect(try await flow.rerun("c").jobs == ["c"])
+        #expect(try await flow.rerun("c").obstacle == .overtaken(Bench.at(120)))
+        #expect(try await flow.steer(FlowOrder.retry) == [])
+        #expect(try await flow.rerun("c", .again).jobs == ["c"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `keeps the retry of a first job's part out of another instant`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(
+            backEnd,
+            ["a": ["serial": true, "shards": 1], "b": ["after": "a"]]
+        )
+        try await flow.end(flow.tick("a") + flow.take(), as: .failed)
+        try await flow.end(flow.tick("a", minute: 2) + flow.take())
+        #expect(try await flow.rerun("a").obstacle == .chainBusy(Bench.at(120)))
+        #expect(try await flow.steer(FlowOrder.retry) == [])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `has the retry of a backfilled instant wait for its turn`(_ backEnd: BackEnd) async throws
+    {
+        let flow = try await FlowBench(backEnd, line)
+        try await flow.backfill("a", [-120, -60])
+        try await flow.end(flow.take(), as: .failed)
+        try await flow.end(flow.take())
+        let order = FlowOrder.Rerun(UID("uid-a"), Bench.at(-120), .failure, by: "ann")
+        _ = try await flow.bench.other.steer(.rerun(order), posting: [])
+        #expect(try await drain(flow) == ["b -60", "c -60", "a -120", "b -120", "c -120"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `hides no other start behind a backfill that waits`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(backEnd, ["a": [:], "b": ["after": "a"]])
+        try await flow.backfill("a", [-120, -60])
+        try await flow.end(flow.take())
+        try await flow.take("b")
+        let start = try await flow.bench.store.trigger(
+            Bench.key("a"),
+            id: flow.bench.request(),
+            author: "ann"
+        )
+        #expect(try await flow.take().map(\.key) == [start.key])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -131,7 +173,32 @@ import Vocabulary
             if !grants.isEmpty { try await flow.end(grants) }
         }
         #expect(paid == ["pay -120"])
-        #expect(try await flow.due() == [])
+        #expect(try await flow.bench.store.waitingTriggers(of: UID("uid-pay")) == [])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `of a backfill waits for the backfill of the job before it`(
+        _ backEnd: BackEnd
+    ) async throws {
+        var flow = try await FlowBench(backEnd, pay)
+        flow.sight.lastDue[Bench.at(-60)] = [UID("uid-a"): Bench.at(-60)]
+        for name in ["a", "pay"] { try await flow.backfill(name, [-60]) }
+        #expect(try await flow.take("pay") == [])
+        try await flow.end(flow.take("a"))
+        #expect(try await flow.take().map(flow.label) == ["pay -60"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `that no longer holds refuses a retry`(_ backEnd: BackEnd) async throws {
+        var flow = try await FlowBench(backEnd, pay)
+        flow.sight.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
+        try await flow.end(flow.tick("a"))
+        try await flow.end(flow.tick("pay") + flow.take(), as: .failed)
+        _ = try await flow.rerun("a", .again)
+        try await flow.end(flow.take(), as: .failed)
+        #expect(try await flow.rerun("pay").obstacle == .notReached)
+        _ = try await flow.mark("a")
+        #expect(try await flow.rerun("pay").jobs == ["pay"])
     }
 
     @Test(arguments: BackEnd.allCases)

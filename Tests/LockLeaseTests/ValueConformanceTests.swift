@@ -84,4 +84,74 @@ import Vocabulary
         let grant = try #require(try await flow.take().first)
         #expect(grant.inputs.isEmpty && grant.withheld == ["after.a.parts.rows": .parts])
     }
+
+    @Test(arguments: BackEnd.allCases, [true, false])
+    func `of a failed part gives way to its retry, or to a person's`(
+        _ backEnd: BackEnd,
+        isByHand: Bool
+    ) async throws {
+        var flow = try await FlowBench(
+            backEnd,
+            ["a": ["shards": 3], "b": reading("parts.rows", "half")]
+        )
+        flow.sight.needsInputs = true
+        try await flow.tick("a")
+        let parts = try await flow.take()
+        try await flow.end([parts[1]], as: .failed, ["half": "done"], dropping: ["rows": .length])
+        for index in [0, 2] { try await flow.end([parts[index]], ["rows": "\(index)"]) }
+        if isByHand {
+            _ = try await flow.mark("a", ["rows": "1"])
+        } else {
+            _ = try await flow.rerun("a")
+            try await flow.end(flow.take(), ["rows": "1"])
+        }
+        #expect(try await flow.take().map(\.inputs) == [["after.a.parts.rows": #"["0","1","2"]"#]])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `that a start was given goes on behind a mark in a killed chain`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(
+            backEnd,
+            ["a": [:], "b": ["after": "a"], "c": ["after": "b"]]
+        )
+        let start = try await flow.bench.store.trigger(
+            Bench.key("a"),
+            id: flow.bench.request(),
+            author: "ann",
+            inputs: [InputName.parameter("day"): "monday"],
+            posting: []
+        )
+        let instant = start.key.instant
+        let open = try await flow.take()
+        _ = try await flow.bench.other.steer(.kill(UID("uid-a"), instant, by: "ann"), posting: [])
+        try await flow.end(open, as: .killed)
+        let mark = FlowOrder.Mark(UID("uid-b"), instant, as: .succeeded, RunID("M"), by: "ann")
+        _ = try await flow.bench.other.steer(.mark(mark), posting: [])
+        try await flow.take()
+        #expect(try await flow.runs("c").map(\.values.startParameters) == [["day": "monday"]])
+    }
+
+    @Test func `of many lost runs does not keep etcd from taking them over`() async throws {
+        let names = (0..<50).map { "job\($0)" }
+        let flow = try await FlowBench(
+            .etcd,
+            Dictionary(uniqueKeysWithValues: names.map { ($0, ["parameters": ["p": [:]]]) })
+        )
+        let inputs = [InputName.parameter("p"): String(repeating: "x", count: 20_000)]
+        for name in names {
+            _ = try await flow.bench.store.trigger(
+                Bench.key(name),
+                id: flow.bench.request(),
+                author: "ann",
+                inputs: inputs,
+                posting: []
+            )
+            try await flow.take()
+        }
+        try await flow.bench.expire(flow.session)
+        let heir = try await flow.bench.session("heir")
+        #expect(try await flow.bench.other.takeOver(flow.session, by: heir, limit: 100).count == 50)
+    }
 }

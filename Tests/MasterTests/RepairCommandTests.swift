@@ -3,6 +3,7 @@
 import LockLease
 import Platform
 import RotaCLI
+import TestSupport
 import Testing
 import Vocabulary
 
@@ -65,6 +66,19 @@ extension ClusterYard {
             #expect(after["instant"] == before["instant"] && after["attempt"] == 2)
             #expect(after["parameters"] == ["day": "monday"])
             #expect(await desk.done("run show close").output.contains("day=monday"))
+        }
+    }
+
+    @Test func `leaves no run beside a job that it has not reached`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            try await desk.yard.put("report", ["after": ["load": "failed"], "shell": "true"])
+            await desk.done("job run extract")
+            try await chain.pass(.succeeded, .failed, .succeeded)
+            await desk.done("run retry load")
+            try await chain.pass(.succeeded)
+            let last = await desk.done("run tree load").output.split(separator: "\n").last ?? ""
+            #expect(last.contains("not-run") && last.contains("it ran before the retry"))
         }
     }
 
@@ -171,10 +185,29 @@ extension ClusterYard {
             await desk.done("job run extract")
             try await chain.pass(.succeeded)
             #expect(await desk.done("job resume load").errors.contains("resume load --continue"))
+            let why = await desk.done("why load").output
+            #expect(why.contains("--continue") && !why.contains("until"), "\(why)")
             #expect(await chain.waiting() == [])
             await desk.done("job resume load --continue")
             try await chain.pass(.succeeded, .succeeded)
             #expect(await desk.done("job resume load").errors.contains("cut") == false)
+        }
+    }
+
+    @Test func `go on with the cut instants of a backfill one after the other`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            await desk.done("job pause report")
+            await desk.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
+            try await chain.pass(.succeeded, .succeeded, .succeeded, .succeeded)
+            async let resumed = desk.rota("job resume report --continue")
+            for _ in 1...2 {
+                try await requireEventually {
+                    try await !desk.yard.store.dueTriggers(limit: 9).isEmpty
+                }
+                try await chain.pass(.succeeded)
+            }
+            #expect(await resumed.errors.contains("goes on with 2 instants"))
         }
     }
 
@@ -225,7 +258,7 @@ extension ClusterYard {
             try await chain.runs.finish([parts[0], parts[2], parts[3]], as: .succeeded)
             let rows = await desk.done("run list").output.split(separator: "\n").dropFirst()
             #expect(rows.map { $0.hasPrefix(failed) && $0.hasSuffix("1 of 4 failed") } == [true])
-            #expect(await desk.done("run list --parts").output.split(separator: "\n").count == 5)
+            #expect(await desk.done("run list --parts").output.matches(of: /\d\/4/).count == 4)
             #expect(await desk.done("run list -o json").document.each("id").count == 4)
             #expect(await desk.done("job list").output.contains("1 of 4 failed"))
             #expect(await desk.done("run show thumbs -o name").output == "run/\(failed)\n")
@@ -239,7 +272,10 @@ extension ClusterYard {
             try await desk.yard.put("gate", ["approval": ["by": ["ada"]], "description": "Ship?"])
             await desk.done("job run gate")
             #expect(try await chain.runs.take().count == 1)
-            for line in ["run list", "job list", "run show gate", "run tree gate"] {
+            for line in [
+                "run list", "job list", "run show gate", "run tree gate",
+                "run list --state needs-approval",
+            ] {
                 #expect(await desk.done(line).output.contains("needs-approval"), "\(line)")
             }
             let page = await desk.done("run show gate").output

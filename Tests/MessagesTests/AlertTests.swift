@@ -149,6 +149,18 @@ extension AlertMachine {
         #expect(alerts.heard(4, after: run(.failed, 4, attempt: 2), job: job) == ["ada"])
     }
 
+    @Test func `are held back by a planned silence only once it has begun`() {
+        var planned = Silence(subject: "*")
+        planned.tenant = "acme"
+        planned.start = at(100)
+        planned.until = at(999)
+        let heard = [99, 100].map { second in
+            var alerts = AlertMachine(policy: [:])
+            return alerts.heard(second, after: run(.failed, second), silences: [planned])
+        }
+        #expect(heard == [["ada"], []])
+    }
+
     @Test func `escalate until acknowledged, and tell the end to exactly those who were told`() {
         var alerts = AlertMachine(policy: [
             "escalate": [["after": "1m", "to": "bob"], ["after": "1m", "to": "eve"]]

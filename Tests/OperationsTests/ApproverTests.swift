@@ -88,6 +88,7 @@ import Vocabulary
         let first = try await run("build", to: .succeeded)
         try await run("sign-off", to: .succeeded)
         let release = try await run("release", to: end)
+        if end == .succeeded { try await run("announce", to: end) }
         let before = await waiting()
         #expect(
             await refusal {

@@ -234,6 +234,18 @@ import Vocabulary
         #expect(bearer)
     }
 
+    @Test func `a revision is not asked of a new cluster at the same address`() async {
+        let answers = [
+            "POST /v1/jobs/a:pause": Canned.json("{}", revision: "1.20"), "GET /v1/jobs": Self.jobs,
+        ]
+        let former = fake(answers, environment: ["ROTA_TOKEN": "rota_abc"])
+        await former.rota("job", "pause", "a")
+        let new = fake(answers, environment: ["ROTA_TOKEN": "rota_xyz"])
+        new.state.withLock { $0.files = former.state.withLock { $0.files } }
+        await new.rota("job", "list")
+        #expect(new.calls.map { $0.headers.contains { $0.name == "Rota-Min-Revision" } } == [false])
+    }
+
     @Test func `editing keeps the text if somebody else was faster`() async throws {
         let job = Canned.json(Canned.job("etl"))
         let fake = fake([

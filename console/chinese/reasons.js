@@ -379,7 +379,11 @@ export default {
   'step-not-reached': '在这个计划时间，{job} 的前置任务未按它的要求结束。',
   'chain-busy': [
     '{job} 的任务链一次只处理一个计划时间，目前正在处理 {instant}。',
-    '请等它结束，或用 --again 重试它的首个任务：rota job graph {job} --at {instant}',
+    '请等它结束：rota job graph {job} --at {instant}',
+  ],
+  'instant-overtaken': [
+    '此后 {instant} 已进入过 {job} 的串行任务链，可能留下了它的数据。',
+    '请用 --again 重试任务链的首个任务；若没有共用的数据，也可重试后面的任务',
   ],
   'again-or-graph': 'again 针对一个任务，graph 针对所有失败的任务；请只给出其中之一。',
   'instant-needed': '请用参数 at 指明要继续哪个计划时间。',
@@ -389,6 +393,7 @@ export default {
   'mark-result-wrong': '{name} 无法传递；名称请用小写，值为一行，每个最多 1 KiB，合计最多 4 KiB',
   'log-of-mark': '运行 {run} 没有日志：实际未运行，其结果由 {author} 标记。',
   'follower-refuses-parameter': '{name} 也会传给 {job}，而它要求 {advice}',
+  'parameters-too-large-for-chain': '这些值会传给任务链中的每个任务，合计将超过 {limit} 字节；请缩短',
   'planned-pause-needs-end': '从 {start} 开始的暂停需要一个晚于它的结束时间',
   'planned-too-far': '{start} 在一年之后；请填写更早的时间',
   'too-many-planned-pauses': [

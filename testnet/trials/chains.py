@@ -26,6 +26,7 @@ class Chain:
             stage = "echo $day >staging" if before is None else "true"
             command = (
                 f"cd {self.folder}; day=${{ROTA_SCHEDULED_AT%T*}}; [ ! -e break-{name} ] || exit 1; {stage}; sleep {pause}; "
+                f"if rm hold-{name}-$day 2>/dev/null; then sleep 600; exit 1; fi; "
                 f'echo "{name} $day $(cat staging) $ROWS" >>journal; echo ::set rows=1'
             )
             environment = {"ROWS": "{{after.load.rows}}"} if name == "report" else {}
@@ -90,15 +91,21 @@ def pairs(steps: list[str], days: list[str]) -> list[list[str]]:
 def staging(store: str) -> None:
     with Cluster(store=store, nodes=3) as cluster:
         chain = Chain(cluster, pause=0.05)
+        hold = chain.folder / "hold-load-2020-04-19"
+        hold.touch()
         span = ["--from", "2020-04-01", "--to", "2020-05-01"]
         backfill = json.loads(cluster.rota("--utc", "job", "backfill", "extract", *span, "--yes", "-o", "json"))["id"]
-        for done in 5, 18:
-            eventually(lambda: cluster.ask("GET", f"backfills/{backfill}")["counts"]["succeeded"] >= done, 180)
-            victim = eventually(lambda: cluster.ask("GET", "runs", state="running")["items"])[0]["node"]
-            cluster.testnet("kill", victim)
-            cluster.testnet("start", victim)
+        # One node comes back at once. Another stays dead, with a run that would never end.
+        eventually(lambda: cluster.ask("GET", f"backfills/{backfill}")["counts"]["succeeded"] >= 5, 180)
+        victim = eventually(lambda: cluster.ask("GET", "runs", state="running")["items"])[0]["node"]
+        cluster.testnet("kill", victim)
+        cluster.testnet("start", victim)
+        eventually(lambda: not hold.exists(), 180)
+        held = cluster.ask("GET", "runs", job="load", instant="2020-04-19T02:00:00Z")["items"][0]
+        cluster.testnet("kill", held["node"])
         cluster.rota("backfill", "show", backfill, "--wait", "--timeout", "5m")
         ran = chain.journal()
+        assert cluster.ask("GET", f"runs/{held['id']}")["state"] == "lost"
         days = [str(date(2020, 4, 1) + timedelta(count)) for count in range(30)]
         check(f"on {store}, each of {len(ran)} runs has read its own day", all(row[1] == row[2] for row in ran))
         # A run that was lost with its node may have done its work, and is repeated.

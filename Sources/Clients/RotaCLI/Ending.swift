@@ -29,6 +29,9 @@ enum Ending {
             return .done
         }
         let ordered = try await orderKill(of: run.content, session)
+        if let counts = run.parts?.counts, counts.count - counts.ended > 1 {
+            session.note("That is one part; the others go on. For all: rota kill \(id) --graph")
+        }
         guard given.flag("wait") else {
             session.report(
                 "kill of run \(id) is ordered",

@@ -81,12 +81,39 @@ enum Pausing {
         guard isWanted else {
             return session.note("  To go on with them: rota job resume \(job.plain) --continue")
         }
+        var obstacle: Failure?
+        var done = 0
         for instant in cut {
-            _ = try await session.api.change(
-                Endpoints.continueChain(job, query: GraphQuery(at: instant))
-            )
+            do throws(Failure) {
+                try await goOn(with: instant, from: job, session)
+                done += 1
+            } catch  where error.code == .conflict {
+                session.warn("\(session.times.iso(instant)) stays cut. \(error.why)".plain)
+                obstacle = error
+            }
         }
-        session.note("job/\(job.plain) goes on with \(count)")
+        session.note("job/\(job.plain) goes on with \(done.counted("instant"))")
+        if let obstacle { throw obstacle }
+    }
+
+    /// Waits for the turn of `instant`, where its chain has one at a time.
+    private static func goOn(
+        with instant: Instant,
+        from job: String,
+        _ session: Session
+    ) async throws(Failure) {
+        let question = Endpoints.continueChain(job, query: GraphQuery(at: instant))
+        let deadline = Deadline(nil, session.world.clock)
+        defer { session.showProgress("") }
+        while true {
+            do throws(Failure) {
+                _ = try await session.api.change(question)
+                return
+            } catch  where error.answer?["code"]?.string == SteeredView.busyCode {
+                session.showProgress("waiting: \(error.why)")
+            }
+            try await deadline.pause(.milliseconds(500), while: "its chain is busy")
+        }
     }
 
     /// Sends each of the chosen jobs its `question`, and tells in `words` what has come of it.

@@ -14,7 +14,7 @@ enum RunReading {
         "state",
         "STATE",
         "Only runs in this state",
-        from: .choices(RunState.words + [TriggerView.waiting])
+        from: .choices(RunState.words + [TriggerView.waiting, RunView.approvalWord])
     )
     static let failed = Option.flag("failed", "The same as --state failed,timed-out,lost")
     static let nodes = Option.repeated(
@@ -38,13 +38,17 @@ enum RunReading {
             && ![eachPart, states, failed, nodes].contains(where: given.has)
         let rows = { table($0, foldingParts: foldsParts, session) }
         var instants: Set<String> = []
+        let wantsOnlyApprovals =
+            given.texts(states).contains(RunView.approvalWord)
+            && !given.texts(states).contains { Word<RunState>(text: $0) == .open }
         let found = try await session.api.list(
             each: queries(session).map { Endpoints.runs(query: $0) },
             by: \.id,
             limit: limit,
             keeping: session.filter(over: rows),
             folding: { run in
-                foldsParts && run.parts != nil
+                if wantsOnlyApprovals, run.state == .open { return run.approval == nil }
+                return foldsParts && run.parts != nil
                     && !instants.insert("\(run.instant) \(run.job)").inserted
             },
             atEnd: { if let setting = $0.setting { trimming.insert(setting) } }
@@ -67,7 +71,9 @@ enum RunReading {
         let given = session.invocation
         let troubles = given.has(failed) ? RunState.troubles.map(\.word).sorted() : []
         var query = RunsQuery()
-        query.filter.states = (given.texts(states) + troubles).map(Word.init(text:))
+        query.filter.states = (given.texts(states) + troubles).map { word in
+            word == RunView.approvalWord ? Word(.open) : Word(text: word)
+        }
         query.filter.from = try beginning(session)
         query.filter.to = try session.time(end, from: query.filter.from)
         return [query]
@@ -100,6 +106,7 @@ enum RunReading {
         _ session: Session
     ) -> TextTable {
         let isWide = session.settings.format == .wide
+        let namesParts = !foldingParts && runs.contains { $0.shard != Shard.whole.description }
         var table = TextTable(
             [
                 .fixed("RUN"), .elastic("JOB"),
@@ -108,6 +115,7 @@ enum RunReading {
             ]
                 + (isWide
                     ? [.fixed("CAUSE"), .fixed("DUE"), .fixed("FENCE"), .elastic("REASON")] : [])
+                + (namesParts ? [.fixed("PART")] : [])
         )
         for run in runs {
             var row = [
@@ -127,7 +135,7 @@ enum RunReading {
                     Cell("\(run.fence)"), Cell(run.reason),
                 ]
             }
-            table.rows.append(row)
+            table.rows.append(row + (namesParts ? [Cell(run.shard)] : []))
         }
         return table
     }

@@ -4,6 +4,9 @@ internal import LockLease
 internal import Vocabulary
 
 extension SchedulerMachine {
+    /// So often a start that a pause holds back looks whether that has been ended early.
+    private static let pauseLook = Duration.seconds(2)
+
     // MARK: Making claims
 
     /// The next claim, if one may be made: one that is to be sent again, or a new one.
@@ -161,6 +164,16 @@ extension SchedulerMachine {
         guard let entry = triggers.entries[id], case .ready = entry.step else { return }
         guard let slot = jobs.slot(of: entry.trigger.key.job) else {
             return triggers.wait(id, .waiting, until: now.wall)
+        }
+        // The store knows only of pauses without an end.
+        if entry.trigger.cause.waitsInPause,
+            let end = jobs.plan(of: slot).flatMap({ plans.pause(of: $0, at: now.wall) })?.until
+        {
+            let next = min(
+                end.advanced(by: .milliseconds(1)),
+                now.wall.advanced(by: Self.pauseLook)
+            )
+            return triggers.wait(id, .waiting, until: next)
         }
         guard batch.room > 0 else { return starved.insert(item) }
         var worker = worker(of: slot)

@@ -47,20 +47,21 @@ extension Operations {
         from first: String,
         _ caller: Caller
     ) async throws(Problem) {
+        let graph = try await editor.graph(around: first, tenant: caller.tenant)
+        guard graph.hasApproval(closedTo: caller), let uid = graph.members[first]?.uid else {
+            return
+        }
+        let plan = try await steer(.plan(.retry(uid, instant, by: caller.name)), of: first).jobs
+        let steps = try await steps(in: graph, at: instant)
         var retried: [ObjectRecord] = []
         var askedAgain: [ObjectRecord] = []
-        var seen: Set = [first]
-        var rest = [first]
-        while let name = rest.popLast() {
-            guard let record = try await editor.current(caller.job(name)),
-                let job = JobDocument.salvage(record.body)?.job,
-                name == first || job.spec.isFollower
+        let chain = graph.followers(of: first).filter { graph.firsts[$0] == graph.firsts[first] }
+        for name in [first] + chain {
+            guard let spec = graph.members[name]?.job.spec,
+                steps[name]?.mayStartAtOnce(spec) ?? plan.contains(name)
             else { continue }
-            rest += job.links.followers.keys.sorted().filter { seen.insert($0).inserted }
-            guard !job.spec.flow.after.isEmpty else { continue }
-            let step = try await flowStep(of: record, at: instant)
-            guard step?.mayStartAtOnce(job.spec) == true else { continue }
-            if case .approval = job.spec.task {
+            let record = try await editor.record(caller.job(name))
+            if case .approval = spec.task {
                 askedAgain.append(record)
             } else {
                 retried.append(record)
@@ -68,33 +69,31 @@ extension Operations {
         }
         try await demandApprover(before: retried, caller)
         try await demandApprover(before: askedAgain, unlessGivenAt: instant, caller)
+        try await demandApprover(toRepeatBehind: plan, in: graph, at: instant, caller)
     }
 
-    /// The same for the jobs behind `name` that have run at `instant`, and would run once more.
+    /// The same for the jobs behind `names` that have run at `instant`, and would run once more.
     ///
     /// An approval that was given once does not cover a second run, unless it is asked again too.
     func demandApprover(
-        toRepeatBehind name: String,
+        toRepeatBehind names: [String],
         in graph: JobGraph,
         at instant: Instant,
         _ caller: Caller
     ) async throws(Problem) {
-        let isGuarded = graph.members.values.contains { member in
-            if case .approval(let task) = member.job.spec.task {
-                !task.admits(caller.name)
-            } else {
-                false
+        guard graph.hasApproval(closedTo: caller) else { return }
+        let behind = Set(
+            names.flatMap { name in
+                graph.followers(of: name).filter { graph.firsts[$0] == graph.firsts[name] }
             }
-        }
-        guard isGuarded else { return }
-        let behind = graph.followers(of: name).filter { graph.firsts[$0] == graph.firsts[name] }
+        )
         let steps = try await steps(in: graph, at: instant)
         var repeated: [ObjectRecord] = []
         // One whose step is no longer kept may have run.
-        for follower in behind where steps[follower]?.attempt != 0 {
+        for follower in behind.sorted() where steps[follower]?.attempt != 0 {
             repeated.append(try await editor.record(caller.job(follower)))
         }
-        try await demandApprover(before: repeated, besides: Set(behind + [name]), caller)
+        try await demandApprover(before: repeated, besides: behind.union(names), caller)
     }
 
     private func hasSucceeded(
@@ -112,6 +111,15 @@ extension Operations {
         let key = RunKey(job: job.uid, instant: instant, attempt: 1)
         return try await ask { store async throws(StoreError) in
             try await store.steps(of: [key])[0]
+        }
+    }
+}
+
+extension JobGraph {
+    fileprivate func hasApproval(closedTo caller: Caller) -> Bool {
+        members.values.contains { member in
+            guard case .approval(let task) = member.job.spec.task else { return false }
+            return !task.admits(caller.name)
         }
     }
 }

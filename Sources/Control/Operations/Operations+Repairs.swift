@@ -87,7 +87,7 @@ extension Operations {
     ///   - caller: Who has done it.
     /// - Returns: The record of the mark, which is the instant's next attempt.
     /// - Throws: That the step is under way, has gone well or is an approval, or that it comes
-    ///   after an approval that is others' and was not given.
+    ///   after an approval that is others'.
     package func mark(
         _ id: RunID,
         _ wish: MarkWish,
@@ -106,8 +106,8 @@ extension Operations {
         if case .approval = job.spec.task { throw Refusals.starts.approvalNotMarked(name, id) }
         if case .ping = job.spec.task { throw Refusals.starts.pingNotStarted(name) }
         let instant = run.key.instant
-        try await demandApprover(before: [record], unlessGivenAt: instant, caller)
-        try await demandApprover(toRepeatBehind: name, in: graph, at: instant, caller)
+        try await demandApprover(before: [record], caller)
+        try await demandApprover(toRepeatBehind: [name], in: graph, at: instant, caller)
         var chance = SystemRandomNumberGenerator()
         let made = RunID.make(at: clock.now, using: &chance)
         var mark = FlowOrder.Mark(record.uid, instant, as: wish.state, made, by: caller.name)
@@ -151,7 +151,7 @@ extension Operations {
                 isAgain
                 ? try await graph(around: name, as: caller)
                 : try await editor.graph(around: name, tenant: caller.tenant)
-            try await demandApprover(toRepeatBehind: name, in: graph, at: instant, caller)
+            try await demandApprover(toRepeatBehind: [name], in: graph, at: instant, caller)
         }
         return (order, record, try await steer(.plan(.rerun(order)), of: name, run: run.id))
     }

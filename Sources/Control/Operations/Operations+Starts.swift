@@ -7,6 +7,8 @@ internal import Platform
 package import Vocabulary
 
 extension Operations {
+    private static let chainParameterBytes = 256 << 10
+
     /// Has a job started now, beside its schedule; the first node with a free slot takes it.
     ///
     /// - Parameters:
@@ -53,6 +55,11 @@ extension Operations {
                 let job = JobDocument.salvage(record.body)?.job, job.spec.isFollower
             else { continue }
             rest += job.links.followers.keys.sorted().filter { seen.insert($0).inserted }
+            // Each job keeps them, and one commit may reach all.
+            guard seen.count * parameters.byteCount <= Self.chainParameterBytes else {
+                let fault = Refusals.starts.parametersTooLargeForChain(Self.chainParameterBytes)
+                throw .fault(fault, at: "#/parameters")
+            }
             for (parameter, value) in parameters.sorted(by: { $0.key < $1.key }) {
                 guard let declared = job.spec.flow.parameters[parameter] else { continue }
                 guard TokenScope.app(caller.app, reaches: name) else {

@@ -85,8 +85,13 @@ package final class StartRefusals: Catalogue {
         "chain-busy",
         .conflict,
         "The chain of {job} has one instant at a time, and is busy with {instant}.",
-        hint:
-            "Wait for it, or retry its first job with --again: rota job graph {job} --at {instant}"
+        hint: "Wait for it: rota job graph {job} --at {instant}"
+    )
+    package let instantOvertaken = Refusal<String, Instant>(
+        "instant-overtaken",
+        .conflict,
+        "{instant} has been in the serial chain of {job} since, and may have left its data.",
+        hint: "Retry the chain's first job with --again; or a later one, if nothing is shared"
     )
     package let againOrGraph = PlainRefusal(
         "again-or-graph",
@@ -121,6 +126,10 @@ package final class StartRefusals: Catalogue {
     package let followerRefusesParameter = Sentence<String, String, String>(
         "follower-refuses-parameter",
         "{name} also goes to {job}, which takes {advice}"
+    )
+    package let parametersTooLargeForChain = Sentence<Int>(
+        "parameters-too-large-for-chain",
+        "for all jobs of the chain these have more than {limit} bytes; write shorter ones"
     )
     package let plannedPauseNeedsEnd = Sentence<Instant>(
         "planned-pause-needs-end",

@@ -20,7 +20,10 @@ extension WhyFacts {
     }
 
     func resuming(_ effect: Reason? = nil) -> VerdictView.Remedy {
-        .init(.resume, "rota job resume \(name)", effect)
+        guard !job.isPaused(at: now), job.plannedPauses.contains(where: { $0.since > now }) else {
+            return .init(.resume, "rota job resume \(name)", effect)
+        }
+        return .init(.look, "rota job resume \(name) --planned", effect)
     }
 
     /// Ends the pause, and starts the steps of chains that it has kept back.

@@ -79,6 +79,8 @@ package struct FlowOutcome: Equatable, Sendable {
         case notReached
         /// Its chain has one instant at a time, and has this one now.
         case chainBusy(Instant)
+        /// Its chain is serial, and this instant has been in it since.
+        case overtaken(Instant)
     }
 
     /// The names of the jobs that it has changed something of.

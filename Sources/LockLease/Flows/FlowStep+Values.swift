@@ -5,6 +5,8 @@ internal import Vocabulary
 extension FlowStep {
     /// The most bytes that the values of all parts may have together.
     private static let partResultBytes = 16_384
+    /// Room for all dropped results that one run can report; parts may report more.
+    private static let namedLimit = 128
 
     /// Gives each parameter that it lacks its value, which then holds for all its attempts.
     ///
@@ -40,9 +42,49 @@ extension FlowStep {
         if let part { collect(given, of: part) }
     }
 
+    /// Notes that a part has `lost` these results; call it before they are taken in.
+    mutating func note(lost: some Sequence<String>, byPartThatWentWell wentWell: Bool) {
+        guard !wentWell else { return parts.lostByFailed.subtract(lost) }
+        parts.lostByFailed.formUnion(
+            lost.filter { dropped[$0] == nil && dropped.count < Self.namedLimit }
+        )
+    }
+
+    /// Takes a person's results in the place of what has failed; parts that went well keep theirs.
+    ///
+    /// Among the values of all parts, a person's stands for the first that has failed.
+    mutating func take(byHand given: [String: String]) {
+        guard let place = parts.failed.min() else {
+            parts = StepParts()
+            dropped = [:]
+            results = given
+            return
+        }
+        forgetValuesOfFailedParts()
+        for name in given.keys {
+            dropped[name] = nil
+            parts.owners[name] = nil
+        }
+        take(given, dropped: [:], part: place)
+        let lists = parts.results
+        parts = StepParts()
+        parts.results = lists
+    }
+
+    /// Forgets what the failed parts have set or lost, since they run again.
+    mutating func forgetValuesOfFailedParts() {
+        let failed = Set(parts.failed)
+        for name in exchange(&parts.lostByFailed, with: []) { dropped[name] = nil }
+        parts.results = parts.results.mapValues { $0.filter { !failed.contains($0.key) } }
+        for (name, owner) in parts.owners where failed.contains(owner) {
+            let heir = parts.results[name]?.max { $0.key < $1.key }
+            results[name] = heir?.value
+            parts.owners[name] = heir?.key
+        }
+    }
+
     private mutating func drop(_ name: String, _ loss: ResultLoss) {
-        // Room for all that one run can report; parts may report more.
-        if dropped.count < 128 { dropped[name] = dropped[name] ?? loss }
+        if dropped.count < Self.namedLimit { dropped[name] = dropped[name] ?? loss }
     }
 
     private mutating func collect(_ given: [String: String], of part: Int) {
@@ -71,7 +113,7 @@ extension FlowStep {
         let own = String(name.dropFirst(ResultName.partsPrefix.count))
         if let loss = dropped[own] { return (nil, loss) }
         let values =
-            parts.count == 0
+            parts.count == 0 && parts.results.isEmpty
             ? results[own].map { [$0] } ?? []
             : (parts.results[own] ?? [:]).sorted { $0.key < $1.key }.map(\.value)
         guard !values.isEmpty else { return (nil, unknown) }
@@ -104,6 +146,7 @@ extension FlowStep {
         attempt = runs.map(\.key.attempt).max() ?? 0
         state = states.reduce(.skipped) { $0.worse($1) }
         phase = isWaiting || states.contains(.open) ? .begun : .ended
+        if phase == .ended, last.cause.isPart { rebuildParts(from: Array(counted)) }
         if let given = runs.last(where: { !$0.values.inputs.isEmpty })?.values {
             inputs = given.inputs
         }
@@ -117,6 +160,27 @@ extension FlowStep {
         // It has run, so the jobs before it had ended as it wants.
         for need in flow.needs where !isAlone {
             heard[need.name] = need.end == .failed ? .failed : .succeeded
+        }
+    }
+
+    /// A part without a record may never have run, and counts as lost.
+    private mutating func rebuildParts(from runs: [RunRecord]) {
+        guard let count = runs.last?.key.shard.count else { return }
+        let own = runs.filter { $0.key.shard.count == count }
+        let newest = Dictionary(own.map { ($0.key.shard.index, $0) }) { $1 }
+        if newest.count < count { state = state.worse(.lost) }
+        let nodes = (1...count).compactMap { number -> NodeName? in
+            if case .part(let node)? = newest[number]?.cause { node } else { nil }
+        }
+        // Nothing says whose the missing parts of a broadcast were, so it is divided anew.
+        guard nodes.isEmpty || nodes.count == count else { return }
+        parts.count = count
+        parts.issued = count
+        parts.nodes = nodes
+        parts.failed = (1...count).filter { newest[$0]?.state.wentWell != true }
+        for number in newest.keys.sorted() {
+            guard let values = newest[number]?.values else { continue }
+            take(values.results, dropped: values.dropped, part: number)
         }
     }
 }

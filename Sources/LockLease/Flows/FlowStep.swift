@@ -47,6 +47,9 @@ package struct FlowStep: Equatable, Sendable {
 
     package var isOver: Bool { phase == .ended || phase == .passed }
 
+    /// Whether nothing is known of it.
+    var isBlank: Bool { self == FlowStep() }
+
     /// Whether it would have run but for a pause of its job.
     package var isCut: Bool { phase == .passed && reason == Reasons.steps.stepPaused().text }
 
@@ -79,6 +82,8 @@ package struct StepParts: Equatable, Sendable {
     var owners: [String: Int] = [:]
     /// The value that each part has given each result.
     var results: [String: [Int: String]] = [:]
+    /// The results that only parts have lost which did not go well.
+    var lostByFailed: Set<String> = []
 
     package var ended: Int { issued - live.count - again.count }
 
@@ -146,6 +151,7 @@ extension FlowStep {
                 writer.put(pair.value)
             }
         }
+        writer.put(each: parts.lostByFailed.sorted()) { $0.put($1) }
         return writer.bytes
     }
 
@@ -177,6 +183,7 @@ extension FlowStep {
             }
             return Dictionary(pairs) { $1 }
         }
+        parts.lostByFailed = Set(try reader.texts())
     }
 }
 

@@ -58,6 +58,7 @@ extension StoreModel {
         guard let job = jobs[key.job]?.cursor, !job.isDeleted, job.gate.flow != nil || cause.isPart
         else { return }
         var step = step(job.uid, key.instant)
+        if cause.isPart { step.note(lost: dropped.keys, byPartThatWentWell: state.wentWell) }
         step.take(results, dropped: dropped, part: cause.isPart ? key.shard.index : nil)
         guard cause.isPart else {
             (step.phase, step.state) = (.ended, state)
@@ -156,18 +157,24 @@ extension StoreModel {
 
     /// Has the jobs after `job` forget how it ended; those that are under way go on.
     mutating func reopenFollowers(of job: JobCursor, _ instant: Instant, at now: Instant) {
-        for uid in job.flow.followers {
-            guard let follower = self.job(uid), follower.flow.isFollower else { continue }
-            var step = step(uid, instant)
-            guard step.phase != .begun, step != FlowStep() else { continue }
-            let wasOver = step.isOver
-            (step.phase, step.heard[job.name.name], step.parts, step.reason) = (
-                .waiting, nil, StepParts(), ""
-            )
-            step.cutAt = nil
-            step.forgetParameters()
-            save(step, uid, instant, at: now)
-            if wasOver { reopenFollowers(of: follower, instant, at: now) }
+        var rest = [job]
+        var seen: Set = [job.uid]
+        while let job = rest.popLast() {
+            for uid in job.flow.followers {
+                guard let follower = self.job(uid), follower.flow.isFollower else { continue }
+                var step = step(uid, instant)
+                guard step.phase != .begun else { continue }
+                // Also behind a job that has nothing of the instant: it may have been added since.
+                if seen.insert(uid).inserted { rest.append(follower) }
+                guard !step.isBlank else { continue }
+                step.phase = .waiting
+                step.heard[job.name.name] = nil
+                step.parts = StepParts()
+                step.reason = ""
+                step.cutAt = nil
+                step.forgetParameters()
+                save(step, uid, instant, at: now)
+            }
         }
     }
 

@@ -87,11 +87,31 @@ extension StoreModel {
         findNeeds(of: &step, job, key.instant, sight)
         // What a person starts does not wait.
         guard step.meets(job.flow) || !cause.isOfSchedule && !cause.isBackfill else {
-            wait(step, of: job, key, at: now)
+            if cause.isBackfill, !mayYetBeMet(step, of: job, key.instant, at: now) {
+                pass(step, of: job, key.instant, because: .after, at: now)
+            } else {
+                wait(step, of: job, key, at: now)
+            }
             return true
         }
         step.phase = .begun
         save(step, job.uid, key.instant, at: now)
         return false
+    }
+
+    /// Whether a past instant has a reason to wait: its time is not up, or what it needs is coming.
+    private mutating func mayYetBeMet(
+        _ step: FlowStep,
+        of job: JobCursor,
+        _ instant: Instant,
+        at now: Instant
+    ) -> Bool {
+        guard now >= instant.advanced(by: job.flow.within ?? .zero) else { return true }
+        return job.flow.needs.contains { need in
+            guard let awaited = step.awaited[need.name] else { return false }
+            return chain(from: need.first ?? need.job).contains { member in
+                instantsUnderWay(of: member.uid) { _ in true }.contains(awaited)
+            }
+        }
     }
 }

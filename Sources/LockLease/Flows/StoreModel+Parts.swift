@@ -70,6 +70,7 @@ extension StoreModel {
         at now: Instant
     ) {
         var step = step
+        step.forgetValuesOfFailedParts()
         step.parts.again = (step.parts.again + step.parts.failed + step.parts.live).sorted(by: >)
         (step.parts.failed, step.parts.live, step.parts.isStopped) = ([], [], false)
         step.parts.firstAttempt = step.attempt + 1

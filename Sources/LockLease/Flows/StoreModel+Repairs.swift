@@ -27,8 +27,14 @@ extension StoreModel {
         {
             return FlowOutcome(.notReached)
         }
-        if let busy = rivalInstant(of: job, instant) { return FlowOutcome(.chainBusy(busy)) }
         if hasGoneWell || order.scope == .again { step.parts = StepParts() }
+        if let busy = rivalInstant(of: job, instant, evenAsFirst: step.parts.count > 0) {
+            return FlowOutcome(.chainBusy(busy))
+        }
+        if order.scope != .again, let later = overtaker(of: job, instant) {
+            return FlowOutcome(.overtaken(later))
+        }
+        guard keepsPrecondition(&step, of: job) else { return FlowOutcome(.notReached) }
         var outcome = FlowOutcome(jobs: [job.name.name])
         outcome.attempt = step.attempt + 1
         if step.parts.count > 0 {
@@ -37,6 +43,20 @@ extension StoreModel {
         if !step.isAlone { reopenFollowers(of: job, instant, at: now) }
         restart(step, of: job, instant, by: order.author, at: now)
         return outcome
+    }
+
+    /// Has a step that ran by its precondition hear that anew; answers whether it still holds.
+    mutating func keepsPrecondition(_ step: inout FlowStep, of job: JobCursor) -> Bool {
+        guard job.flow.within != nil, step.phase == .ended, step.meets(job.flow) else {
+            return true
+        }
+        for need in job.flow.needs {
+            guard let instant = step.awaited[need.name], !self.step(need.job, instant).isBlank
+            else { continue }
+            step.heard[need.name] = nil
+            hear(need, instant, &step, for: job)
+        }
+        return step.meets(job.flow)
     }
 
     /// Gives `step` its next attempt, with the inputs that it has had.
@@ -76,15 +96,17 @@ extension StoreModel {
         {
             return FlowOutcome(.chainBusy(busy))
         }
+        // One that was passed over may not have heard what its chain was started with.
+        for need in job.flow.needs
+        where job.flow.isFollower && !step.isAlone && step.heard[need.name] == nil {
+            hear(need, instant, &step, for: job)
+        }
         step.attempt += 1
         step.phase = .ended
         step.state = order.state
         step.reason = ""
         step.cutAt = nil
-        step.parts = StepParts()
-        step.dropped = [:]
-        // What a failed attempt has set is not what the person has come to.
-        step.results = order.results
+        step.take(byHand: order.results)
         record(order, of: job, step, at: now)
         if job.gate.flow != nil {
             if !step.isAlone { reopenFollowers(of: job, instant, at: now) }
@@ -121,33 +143,10 @@ extension StoreModel {
         run.finishedAt = now
         run.reason = order.reason
         run.values = step.values(for: run.key)
-        run.values.results = order.results
+        run.values.results = step.results
         run.values.isMark = true
         runs[run.id] = StoredRun(record: run, lineage: Lineage())
         tell(.ended(run, .over(order.state)), at: now)
-    }
-
-    /// The instant that keeps a step in mid-chain from going on, since the chain has one at a time.
-    ///
-    /// A first job's attempt waits for its turn instead.
-    mutating func rivalInstant(
-        of job: JobCursor,
-        _ instant: Instant,
-        evenAsFirst: Bool = false
-    ) -> Instant? {
-        guard job.flow.isFollower || evenAsFirst else { return nil }
-        var first = job
-        var isSerial = false
-        while true {
-            let step = step(first.uid, instant)
-            guard !step.isAlone else { return nil }
-            isSerial = isSerial || step.isSerial || first.flow.isSerial
-            guard first.flow.isFollower, let before = self.job(first.flow.needs[0].job) else {
-                break
-            }
-            first = before
-        }
-        return isSerial ? busyInstant(inChainOf: first, besides: instant) : nil
     }
 
     /// A job without a flow has no steps, or only those from a time when it had one.

@@ -69,6 +69,8 @@ extension StoreModel {
             isSerial = isSerial || step.isSerial
         } else if trigger.cause.isBackfill {
             isSerial = isSerial || isSerialBackfill(of: job, instant)
+        } else if case .manual = trigger.cause, trigger.key.attempt > 1 {
+            isSerial = isSerial || step(job.uid, instant).isSerial
         }
         guard isSerial else { return false }
         guard busyInstant(inChainOf: job, besides: instant) == nil else { return true }
@@ -96,4 +98,38 @@ extension StoreModel {
     }
 
     private static func membersKey(_ job: UID) -> String { FlowStep.prefix(of: job) + "members" }
+
+    /// The instant that keeps a step in mid-chain from going on, since the chain has one at a time.
+    ///
+    /// A first job's attempt waits for its turn instead, unless it goes on with its parts.
+    mutating func rivalInstant(
+        of job: JobCursor,
+        _ instant: Instant,
+        evenAsFirst: Bool = false
+    ) -> Instant? {
+        guard job.flow.isFollower || evenAsFirst, let path = path(to: job, at: instant),
+            let first = path.last,
+            path.contains(where: { $0.flow.isSerial || step($0.uid, instant).isSerial })
+        else { return nil }
+        return busyInstant(inChainOf: first, besides: instant)
+    }
+
+    /// The last instant that has been in the serial chain of a follower after this one, if any has.
+    mutating func overtaker(of job: JobCursor, _ instant: Instant) -> Instant? {
+        guard job.flow.isFollower, let first = path(to: job, at: instant)?.last, first.flow.isSerial
+        else { return nil }
+        let later = (index(of: first.uid)?.over ?? []).reversed().prefix { $0 != instant }
+        return later.first { step(first.uid, $0).attempt > 0 }
+    }
+
+    /// From `job` up to its chain's first job; `nil` if the instant is not the chain's.
+    private mutating func path(to job: JobCursor, at instant: Instant) -> [JobCursor]? {
+        var path = [job]
+        while let last = path.last {
+            guard !step(last.uid, instant).isAlone else { return nil }
+            guard last.flow.isFollower, let before = self.job(last.flow.needs[0].job) else { break }
+            path.append(before)
+        }
+        return path
+    }
 }

@@ -59,9 +59,18 @@ extension StoreModel {
     ) -> FlowOutcome {
         let wanting = chain.filter { wantsRetry($0, instant) }
         for job in wanting {
-            if let busy = rivalInstant(of: job, instant) { return FlowOutcome(.chainBusy(busy)) }
+            let hasParts = step(job.uid, instant).parts.count > 0
+            guard let busy = rivalInstant(of: job, instant, evenAsFirst: hasParts) else { continue }
+            return FlowOutcome(.chainBusy(busy))
         }
-        let before = wanting.map { step($0.uid, instant) }
+        // A first job that runs again brings its data anew.
+        if let job = wanting.first, let later = overtaker(of: job, instant) {
+            return FlowOutcome(.overtaken(later))
+        }
+        var before = wanting.map { step($0.uid, instant) }
+        for index in before.indices where !keepsPrecondition(&before[index], of: wanting[index]) {
+            return FlowOutcome(.notReached)
+        }
         for job in wanting {
             var step = step(job.uid, instant)
             step.phase = .waiting

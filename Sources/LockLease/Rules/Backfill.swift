@@ -68,13 +68,15 @@ struct BackfillPlan: Equatable {
     /// Decides by records that hold at least all there is about the order's instants.
     ///
     /// `skips` come oldest first. Nothing can have run for what was before `createdAt`.
+    /// `inChain`: The instants that the jobs after it are still busy with.
     init(
         _ order: BackfillOrder,
         cursor: Instant,
         createdAt: Instant,
         runs: [RunRecord],
         waiting: [Trigger],
-        skips: [SkipRange]
+        skips: [SkipRange],
+        inChain: [Instant] = []
     ) {
         var records: [Instant: Record] = [:]
         for run in runs {
@@ -83,7 +85,9 @@ struct BackfillPlan: Equatable {
             record.lastAttempt = max(record.lastAttempt, run.key.attempt)
             records[run.key.instant] = record
         }
-        for trigger in waiting { records[trigger.key.instant, default: Record()].isUnderWay = true }
+        for instant in waiting.map(\.key.instant) + inChain {
+            records[instant, default: Record()].isUnderWay = true
+        }
         // What was restored away may have run before: such a skip proves nothing.
         var proofs = skips.filter { $0.reason != .history }[...]
         for instant in order.instants {

@@ -58,13 +58,7 @@ package struct JobCursor: Equatable {
     /// What somebody starts by hand runs even while the job is paused: it was asked for after the
     /// pause, by name. Everything else waits until the job is resumed, its retries included, and so
     /// does a backfill: that is many runs, and a pause says that none are wanted.
-    func admits(_ cause: Cause) -> Bool {
-        switch cause {
-        case .manual, .part: true
-        case .schedule, .catchUp, .retry, .nodeLoss, .queued, .replacement, .backfill, .after:
-            gate.isEnabled
-        }
-    }
+    func admits(_ cause: Cause) -> Bool { gate.isEnabled || !cause.waitsInPause }
 
     mutating func takeFence() -> Fence {
         fence = Fence(fence.rawValue + 1)
@@ -111,6 +105,16 @@ package struct Lineage: Equatable {
         case .returned: return (.nodeLoss(of: run), lineage)
         case .open, .succeeded, .skipped, .killed:
             return nil
+        }
+    }
+}
+
+extension Cause {
+    /// Whether its start waits while its job is paused.
+    package var waitsInPause: Bool {
+        switch self {
+        case .manual, .part: false
+        case .schedule, .catchUp, .retry, .nodeLoss, .queued, .replacement, .backfill, .after: true
         }
     }
 }

@@ -13,13 +13,17 @@ extension StoreModel {
         guard let record = objects[order.job], !record.isDeleted, order.job.kind == .job,
             let job = jobs[record.uid]
         else { throw .noSuchJob(order.job) }
+        let followers =
+            order.isAgain && leadsChain(job.cursor) ? chain(from: record.uid).dropFirst() : []
+        let inChain = followers.flatMap { instantsUnderWay(of: $0.uid) { _ in true } }
         let plan = BackfillPlan(
             order,
             cursor: job.cursor.at,
             createdAt: record.createdAt,
             runs: runs.values.map(\.record).filter { $0.key.job == record.uid },
             waiting: pending.values.map(\.trigger).filter { $0.key.job == record.uid },
-            skips: job.skips.values.map(\.range).sorted { $0.through < $1.through }
+            skips: job.skips.values.map(\.range).sorted { $0.through < $1.through },
+            inChain: inChain
         )
         let wanted = plan.triggers(order, of: record.uid)
         guard !wanted.isEmpty else { return plan.verdicts }

@@ -37,7 +37,7 @@ extension Job {
 
     /// The end of the last pause that has begun by `instant`, unless an edit has seen it over.
     package func pauseEnd(by instant: Instant) -> Instant? {
-        ([pause?.until] + plannedPauses.filter { $0.since < instant }.map(\.until))
+        ([pause?.until] + plannedPauses.filter { $0.since <= instant }.map(\.begun.until))
             .compactMap(\.self).max()
     }
 }
@@ -58,10 +58,23 @@ package struct Pause: Hashable, Sendable {
     /// The longest of those that hold at `instant`; one that is `present` has begun by any clock.
     package static func inForce(_ present: Self?, planned: [Self], at instant: Instant) -> Self? {
         var longest = present.flatMap { instant <= $0.end ? $0 : nil }
-        for pause in planned where pause.since < instant && instant <= pause.end {
+        for pause in planned.map(\.begun) where pause.since < instant && instant <= pause.end {
             if longest.map({ $0.end < pause.end }) ?? true { longest = pause }
         }
         return longest
+    }
+
+    /// A planned pause as one in force, which holds after `since` and through `until`.
+    ///
+    /// What is due at the beginning of planned maintenance must not start, and what is due at its
+    /// end has to.
+    package var begun: Self {
+        let step = Duration.milliseconds(-1)
+        return Self(
+            reason: reason,
+            since: since.advanced(by: step),
+            until: until?.advanced(by: step)
+        )
     }
 
     /// Its last instant.

@@ -54,7 +54,7 @@ extension Job {
                 )
             )
         }
-        for pause in [pause].compactMap(\.self) + plannedPauses {
+        for pause in [pause].compactMap(\.self) + plannedPauses.map(\.begun) {
             append(isPaused: false, through: pause.since)
             append(isPaused: true, through: pause.end)
         }

@@ -32,7 +32,7 @@ extension SQLiteLeaseStore {
         let sql = """
             SELECT \(PendingTrigger.columns) FROM (
                 SELECT *, row_number() OVER (
-                    PARTITION BY uid, cause='part'
+                    PARTITION BY uid, cause='part', cause='manual', has_flow AND cause='backfill'
                     ORDER BY NOT (has_flow AND cause IN ('retry', 'node-loss')), not_before, id
                 ) AS place FROM (
                     SELECT pending.*, coalesce(length(flow), 0)>0 AS has_flow, row_number() OVER (

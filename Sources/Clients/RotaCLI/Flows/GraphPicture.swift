@@ -28,7 +28,7 @@ struct GraphPicture {
             let run = item.run ?? nil
             let approval = run?.approval
             let notes = [
-                run?.id.text, item.note, approval?.question, approval?.terms(\.description),
+                run?.id.text, item.note, approval?.question,
                 run?.reason, item.schedule,
             ]
             return Job(

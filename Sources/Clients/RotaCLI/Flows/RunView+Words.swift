@@ -26,7 +26,13 @@ extension RunView.Approval {
     /// Who may answer until when, and what happens then.
     func terms(_ time: (Instant) -> String) -> String {
         let people = approvers.isEmpty ? "any operator" : approvers.joined(separator: " or ")
-        let end = otherwise == .approve ? "approved" : "refused"
+        let end =
+            switch otherwise.known {
+            case .approve: "approved"
+            case .refuse: "refused"
+            case .skip: "skipped"
+            case nil: otherwise.text
+            }
         return "\(people) may answer until \(time(deadline)); then it is \(end)"
     }
 }

@@ -63,6 +63,12 @@ struct GraphViewer {
         to item: GraphView.Step
     ) async throws(Problem) -> GraphView.Step {
         guard let (uid, job) = graph.members[item.name] else { return item }
+        var step = step
+        if step == nil, job.spec.flow.shards != nil {
+            step = try await master.ask { store async throws(StoreError) in
+                try await store.dividedStep(of: RunKey(job: uid, instant: instant))
+            }
+        }
         var filter = RunFilter()
         filter.job = uid
         filter.from = instant

@@ -32,14 +32,15 @@ struct RunViewer {
         return views
     }
 
-    /// How the instants stand that `runs` are parts of, as far as their steps are kept.
+    /// How the instants stand that `runs` are parts of, as far as that is known.
     func parts(of runs: [RunRecord]) async throws(Problem) -> [RunKey: RunView.Parts] {
         let keys = Array(Set(runs.filter(\.cause.isPart).map(\.key.whole)))
         guard !keys.isEmpty else { return [:] }
         return try await master.ask { store async throws(StoreError) in
             var found: [RunKey: RunView.Parts] = [:]
-            for case (let key, let step?) in zip(keys, try await store.steps(of: keys))
-            where step.parts.count > 0 {
+            for (key, kept) in zip(keys, try await store.steps(of: keys)) {
+                let step = kept == nil ? try await store.dividedStep(of: key) : kept
+                guard let step, step.parts.count > 0 else { continue }
                 var parts = RunView.Parts()
                 parts.counts = GraphView.Parts(step.parts)
                 parts.state = Word(step.isOver ? step.state : .open)

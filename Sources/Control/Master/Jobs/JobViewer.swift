@@ -35,7 +35,7 @@ struct JobViewer {
             let pause = job.pause(at: now)
             view.spec = SpecTree(job.spec.written)
             view.status.pause = pause.map { Written(PauseView($0)) }
-            view.status.plannedPauses = job.plannedPauses.filter { $0.since >= now }.map(
+            view.status.plannedPauses = job.plannedPauses.filter { $0.since > now }.map(
                 PauseView.init
             )
             if let last = recent.runs[record.uid]?.first, view.status.last?.state.known == .open {

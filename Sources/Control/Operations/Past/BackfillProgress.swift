@@ -65,7 +65,7 @@ package struct BackfillProgress: Equatable, Sendable {
             }
             let isCut =
                 cut[instant]?.contains { job in !own.contains { $0.key.job == job } } == true
-            return Item(instant: instant, state: isCut ? .cut : .succeeded, run: last)
+            return Item(instant: instant, state: isCut ? .cut : .succeeded, run: isCut ? nil : last)
         }
     }
 

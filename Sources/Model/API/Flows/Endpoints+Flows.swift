@@ -77,3 +77,8 @@ package struct ApprovalRequest: Payload {
         .optional("reason", \.reason, "Why; the run keeps it.", as: "checked")
     ])
 }
+
+extension SteeredView {
+    /// The code of the refusal that is over once another instant has left the chain.
+    package static let busyCode = "chain-busy"
+}

@@ -78,7 +78,7 @@ extension Job {
 
     /// Has planned pauses begin, and pauses end, as if somebody had been there at their times.
     private mutating func advance(to instant: Instant) {
-        let begun = plannedPauses.filter { $0.since <= instant }
+        let begun = plannedPauses.filter { $0.since <= instant }.map(\.begun)
         plannedPauses.removeAll { $0.since <= instant }
         for pause in begun {
             self = paused(reason: pause.reason, until: pause.until, at: pause.since)

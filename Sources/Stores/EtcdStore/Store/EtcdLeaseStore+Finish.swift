@@ -179,9 +179,10 @@ extension EtcdLeaseStore {
     ) async throws(StoreError) -> [RunRecord] {
         try await ready()
         var lost: [RunRecord] = []
+        var batch = Self.completionsPerWrite
         return try await withTurn("takeover of \(dead)") { turn throws(StoreError) in
             while true {
-                var slice = try await load(openRunsOf: dead, limit: min(90, limit - lost.count))
+                var slice = try await load(openRunsOf: dead, limit: min(batch, limit - lost.count))
                 let living = try await read([.one(keys.living(session)), .one(keys.dead(dead))])
                 try reading("session \(session)") { () throws(UnreadableValue) in
                     try slice.add(session: session, living.answers[0].entries.first)
@@ -198,13 +199,19 @@ extension EtcdLeaseStore {
                     )
                 }
                 guard !taken.isEmpty else { return lost.sorted { $0.id < $1.id } }
-                let failed = try await write(
-                    slice,
-                    model,
-                    .eachJob,
-                    if: [.exists(keys.living(session))],
-                    in: &turn
-                )
+                let failed: Set<UID>?
+                do throws(StoreError) {
+                    failed = try await write(
+                        slice,
+                        model,
+                        .eachJob,
+                        if: [.exists(keys.living(session))],
+                        in: &turn
+                    )
+                } catch {
+                    batch = try Self.smaller(than: batch, after: error)
+                    continue
+                }
                 let closed = taken.filter { run in
                     failed.map { !$0.contains(run.key.job) } ?? false
                 }
@@ -214,6 +221,15 @@ extension EtcdLeaseStore {
                 try await wait(for: &turn)
             }
         }
+    }
+
+    /// How many runs to close at once after a `failure`; throws it unless fewer would help.
+    private static func smaller(
+        than batch: Int,
+        after failure: StoreError
+    ) throws(StoreError) -> Int {
+        guard case .tooLarge = failure, batch > 1 else { throw failure }
+        return max(1, batch / 4)
     }
 
     /// Loads the oldest open runs of `session`, at most `limit`, their jobs and the counters.
@@ -241,9 +257,10 @@ extension EtcdLeaseStore {
         try await ready()
         let nonce = random.next()
         var isOurs = false
+        var batch = Self.completionsPerWrite
         return try await withTurn("end of \(session)") { turn throws(StoreError) in
             while true {
-                var slice = try await load(openRunsOf: session, limit: 90)
+                var slice = try await load(openRunsOf: session, limit: batch)
                 let states = try await read([.one(keys.living(session)), .one(keys.dead(session))])
                 guard let entry = (states.answers[0].entries + states.answers[1].entries).first
                 else {
@@ -264,15 +281,21 @@ extension EtcdLeaseStore {
                     try model.closeSession(session, at: gateway.clock)
                 }
                 let beat = Beat(entry.version - 1)
-                let failed = try await write(
-                    slice,
-                    model,
-                    .eachJob,
-                    if: value.end == nil ? [.exists(keys.living(session))] : [],
-                    with: value.end == nil
-                        ? end(session, value, beat: beat, at: gateway.clock, nonce: nonce) : [],
-                    in: &turn
-                )
+                let failed: Set<UID>?
+                do throws(StoreError) {
+                    failed = try await write(
+                        slice,
+                        model,
+                        .eachJob,
+                        if: value.end == nil ? [.exists(keys.living(session))] : [],
+                        with: value.end == nil
+                            ? end(session, value, beat: beat, at: gateway.clock, nonce: nonce) : [],
+                        in: &turn
+                    )
+                } catch {
+                    batch = try Self.smaller(than: batch, after: error)
+                    continue
+                }
                 if failed != nil { isOurs = true }
                 if failed != [] { try await wait(for: &turn) }
             }

@@ -1,0 +1,138 @@
+import LockLease
+import Operations
+import Synchronization
+import Testing
+import Vocabulary
+
+/// Where repairs and planned pauses meet drains, approvers, lost answers and older members.
+@Suite struct `The repair of a chain` {
+    private let shop: Workshop
+    private let ada = Caller(name: "ada", tenant: "acme", role: .operator)
+    private let bo = Caller(name: "bo", tenant: "acme", role: .operator)
+
+    private var operations: Operations { shop.operations }
+
+    init() throws { shop = try Workshop() }
+
+    private func waiting() async -> [Trigger] {
+        await shop.store.waitingTriggers(in: nil, limit: 10)
+    }
+
+    /// Has a node run the one start that waits, to the end `state`.
+    @discardableResult
+    private func pass(_ state: RunState) async throws -> RunID {
+        let trigger = try #require(await waiting().first)
+        let run = try await shop.claim(trigger, by: "node\(trigger.id.rawValue)")
+        try await shop.finish(run, as: state)
+        return run.grant.run
+    }
+
+    @Test func `that is asked for again after a lost answer starts nothing more`() async throws {
+        try await shop.make("close", ["shell": "true"])
+        _ = try await operations.start("close", as: ada)
+        let failed = try await pass(.failed)
+        let id = RequestID("once")
+        let first = try await operations.retry(failed, as: ada, id)
+        try await pass(.failed)
+        #expect(try await operations.retry(failed, as: ada, id).key == first.key)
+        #expect(await waiting().isEmpty)
+    }
+
+    @Test func `marks nothing past an approval of others`() async throws {
+        try await shop.make("sign-off", ["approval": ["by": ["ada"]]])
+        try await shop.make("release", ["after": "sign-off", "shell": "true"])
+        try await shop.make("announce", ["after": "release", "shell": "true"])
+        _ = try await operations.start("sign-off", as: bo)
+        let refused = try await pass(.failed)
+        var wish = MarkWish(.succeeded)
+        wish.job = "release"
+        #expect(await refusal { try await operations.mark(refused, wish, as: bo) }.contains("ada"))
+        #expect(await waiting().isEmpty)
+        _ = try await operations.mark(refused, wish, as: ada)
+        #expect(await waiting().map(\.name.name) == ["announce"])
+    }
+
+    @Test func `as a whole repeats no job past an approval of others`() async throws {
+        try await shop.make("build", ["shell": "true"])
+        try await shop.make("ok", ["after": "build", "approval": ["by": ["ada"]]])
+        try await shop.make("tests", ["after": "build", "shell": "true"])
+        try await shop.make(
+            "release",
+            ["after": ["ok": "succeeded", "tests": "ended"], "shell": "true"]
+        )
+        _ = try await operations.start("build", as: bo)
+        let first = try await pass(.succeeded)
+        while let name = await waiting().first?.name.name {
+            try await pass(name == "tests" ? .failed : .succeeded)
+        }
+        #expect(
+            await refusal { try await operations.retryChain(of: first, as: bo) }.contains("ada")
+        )
+        #expect(try await operations.retryChain(of: first, as: ada) == ["tests"])
+    }
+
+    @Test func `starts with no values that are too much for all its jobs`() async throws {
+        let names = (1...30).map { "p\($0)" }
+        let declared = Value.object(Dictionary(uniqueKeysWithValues: names.map { ($0, [:]) }))
+        try await shop.make("a", ["shell": "true", "parameters": declared])
+        for number in 1...9 { try await shop.make("b\(number)", ["shell": "true", "after": "a"]) }
+        let long = Value.string(String(repeating: "x", count: 1_000))
+        let values = Value.object(Dictionary(uniqueKeysWithValues: names.map { ($0, long) }))
+        let problem = await #expect(throws: Problem.self) {
+            try await operations.start("a", parameters: values, as: ada)
+        }
+        #expect("\(problem as Any)".contains("for all jobs of the chain"))
+    }
+
+    @Test func `moves an approval off a drained node, and takes the answer to either run`()
+        async throws
+    {
+        try await shop.make("sign-off", ["approval": [:]])
+        let asked = try await shop.claim(operations.start("sign-off", as: ada)).grant
+        let admin = Caller(name: "li", tenant: "acme", role: .admin, clusterRole: .admin)
+        _ = try await operations.drain(NodeName("n1"), deadline: Workshop.start, as: admin)
+        try await operations.enforceDrainDeadlines()
+        let again = try await shop.claim(#require(await waiting().first), by: "n2").grant
+        #expect(again.key.instant == asked.key.instant)
+        let answered = try await operations.answer(asked.run, approving: true, reason: "", as: ada)
+        #expect(answered.id == again.run && answered.state == .succeeded)
+    }
+
+    @Test func `starts with no value that a later job would refuse`() async throws {
+        try await shop.make("a", ["shell": "true", "parameters": ["shop": [:]]])
+        let narrow: Value = ["shop": ["default": "all", "choices": ["all", "kyoto"]]]
+        try await shop.make("b", ["shell": "true", "after": "a", "parameters": narrow])
+        let problem = await #expect(throws: Problem.self) {
+            try await operations.start("a", parameters: ["shop": "osaka"], as: ada)
+        }
+        #expect("\(problem as Any)".contains("also goes to b"))
+        #expect(await waiting().isEmpty)
+    }
+
+    @Test func `waits with serial chains and planned quiet for the last older member`()
+        async throws
+    {
+        try await shop.make("a")
+        shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
+        let start = Workshop.start.advanced(by: .seconds(3_600))
+        let end = start.advanced(by: .seconds(60))
+        let problems = [
+            await #expect(throws: Problem.self) {
+                try await shop.make("b", ["shell": "true", "serial": true])
+            },
+            await #expect(throws: Problem.self) {
+                try await operations.pause("a", from: start, until: end, as: ada)
+            },
+            await #expect(throws: Problem.self) {
+                try await operations.silence(
+                    "a",
+                    from: start,
+                    for: .seconds(9),
+                    reason: "",
+                    as: ada
+                )
+            },
+        ]
+        #expect(problems.allSatisfy { "\($0 as Any)".contains("n2") })
+    }
+}
