@@ -3,6 +3,7 @@
 import LockLease
 import Platform
 import RotaCLI
+import Synchronization
 import TestSupport
 import Testing
 import Vocabulary
@@ -201,6 +202,9 @@ extension ClusterYard {
             await desk.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
             try await chain.pass(.succeeded, .succeeded, .succeeded, .succeeded)
             async let resumed = desk.rota("job resume report --continue")
+            try await requireEventually {
+                desk.state.withLock { $0.outcome.errors.contains("its turn") }
+            }
             for _ in 1...2 {
                 try await requireEventually {
                     try await !desk.yard.store.dueTriggers(limit: 9).isEmpty
@@ -252,7 +256,7 @@ extension ClusterYard {
             try await desk.yard.put("thumbs", ["shell": "true", "shards": 4])
             await desk.done("job run thumbs")
             _ = try await chain.runs.take()
-            let parts = try await chain.runs.take()
+            let parts = try await chain.runs.take().sorted { $0.run < $1.run }
             let failed = parts[1].run.text
             try await chain.runs.finish([parts[1]], as: .failed)
             try await chain.runs.finish([parts[0], parts[2], parts[3]], as: .succeeded)

@@ -104,13 +104,14 @@ enum Pausing {
     ) async throws(Failure) {
         let question = Endpoints.continueChain(job, query: GraphQuery(at: instant))
         let deadline = Deadline(nil, session.world.clock)
-        defer { session.showProgress("") }
+        var hasTold = false
         while true {
             do throws(Failure) {
                 _ = try await session.api.change(question)
                 return
             } catch  where error.answer?["code"]?.string == SteeredView.busyCode {
-                session.showProgress("waiting: \(error.why)")
+                if !hasTold { session.note("\(session.times.iso(instant)) waits for its turn") }
+                hasTold = true
             }
             try await deadline.pause(.milliseconds(500), while: "its chain is busy")
         }
