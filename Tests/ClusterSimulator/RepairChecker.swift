@@ -70,7 +70,7 @@ struct RepairChecker {
         return Standing(
             states: last.map(\.state),
             newest: newest,
-            endedAt: last.map { $0.closedAt ?? .max }.max() ?? 0
+            endedAt: last.map { $0.closedAt ?? world.now }.max() ?? 0
         )
     }
 
@@ -99,8 +99,13 @@ struct RepairChecker {
         }
         let isTurn = run.cause.isBackfill && backfills[place.instant] == true
         let midway = waiting.filter { $0.name.name != Repairing.first }.map(\.key.instant)
+        // What the same claim has granted after it comes next, and is checked then.
+        let earlier = open.filter { open in
+            attempts[open]?.contains { world.inspector.claimed[$0.record.id]?.state == .open }
+                == true
+        }
         if isSerial || isTurn,
-            let other = (open.map(\.instant) + midway).first(where: { $0 != place.instant })
+            let other = (earlier.map(\.instant) + midway).first(where: { $0 != place.instant })
         {
             report("R2", place, "it begins while \(other) is in the chain")
         }
@@ -166,17 +171,30 @@ struct RepairChecker {
             report("R3", place, "its retry has not run")
         }
         let isMet = !ends.isEmpty && ends.allSatisfy { $0?.hasSucceeded == true }
-        guard isMet, began < since, !isExcused(uid, since: since),
+        // A job that a pause has passed over since has a success that no longer counts.
+        let mayBeStale = graph.order.prefix { $0 != place.job }.contains { name in
+            let last = attempts[Place(job: name, instant: place.instant)]?.last?.at ?? 0
+            guard let uid = graph.members[name]?.uid else { return false }
+            // The manual says that a chain may stop at a job whose `after` is changed meanwhile.
+            let isRetied =
+                name == Repairing.looseTie.job
+                && world.inspector.edits[uid]?.contains {
+                    (last...max(last, since)).contains($0.committedAt)
+                } == true
+            return isRetied || isExcused(uid, since: last, until: since)
+        }
+        guard isMet, began < since, !mayBeStale, !isExcused(uid, since: since),
             !isReopened(place, since: since, in: graph), !isEverTied(place.job, uid)
         else { return }
         report("R4", place, "it has not run after the last attempt of those before it")
     }
 
-    /// Whether a pause of the job may have been in its way since then.
-    private func isExcused(_ uid: UID, since time: Int64) -> Bool {
-        (world.inspector.edits[uid] ?? []).contains { edit in
-            edit.job?.pause != nil && edit.committedAt > time - .minutes(3)
-                || edit.job?.pause != nil && world.setup.hasWrongClocks
+    /// Whether a pause of the job may have been in its way between `start` and `end`, or now.
+    private func isExcused(_ uid: UID, since start: Int64, until end: Int64? = nil) -> Bool {
+        let span = start - .minutes(3)...max(start, end ?? world.now) + .minutes(3)
+        return (world.inspector.edits[uid] ?? []).contains { edit in
+            edit.job?.pause != nil
+                && (span.contains(edit.committedAt) || world.setup.hasWrongClocks)
         }
     }
 

@@ -95,8 +95,9 @@ package struct Scenario: Sendable {
         mutant: Mutant? = nil,
         hours: Int64? = nil
     ) -> Self {
-        let troubles = Self(seed: seed).troubles + [.repairs]
-        return Self(seed: seed, troubles: troubles, mutant: mutant, hours: hours)
+        // A store that forgets commits forgets orders that the checker has seen.
+        let troubles = Self(seed: seed).troubles.filter { ![.rollback, .failover].contains($0) }
+        return Self(seed: seed, troubles: troubles + [.repairs], mutant: mutant, hours: hours)
     }
 
     /// Days on which clocks change somewhere, and days like any other.

@@ -173,4 +173,31 @@ import Vocabulary
         _ = try await flow.rerun("a")
         #expect(try await flow.take().map(\.key.shard.description) == ["1/2"])
     }
+
+    @Test(arguments: BackEnd.allCases, [true, false])
+    func `is followed by the job that was tidying up after the failure`(
+        _ backEnd: BackEnd,
+        hasBegun: Bool
+    ) async throws {
+        let flow = try await FlowBench(backEnd, ["a": [:], "tidy": ["after": ["a": "ended"]]])
+        try await flow.end(flow.tick("a"), as: .failed)
+        let tidying = hasBegun ? try await flow.take() : []
+        _ = try await flow.rerun("a")
+        #expect(try await flow.due() == ["a"])
+        try await flow.end(flow.take())
+        if hasBegun { try await flow.end(tidying) }
+        try await flow.end(flow.take("tidy"))
+        #expect(try await flow.due() == [])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `that is killed lets no follower go again`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(backEnd, ["a": [:], "tidy": ["after": ["a": "ended"]]])
+        try await flow.end(flow.tick("a"), as: .failed)
+        let tidying = try await flow.take()
+        _ = try await flow.rerun("a")
+        _ = try await flow.steer(FlowOrder.kill)
+        try await flow.end(tidying, as: .killed)
+        #expect(try await flow.due() == [])
+    }
 }

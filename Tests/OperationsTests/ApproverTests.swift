@@ -95,7 +95,8 @@ import Vocabulary
                 try await operations.retry(release, isAgain: end == .succeeded, as: bo)
             } != ""
         )
-        #expect(await refusal { try await operations.retryChain(of: first, as: bo) } != "")
+        let ofChain = await refusal { try await operations.retryChain(of: first, as: bo) }
+        #expect(ofChain.isEmpty == (end == .succeeded))
         #expect(await waiting() == before)
         #expect(
             await refusal {

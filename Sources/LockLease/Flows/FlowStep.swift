@@ -40,6 +40,8 @@ package struct FlowStep: Equatable, Sendable {
     package internal(set) var withheld: [String: ResultLoss] = [:]
     /// When a pause has passed it over.
     package internal(set) var cutAt: Instant?
+    /// The jobs before it that have begun anew while it was under way.
+    var outdated: Set<String> = []
     /// Whether its chain works on no other instant meanwhile.
     var isSerial = false
     /// Whether it is no longer kept itself, and was made of what its runs tell; never stored.
@@ -151,7 +153,9 @@ extension FlowStep {
                 writer.put(pair.value)
             }
         }
-        writer.put(each: parts.lostByFailed.sorted()) { $0.put($1) }
+        for names in [parts.lostByFailed, outdated] {
+            writer.put(each: names.sorted()) { $0.put($1) }
+        }
         return writer.bytes
     }
 
@@ -184,6 +188,7 @@ extension FlowStep {
             return Dictionary(pairs) { $1 }
         }
         parts.lostByFailed = Set(try reader.texts())
+        outdated = Set(try reader.texts())
     }
 }
 

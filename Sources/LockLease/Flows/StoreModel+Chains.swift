@@ -86,6 +86,12 @@ extension StoreModel {
 
     /// Saves a step that is over, and lets the jobs after it go on.
     mutating func end(_ step: FlowStep, of job: JobCursor, _ instant: Instant, at now: Instant) {
+        guard step.outdated.isEmpty || !job.flow.isFollower else {
+            var step = step
+            step.reopen(for: step.outdated)
+            save(step, job.uid, instant, at: now)
+            return follow(job, instant, at: now)
+        }
         save(step, job.uid, instant, at: now)
         for uid in step.isAlone ? [] : job.flow.followers {
             // Asked for beside the job, which spares a round trip.
@@ -155,7 +161,7 @@ extension StoreModel {
         end(step, of: job, instant, at: now)
     }
 
-    /// Has the jobs after `job` forget how it ended; those that are under way go on.
+    /// Has the jobs after `job` forget how it ended; those that are under way follow again after.
     mutating func reopenFollowers(of job: JobCursor, _ instant: Instant, at now: Instant) {
         var rest = [job]
         var seen: Set = [job.uid]
@@ -163,19 +169,26 @@ extension StoreModel {
             for uid in job.flow.followers {
                 guard let follower = self.job(uid), follower.flow.isFollower else { continue }
                 var step = step(uid, instant)
-                guard step.phase != .begun else { continue }
+                if step.phase == .begun, !takeBackStart(step, of: uid, instant) {
+                    step.outdated.insert(job.name.name)
+                    save(step, uid, instant, at: now)
+                    continue
+                }
                 // Also behind a job that has nothing of the instant: it may have been added since.
                 if seen.insert(uid).inserted { rest.append(follower) }
                 guard !step.isBlank else { continue }
-                step.phase = .waiting
-                step.heard[job.name.name] = nil
-                step.parts = StepParts()
-                step.reason = ""
-                step.cutAt = nil
-                step.forgetParameters()
+                step.reopen(for: [job.name.name])
                 save(step, uid, instant, at: now)
             }
         }
+    }
+
+    /// Takes back the start of a follower that no node has begun; answers whether there was one.
+    private mutating func takeBackStart(_ step: FlowStep, of job: UID, _ instant: Instant) -> Bool {
+        let start = triggers(of: job).first { $0.key.instant == instant && $0.cause == .after }
+        guard let start, step.parts.count == 0 else { return false }
+        pending[start.id] = nil
+        return true
     }
 
     /// Takes the end and the results of `need` into `step`, if that instant of it is over.
@@ -272,6 +285,17 @@ extension StoreModel {
 }
 
 extension FlowStep {
+    /// Has it wait anew for the jobs `names`.
+    fileprivate mutating func reopen(for names: Set<String>) {
+        for name in names.union(outdated) { heard[name] = nil }
+        phase = .waiting
+        outdated = []
+        parts = StepParts()
+        reason = ""
+        cutAt = nil
+        forgetParameters()
+    }
+
     /// Whether all jobs before it have ended as it wants.
     func meets(_ flow: JobFlow) -> Bool {
         flow.needs.allSatisfy { heard[$0.name].map($0.end.isMet) ?? false }

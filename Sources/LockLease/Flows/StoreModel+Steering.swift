@@ -145,6 +145,8 @@ extension StoreModel {
             put(.single(instant, because: .after), of: job.uid, at: now)
         }
         for job in busy {
+            var step = step(job.uid, instant)
+            if !exchange(&step.outdated, with: []).isEmpty { save(step, job.uid, instant, at: now) }
             stop(job, instant, at: now)
             for run in open(where: {
                 $0.key.job == job.uid && $0.key.instant == instant && $0.kill == nil
