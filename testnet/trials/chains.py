@@ -4,7 +4,6 @@ import json
 import re
 import shlex
 import sys
-from collections import Counter
 from datetime import date, timedelta
 
 from cluster import ROOT, Cluster, check, choose, eventually
@@ -70,11 +69,11 @@ def recipes() -> None:
         chain = Chain(cluster)
         chain.run_day(date(2020, 3, 1), broken="load")
         ran = chain.follow("A step has failed")
-        check("a failed middle step runs for its own day, and the rest follows", [row[:2] for row in ran] == pairs(STEPS[2:], ["2020-03-01"]))
+        check("a failed step runs for its own day, and the rest follows", [row[:2] for row in ran] == pairs(STEPS[2:], ["2020-03-01"]))
         chain.run_day(date(2020, 3, 2), broken="load")
         ran = chain.follow("A step was done by hand")
         chain.await_report(date(2020, 3, 2))
-        check("after a mark only the rest runs, with the person's result", ran + chain.journal() == [["report", *["2020-03-02"] * 2, "1200"]])
+        check("after a mark only the rest runs, with its result", ran + chain.journal() == [["report", *["2020-03-02"] * 2, "1200"]])
         chain.run_day(date(2026, 12, 1))
         chain.run_day(date(2026, 12, 2))
         ran = chain.follow("A step has succeeded with wrong data")
@@ -109,7 +108,8 @@ def staging(store: str) -> None:
         days = [str(date(2020, 4, 1) + timedelta(count)) for count in range(30)]
         check(f"on {store}, each of {len(ran)} runs has read its own day", all(row[1] == row[2] for row in ran))
         # A run that was lost with its node may have done its work, and is repeated.
-        check("and all 30 days went through the chain in order", list(map(list, Counter(tuple(row[:2]) for row in ran))) == pairs(STEPS, days))
+        order = [list(pair) for pair in dict.fromkeys(tuple(row[:2]) for row in ran)]
+        check("and all 30 days went through the chain in order", order == pairs(STEPS, days))
 
 
 def staging_on_sqlite() -> None:
