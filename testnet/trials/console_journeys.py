@@ -68,6 +68,8 @@ def edit_yaml_while_somebody_else_is_faster(tab, cluster):
     tab.type("YAML", "spec: {shell: echo mine, owner: li, timeout: 1m}")
     tab.press("Form")
     expect(tab.page.locator("[name='shell.command']")).to_have_value("echo mine")
+    # The page learns of the other edit from the feed, or from this refusal if that is faster.
+    tab.expect_refusal(412)
     cluster.add({"shared": {"shell": "true", "owner": "bo", "retries": 2}})
     tab.press("Save")
     tab.press("Mine: li", "radio")
@@ -106,6 +108,8 @@ def give_a_ping_its_uuid_and_mind_a_warning(tab: Tab, cluster: Cluster) -> None:
     tab.press("New job", "link")
     tab.type("Name", "beat")
     tab.press("Ping")
+    # The editor's check of the draft may still be under way, and then meets the saved job.
+    tab.expect_refusal(409)
     tab.press("Save")
     tab.sees("Not run yet")
     tab.sees(spec_of(cluster, "beat")["ping"]["uuid"])
@@ -234,25 +238,34 @@ def refuse_retry_and_approve_in_a_chain(tab, cluster):
     cluster.add({
         "build": {"shell": "echo building $branch", "parameters": {"branch": {"default": "main"}}},
         "check": {"after": "build", "shards": 4, "shell": "true"},
-        "sign-off": {"after": "build", "approval": {}},
+        "sign-off": {"after": "build", "approval": {}, "description": "Ship it?"},
         "ship": {"after": ["check", "sign-off"], "shell": "true"},
     })
     tab.open("job/build")
     tab.press("Start now")
     tab.type("branch", "next", "Enter")
     tab.sees("building next", ".log")
-    tab.press(re.compile("^sign-off Running"), "link")
+    tab.press(re.compile("^sign-off Waits for approval"), "link")
+    tab.sees("Ship it?")
+    tab.sees("Every operator")
+    tab.examine("run-approval")
     for label in "Refuse", "Refuse":
         tab.press(label)
     tab.sees("Not run", ".chain")
     tab.examine("run-chain")
     for label in "Retry what failed", "Retry what failed":
         tab.press(label)
-    tab.sees("sign-offRunning", ".chain")
-    tab.press(re.compile("^sign-off Running"), "link")
+    tab.sees("sign-offWaits for approval", ".chain")
+    tab.press(re.compile("^sign-off Waits for approval"), "link")
     for label in "Approve", "Approve":
         tab.press(label)
     tab.sees("shipSucceeded", ".chain")
+    tab.press(re.compile("^build Succeeded"), "link")
+    tab.sees("branchnext")
+    tab.press("Start again")
+    tab.sees("These follow: check, sign-off, ship", "dialog")
+    tab.examine("run-again")
+    tab.page.keyboard.press("Escape")
 
 
 @journey
@@ -405,12 +418,13 @@ def a_master_dies_under_an_open_page(tab, cluster):
     tab.press("Jobs", "link")
     tab.sees("The master does not answer")
     tab.examine("jobs-broken")
+    # Of a master that is not ready yet, and later of a dead node.
+    tab.expect_refusal(503)
     cluster.testnet("start", "m1")
     tab.sees("backup/database")
     expect(tab.page.locator(".banner")).to_have_count(0)
     tab.open("")
     cluster.testnet("kill", "n3")
-    tab.expect_refusal(503)
     tab.sees("The cluster needs you", "h1")
     tab.press("Nodes", "link")
     tab.sees("Each row tells")

@@ -340,9 +340,12 @@ def drained_approval() -> None:
     with first_tenant(Cluster(nodes=2)) as tenant:
         running(tenant, "gate", {"approval": {}})
         host = tenant.runs("gate")[0]["node"]
+        eventually(tenant.told, what="the first question")
+        # The other node asks anew, under another run.
+        tenant.webhook.alerts.clear()
         tenant.rota("node", "drain", host, "--deadline", "2s", "--yes")
-        eventually(lambda: tenant.states("gate") == ["killed"], what="the drain's deadline")
-        hold(row("a node is drained while an approval waits there", tenant, "lost", "gate"))
+        eventually(lambda: sorted(tenant.states("gate")) == ["returned", "running"], what="another node asks")
+        hold(row("a node is drained while an approval waits there", tenant, "approval", "gate"))
 
 
 def idle() -> None:
