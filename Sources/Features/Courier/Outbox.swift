@@ -191,7 +191,10 @@ struct Outbox {
         at now: Instant
     ) {
         let wereRefused = Set(self[key].sending.filter(\.wasRefused).map(\.id))
-        let ended = self[key].finish(attempt, of: type, at: now)
+        let tried = Set(self[key].sending.map(\.id))
+        let changed = self[key].finish(attempt, of: type, at: now)
+        let ended = changed.filter { tried.contains($0.id) }
+        note(changed.filter { !tried.contains($0.id) })
         note(ended) { [node] in MessageKeys.write(attempt, of: $0, by: node, at: now) }
         for alert in ended where alert.isBadNews && alert.wasRefused {
             if !wereRefused.contains(alert.id) { reports.append(.refused(alert)) }

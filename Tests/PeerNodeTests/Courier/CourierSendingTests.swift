@@ -225,6 +225,8 @@ import Vocabulary
         }
         office.pass(seconds: 900)
         #expect(office.arrived.map(\.message.isBadNews) == [true, true])
+        let tries = office.ledger.filter { $0.key.contains("/try/") }.values
+        #expect(tries.count { String(decoding: $0, as: UTF8.self).contains(#""sent""#) } == 2)
     }
 
     @Test func `that a channel refuses puts the channel in the list, and others hear of that`() {

@@ -172,7 +172,7 @@ package struct ChannelQueue: Sendable {
         )
     }
 
-    /// Ends the request that is under way; answers its messages as they stand now.
+    /// Ends the request under way; answers its messages, and the ends that they have outdated.
     package mutating func finish(
         _ attempt: Attempt,
         of type: ChannelType?,
