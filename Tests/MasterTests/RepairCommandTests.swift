@@ -1,12 +1,15 @@
 // Retries, marks, backfills and planned pauses, from the command to the store.
 
 import LockLease
+import MemberAPI
 import Platform
 import RotaCLI
 import Synchronization
 import TestSupport
 import Testing
 import Vocabulary
+
+@testable import Master
 
 /// A desk before the chain `extract`, `load`, `report`, whose runs the test makes itself.
 struct ChainDesk {
@@ -236,6 +239,20 @@ extension ClusterYard {
             #expect(await next() != before)
             await desk.done("job resume extract --planned")
             #expect(await next() == before)
+        }
+    }
+
+    @Test func `plan one, whose starts the load of the coming days lacks`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            await desk.done("job set extract schedule=@hourly")
+            let now = desk.yard.master.parts.clock.now
+            let day = Instant(unixSeconds: (now.unixSeconds / 86_400 + 2) * 86_400)
+            let start = day.advanced(by: .seconds(5 * 3_600))
+            await desk.done("job pause extract --from \(start) --for 2h")
+            let load = try await desk.yard.ask("GET", "/v1/load?from=\(day)&minutes=1440&n=1")
+                .document
+            #expect(load.each("starts") == [22], "\(load)")
         }
     }
 

@@ -46,7 +46,7 @@ package struct LoadTable {
                 continue
             }
             let index = Int(start.duration(to: due).milliseconds / step.milliseconds)
-            let nextPause = pauses.first { due <= $0.since }?.since.advanced(by: tick)
+            let nextPause = pauses.first { due < $0.since }?.since
             rest = min(parts[index].span.upperBound, nextPause ?? end)
             parts[index].starts += schedule.count(in: due..<rest)
             if parts[index].jobs.count < Self.namedJobs, parts[index].jobs.last != job {
