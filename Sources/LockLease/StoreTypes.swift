@@ -201,6 +201,10 @@ package struct ClaimItem: Equatable, Sendable {
     /// The calendars that its instants were worked out by; nothing for a trigger.
     package let calendars: [CalendarMark]
     package var sight: ClaimSight?
+    /// The claimant's clock, where it has skipped instants by it.
+    ///
+    /// To a clock that is ahead, an instant that has only just become due looks long missed.
+    package var judgedAt: Instant?
 
     package init(
         job: UID,
@@ -251,7 +255,7 @@ package enum ClaimOutcome: Equatable, Sendable {
     case stale(current: Revision)
     /// The job is paused: nothing starts, the cursor did not move.
     case disabled
-    /// An instant lies in the store's future by more than its tolerance.
+    /// An instant, or ``ClaimItem/judgedAt``, is in the store's future by more than its tolerance.
     case early(clock: Instant)
     /// The job is deleted or was never there.
     case gone

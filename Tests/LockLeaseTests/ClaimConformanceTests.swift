@@ -62,6 +62,20 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
+    func `that skips by a clock in the store's future is early`(_ backEnd: BackEnd) async throws {
+        let bench = try Bench(backEnd)
+        let session = try await bench.session()
+        let job = try await bench.put()
+        bench.advance(to: 60)
+        let range = SkipRange(from: Bench.at(0), through: Bench.at(60), count: 1, reason: .window)
+        var skip = bench.item(job, runs: [], to: 60, skips: [range])
+        skip.judgedAt = Bench.at(3_660)
+        #expect(try await bench.claim(session, skip) == .early(clock: Bench.at(60)))
+        bench.advance(to: 3_660)
+        #expect(try await bench.claim(session, skip) == .won([]))
+    }
+
+    @Test(arguments: BackEnd.allCases)
     func `of a paused job starts nothing but may account for skips`(
         _ backEnd: BackEnd
     ) async throws {

@@ -101,7 +101,9 @@ struct StoreOfTheFleet {
             check(item.job, from, to, runs, skips)
             guard row.cursor == from else { return .taken(cursor: row.cursor) }
             guard row.entry.job.pause == nil else { return .disabled }
-            guard to <= now.advanced(by: Self.tolerance) else { return .early(clock: now) }
+            guard max(to, item.judgedAt ?? to) <= now.advanced(by: Self.tolerance) else {
+                return .early(clock: now)
+            }
             row.cursor = to
             row.runs += runs.map { ($0.instant, now) }
             row.skips += skips

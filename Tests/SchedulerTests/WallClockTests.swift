@@ -118,4 +118,14 @@ import Vocabulary
         let claim = second.at(10.33, .cursors([uid: time(1)]))
         #expect(claim.hasPrefix("claim c1: job 1→10 +10"), "\(claim)")
     }
+
+    @Test func `lets the store check the clock by which it has called an instant missed`() throws {
+        var node = Transcript.node()
+        node.step = .seconds(3_600)
+        _ = node.at(0.5, .deadlineReached)
+        _ = node.at(4, .put([Transcript.entry(created: -100) { $0.spec.misfire = .skip }]))
+        _ = node.at(4.01, .cursors([uid: time(3_000)]))
+        let item = try #require(node.plan("c1")?.items.first)
+        #expect(item.judgedAt == time(3_604.01))
+    }
 }

@@ -4,7 +4,9 @@ import json
 import re
 import shlex
 import sys
+import threading
 from datetime import date, timedelta
+from http.server import BaseHTTPRequestHandler, HTTPServer
 
 from cluster import ROOT, Cluster, check, choose, eventually
 
@@ -83,6 +85,37 @@ def recipes() -> None:
         check("a missed week goes through the chain day by day", [row[:2] for row in ran] == pairs(STEPS, week))
 
 
+def retried_call() -> None:
+    keys = []
+
+    class Handler(BaseHTTPRequestHandler):
+        def do_POST(self) -> None:
+            keys.append(self.headers["Idempotency-Key"])
+            self.send_response(500 if len(keys) == 1 else 200)
+            self.end_headers()
+
+        def log_message(self, *_: object) -> None:
+            pass
+
+    with HTTPServer(("127.0.0.1", 0), Handler) as service, Cluster() as cluster:
+        threading.Thread(target=service.serve_forever, daemon=True).start()
+        cluster.add({"pay": {"http": {"method": "POST", "url": f"http://127.0.0.1:{service.server_port}/"}}})
+        cluster.rota("job", "run", "pay", "--wait", codes=(6,))
+        cluster.rota("run", "retry", "pay", "--wait")
+        cluster.rota("job", "run", "pay", "--wait")
+        service.shutdown()
+    check("a retry by hand sends the same Idempotency-Key, and a new start another", keys[0] == keys[1] != keys[2])
+
+
+def held_starts() -> None:
+    with Cluster() as cluster:
+        cluster.add({"bulk": {"schedule": "* * * * *", "overlap": "allow", "shell": "true"}, "urgent": {"shell": "true"}})
+        cluster.rota("job", "pause", "bulk", "--for", "2h")
+        cluster.rota("job", "backfill", "bulk", "--from", "2020-01-01", "--to", "2020-01-02", "--limit", "2000", "--yes")
+        cluster.rota("job", "run", "urgent", "--wait", "--timeout", "1m")
+        check("1,440 starts that wait for a pause to end hide no other", not cluster.ask("GET", "runs", job="bulk")["items"])
+
+
 def pairs(steps: list[str], days: list[str]) -> list[list[str]]:
     return [[step, day] for day in days for step in steps]
 
@@ -125,5 +158,6 @@ def staging_on_etcd() -> None:
 
 
 if __name__ == "__main__":
-    for part in choose([recipes, staging_on_sqlite, staging_on_postgres, staging_on_etcd], sys.argv[1:], long=[]):
+    parts = [recipes, retried_call, held_starts, staging_on_sqlite, staging_on_postgres, staging_on_etcd]
+    for part in choose(parts, sys.argv[1:], long=[]):
         part()

@@ -1,7 +1,7 @@
 // Claims: which, when, how many; and what follows from their outcomes.
 
 internal import LockLease
-internal import Vocabulary
+package import Vocabulary
 
 extension SchedulerMachine {
     /// So often a start that a pause holds back looks whether that has been ended early.
@@ -97,13 +97,15 @@ extension SchedulerMachine {
         budget.spend(plan.runs.count { $0.cause == .catchUp })
         let runs = plan.runs.map { name($0, at: now) }
         enter(slot, .claiming)
+        var claim = ClaimItem(
+            job: jobs.uid(of: slot),
+            revision: jobs.revision(of: slot),
+            subject: .instants(from: cursor, to: plan.to, runs: runs, skips: plan.skips),
+            calendars: shared.calendars
+        )
+        if plan.skips.contains(where: { $0.reason != .paused }) { claim.judgedAt = clock }
         batch.add(
-            ClaimItem(
-                job: jobs.uid(of: slot),
-                revision: jobs.revision(of: slot),
-                subject: .instants(from: cursor, to: plan.to, runs: runs, skips: plan.skips),
-                calendars: shared.calendars
-            ),
+            claim,
             about: .job(
                 slot,
                 jobs[record: slot].key,
@@ -155,6 +157,14 @@ extension SchedulerMachine {
         }
     }
 
+    /// The end of the pause that holds `trigger` back; the store knows only of pauses without one.
+    package func endOfPause(holding trigger: Trigger, at now: Instant) -> Instant? {
+        guard trigger.cause.waitsInPause, let slot = jobs.slot(of: trigger.key.job) else {
+            return nil
+        }
+        return jobs.plan(of: slot).flatMap { plans.pause(of: $0, at: now) }?.until
+    }
+
     private mutating func plan(
         _ id: TriggerID,
         as item: ReadyItem,
@@ -165,10 +175,7 @@ extension SchedulerMachine {
         guard let slot = jobs.slot(of: entry.trigger.key.job) else {
             return triggers.wait(id, .waiting, until: now.wall)
         }
-        // The store knows only of pauses without an end.
-        if entry.trigger.cause.waitsInPause,
-            let end = jobs.plan(of: slot).flatMap({ plans.pause(of: $0, at: now.wall) })?.until
-        {
+        if let end = endOfPause(holding: entry.trigger, at: now.wall) {
             let next = min(
                 end.advanced(by: .milliseconds(1)),
                 now.wall.advanced(by: Self.pauseLook)

@@ -76,7 +76,9 @@ extension StoreModel {
             }
             guard job.at == from else { return .taken(cursor: job.at) }
             guard job.gate.isEnabled || runs.isEmpty else { return .disabled }
-            guard !claim.isEarly(to) else { return .early(clock: claim.now) }
+            guard !claim.isEarly(max(to, item.judgedAt ?? to)) else {
+                return .early(clock: claim.now)
+            }
             let isQueued = pending.values.contains {
                 $0.trigger.key.job == job.uid && $0.trigger.cause == .queued
             }

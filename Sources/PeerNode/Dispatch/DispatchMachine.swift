@@ -195,6 +195,10 @@ package struct DispatchMachine: Sendable {
     package var scheduling: SchedulerStatus { scheduler.status }
     package var calendarNames: Set<ObjectKey> { scheduler.calendarNames }
 
+    package func countHeldByPauses(_ triggers: [Trigger], at now: Instant) -> Int {
+        triggers.count { scheduler.endOfPause(holding: $0, at: now) != nil }
+    }
+
     private var freeSlots: Int { isDraining ? 0 : max(0, slots - takenSlots) }
     private var takenSlots: Int { openRuns.count - min(approvals.count, Self.freeApprovals) }
 

@@ -123,8 +123,11 @@ package actor Dispatcher: ListHolder {
         handle(.heard(.workers(slots)))
     }
 
-    package func triggers(_ triggers: [Trigger]) {
+    /// Answers how many of them wait for a pause to end.
+    @discardableResult
+    package func triggers(_ triggers: [Trigger]) -> Int {
         handle(.heard(.triggers(triggers)))
+        return machine.countHeldByPauses(triggers, at: SystemClock.wall)
     }
 
     package func settled(_ notes: [SettledNote]) {

@@ -15,19 +15,23 @@ struct TriggerWatch: Sendable {
     func end() { events.close() }
 
     /// Watches until ``end()``, or until the surrounding task is cancelled.
+    ///
+    /// `list` answers how many of the triggers wait for a pause to end.
     func run(
         asking store: any LeaseStore,
         on loop: EventLoop,
         log: DaemonLog,
-        list: ([Trigger]) async -> Void
+        list: ([Trigger]) async -> Int
     ) async {
         var machine = TriggerMachine()
         await withDiscardingTaskGroup { group in
             for await event in events {
                 for action in machine.handle(event, at: SystemClock.monotonic) {
                     switch action {
-                    case .ask: group.addImmediateTask { events.post(await ask(store, log)) }
-                    case .list(let triggers): await list(triggers)
+                    case .ask:
+                        let limit = machine.wanted
+                        group.addImmediateTask { events.post(await ask(store, for: limit, log)) }
+                    case .list(let triggers): machine.note(heldByPauses: await list(triggers))
                     case .wake(let alarm): loop.call(at: alarm) { events.post(.deadlineReached) }
                     }
                 }
@@ -35,9 +39,13 @@ struct TriggerWatch: Sendable {
         }
     }
 
-    private func ask(_ store: any LeaseStore, _ log: DaemonLog) async -> TriggerMachine.Event {
+    private func ask(
+        _ store: any LeaseStore,
+        for limit: Int,
+        _ log: DaemonLog
+    ) async -> TriggerMachine.Event {
         do throws(StoreError) {
-            return .answered(try await store.triggerOutlook(limit: TriggerMachine.limit))
+            return .answered(try await store.triggerOutlook(limit: limit))
         } catch {
             log.debug("triggers.unavailable", ["error": "\(error)"])
             return .failed

@@ -83,4 +83,16 @@ import Vocabulary
             handle(answer([trigger]), at: 10_001) == [.list([trigger]), .wake(at: time(20_000))]
         )
     }
+
+    @Test mutating func `asks past the triggers that pauses hold back`() {
+        let held = Array(repeating: trigger, count: TriggerMachine.limit)
+        _ = handle(.changed, at: 0)
+        #expect(handle(answer(held), at: 5).last == .wake(at: time(1_000)))
+        machine.note(heldByPauses: held.count)
+        #expect(machine.wanted > held.count + TriggerMachine.limit)
+        _ = handle(.deadlineReached, at: 1_000)
+        #expect(handle(answer(held), at: 1_005).last == .wake(at: time(11_000)))
+        machine.note(heldByPauses: 0)
+        #expect(machine.wanted == TriggerMachine.limit)
+    }
 }

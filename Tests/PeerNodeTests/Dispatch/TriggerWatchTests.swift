@@ -43,6 +43,7 @@ import Vocabulary
             await triggers.run(asking: store, on: loop, log: log) { due in
                 told.withLock { $0 += due.map(\.id) }
                 store.finish(due)
+                return 0
             }
             await pulsing
         }
