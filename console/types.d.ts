@@ -154,6 +154,8 @@ declare namespace API {
     id?: string;
     /** Of a chain: whether it has one instant at a time. */
     serial?: boolean;
+    /** The later jobs at which each instant will stop, since they are paused. */
+    paused_followers?: Array<string>;
     /** The jobs by whose ends each instant is judged. */
     preconditions?: Array<string>;
   }
@@ -194,7 +196,7 @@ declare namespace API {
     instant: string;
     /** How it stands in the whole chain. */
     state: 'waiting' | 'running' | 'succeeded' | 'failed' | 'cut' | 'not-run' | 'unknown';
-    /** The job of `run`. */
+    /** The job of `run`, or the one whose pause has cut it. */
     job: string | null;
     /** The run that is under way or has gone wrong; else the last. */
     run: string | null;
@@ -562,6 +564,8 @@ declare namespace API {
     results?: Record<string, string>;
     /** How far its parts are, if it has any. */
     parts?: GraphParts;
+    /** When it was passed over because it was paused. */
+    cut_at?: string;
   }
   interface ICalendar {
     /** Its days as `include` and `exclude`. */

@@ -80,6 +80,18 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
+    func `lets no mark send a later job to another instant's data`(_ backEnd: BackEnd) async throws
+    {
+        let flow = try await FlowBench(backEnd, serial)
+        try await flow.end(flow.tick("a") + flow.take())
+        for _ in 1...2 { try await flow.end(flow.take(), as: .failed) }
+        try await flow.end(flow.tick("a", minute: 2) + flow.take())
+        _ = try await drain(flow)
+        #expect(try await flow.mark("b").obstacle == .overtaken(Bench.at(120)))
+        #expect(try await flow.due() == [])
+    }
+
+    @Test(arguments: BackEnd.allCases)
     func `keeps the retry of a first job's part out of another instant`(
         _ backEnd: BackEnd
     ) async throws {
@@ -91,6 +103,25 @@ import Vocabulary
         try await flow.end(flow.tick("a", minute: 2) + flow.take())
         #expect(try await flow.rerun("a").obstacle == .chainBusy(Bench.at(120)))
         #expect(try await flow.steer(FlowOrder.retry) == [])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `mixes no part of a first job with those of a later instant`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(
+            backEnd,
+            ["a": ["serial": true, "shards": 2], "b": ["after": "a"]]
+        )
+        let parts = try await flow.tick("a") + flow.take() + flow.take()
+        try await flow.end(parts.prefix(1))
+        try await flow.end(parts.suffix(1), as: .failed)
+        try await flow.tick("a", minute: 2)
+        try await flow.end(flow.take() + flow.take())
+        try await flow.end(flow.take())
+        #expect(try await flow.rerun("a").obstacle == .overtaken(Bench.at(120)))
+        #expect(try await flow.steer(FlowOrder.retry) == [])
+        #expect(try await flow.rerun("a", .again).jobs == ["a"])
     }
 
     @Test(arguments: BackEnd.allCases)
@@ -186,6 +217,25 @@ import Vocabulary
         #expect(try await flow.take("pay") == [])
         try await flow.end(flow.take("a"))
         #expect(try await flow.take().map(flow.label) == ["pay -60"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `gives a part that is retried the results that the others had`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let task: Value = ["command": "true", "environment": ["BATCH": "{{after.a.batch}}"]]
+        let spec = try #require(pay["pay"]).with(["shards": 2, "shell": task])
+        var flow = try await FlowBench(backEnd, ["a": [:], "pay": spec])
+        flow.sight.needsInputs = true
+        flow.sight.lastDue[Bench.at(60)] = [UID("uid-a"): Bench.at(60)]
+        try await flow.end(flow.tick("a"), ["batch": "old"])
+        let parts = try await flow.tick("pay") + flow.take() + flow.take()
+        try await flow.end(parts.prefix(1))
+        try await flow.end(parts.suffix(1), as: .failed)
+        _ = try await flow.rerun("a", .again)
+        try await flow.end(flow.take(), ["batch": "new"])
+        _ = try await flow.rerun("pay")
+        #expect(try await flow.take().map(\.inputs) == [["after.a.batch": "old"]])
     }
 
     @Test(arguments: BackEnd.allCases)

@@ -100,6 +100,7 @@ import Vocabulary
         try await flow.end([parts[1]], as: .failed, ["half": "done"], dropping: ["rows": .length])
         for index in [0, 2] { try await flow.end([parts[index]], ["rows": "\(index)"]) }
         if isByHand {
+            _ = try await flow.mark("a", as: .skipped, ["rows": "none"])
             _ = try await flow.mark("a", ["rows": "1"])
         } else {
             _ = try await flow.rerun("a")

@@ -126,6 +126,24 @@ extension ClusterYard {
         }
     }
 
+    @Test func `needs --force once another instant has been in a serial chain`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            await desk.done("job set extract serial=true")
+            await desk.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
+            let run = try await chain.pass(.succeeded, .failed, .succeeded, .succeeded, .succeeded)[
+                1
+            ]
+            let refusal = await desk.rota("run mark \(run) succeeded --utc").errors
+            #expect(
+                refusal.contains("2020-01-02T02:00:00Z has been in the serial chain of load"),
+                "\(refusal)"
+            )
+            await desk.done("run mark \(run) succeeded --force")
+            #expect(await chain.waiting() == ["report"])
+        }
+    }
+
     @Test func `gives no approval`() async throws {
         try await ChainDesk.with { chain in
             let desk = chain.desk
@@ -169,6 +187,17 @@ extension ClusterYard {
         }
     }
 
+    @Test func `call a job that is younger than its instant not edited`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            await desk.done(line)
+            try await desk.yard.put("alarm", ["after": ["extract": "failed"], "shell": "true"])
+            try await chain.pass(.succeeded)
+            let why = await desk.done("why alarm --at 2020-01-01T02:00:00Z").output
+            #expect(why.contains("this wants failed") && !why.contains("edited"), "\(why)")
+        }
+    }
+
     @Test func `let instants run side by side only if they are told to`() async throws {
         try await ChainDesk.with { chain in
             try await chain.desk.yard.put(
@@ -195,6 +224,46 @@ extension ClusterYard {
             await desk.done("job resume load --continue")
             try await chain.pass(.succeeded, .succeeded)
             #expect(await desk.done("job resume load").errors.contains("cut") == false)
+            #expect(await desk.done("why load").output.contains("--continue") == false)
+        }
+    }
+
+    @Test func `fail a wait for a chain that one has cut`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            await desk.done("job pause report")
+            await desk.done("job run extract")
+            try await chain.pass(.succeeded, .failed)
+            async let waited = desk.rota("run retry load --graph --wait")
+            try await requireEventually {
+                try await !desk.yard.store.dueTriggers(limit: 9).isEmpty
+            }
+            try await chain.pass(.succeeded)
+            #expect(await waited.code == .runFailed)
+        }
+    }
+
+    @Test func `say of a start that waits in one that it does`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            await desk.done("job run extract")
+            try await chain.pass(.succeeded)
+            await desk.done("job pause load")
+            let starts = await desk.done("run list --state waiting -o json").document
+            #expect(starts.each("waits") == ["for its job's pause to end"])
+            #expect(await desk.done("why load").output.contains("pause to end"))
+        }
+    }
+
+    @Test func `plan one in mid-chain, and say what it will take out`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            let next = await desk.done("job next extract -n 2 -o json").output
+            let due = try #require(next.matches(of: /\d{4}-\d\d-\d\dT02:00:00Z/).last).0
+            let start = due.replacing("T02", with: "T01")
+            let planned = await desk.done("job pause load --from \(start) --for 2h")
+            #expect((planned.output + planned.errors).contains("holds up report"))
+            #expect(await desk.done("why load --at \(due) -o json").document["verdict"] == "paused")
         }
     }
 
@@ -202,8 +271,15 @@ extension ClusterYard {
         try await ChainDesk.with { chain in
             let desk = chain.desk
             await desk.done("job pause report")
-            await desk.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
+            let line = "job backfill extract --from 2020-01-01 --to 2020-01-03 --yes -o json"
+            let backfill = await desk.done(line).document
+            #expect(backfill["paused_followers"] == ["report"])
+            let id = backfill.text("id")
             try await chain.pass(.succeeded, .succeeded, .succeeded, .succeeded)
+            let cut = await desk.done("backfill show \(id) -o json").document
+            #expect(
+                cut.each("state") == ["cut", "cut"] && cut.each("job") == ["report", "report"]
+            )
             async let resumed = desk.rota("job resume report --continue")
             try await requireEventually {
                 desk.state.withLock { $0.outcome.errors.contains("its turn") }

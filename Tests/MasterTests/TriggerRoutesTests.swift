@@ -58,6 +58,11 @@ struct `Starts that wait` {
             #expect(await desk.done("run list --state waiting --job far").output.contains("north"))
             #expect(try await wait(of: "pooled")?["code"] != "awaits-pool")
 
+            try await desk.yard.put("billed", ["worker": ["app": "shop", "handler": "bill"]])
+            await desk.done("job run billed")
+            #expect(try await wait(of: "billed")?["code"] == "awaits-worker")
+            await desk.done("job cancel billed")
+
             try await desk.runs(1, of: "holder", ending: nil)
             await desk.done("job set holder pool=narrow")
             #expect(try await wait(of: "pooled")?["values"] == ["pool": "narrow", "limit": 1])

@@ -139,4 +139,14 @@ import Vocabulary
         #expect(try await operations.retryChain(of: refused, as: bo) == ["sign-off"])
         #expect(await waiting() == ["sign-off"])
     }
+
+    @Test func `lets anybody retry a job beside an approval that still waits`() async throws {
+        try await shop.make("prepare", ["after": "build", "shell": "true"])
+        try await shop.make("deploy", ["after": ["sign-off", "prepare"], "shell": "true"])
+        try await shop.make("notify", ["after": "deploy", "shell": "true"])
+        _ = try await operations.start("build", as: bo)
+        try await run("build", to: .succeeded)
+        _ = try await operations.retry(try await run("prepare", to: .failed), as: bo)
+        #expect(await waiting().sorted() == ["prepare", "sign-off"])
+    }
 }

@@ -46,6 +46,19 @@ import Vocabulary
         #expect(!isDown(999))
     }
 
+    @Test mutating func `expects no ping in a planned pause, and a whole period after it`() {
+        func at(_ hours: Int64) -> Instant { Instant(unixSeconds: hours * 3_600) }
+        hear(.success, 1)
+        var job = Job(spec: JobSpec(task: .ping(PingTask())))
+        let zones = ZoneCatalog { _ in nil }
+        job.plannedPauses = [Pause(reason: "", since: at(24), until: at(30))]
+        #expect(state.silence(PingTask(), of: job, zones: zones, at: at(54)) == nil)
+        #expect(state.silence(PingTask(), of: job, zones: zones, at: at(56)) != nil)
+        // One that begins after the grace excuses nothing.
+        job.plannedPauses = [Pause(reason: "", since: at(28), until: at(30))]
+        #expect(state.silence(PingTask(), of: job, zones: zones, at: at(27)) != nil)
+    }
+
     @Test mutating func `is down if a start has no end of its own within the grace`() {
         hear(.start, 1, id: "a")
         hear(.success, 1, id: "b")

@@ -376,14 +376,17 @@ export default {
   'run-ended': '运行 {run} 已经结束：{why}。',
   'instant-under-way': ['{job} 的这个计划时间正在运行或等待运行。', '请等它结束，或终止它：rota run tree {run}'],
   'instant-went-well': ['{job} 的这个计划时间已成功。', 'rota run retry {run} --again 会连同后续任务再运行一次'],
-  'step-not-reached': '在这个计划时间，{job} 的前置任务未按它的要求结束。',
+  'step-not-reached': [
+    '在这个计划时间，{job} 的前置任务未按它的要求结束。',
+    '查看是哪些：rota run tree {run}。重试它们：rota run retry {run} --graph',
+  ],
   'chain-busy': [
     '{job} 的任务链一次只处理一个计划时间，目前正在处理 {instant}。',
     '请等它结束：rota job graph {job} --at {instant}',
   ],
   'instant-overtaken': [
     '此后 {instant} 已进入过 {job} 的串行任务链，可能留下了它的数据。',
-    '请用 --again 重试任务链的首个任务；若没有共用的数据，也可重试后面的任务',
+    '请用 --again 重试任务链的首个任务；若没有共用的数据，可用 retry --again 或 mark --force',
   ],
   'again-or-graph': 'again 针对一个任务，graph 针对所有失败的任务；请只给出其中之一。',
   'instant-needed': '请用参数 at 指明要继续哪个计划时间。',
@@ -789,13 +792,15 @@ export default {
   'overlap-limit': '已有[[ {limit} 次||若干次]]运行尚未结束，达到 overlap: {overlap} 的上限',
   'rival-under-way': '运行 {run}（计划于 {due}，在 {node} 上）尚未结束',
   'other-under-way': '另一次运行尚未结束',
+  'chain-under-way': '它的串行任务链正在处理另一个计划时间',
 
   // What a start, a chain or an approval waits for.
   'awaits-run': '等待正在进行的运行结束[[（{cause:word}）]]',
   'awaits-retry': '等到 {until} 进行第 {attempt} 次尝试',
   'awaits-retry-turn': '等待轮到第 {attempt} 次尝试',
   'awaits-backfill-turn': '在 {author} 发起的补跑中排队',
-  'awaits-jobs-or-run': '等待前置任务，或等待正在进行的运行结束',
+  'awaits-precondition': '等待前置任务，直到 {until}',
+  'awaits-resume': '等待任务的暂停结束',
   'awaits-part': '等待[[ {node} ||节点]]接手分片 {part}',
   'awaits-node': '等待节点接手',
   'awaits-able-node': '等待可运行它的节点[[：{nodes}]]',

@@ -122,6 +122,10 @@ enum Backfilling {
             let order = isSerial ? "one instant at a time" : "several instants at once"
             text += "  the jobs after it run too, \(order)\n"
         }
+        if !plan.pausedFollowers.isEmpty {
+            let jobs = plan.pausedFollowers.joined(separator: ", ").plain
+            text += "  paused: each instant stops at \(jobs), and the next does not wait for it\n"
+        }
         if plan.pause != nil { text += "  paused: nothing starts before it resumes\n" }
         return text
     }

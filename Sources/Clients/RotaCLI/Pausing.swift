@@ -31,13 +31,13 @@ enum Pausing {
         }
         let question = { Endpoints.pauseJob($0, body: body) }
         _ = try await changeEach(by: question, session) { status in
+            let held = status.holdsUp.map { "; that holds up \($0.joined(separator: ", "))" }
             if let start = body.start, let end = body.until {
-                let times = session.times
-                return "will be paused from \(times.absolute(start)) until \(times.absolute(end))"
+                let span =
+                    "from \(session.times.absolute(start)) until \(session.times.absolute(end))"
+                return "will be paused \(span)\(held ?? "")"
             }
-            if let held = status.holdsUp {
-                return "paused; that holds up \(held.joined(separator: ", "))"
-            }
+            if let held { return "paused" + held }
             guard let pause = status.pause, pause.parts.count > 1 else { return "paused" }
             return "is paused: \(pause.reasons)"
         }
@@ -110,7 +110,11 @@ enum Pausing {
                 _ = try await session.api.change(question)
                 return
             } catch  where error.answer?["code"]?.string == SteeredView.busyCode {
-                if !hasTold { session.note("\(session.times.iso(instant)) waits for its turn") }
+                if !hasTold {
+                    session.note(
+                        "\(session.times.iso(instant)) is cut until its turn; waiting here"
+                    )
+                }
                 hasTold = true
             }
             try await deadline.pause(.milliseconds(500), while: "its chain is busy")

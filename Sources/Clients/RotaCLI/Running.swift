@@ -200,6 +200,7 @@ enum Running {
         let search = AttemptSearch(job: job, instant: instant, attempt: start.attempt)
         var asking = PatientAsking(session, deadline)
         var looks = 0
+        var told = ""
         while true {
             looks += 1
             var finding = AttemptSearch.Finding.unknown
@@ -220,9 +221,12 @@ enum Running {
                 if let graph, let end = try Chains.endWithoutRun(of: job, in: graph) {
                     return .over(end)
                 }
+            case .start(let start) where start.waits != told:
+                told = start.waits
+                session.note("it waits \(start.waits.plain)")
             case .start, .unknown: break
             }
-            if looks == 1 { session.note("waiting for a node to start it") }
+            if looks == 1 { session.note("waiting for it to start") }
             try await asking.pause(pace, while: "no node has started it: rota why \(job)")
         }
     }

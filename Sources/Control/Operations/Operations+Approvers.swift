@@ -89,8 +89,17 @@ extension Operations {
         )
         let steps = try await steps(in: graph, at: instant)
         var repeated: [ObjectRecord] = []
-        // One whose step is no longer kept may have run.
-        for follower in behind.sorted() where steps[follower]?.attempt != 0 {
+        // One without a step may have run and been forgotten, unless the chain is yet to reach it.
+        var toCome: Set<String> = []
+        for name in graph.order {
+            let needs = graph.members[name]?.job.spec.flow.after.keys.contains(
+                where: toCome.contains
+            )
+            if steps[name].map({ $0.attempt == 0 && !$0.isOver }) ?? (needs == true) {
+                toCome.insert(name)
+            }
+        }
+        for follower in behind.subtracting(toCome).sorted() where steps[follower]?.attempt != 0 {
             repeated.append(try await editor.record(caller.job(follower)))
         }
         try await demandApprover(before: repeated, besides: behind.union(names), caller)

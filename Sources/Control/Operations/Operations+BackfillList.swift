@@ -68,13 +68,16 @@ extension Operations {
     }
 
     /// `first`, and the jobs that have its instants.
-    func chain(of first: ObjectRecord) async throws(Problem) -> [UID] {
-        guard (try? Editor.decode(first))?.links.followers.isEmpty == false else {
-            return [first.uid]
+    func chain(
+        of first: ObjectRecord
+    ) async throws(Problem) -> [(name: String, uid: UID, job: Job?)] {
+        let job = try? Editor.decode(first)
+        guard job?.links.followers.isEmpty == false else {
+            return [(first.key.name, first.uid, job)]
         }
         let graph = try await editor.graph(around: first.key.name, tenant: first.key.tenant)
-        return graph.order.filter { graph.firsts[$0] == first.key.name }.compactMap {
-            graph.members[$0]?.uid
+        return graph.order.filter { graph.firsts[$0] == first.key.name }.compactMap { name in
+            graph.members[name].map { (name, $0.uid, $0.job) }
         }
     }
 
@@ -87,7 +90,8 @@ extension Operations {
         return try await ask { store async throws(StoreError) in
             var traces = BackfillProgress.Traces()
             // In the order in which work moves on, so that none is missed on its way.
-            for job in chain {
+            for (name, job, _) in chain {
+                traces.names[job] = name
                 traces.waiting += try await store.waitingTriggers(of: job)
                 var filter = RunFilter()
                 filter.job = job

@@ -26,6 +26,8 @@ package struct Backfill: Equatable, Sendable {
     package let id: String?
     /// Whether the job's chain has one of its instants at a time; `nil` if there is no chain.
     package let isSerial: Bool?
+    /// The later jobs of its chain that are paused now.
+    package let pausedFollowers: [String]
     /// The jobs whose ends each instant is judged by.
     package let preconditions: [String]
 }
@@ -74,13 +76,17 @@ extension Operations {
         let verdicts = try await write(instants, of: record.key, wish, id, caller, intent)
         let hasStarts = intent != .trial && verdicts.contains(where: \.isStart)
         if hasStarts { await fleet.tellOfStarts() }
+        let followers = try await chain(of: record).dropFirst()
         return Backfill(
             job: record.key,
             items: zip(instants, verdicts).map { .init(instant: $0, verdict: $1) },
             next: next,
             pause: job.pause(at: clock.now),
             id: hasStarts ? id : wish.continued,
-            isSerial: try await chain(of: record).count > 1 ? !wish.isParallel : nil,
+            isSerial: followers.isEmpty ? nil : !wish.isParallel,
+            pausedFollowers: followers.filter { $0.job?.isPaused(at: clock.now) == true }.map(
+                \.name
+            ),
             preconditions: job.spec.flow.after.keys.sorted()
         )
     }

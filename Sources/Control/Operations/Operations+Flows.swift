@@ -173,7 +173,7 @@ extension Operations {
         case .wentWell?: throw Refusals.starts.instantWentWell(name, subject)
         case .notReached?: throw Refusals.starts.stepNotReached(name, subject)
         case .chainBusy(let instant)?: throw Refusals.starts.chainBusy(name, instant)
-        case .overtaken(let instant)?: throw Refusals.starts.instantOvertaken(name, instant)
+        case .overtaken(let instant)?: throw Refusals.starts.instantOvertaken(instant, name)
         case nil: break
         }
         if !writes.isEmpty { await fleet.tellOfStarts() }

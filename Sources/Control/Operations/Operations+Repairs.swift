@@ -113,9 +113,11 @@ extension Operations {
         var mark = FlowOrder.Mark(record.uid, instant, as: wish.state, made, by: caller.name)
         mark.reason = wish.reason(by: caller.name)
         mark.results = wish.results
-        let diff =
+        mark.isForced = wish.isForced
+        let diff: [String] =
             ["run: \(id)", "instant: \(instant)", "state: \(wish.state.rawValue)"]
             + (wish.why.isEmpty ? [] : ["reason: \(wish.why)"])
+            + (wish.isForced ? ["force: true"] : [])
             + wish.results.map { "result.\($0): \($1)" }.sorted()
         _ = try await steer(
             .mark(mark),

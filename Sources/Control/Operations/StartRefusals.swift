@@ -79,7 +79,7 @@ package final class StartRefusals: Catalogue {
         "step-not-reached",
         .conflict,
         "The jobs before {job} have not ended as it wants for this instant.",
-        hint: "rota run tree {run}"
+        hint: "See which: rota run tree {run}. Retry those: rota run retry {run} --graph"
     )
     package let chainBusy = Refusal<String, Instant>(
         "chain-busy",
@@ -87,11 +87,11 @@ package final class StartRefusals: Catalogue {
         "The chain of {job} has one instant at a time, and is busy with {instant}.",
         hint: "Wait for it: rota job graph {job} --at {instant}"
     )
-    package let instantOvertaken = Refusal<String, Instant>(
+    package let instantOvertaken = Refusal<Instant, String>(
         "instant-overtaken",
         .conflict,
         "{instant} has been in the serial chain of {job} since, and may have left its data.",
-        hint: "Retry the chain's first job with --again; or a later one, if nothing is shared"
+        hint: "Retry its first job with --again. If nothing is shared: retry --again, mark --force"
     )
     package let againOrGraph = PlainRefusal(
         "again-or-graph",

@@ -53,17 +53,23 @@ extension RunRecord {
 
 extension Trigger {
     /// What it waits for; `isDue`: whether it is its turn, so that only a `hindrance` can hold it.
-    package func wait(at now: Instant, isDue: Bool = true, hindrance: Hindrance? = nil) -> Reason {
+    package func wait(
+        at now: Instant,
+        isDue: Bool = true,
+        isPaused: Bool = false,
+        hindrance: Hindrance? = nil
+    ) -> Reason {
+        if isPaused, cause.waitsInPause { return Reasons.waits.awaitsResume() }
         if isDue, let hindrance, hindrance != .busyChain(key.instant) { return hindrance.wait }
         return switch cause {
-        case .manual where !isDue: Reasons.waits.awaitsRun(nil)
+        case .after where notBefore > now: Reasons.waits.awaitsPrecondition(notBefore)
+        case .manual where !isDue, .after where !isDue: Reasons.waits.awaitsRun(nil)
         case .queued, .replacement, .catchUp: Reasons.waits.awaitsRun(cause.word)
         case .retry, .nodeLoss:
             notBefore > now
                 ? Reasons.waits.awaitsRetry(notBefore, key.attempt)
                 : Reasons.waits.awaitsRetryTurn(key.attempt)
         case .backfill(let author): Reasons.waits.awaitsBackfillTurn(author)
-        case .after where !isDue: Reasons.waits.awaitsJobsOrRun()
         case .part(let node): Reasons.waits.awaitsPart(node, key.shard.description)
         case .schedule, .manual, .after: Reasons.waits.awaitsNode()
         }

@@ -77,5 +77,9 @@ package final class SkipReasons: Catalogue {
         "rival-under-way",
         "run {run} (due {due}, on {node}) was under way"
     )
+    package let chainUnderWay = PlainSentence(
+        "chain-under-way",
+        "its serial chain was busy with another instant"
+    )
     package let otherUnderWay = PlainSentence("other-under-way", "another run was under way")
 }

@@ -45,7 +45,8 @@ struct SkipWords: Equatable, Sendable {
         let policy = facts.job.spec.overlap
         let rival =
             facts.rival.map { Reasons.skips.rivalUnderWay($0.id, $0.key.instant, $0.node) }
-            ?? Reasons.skips.otherUnderWay()
+            ?? (facts.job.spec.flow.isSerial
+                ? Reasons.skips.chainUnderWay() : Reasons.skips.otherUnderWay())
         let reason: Reason
         let remedy: VerdictView.Remedy
         switch policy {

@@ -24,10 +24,11 @@ package final class WaitReasons: Catalogue {
         "awaits-backfill-turn",
         "for its turn in the backfill of {author}"
     )
-    package let awaitsJobsOrRun = PlainSentence(
-        "awaits-jobs-or-run",
-        "for the jobs before it, or for the run under way to end"
+    package let awaitsPrecondition = Sentence<Instant>(
+        "awaits-precondition",
+        "for the jobs before it, until {until}"
     )
+    package let awaitsResume = PlainSentence("awaits-resume", "for its job's pause to end")
     package let awaitsPart = Sentence<NodeName?, String>(
         "awaits-part",
         "for [[{node}||a node]] to take part {part}"

@@ -76,7 +76,8 @@ package struct WhyReport: Equatable, Sendable {
         let isWaiting = facts.waiting.contains { $0.key.instant == facts.at }
         // A range of skips may reach over what a calendar took out; it was not among them.
         if let skip = facts.skip, facts.calling != .takenOut,
-            skip.reason != .after || facts.runs.isEmpty
+            facts.runs.isEmpty
+                || skip.reason != .after && !(skip.reason == .paused && facts.first != nil)
         {
             skipped(skip, facts)
         }
@@ -87,7 +88,11 @@ package struct WhyReport: Equatable, Sendable {
             let reason =
                 isHeld
                 ? Reasons.waits.awaitsJobs(facts.job.spec.flow.jobsBefore, trigger.notBefore)
-                : trigger.wait(at: facts.now, hindrance: isDue ? facts.hindrance : nil)
+                : trigger.wait(
+                    at: facts.now,
+                    isPaused: facts.job.isPaused(at: facts.now),
+                    hindrance: isDue ? facts.hindrance : nil
+                )
             say(.waiting, reason)
             if facts.runs.isEmpty { verdict = .waiting }
         }
@@ -151,7 +156,8 @@ package struct WhyReport: Equatable, Sendable {
     private mutating func undecided(_ facts: WhyFacts) {
         if facts.at > facts.now {
             verdict = .toCome
-            if facts.clock.isPaused {
+            // A follower has its first job's clock, and its own pauses.
+            if facts.clock.isPaused || facts.job.isPaused(at: facts.at) {
                 verdict = .paused
                 say(.notRun, Reasons.why.unlessResumed())
                 remedies.append(facts.resuming())
@@ -215,7 +221,8 @@ package struct WhyReport: Equatable, Sendable {
         setting = words.setting
         say(words.verdict == .missed ? .missed : .skipped, Self.range(skip, words.reason))
         // The store keeps what was skipped, not the policies of the time.
-        if words.setting != nil, facts.updatedAt > facts.at, !facts.isDeleted {
+        if words.setting != nil, facts.updatedAt > max(facts.at, facts.createdAt), !facts.isDeleted
+        {
             say(.more, Reasons.why.jobEditedSince(facts.updatedAt))
         }
         guard !facts.isDeleted else { return }

@@ -57,6 +57,8 @@ package enum FlowOrder: Equatable, Sendable {
         package let author: String
         package var reason = ""
         package var results: [String: String] = [:]
+        /// Whether it is taken also after another instant has been in its serial chain.
+        package var isForced = false
 
         package init(_ job: UID, _ instant: Instant, as state: RunState, _ run: RunID, by: String) {
             self.job = job

@@ -66,9 +66,12 @@ extension FlowStep {
             parts.owners[name] = nil
         }
         take(given, dropped: [:], part: place)
-        let lists = parts.results
-        parts = StepParts()
-        parts.results = lists
+        // Enough for a second mark to take the place of this one.
+        var kept = StepParts()
+        kept.results = parts.results
+        kept.owners = parts.owners
+        kept.failed = [place]
+        parts = kept
     }
 
     /// Forgets what the failed parts have set or lost, since they run again.
@@ -154,6 +157,9 @@ extension FlowStep {
         if !last.cause.isPart {
             results = last.values.results
             dropped = last.values.dropped
+        }
+        if last.values.isMark, runs.contains(where: \.cause.isPart) {
+            for name in results.keys { dropped[ResultName.partsPrefix + name] = .forgotten }
         }
         guard flow.isFollower else { return }
         if case .manual = first.cause { isAlone = first.key.attempt == 1 && !first.values.isMark }

@@ -169,7 +169,10 @@ extension StoreModel {
             for uid in job.flow.followers {
                 guard let follower = self.job(uid), follower.flow.isFollower else { continue }
                 var step = step(uid, instant)
-                if step.phase == .begun, !takeBackStart(step, of: uid, instant) {
+                // After a restore, one may have begun of which nothing is left.
+                if step.phase == .begun, !takeBackStart(step, of: uid, instant),
+                    isBusy(follower, at: instant)
+                {
                     step.outdated.insert(job.name.name)
                     save(step, uid, instant, at: now)
                     continue

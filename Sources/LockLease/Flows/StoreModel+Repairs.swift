@@ -31,7 +31,7 @@ extension StoreModel {
         if let busy = rivalInstant(of: job, instant, evenAsFirst: step.parts.count > 0) {
             return FlowOutcome(.chainBusy(busy))
         }
-        if order.scope != .again, let later = overtaker(of: job, instant) {
+        if order.scope != .again, let later = overtaker(of: step, job, instant) {
             return FlowOutcome(.overtaken(later))
         }
         guard keepsPrecondition(&step, of: job) else { return FlowOutcome(.notReached) }
@@ -46,17 +46,21 @@ extension StoreModel {
     }
 
     /// Has a step that ran by its precondition hear that anew; answers whether it still holds.
+    ///
+    /// Parts that run again keep the inputs that the others have had.
     mutating func keepsPrecondition(_ step: inout FlowStep, of job: JobCursor) -> Bool {
         guard job.flow.within != nil, step.phase == .ended, step.meets(job.flow) else {
             return true
         }
+        var judged = step
         for need in job.flow.needs {
             guard let instant = step.awaited[need.name], !self.step(need.job, instant).isBlank
             else { continue }
-            step.heard[need.name] = nil
-            hear(need, instant, &step, for: job)
+            judged.heard[need.name] = nil
+            hear(need, instant, &judged, for: job)
         }
-        return step.meets(job.flow)
+        if step.parts.count == 0 { step = judged }
+        return judged.meets(job.flow)
     }
 
     /// Gives `step` its next attempt, with the inputs that it has had.
@@ -95,6 +99,9 @@ extension StoreModel {
             let busy = rivalInstant(of: job, instant, evenAsFirst: true)
         {
             return FlowOutcome(.chainBusy(busy))
+        }
+        if !order.isForced, leadsChain(job), let later = overtaker(of: step, job, instant) {
+            return FlowOutcome(.overtaken(later))
         }
         // One that was passed over may not have heard what its chain was started with.
         for need in job.flow.needs
@@ -154,7 +161,7 @@ extension StoreModel {
         job.gate.flow == nil ? rebuiltStep(job.uid, instant) : step(job.uid, instant)
     }
 
-    private mutating func isBusy(_ job: JobCursor, at instant: Instant) -> Bool {
+    mutating func isBusy(_ job: JobCursor, at instant: Instant) -> Bool {
         instantsUnderWay(of: job.uid) { _ in true }.contains(instant)
     }
 }

@@ -114,12 +114,15 @@ extension StoreModel {
         return busyInstant(inChainOf: first, besides: instant)
     }
 
-    /// The last instant that has been in the serial chain of a follower after this one, if any has.
-    mutating func overtaker(of job: JobCursor, _ instant: Instant) -> Instant? {
-        guard job.flow.isFollower, let first = path(to: job, at: instant)?.last, first.flow.isSerial
+    /// The last instant that has been in the serial chain of `step` after this one, if any has.
+    ///
+    /// A first job brings its data anew, unless some of its parts have gone well and stay.
+    mutating func overtaker(of step: FlowStep, _ job: JobCursor, _ instant: Instant) -> Instant? {
+        guard job.flow.isFollower || step.parts.ended > step.parts.failed.count,
+            let first = path(to: job, at: instant)?.last, first.flow.isSerial
         else { return nil }
         let later = (index(of: first.uid)?.over ?? []).reversed().prefix { $0 != instant }
-        return later.first { step(first.uid, $0).attempt > 0 }
+        return later.first { self.step(first.uid, $0).attempt > 0 }
     }
 
     /// From `job` up to its chain's first job; `nil` if the instant is not the chain's.

@@ -63,8 +63,8 @@ extension StoreModel {
             guard let busy = rivalInstant(of: job, instant, evenAsFirst: hasParts) else { continue }
             return FlowOutcome(.chainBusy(busy))
         }
-        // A first job that runs again brings its data anew.
-        if let job = wanting.first, let later = overtaker(of: job, instant) {
+        if let job = wanting.first, let later = overtaker(of: step(job.uid, instant), job, instant)
+        {
             return FlowOutcome(.overtaken(later))
         }
         var before = wanting.map { step($0.uid, instant) }

@@ -70,7 +70,7 @@ enum Chains {
             if let tree = try await asking.get(Endpoints.tree(run)) {
                 let steps = tree.items.filter { job == nil || $0.name == job }
                 if !steps.contains(where: \.goesOn) {
-                    return .chain(tree, wentWell: steps.compactMap(\.end).allSatisfy(\.wentWell))
+                    return .chain(tree, wentWell: steps.allSatisfy(\.content.isSound))
                 }
             }
             try await asking.pause(.milliseconds(250), while: "it goes on: rota run tree \(run)")

@@ -20,6 +20,7 @@ enum Repairs {
         from: Noun.job.source
     )
     static let result = Option.repeated("set", "NAME=VALUE", "A result for the jobs after it")
+    static let force = Option.flag("force", "Also if another instant has been in its serial chain")
 
     /// Shows what a retry of each of the runs would do.
     static func plan(_ ids: [String], _ session: Session) async throws(Failure) -> ExitCode {
@@ -60,6 +61,7 @@ enum Repairs {
         }
         body.job = given.text(job)
         body.reason = given.text(Chains.reason)
+        body.isForced = given.has(force)
         body.results = try given.assignments(result)
         let question = Endpoints.markRun(RunID(given.run), body: body)
         let mark = try await session.api.change(question, key: session.world.clock.uniqueKey())

@@ -24,7 +24,7 @@ extension RotaTable {
             "Record that a step was done by hand",
             details: "The jobs after it go on. The audit log and the run say who did it.",
             arguments: [runID, Repairs.end],
-            options: [Chains.reason, Repairs.result, Repairs.job],
+            options: [Chains.reason, Repairs.result, Repairs.job, Repairs.force],
             examples: [Example("rota run mark etl/load succeeded --set rows=1200", "")]
         ),
         .list("backfill", "List the backfills of the last 30 days", options: [Backfills.job]),

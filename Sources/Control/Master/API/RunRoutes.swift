@@ -172,6 +172,7 @@ struct RunRoutes: Sendable {
         wish.job = body.job
         wish.why = body.reason ?? ""
         wish.results = body.results
+        wish.isForced = body.isForced
         let run = try await master.operations.mark(
             request.path,
             wish,

@@ -47,7 +47,8 @@ struct TriggerRoutes: Sendable {
         for trigger in found {
             let isDue = due.contains(trigger.id)
             let hindrance = isDue ? try await sight.hindrance(of: trigger.name) : nil
-            let wait = trigger.wait(at: now, isDue: isDue, hindrance: hindrance)
+            let isPaused = await sight.job(trigger.name)?.job.isPaused(at: now) == true
+            let wait = trigger.wait(at: now, isDue: isDue, isPaused: isPaused, hindrance: hindrance)
             let view = TriggerView(trigger, waiting: wait)
             guard page.add(view, cursor: "") else { break }
         }

@@ -105,6 +105,7 @@ struct GraphViewer {
         }
         item.note = item.reasons.map(\.text).joined(separator: "; ")
         item.results = step.results
+        item.cutAt = step.cutAt
         if step.parts.count > 0 { item.parts = GraphView.Parts(step.parts) }
         return item
     }

@@ -87,6 +87,7 @@ extension BackfillView {
         pause = backfill.pause.map(PauseView.init)
         id = backfill.id
         isSerial = backfill.isSerial
+        pausedFollowers = backfill.pausedFollowers
         preconditions = backfill.preconditions
     }
 }
@@ -116,7 +117,7 @@ extension BackfillStatusView {
             Item { item in
                 item.instant = found.instant
                 item.state = Word(found.state)
-                item.job = found.run?.name.name
+                item.job = found.run?.name.name ?? found.pausedJob
                 item.run = found.run?.id
             }
         }

@@ -12,6 +12,7 @@ internal import Vocabulary
 /// Finds the hindrances of many jobs, and looks at each job, pool and tenant once.
 struct HindranceSight {
     private let master: MasterParts
+    private var jobs: [ObjectKey: (uid: UID, job: Job)] = [:]
     private var ofJobs: [ObjectKey: Hindrance?] = [:]
     private var ofPools: [ObjectKey: Hindrance?] = [:]
     private var ofTenants: [String: Hindrance?] = [:]
@@ -28,10 +29,19 @@ struct HindranceSight {
         return found
     }
 
-    private mutating func find(_ key: ObjectKey) async throws(Problem) -> Hindrance? {
+    /// `nil` for one that is gone or cannot be read.
+    mutating func job(_ key: ObjectKey) async -> (uid: UID, job: Job)? {
+        if let known = jobs[key] { return known }
         guard let record = try? await master.replica.record(key), !record.isDeleted,
-            let spec = try? Editor.decode(record).spec
+            let job = try? Editor.decode(record)
         else { return nil }
+        jobs[key] = (record.uid, job)
+        return (record.uid, job)
+    }
+
+    private mutating func find(_ key: ObjectKey) async throws(Problem) -> Hindrance? {
+        guard let (uid, job) = await job(key) else { return nil }
+        let spec = job.spec
         if let name = spec.flow.pool,
             let full = try await pool(ObjectKey(tenant: key.tenant, kind: .pool, name: name))
         {
@@ -39,8 +49,8 @@ struct HindranceSight {
         }
         if let usedUp = try await quota(of: key.tenant) { return usedUp }
         let members = master.gossip.members
-        let placement = Placement(of: record.uid, spec, tenant: key.tenant, among: members)
-        guard placement.able.isEmpty else { return try await chain(of: record.uid, spec) }
+        let placement = Placement(of: uid, spec, tenant: key.tenant, among: members)
+        guard placement.able.isEmpty else { return try await chain(of: uid, spec) }
         let lacksWorker = placement.places.contains {
             $0.obstacle?.code == Reasons.obstacles.nodeHasNoWorker.code
         }

@@ -70,7 +70,7 @@ package struct PingState: Equatable, Sendable {
         func next(after last: Instant) -> Instant? {
             schedule.map { $0?.next(after: last) } ?? last.advanced(by: task.period)
         }
-        for pause in job.plannedPauses where last < pause.end {
+        for pause in job.plannedPauses.map(\.begun) where last < pause.end {
             guard let due = next(after: last), pause.since < due.advanced(by: task.grace) else {
                 break
             }

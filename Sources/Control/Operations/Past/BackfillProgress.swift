@@ -11,6 +11,8 @@ package struct BackfillProgress: Equatable, Sendable {
         package let state: BackfillStatusView.InstantState
         /// The run that is under way, or has gone wrong; else the last.
         package var run: RunRecord?
+        /// The job whose pause has cut it.
+        package var pausedJob: String?
     }
 
     /// What the store has of the chain's jobs.
@@ -18,6 +20,7 @@ package struct BackfillProgress: Equatable, Sendable {
         package var waiting: [Trigger] = []
         package var runs: [RunRecord] = []
         package var skips: [UID: [SkipRange]] = [:]
+        package var names: [UID: String] = [:]
 
         package init() {}
     }
@@ -63,9 +66,12 @@ package struct BackfillProgress: Equatable, Sendable {
             if let failure = Self.failure(among: own) {
                 return Item(instant: instant, state: .failed, run: failure)
             }
-            let isCut =
-                cut[instant]?.contains { job in !own.contains { $0.key.job == job } } == true
-            return Item(instant: instant, state: isCut ? .cut : .succeeded, run: isCut ? nil : last)
+            let paused = (cut[instant] ?? []).filter { job in !own.contains { $0.key.job == job } }
+            guard !paused.isEmpty else {
+                return Item(instant: instant, state: .succeeded, run: last)
+            }
+            let name = paused.compactMap { traces.names[$0] }.min()
+            return Item(instant: instant, state: .cut, pausedJob: name)
         }
     }
 

@@ -11,6 +11,8 @@ package struct MarkWish: Equatable, Sendable {
     package var job: String?
     package var why = ""
     package var results: [String: String] = [:]
+    /// Whether it is taken also after another instant has been in its serial chain.
+    package var isForced = false
 
     package init(_ state: RunState) { self.state = state }
 

@@ -58,8 +58,12 @@ extension GraphView {
         package var run: RunView??
         package var results: [String: String]?
         package var parts: Parts?
+        package var cutAt: Instant?
 
         package init() {}
+
+        /// Whether nothing has gone wrong with it, and no pause has kept it from its turn.
+        package var isSound: Bool { cutAt == nil && end?.wentWell != false }
 
         /// Whether more will come of it at the instant.
         package var goesOn: Bool { [.waiting, .run(.open)].contains(state?.known) }
@@ -83,6 +87,7 @@ extension GraphView {
             .optional("run", \.run, "Its newest run then; of parts, one that ended as the whole."),
             .optional("results", \.results, "What `::set` has said.", as: ["rows": "1200"]),
             .optional("parts", \.parts, "How far its parts are, if it has any."),
+            .optional("cut_at", \.cutAt, "When it was passed over because it was paused."),
         ])
     }
 

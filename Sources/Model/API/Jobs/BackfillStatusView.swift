@@ -38,7 +38,12 @@ package struct BackfillStatusView: Payload {
         package static let table = FieldTable<Self>([
             .always("instant", \.instant, "When it was due."),
             .always("state", \.state, "How it stands in the whole chain."),
-            .always("job", \.job, "The job of `run`.", as: "load"),
+            .always(
+                "job",
+                \.job,
+                "The job of `run`, or the one whose pause has cut it.",
+                as: "load"
+            ),
             .always("run", \.run, "The run that is under way or has gone wrong; else the last."),
         ])
     }

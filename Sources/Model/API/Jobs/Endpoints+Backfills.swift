@@ -114,6 +114,7 @@ package struct BackfillView: Payload {
     package var pause: PauseView?
     package var id: String?
     package var isSerial: Bool?
+    package var pausedFollowers: [String] = []
     package var preconditions: [String] = []
 
     package init() {}
@@ -143,6 +144,12 @@ package struct BackfillView: Payload {
             as: .of(BackfillStatusView.exampleID)
         ),
         .optional("serial", \.isSerial, "Of a chain: whether it has one instant at a time."),
+        .standard(
+            "paused_followers",
+            \.pausedFollowers,
+            "The later jobs at which each instant will stop, since they are paused.",
+            as: ["mail"]
+        ),
         .standard(
             "preconditions",
             \.preconditions,

@@ -74,6 +74,7 @@ package struct MarkRequest: Payload {
     package var job: String?
     package var reason: String?
     package var results: [String: String] = [:]
+    package var isForced = false
 
     package init() {}
 
@@ -93,6 +94,11 @@ package struct MarkRequest: Payload {
             \.results,
             "What it hands on to the jobs after it.",
             as: ["rows": "1200"]
+        ),
+        .standard(
+            "force",
+            \.isForced,
+            "Also if another instant has been in its serial chain since."
         ),
     ])
 }
