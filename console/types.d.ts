@@ -55,7 +55,7 @@ declare namespace API {
   }
   interface Attention {
     /** What sort of trouble it is. */
-    kind: 'failing' | 'homeless' | 'blocking' | 'unreadable' | 'member' | 'messages' | 'restore' | 'sealed' | 'waiting' | 'approval' | 'worker' | 'store';
+    kind: 'failing' | 'homeless' | 'blocking' | 'unreadable' | 'member' | 'messages' | 'restore' | 'sealed' | 'waiting' | 'approval' | 'worker' | 'store' | 'timers';
     /** The job that has it; empty if it is of none. */
     job: string;
     /** The trouble in words. */
@@ -83,7 +83,7 @@ declare namespace API {
     /** The id of its incident. */
     incident?: string;
     /** The kinds of all its incidents, that one's first. */
-    troubles?: Array<'unreadable' | 'no-node' | 'failed' | 'lost' | 'approval' | 'not-started' | 'too-long' | 'late' | 'no-worker' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore'>;
+    troubles?: Array<'unreadable' | 'no-node' | 'failed' | 'lost' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'no-worker' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore'>;
     /** Who has taken it on, or has asked for quiet. */
     silence?: Silence;
     /** Whether it comes and goes. */
@@ -242,6 +242,8 @@ declare namespace API {
     ledger?: string;
     /** Runs or skips, packed. */
     past?: string;
+    /** Timers, packed; restore them after their jobs. */
+    timers?: string;
     /** Parts of the logs of those runs. */
     logs?: Array<any>;
     /** The logs that it lacks. */
@@ -567,6 +569,12 @@ declare namespace API {
     /** When it was passed over because it was paused. */
     cut_at?: string;
   }
+  interface Hook {
+    /** Only `accepted` starts the job. */
+    result: 'accepted' | 'repeated' | 'ignored';
+    /** The key of its timer. */
+    timer: string | null;
+  }
   interface ICalendar {
     /** Its days as `include` and `exclude`. */
     spec: CalendarSpec;
@@ -579,7 +587,7 @@ declare namespace API {
     /** Whose it is. */
     tenant: string;
     /** What is wrong. */
-    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'approval' | 'not-started' | 'too-long' | 'late' | 'no-worker' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore';
+    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'no-worker' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore';
     /** The job, app, channel or member. */
     subject: string;
     /** When it began. */
@@ -1054,7 +1062,7 @@ declare namespace API {
     /** Its id. */
     incident: string;
     /** What is wrong. */
-    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'approval' | 'not-started' | 'too-long' | 'late' | 'no-worker' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore';
+    kind: 'unreadable' | 'no-node' | 'failed' | 'lost' | 'approval' | 'not-started' | 'too-long' | 'late' | 'timers' | 'no-worker' | 'node-down' | 'runner-silent' | 'session-lost' | 'clock-off' | 'list-diverged' | 'disk-full' | 'ends-late' | 'store-trouble' | 'channel-trouble' | 'succeeded' | 'killed' | 'member-trouble' | 'courier-trouble' | 'value-missing' | 'restore';
     /** The job or member. */
     subject: string;
     /** Whether it tells of the end. */
@@ -1734,6 +1742,60 @@ declare namespace API {
   interface TenantStatus {
     /** Of each quota that it has, and of `jobs`, `running` and `tokens`. */
     used: Record<string, number>;
+  }
+  interface Timer {
+    /** The name of its job. */
+    job: string;
+    /** The caller's name for it. */
+    key: string;
+    /** Where it stands. */
+    state: 'waiting' | 'running' | 'done' | 'cancelled' | 'expired' | 'failed';
+    /** The time that it was set for. */
+    due: string;
+    /** While it waits: when it may start. Else: since when it is in its state. */
+    at: string;
+    /** The time beyond which no replacement moves it. */
+    not_after?: string;
+    /** Of the replacement that follows the run under way. */
+    next_due?: string;
+    /** What its task gets. */
+    payload?: any;
+    /** Those that it was given. */
+    parameters?: Record<string, string>;
+    /** How many it has had since it was set. */
+    attempts: number;
+    /** The newest of them. */
+    run: string | null;
+    /** What has become of it, or what it waits for. */
+    verdict: string;
+    /** Each of `verdict` with its code and values. */
+    verdict_coded?: Array<Reason>;
+    /** Of a single timer: its last five runs, the oldest first. */
+    runs?: Array<Run>;
+  }
+  interface TimerBatch {
+    /** One for each change, in their order. */
+    items: Array<TimerChange>;
+  }
+  interface TimerChange {
+    /** The timer's. */
+    key: string;
+    /** Of a cancel: `cancelled` if it will never start, and `started` if it has. */
+    result: 'created' | 'replaced' | 'kept' | 'cancelled' | 'started' | 'retried' | 'nothing-to-retry' | 'over-quota';
+    /** Where the timer stands now; null if there is none. */
+    state: 'waiting' | 'running' | 'done' | 'cancelled' | 'expired' | 'failed' | null;
+    /** The time that it is set for. */
+    due: string | null;
+    /** Its newest run, if it has started. */
+    run: string | null;
+  }
+  interface TimerPageWithTimerCounts {
+    /** Those of this page. */
+    items: Array<Timer>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+    /** How many the job has in each state. */
+    counts: Record<string, number>;
   }
   interface Token {
     /** Always `token`. */

@@ -53,12 +53,14 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case serialChains
     /// Pauses and silences that begin later.
     case plannedQuiet
+    /// Timers, webhooks, and the rates of pools.
+    case timers
 
     package var since: Release {
         switch self {
         case .runEvents, .runQuotas, .flows: Release(0, 2, 0)
         case .jsonNames, .laterQuotas, .broughtFiles, .remadeTenants, .applySets, .storedSecrets,
-            .channelFields, .troubleKinds, .serialChains, .plannedQuiet:
+            .channelFields, .troubleKinds, .serialChains, .plannedQuiet, .timers:
             Release(0, 3, 0)
         }
     }
@@ -70,7 +72,8 @@ package enum ClusterFeature: CaseIterable, Sendable {
         switch self {
         case .storedSecrets: true
         case .runEvents, .runQuotas, .flows, .jsonNames, .laterQuotas, .broughtFiles,
-            .remadeTenants, .applySets, .channelFields, .troubleKinds, .serialChains, .plannedQuiet:
+            .remadeTenants, .applySets, .channelFields, .troubleKinds, .serialChains, .plannedQuiet,
+            .timers:
             false
         }
     }

@@ -41,6 +41,7 @@ extension ClusterFeature {
         switch self {
         case .flows: job.needsFlows
         case .serialChains: job.flow.isSerial
+        case .timers: job.timers != nil
         case .jsonNames: job.hasJSONNames
         case .broughtFiles: !job.brought.isEmpty
         case .storedSecrets: !job.secrets.storedNames.isEmpty

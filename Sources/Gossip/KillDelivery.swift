@@ -71,7 +71,7 @@ extension GossipMachine {
             tell(shards, inPartsOf: Self.settledPerFrame, targets) { .passed($0) }
         case .ran(let lastNodes):
             tell(lastNodes, inPartsOf: Self.lastNodesPerFrame, targets) { .ran($0) }
-        case .triggers, .post:
+        case .triggers, .post, .timers:
             for target in targets {
                 send([.signal(0, signal, from: me.name)], to: target.address)
             }

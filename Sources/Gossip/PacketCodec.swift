@@ -165,6 +165,7 @@ private enum SignalCode {
     static let passed: UInt8 = 4
     static let ran: UInt8 = 5
     static let post: UInt8 = 6
+    static let timers: UInt8 = 7
 }
 
 extension ByteWriter {
@@ -195,6 +196,11 @@ extension ByteWriter {
             byte(SignalCode.triggers)
         case .post:
             byte(SignalCode.post)
+        case .timers(let hint):
+            byte(SignalCode.timers)
+            text(hint.job.text)
+            signed(hint.at.unixMilliseconds)
+            signed(Int64(hint.lanes.rawValue))
         }
     }
 
@@ -232,6 +238,13 @@ extension ByteReader {
         case SignalCode.ran: return .ran(try lastNodes())
         case SignalCode.triggers: return .triggers
         case SignalCode.post: return .post
+        case SignalCode.timers:
+            let job = UID(try text("a job", upTo: WireLimit.name))
+            let at = try instant()
+            let lanes = try signed("lanes", within: Int64(UInt16.max))
+            return .timers(
+                TimerHint(job: job, at: at, lanes: TimerLanes(rawValue: UInt16(clamping: lanes)))
+            )
         case _: return nil
         }
     }

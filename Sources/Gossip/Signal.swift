@@ -31,4 +31,6 @@ package enum Signal: Equatable, Sendable {
     case triggers
     /// The store has a failure or a message for the courier: best effort, once to everybody.
     case post
+    /// Timers of a job will be due soon: best effort, once to everybody.
+    case timers(TimerHint)
 }

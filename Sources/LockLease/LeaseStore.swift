@@ -241,6 +241,26 @@ package protocol LeaseStore: Sendable {
         posting writes: [LedgerWrite]
     ) async throws(StoreError) -> Trigger?
 
+    // MARK: Timers
+
+    /// Carries out `order` on timers of one job.
+    ///
+    /// Each timer is linearizable, so a cancel and a claim of it exclude each other. Rules 3, 4 and 6
+    /// hold for each key. Any order but a claim may be sent again after an unknown outcome. What such
+    /// a claim has won is found among the running timers, by its nonce. etcd takes a large order in
+    /// several commits; if it meets an obstacle in between, the answers are of its first items.
+    ///
+    /// - Throws: ``StoreError/sessionLost`` for a claim.
+    func timers(
+        _ order: TimerOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> TimerOutcome
+    func timers(_ query: TimerQuery) async throws(StoreError) -> [TimerRecord]
+    /// Its cost grows with the jobs that have timers; on etcd also with the timers.
+    func timerCensus() async throws(StoreError) -> TimerCensus
+    /// How many timers a tenant may keep unless its quota says otherwise; `nil`: any number.
+    var timerLimit: Int? { get }
+
     // MARK: Kills and records
 
     /// Records an order to end `run`; a trigger that waits to retry it is removed as well.
@@ -306,6 +326,9 @@ extension LeaseStore {
         else { throw .sessionLost }
         _ = try await renew(session)
     }
+
+    /// For a store that grows with its disk.
+    package var timerLimit: Int? { nil }
 
     /// For a store that knows nothing of processes.
     package func holdFile(of session: SessionID) async -> String? { nil }

@@ -176,6 +176,9 @@ extension NodeParts {
             await tellTags()
             await enter(gossip.members)
         case .post: await wakeCourier()
+        case .timersEnded(let job, let hint):
+            await dispatcher.timers(.recorded(job))
+            if let hint { await gossip.send(.timers(hint), to: nil) }
         case .session(let news): await carry(news)
         case .runner(.known(let orders)):
             for order in orders { copier?.track(order) }
@@ -191,7 +194,7 @@ extension NodeParts {
             }
         case .runner(.report(let report)):
             counters.record(report.state)
-            copier?.ended(report.run)
+            copier?.ended(report)
             mailings.ended(report)
             await broker.ended(report.run)
             await dispatcher.ended(report)
@@ -217,6 +220,7 @@ extension NodeParts {
             triggerWatch.refresh()
             await gossip.send(.triggers, to: nil)
         case .refresh: listErrand.wish(())
+        case .kill(let order): await runner.kill(order)
         // It does not wait its turn among the news.
         case .start: break
         }
@@ -239,6 +243,7 @@ extension NodeParts {
         case .signal(.ran(let lastNodes), from: _): await dispatcher.ran(lastNodes)
         case .signal(.triggers, from: _): triggerWatch.refresh()
         case .signal(.post, from: _): courierBell.ring()
+        case .signal(.timers(let hint), from: _): await dispatcher.timers(.hint(hint))
         }
     }
 
@@ -285,6 +290,16 @@ extension NodeParts {
         }
     }
 
+    /// A job that has lost its timers keeps what they have left as long as any job would.
+    private func pruneTimers() async throws(StoreError) {
+        _ = try await store.pruneTimers { uid in
+            guard let job = try? await replica.definitions(of: [uid])[uid]?.get() else {
+                return nil
+            }
+            return (job.spec.timers ?? TimerSpec()).keep
+        }
+    }
+
     /// Applies retention to logs here and to the store's records, once in a while.
     func prune() async {
         let retention = settings.retention
@@ -314,6 +329,7 @@ extension NodeParts {
                 try? await store.addUpRuns()
                 let rows = try await store.prune(StoreRetention())
                 try await store.pruneTotals(at: policy.now)
+                try await pruneTimers()
                 if rows > 0 { log.info("pruned", ["rows": "\(rows)"]) }
             } catch {
                 log.warning("prune.failed", ["error": "\(error)"])

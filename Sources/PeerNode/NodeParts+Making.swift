@@ -46,6 +46,7 @@ extension NodeParts {
             log: log,
             triggered: { newsQueue.post(.dispatcher(.triggered)) },
             failed: { newsQueue.post(.post) },
+            timersEnded: { newsQueue.post(.timersEnded($0, TimerHint($1.soon, of: $0))) },
             recorded: { run in runner.assumeIsolated { $0.recorded(run) } }
         )
         let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
@@ -219,7 +220,12 @@ extension NodeParts {
         return Dispatcher(
             loop: loop,
             store: services.store,
-            machine: DispatchMachine(me: me, scheduler: scheduler, slots: settings.slots),
+            machine: DispatchMachine(
+                me: me,
+                scheduler: scheduler,
+                slots: settings.slots,
+                seed: SecureRandom.seed()
+            ),
             log: log,
             definitions: {
                 let jobs = await definitions(of: $0, in: services.replica, log)

@@ -121,4 +121,6 @@ enum NodeNews: Sendable {
     case apps
     /// The store has failures for the courier.
     case post
+    /// The store has ends of a job's timers, of which some may wait for another attempt.
+    case timersEnded(UID, TimerHint?)
 }

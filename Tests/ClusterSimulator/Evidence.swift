@@ -83,6 +83,7 @@ final class Evidence {
         let node = world.nodes[task.host]
         tasks[grant.run] = task
         hosts[task.host, default: []].append(task)
+        if let key = grant.cause.timer { return world.timerClients?.started(grant, of: key) ?? () }
         let start = Start(
             run: grant.run,
             key: grant.key,

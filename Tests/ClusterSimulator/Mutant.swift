@@ -78,4 +78,10 @@ package enum Mutant: String, CaseIterable, Sendable {
     case againLeavesFollowers = "again-leaves-followers"
     /// A backfill's next instant waits only for the first job.
     case backfillSideBySide = "backfill-side-by-side"
+    /// A cancel is called in time because its timer was waiting a moment before.
+    case cancelByEarlierLook = "cancel-by-earlier-look"
+    /// A timer whose node has died is taken for one that never began.
+    case lostTimerReturned = "lost-timer-returned"
+    /// Nobody looks at the timers that run.
+    case timersNotAudited = "timers-not-audited"
 }

@@ -49,6 +49,8 @@ package enum MutationGate {
         case .sendingForgotten: [.alerts, .crash, .points]
         case .deadlineIgnored, .courierUnfenced: [.alerts, .pause, .points]
         case .retryIsNewInstant, .againLeavesFollowers, .backfillSideBySide: [.repairs]
+        case .cancelByEarlierLook: [.timers]
+        case .lostTimerReturned, .timersNotAudited: [.timers, .crash]
         }
     }
 

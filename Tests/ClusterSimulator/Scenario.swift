@@ -26,6 +26,8 @@ package struct ScenarioOutcome: Equatable, Sendable {
     var comparisons: Int
     /// Orders of a person that have changed a chain.
     package var repairs: Int
+    /// Timers whose task has begun.
+    package var timers: Int
     /// The last lines before and after the first violation, if they were asked for.
     package var timeline: [String]
 }
@@ -58,7 +60,7 @@ package struct Scenario: Sendable {
         var setup = Setup()
         // One that came later is drawn by itself: the others' seeds keep what they were known for.
         let isLate = {
-            [Trouble.masterClock, .flows, .quickRetries, .alerts, .repairs].contains($0)
+            [Trouble.masterClock, .flows, .quickRetries, .alerts, .repairs, .timers].contains($0)
         }
         var drawn = Trouble.allCases.filter { trouble in
             !isLate(trouble) && draw(0...(trouble == .blackout ? 29 : 3)) == 0
@@ -89,15 +91,12 @@ package struct Scenario: Sendable {
         return Self(seed: seed, troubles: troubles + [.alerts], mutant: mutant, hours: hours)
     }
 
-    /// The scenario of `seed` with a chain that somebody keeps repairing.
-    package static func withRepairs(
-        seed: UInt64,
-        mutant: Mutant? = nil,
-        hours: Int64? = nil
-    ) -> Self {
+    /// The scenario of `seed` with those who keep `adding` work: `repairs` or `timers`.
+    package init(seed: UInt64, adding trouble: Trouble, mutant: Mutant? = nil, hours: Int64? = nil)
+    {
         // A store that forgets commits forgets orders that the checker has seen.
         let troubles = Self(seed: seed).troubles.filter { ![.rollback, .failover].contains($0) }
-        return Self(seed: seed, troubles: troubles + [.repairs], mutant: mutant, hours: hours)
+        self.init(seed: seed, troubles: troubles + [trouble], mutant: mutant, hours: hours)
     }
 
     /// Days on which clocks change somewhere, and days like any other.
@@ -129,6 +128,7 @@ package struct Scenario: Sendable {
         world.makeJobs()
         if setup.has(.flows) { world.makeFlows() }
         if setup.has(.repairs) { world.repairing = Repairing(world) }
+        if setup.has(.timers) { world.timerClients = TimerClients(world) }
         // Masters and nodes of a new cluster need a moment to find each other.
         world.evidence.trouble(nil, from: 0, to: setup.term)
         if setup.has(.alerts) { world.alerting = Alerting(world) }
@@ -148,6 +148,7 @@ package struct Scenario: Sendable {
             world.run(until: world.now + setup.term * 8 + .minutes(4))
             Checker(world).run()
             world.alerting?.finish()
+            world.timerClients?.finish()
             if let graph = world.repairing?.graph { world.repairing?.checker.finish(graph) }
         }
         return outcome(of: world)
@@ -170,6 +171,7 @@ package struct Scenario: Sendable {
             arrivals: world.alerting?.arrivals.count ?? 0,
             comparisons: world.alerting?.comparisons ?? 0,
             repairs: world.repairing?.checker.repairs ?? 0,
+            timers: world.timerClients?.starts.count ?? 0,
             timeline: timeline(of: world)
         )
     }

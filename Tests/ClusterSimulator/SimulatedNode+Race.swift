@@ -32,6 +32,7 @@ extension SimulatedNode {
             case .place(let lastNodes): tell(.ran(lastNodes))
             case .wake(let instant): wake(at: instant)
             case .refresh: catchUp()
+            case .timers(let action): perform(action)
             }
         }
     }
@@ -294,6 +295,9 @@ extension SimulatedNode {
             return handle(.adopted([order]))
         }
         let chance = Double(world.draw(0...99)) / 100
+        if let key = run.timer {
+            return finish(TimerEnd(run.completion(chance: chance), of: key), of: run.report.key.job)
+        }
         completions.append((run.session, run.completion(chance: chance)))
         flush(in: 5)
     }

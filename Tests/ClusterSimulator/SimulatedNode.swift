@@ -95,6 +95,8 @@ final class SimulatedNode {
     var finished: Set<RunID> = []
     var earlyKills: [RunID: KillOrder] = [:]
     var completions: [(session: SessionID, completion: Completion)] = []
+    /// Runs of timers whose ends are on their way.
+    var timerEnds: Set<RunID> = []
     var isFlushing = false
     var flushFailures = 0
 
@@ -119,7 +121,7 @@ final class SimulatedNode {
             zones: zones,
             seed: seed
         )
-        return DispatchMachine(me: name, scheduler: scheduler, slots: slots)
+        return DispatchMachine(me: name, scheduler: scheduler, slots: slots, seed: seed)
     }
 
     var isFrozen: Bool { frozenUntil > world.now }
@@ -184,6 +186,7 @@ final class SimulatedNode {
         (isCatchingUp, isAskedAgain, isLeaving) = (false, false, false)
         (finished, earlyKills, completions) = ([], [:], [])
         (isFlushing, flushFailures, inbox, members) = (false, 0, [], [])
+        timerEnds = []
         isPulsePlanned = false
         (clockWatch, isClockOff, clockVerdict) = (ClockWatch(), false, ClockVerdict())
         world.evidence.doubt(index, false, at: world.now)
@@ -260,7 +263,7 @@ final class SimulatedNode {
 
     private func finishLeaving(by deadline: Int64) {
         guard world.now < deadline,
-            !(runs.isEmpty && dispatch.openCount == 0 && completions.isEmpty)
+            !(runs.isEmpty && dispatch.openCount == 0 && completions.isEmpty && timerEnds.isEmpty)
         else {
             guard let session else { return crash() }
             return ask(.close(session)) { [unowned self] _ in crash() }

@@ -68,6 +68,8 @@ package enum Trouble: String, CaseIterable, Sendable {
     case alerts
     /// Somebody retries, marks, backfills and edits a further chain; no seed draws it by itself.
     case repairs
+    /// Applications set, replace and cancel timers of a further job; no seed draws it by itself.
+    case timers
 }
 
 /// Where a process may stop or die, exactly.

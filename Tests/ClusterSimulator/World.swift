@@ -39,6 +39,7 @@ final class World {
     var inspector: Inspector
     var alerting: Alerting?
     var repairing: Repairing?
+    var timerClients: TimerClients?
     var triggerWaits = TriggerWaits()
     /// The jobs of the trouble `flows`.
     var graph: JobGraph?

@@ -101,7 +101,7 @@ import Testing
     @Test(.tags(.randomized))
     func `runs each step after the last attempt before it, one instant at a time`() {
         for seed in 700_001...700_003 as ClosedRange<UInt64> {
-            let scenario = Scenario.withRepairs(seed: seed, hours: 1)
+            let scenario = Scenario(seed: seed, adding: .repairs, hours: 1)
             let outcome = scenario.run()
             #expect(outcome.violations.isEmpty && outcome.repairs > 5, "\(scenario.command)")
         }
@@ -113,5 +113,28 @@ import Testing
     )
     func `is caught at a mistake made on purpose`(_ mutant: Mutant) {
         #expect(MutationGate.find(mutant)?.violation.invariant.hasPrefix("R") == true)
+    }
+}
+
+/// A sample of what `make sim-timers` runs for hundreds of hours.
+@Suite struct `Timers that are cancelled right at their time` {
+    @Test(.tags(.randomized))
+    func `start once or never, as their callers were told`() {
+        for seed in 800_001...800_003 as ClosedRange<UInt64> {
+            let scenario = Scenario(seed: seed, adding: .timers, hours: 1)
+            let outcome = scenario.run()
+            #expect(outcome.violations.isEmpty && outcome.timers > 100, "\(scenario.command)")
+        }
+    }
+
+    @Test(
+        .tags(.randomized),
+        arguments: zip(
+            [Mutant.cancelByEarlierLook, .lostTimerReturned, .timersNotAudited],
+            ["T2", "T1", "T3"]
+        )
+    )
+    func `are caught at a mistake made on purpose`(_ mutant: Mutant, rule: String) {
+        #expect(MutationGate.find(mutant)?.violation.invariant == rule)
     }
 }

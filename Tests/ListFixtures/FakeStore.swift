@@ -127,6 +127,12 @@ extension FakeStore {
     package func waitingTriggers(in _: String?, limit _: Int) throws(StoreError) -> [Trigger] {
         throw nothing
     }
+    package func timers(
+        _ order: TimerOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> TimerOutcome { throw .unavailable("no timers here") }
+    package func timers(_ query: TimerQuery) async throws(StoreError) -> [TimerRecord] { [] }
+    package func timerCensus() async throws(StoreError) -> TimerCensus { TimerCensus(at: .epoch) }
     package func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]

@@ -27,13 +27,14 @@ import Workers
         Refusals.feeds, Refusals.general, Refusals.hosts, Refusals.logs, Refusals.manifests,
         Refusals.messages, Refusals.nodes, Refusals.objects, Refusals.people, Refusals.queries,
         Refusals.requests, Refusals.restores, Refusals.routes, Refusals.search, Refusals.signIn,
-        Refusals.starts, Refusals.tenants, Refusals.workers, Reasons.courier, Reasons.due,
+        Refusals.starts, Refusals.tenants, Refusals.timers, Refusals.workers,
+        Reasons.courier, Reasons.due,
         Reasons.endings, Reasons.faults, Reasons.fields, Reasons.general, Reasons.incidents,
         Reasons.jobs,
         Reasons.messages, Reasons.obstacles, Reasons.omissions, Reasons.remedies, Reasons.requests,
         Reasons.results,
         Reasons.scheduleFaults, Reasons.schedules,
-        Reasons.skips, Reasons.steps, Reasons.tasks, Reasons.troubles,
+        Reasons.skips, Reasons.steps, Reasons.tasks, Reasons.timers, Reasons.troubles,
         Reasons.waits, Reasons.warnings, Reasons.why,
     ]
     private static let stored: [any Catalogue] = [

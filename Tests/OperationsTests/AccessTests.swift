@@ -29,6 +29,8 @@ import Vocabulary
         case .killRun: _ = try await operations.kill(run, as: caller)
         case .retryRun: _ = try await operations.retry(run, as: caller)
         case .markRun: _ = try await operations.mark(run, MarkWish(.succeeded), as: caller)
+        case .changeTimers:
+            _ = try await operations.changeTimers(of: "a", [TimerItem(.cancel, "k")], as: caller)
         case .drainNode: _ = try await operations.drain(NodeName("n1"), as: caller)
         case .editJob: _ = try await operations.addJob("b", spec, as: caller)
         case .editCalendar:

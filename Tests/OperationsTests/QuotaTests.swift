@@ -18,10 +18,10 @@ extension Workshop {
         _ = try await operations.apply([manifest], as: admin)
     }
 
-    /// Adds one thing that `quota` counts; `false` if runs use it, and no operation does.
+    /// Adds one thing that `quota` counts; `false` if runs or timers use it.
     fileprivate func add(_ name: String, under quota: Quota) async throws -> Bool {
         switch quota {
-        case .running, .starts: return false
+        case .running, .starts, .timers: return false
         case .jobs, .logBytes: try await apply(.job, name, ["shell": "true"])
         case .calendars: try await apply(.calendar, name, ["weekdays": ["mon"]])
         case .channels: try await apply(.channel, name, channel)
@@ -54,7 +54,7 @@ extension Workshop {
         try await workshop.apply(.channel, "ops", channel)
     }
 
-    @Test(arguments: Quota.allCases.filter { $0 != .running && $0 != .starts })
+    @Test(arguments: Quota.allCases.filter { ![.running, .starts, .timers].contains($0) })
     func `hold for every kind`(quota: Quota) async throws {
         let before = try await operations.editor.use(of: quota, in: "acme")
         let limit = before + (quota == .logBytes ? 100 << 20 : 1)

@@ -25,7 +25,7 @@ private struct Furnisher {
             _ = try await operations.putCalendar("days", [:], expecting: .absent, as: admin)
         case .channel: try await apply(kind, "ops", ["type": "sendmail", "to": "ada"])
         case .template: try await apply(kind, "short", ["text": "x"])
-        case .pool: try await apply(kind, "db", ["limit": 2])
+        case .pool: try await apply(kind, "db", ["limit": 2, "rate": "100/s"])
         case .secret: try await apply(kind, "db", ["value": "hunter2"])
         case .policy:
             try await add(ObjectKind.channel)
@@ -75,6 +75,8 @@ private struct Furnisher {
             try await apply(.job, "daily", ["shell": "true", "schedule": "@daily"])
             let wish = BackfillWish(from: .epoch, to: .epoch, isAgain: true)
             _ = try await operations.backfill("daily", wish, as: admin)
+        case .poolTimers: try await post(kind.key("\(tenant):db"), "1")
+        case .runningTimers: try await post(kind.key(tenant), "1")
         case .workerDrain: try await operations.setDrained(true, host: "web1", as: admin)
         case .executor:
             try await operations.apps.register("http://a", token: "t", of: "x", as: admin)
@@ -82,12 +84,13 @@ private struct Furnisher {
         case .version: try await apply(.job, "plain", ["shell": "false"])
         case .laterQuotas: try await operations.setTenant(["quotas": ["messages": 99]], as: admin)
         // These come with the others.
-        case .message, .messageLog, .flowStep, .pingUUID, .poolLimit, .poolUse, .workerSets,
+        case .message, .messageLog, .flowStep, .pingUUID, .poolLimit, .poolRate, .poolPace,
+            .poolUse, .workerSets,
             .settings, .addition, .runQuota, .starts, .editTurn, .graphTurn:
             break
         case .sizeProbe, .removal, .removalTurn, .user, .login, .tokenUse, .welcome, .audit,
             .auditCounter,
-            .totalsMark, .courier, .request, .expiry, .userTurn:
+            .totalsMark, .courier, .request, .expiry, .userTurn, .acceptance:
             #expect(kind.owner == .cluster)
         }
     }

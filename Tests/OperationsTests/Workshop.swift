@@ -166,5 +166,6 @@ final class ListeningFleet: Fleet {
         heard.withLock { $0.append("kill on \(node)") }
     }
 
+    func tell(_ hint: TimerHint) async { heard.withLock { $0.append("timers") } }
     func tellOfStarts() async { heard.withLock { $0.append("starts") } }
 }

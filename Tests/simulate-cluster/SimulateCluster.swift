@@ -5,7 +5,8 @@ internal import Glibc
 
 /// `simulate-cluster [--seeds COUNT] [--from SEED] [--troubles WORD,…] [--mutant WORD] [--hours N]`
 /// runs scenarios whose troubles each seed draws; `--seed SEED …` runs one and tells its story;
-/// `--troubles drawn,alerts` adds couriers to those, and `drawn,repairs` a chain that is repaired;
+/// `--troubles drawn,alerts` adds couriers to those, `drawn,repairs` a chain that is repaired, and
+/// `drawn,timers` timers;
 /// `mutants [COUNT] [WORD…]` counts the seeds that each mistake takes to be found.
 @main
 struct SimulateCluster {
@@ -25,7 +26,7 @@ struct SimulateCluster {
         guard words.isEmpty else { return fail("unknown word \(words[0])") }
         var troubles: [Trouble]?
         if let list = options["troubles"],
-            !["drawn", "drawn,alerts", "drawn,repairs"].contains(list)
+            !["drawn", "drawn,alerts", "drawn,repairs", "drawn,timers"].contains(list)
         {
             troubles = []
             for word in list.split(separator: ",") where word != "none" {
@@ -45,7 +46,9 @@ struct SimulateCluster {
         let make = { @Sendable [troubles, mutant] (seed: UInt64) in
             switch list {
             case "drawn,alerts": Scenario.withAlerts(seed: seed, mutant: mutant, hours: hours)
-            case "drawn,repairs": Scenario.withRepairs(seed: seed, mutant: mutant, hours: hours)
+            case "drawn,repairs":
+                Scenario(seed: seed, adding: .repairs, mutant: mutant, hours: hours)
+            case "drawn,timers": Scenario(seed: seed, adding: .timers, mutant: mutant, hours: hours)
             case _: Scenario(seed: seed, troubles: troubles, mutant: mutant, hours: hours)
             }
         }

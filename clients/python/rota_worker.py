@@ -16,6 +16,7 @@ from __future__ import annotations
 import asyncio
 import contextlib
 import contextvars
+import datetime
 import http.client
 import inspect
 import json
@@ -80,10 +81,80 @@ def _line(text: object) -> str:
     return " ".join(str(text).splitlines())
 
 
+def _find_nodes(url: str | None, token: str | None, app: str) -> tuple[list[urllib.parse.SplitResult], str]:
+    """The nodes and the token, from the environment where they are not given."""
+    urls = [urllib.parse.urlsplit(u.strip()) for u in (url if url else os.environ.get("ROTA_URL", "http://127.0.0.1:8471")).split(",")]
+    token = (token if token else os.environ.get("ROTA_TOKEN", "")).strip()
+    if not token and "ROTA_TOKEN_FILE" in os.environ:
+        with open(os.environ["ROTA_TOKEN_FILE"], encoding="utf-8-sig") as file:
+            token = file.read().strip()
+    if not token or not all(u.scheme in ("http", "https") and u.hostname for u in urls):
+        raise Refused(f"set ROTA_URL to http://NODE:8471, and ROTA_TOKEN: rota token create --role worker --app {app}")
+    return urls, token
+
+
+def _connect(url: urllib.parse.SplitResult, timeout: float) -> http.client.HTTPConnection:
+    if url.scheme == "http":
+        return http.client.HTTPConnection(url.netloc, timeout=timeout)
+    context = ssl.create_default_context(cafile=os.environ.get("ROTA_AUTHORITY_FILE"))
+    return http.client.HTTPSConnection(url.netloc, timeout=timeout, context=context)
+
+
+class Timers:
+    """The timers of one job, by the name that `rota job list` shows; any thread may use it.
+
+    A call goes to each node in turn until one answers, and repeating it does no harm. It raises Refused for a wrong request, and
+    ConnectionError if no node answers. `url` and `token` are as for `Worker.run`.
+    """
+
+    def __init__(self, job: str, url: str | None = None, token: str | None = None) -> None:
+        self._path = f"/v1/jobs/{urllib.parse.quote(job, safe='')}/timers:batch"
+        self._urls, self._token = _find_nodes(url, token, "APP")
+
+    def set(self, key: object, when: float | datetime.timedelta | datetime.datetime, payload: object = None, replace: bool = False) -> bool:
+        """Has the job start in so many seconds, or at a time. False: the key was there already or was cancelled, and stays so."""
+        item: _Object = {"key": str(key), "payload": payload, "if_exists": "replace" if replace else "keep"}
+        if isinstance(when, datetime.datetime):
+            item["at"] = when.astimezone(datetime.timezone.utc).isoformat(timespec="milliseconds")
+        else:
+            seconds = when.total_seconds() if isinstance(when, datetime.timedelta) else when
+            item["in"] = f"{max(0, round(seconds * 1000))}ms"
+        return self._send(item) != "kept"
+
+    def cancel(self, key: object) -> bool:
+        """True if the timer will never start, False if it has started already."""
+        return self._send({"key": str(key), "op": "cancel"}) == "cancelled"
+
+    def _send(self, item: _Object) -> str:
+        body = json.dumps({"items": [item]}).encode()
+        headers = {"Authorization": f"Bearer {self._token}", "Content-Type": "application/json", "Idempotency-Key": uuid.uuid4().hex}
+        complaint = ""
+        for url in self._urls:
+            try:
+                with contextlib.closing(_connect(url, 10)) as connection:
+                    connection.request("POST", url.path.rstrip("/") + self._path, body, headers)
+                    response = connection.getresponse()
+                    answer = json.load(response)
+            except (OSError, http.client.HTTPException, ValueError) as error:
+                complaint = f"{url.netloc}: {error}"
+                continue
+            complaint = f"{answer.get('detail')} {answer.get('hint', '')}".strip()
+            if response.status >= 500:
+                continue
+            if response.status != 200:
+                raise Refused(complaint, response.status)
+            result: str = answer["items"][0]["result"]
+            if result == "over-quota":
+                raise Refused("the tenant keeps as many timers as it may", 403)
+            return result
+        raise ConnectionError(f"the timer may or may not be changed; call again. {complaint}")
+
+
 class Run:
     """One attempt at one instant of a job; any thread may use it.
 
     `fence` grows with each attempt: store it with an effect, and refuse lower ones. `key` is the same for all attempts.
+    `timer` is the key of its timer, if it has one.
     `shard` is (index from 1, count). `cancelled` is an Event that a kill, a timeout or a lost lease sets.
     In a forked child it is only a copy: it hears of no cancellation, and what it is told goes to stderr.
     """
@@ -96,6 +167,7 @@ class Run:
         self.fence: int = offer["fence"]
         self.key: str = offer["key"]
         self.payload: Any = offer.get("payload")
+        self.timer: str | None = offer.get("timer")
         self.shard = tuple(map(int, offer["shard"].split("/")))
         self.cancelled = threading.Event()
         self.results: dict[str, str] = {}
@@ -309,7 +381,7 @@ class Worker:
     def on(
         self, name: str, due: str | None = None, zone: str | None = None, payload: object = None, job: str | None = None, **spec: object
     ) -> Callable[[_Handler], _Handler]:
-        """Decorates a handler. With `due` it also declares a job; `spec` takes other fields, such as retries=3.
+        """Decorates a handler. With `due` or `timers` it also declares a job; `spec` takes other fields, such as retries=3.
 
         Each run calls the handler in a thread of its own. What an `async def` handler hands back, or any other awaitable, is awaited.
         """
@@ -317,8 +389,10 @@ class Worker:
         def register(handler: _Handler) -> _Handler:
             if self._handlers.setdefault(name, handler) is not handler:
                 raise ValueError(f"two handlers are called {name}; rename one")
-            if due:
-                fields: _Object = {"schedule": due, "worker": {"handler": name, "payload": payload}}
+            if due or "timers" in spec:
+                fields: _Object = {"worker": {"handler": name, "payload": payload}}
+                if due:
+                    fields["schedule"] = due
                 if zone:
                     fields["time_zone"] = zone
                 self._jobs.append({"name": job or name, "spec": spec | fields})
@@ -346,14 +420,7 @@ class Worker:
         # A child that multiprocessing spawns imports the main module again, and must not become a second worker by that.
         if getattr(multiprocessing.current_process(), "_inheriting", False):
             return
-        urls = url if url else os.environ.get("ROTA_URL", "http://127.0.0.1:8471")
-        self._urls = [urllib.parse.urlsplit(u.strip()) for u in urls.split(",")]
-        self._token = (token if token else os.environ.get("ROTA_TOKEN", "")).strip()
-        if not self._token and "ROTA_TOKEN_FILE" in os.environ:
-            with open(os.environ["ROTA_TOKEN_FILE"], encoding="utf-8-sig") as file:
-                self._token = file.read().strip()
-        if not self._token or not all(u.scheme in ("http", "https") and u.hostname for u in self._urls):
-            raise Refused(f"set ROTA_URL to http://NODE:8471, and ROTA_TOKEN: rota token create --role worker --app {self._app}")
+        self._urls, self._token = _find_nodes(url, token, self._app)
         # Named only now, since a server may fork several workers off one Worker.
         name = f"{socket.gethostname()}/{os.getpid()}/{uuid.uuid4().hex[:8]}"
         self._identity: _Object = {"app": self._app, "build": self._build, "worker": name}
@@ -461,7 +528,7 @@ class Worker:
         thread = threading.get_ident()
         connection, used_url, used_at = self._connections.get(thread, (None, None, 0.0))
         if not connection or used_url != url or used_at + 10 < _now():
-            connection = self._connect(url, timeout)
+            connection = _connect(url, timeout)
             self._connections[thread] = (connection, url, _now())
         headers = {"Authorization": f"Bearer {self._token}", "Content-Type": "application/json"}
         connection.request("POST", f"{url.path.rstrip('/')}/v1/{path}", json.dumps(body).encode(), headers)
@@ -471,13 +538,6 @@ class Worker:
         if response.status != 200:
             raise Refused(f"{answer.get('detail')} {answer.get('hint', '')}".strip(), response.status)
         return answer
-
-    @staticmethod
-    def _connect(url: urllib.parse.SplitResult, timeout: float) -> http.client.HTTPConnection:
-        if url.scheme == "http":
-            return http.client.HTTPConnection(url.netloc, timeout=timeout)
-        context = ssl.create_default_context(cafile=os.environ.get("ROTA_AUTHORITY_FILE"))
-        return http.client.HTTPSConnection(url.netloc, timeout=timeout, context=context)
 
     def _declare(self) -> None:
         self._is_known.wait()

@@ -123,7 +123,7 @@ struct SoakCheck {
             switch run.cause {
             case .manual, .backfill: return true
             case .retry(let before), .nodeLoss(let before): next = before
-            case .schedule, .catchUp, .queued, .replacement, .after, .part: return false
+            case .schedule, .catchUp, .queued, .replacement, .after, .part, .timer: return false
             }
         }
         return false

@@ -35,12 +35,17 @@ public struct Connection: Sendable {
         let description: String
     }
 
-    func post(_ body: [String: JSON], to url: String, within timeout: Duration) async throws -> JSON
-    {
+    func post(
+        _ body: [String: JSON],
+        to url: String,
+        within timeout: Duration,
+        headers: [(name: String, value: String)] = []
+    ) async throws -> JSON {
         let call = HTTPCall(
             method: "POST",
             url: url,
-            headers: [("Authorization", "Bearer " + token), ("Content-Type", "application/json")],
+            headers: [("Authorization", "Bearer " + token), ("Content-Type", "application/json")]
+                + headers,
             body: Array(try JSONEncoder().encode(body)),
             timeout: timeout,
             connectTimeout: .seconds(2),

@@ -49,6 +49,8 @@ public final class Run: Sendable {
     public var fence: Int64 { offer.fence }
     /// The same for all attempts at this instant and part: an idempotency key.
     public var key: String { offer.key }
+    /// The key of the timer that has started it, if one has.
+    public var timer: String? { offer.timer }
     /// For code that wants levels; ``log(_:)`` does the same without.
     public var logger: Logger { Logger(run: self) }
     /// What was logged and not sent yet; after ``Worker/test(_:_:)`` that is everything.

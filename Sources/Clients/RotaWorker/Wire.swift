@@ -12,6 +12,7 @@ struct Offer: Decodable {
     let shard: String
     let key: String
     let payload: JSON?
+    var timer: String?
     var deaf: String?
 }
 

@@ -12,6 +12,8 @@ package enum Access: Equatable, Sendable {
     case signedIn
     /// This role in the tenant that the request is about.
     case role(Role)
+    /// The same, or the code of the app that carries the job out; the route checks the job.
+    case roleOrApp(Role)
     /// This role for the whole cluster: it touches what all tenants share.
     case clusterRole(Role)
     /// Whoever may do the work of an app; the route checks which.
@@ -26,7 +28,15 @@ package enum Access: Equatable, Sendable {
     var isStrict: Bool {
         switch self {
         case .open, .cluster: false
-        case .signedIn, .role, .clusterRole, .worker: true
+        case .signedIn, .role, .roleOrApp, .clusterRole, .worker: true
+        }
+    }
+
+    /// Whether it lets in only callers who belong to the tenant of the request.
+    package var isOfTenant: Bool {
+        switch self {
+        case .role, .roleOrApp: true
+        case .open, .signedIn, .clusterRole, .worker, .cluster: false
         }
     }
 
@@ -36,6 +46,7 @@ package enum Access: Equatable, Sendable {
         case .open: "anybody"
         case .signedIn: "signed in"
         case .role(let role): "tenant \(role.word)"
+        case .roleOrApp(let role): "tenant \(role.word), or the job's app"
         case .clusterRole(let role): "cluster \(role.word)"
         case .cluster: "member"
         case .worker: "worker"
@@ -91,13 +102,14 @@ package struct Principal: Equatable, Sendable {
             throw .noTenant(tenant, among: roles.keys.sorted())
         }
         switch access {
-        case .role(let needed) where role < needed:
+        case .role(let needed) where role < needed,
+            .roleOrApp(let needed) where role < needed && role != .worker:
             throw .needs(needed, ofCluster: false, name, is: role, in: tenant)
         case .clusterRole(let needed) where clusterRole.map({ $0 < needed }) ?? true:
             throw .needs(needed, ofCluster: true, name, is: role, in: tenant)
         case .cluster where !isMember:
             throw Refusals.callers.membersOnly(name, role.word)
-        case .open, .signedIn, .role, .clusterRole, .cluster, .worker: break
+        case .open, .signedIn, .role, .roleOrApp, .clusterRole, .cluster, .worker: break
         }
     }
 }

@@ -7,6 +7,8 @@ package enum Metric: String, CaseIterable, Sendable {
     case members = "rota_members"
     case storeUp = "rota_store_up"
     case troubles = "rota_troubles"
+    case timers = "rota_timers"
+    case timerDelay = "rota_timer_delay_seconds"
     case requests = "rota_http_requests_total"
     case slots = "rota_slots"
     case activeRuns = "rota_runs_active"
@@ -43,6 +45,8 @@ package enum Metric: String, CaseIterable, Sendable {
         case .members: "Members by state."
         case .storeUp: "1 if the store has answered this scrape's read in time."
         case .troubles: "Open incidents; left out if the store does not tell them in time."
+        case .timers: "Timers that a job keeps, by state."
+        case .timerDelay: "How long the oldest of a job's waiting timers has been due."
         case .requests: "Answers by method and status."
         case .slots: "Runs this node takes at once."
         case .activeRuns: "Runs under way here."
@@ -72,6 +76,8 @@ package enum Metric: String, CaseIterable, Sendable {
         case .buildInfo: ["role", "version"]
         case .members: ["state"]
         case .troubles: ["tenant", "kind"]
+        case .timers: ["tenant", "job", "state"]
+        case .timerDelay: ["tenant", "job"]
         case .requests: ["code", "method"]
         case .endedRuns: ["outcome"]
         case .revision, .storeUp, .slots, .activeRuns, .waitingCompletions, .endsLate, .sessionLost,
@@ -85,7 +91,7 @@ package enum Metric: String, CaseIterable, Sendable {
     package var teller: Teller {
         switch self {
         case .buildInfo, .revision, .members, .storeUp: .every
-        case .troubles, .requests: .master
+        case .troubles, .timers, .timerDelay, .requests: .master
         case .slots, .activeRuns, .endedRuns, .waitingCompletions, .endsLate, .sessionLost,
             .courierWakes, .jobs,
             .due, .catchingUp, .claims, .claimItems, .lostClaims, .stagger, .draining, .clockOff,

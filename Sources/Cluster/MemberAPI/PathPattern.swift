@@ -4,10 +4,16 @@ internal import HTTPService
 
 /// A pattern such as `/v1/jobs/{name}:pause`.
 package struct PathPattern: Sendable {
+    /// The capture that is no name of Rota's, and so may have colons and percent signs.
+    private static let freeText: Substring = "{key}"
+
     private let segments: [Substring]
     private let verb: Substring
+    /// With its verb.
+    private let lastStep: Substring?
 
     package init(_ text: String) {
+        lastStep = text.split(separator: "/").last
         (segments, verb) = Self.split(text)
     }
 
@@ -20,7 +26,13 @@ package struct PathPattern: Sendable {
 
     /// The same for a path that has been taken apart already.
     func match(_ path: Self) -> [String: String]? {
-        let (theirs, theirVerb) = (path.segments, path.verb)
+        var (theirs, theirVerb) = (path.segments, path.verb)
+        if segments.last == Self.freeText, verb.isEmpty, let last = path.lastStep,
+            theirs.count == segments.count
+        {
+            theirs[theirs.count - 1] = last
+            theirVerb = ""
+        }
         guard theirs.count == segments.count, theirVerb == verb else { return nil }
         var captures: [String: String] = [:]
         for (pattern, text) in zip(segments, theirs) {
@@ -29,7 +41,7 @@ package struct PathPattern: Sendable {
                 // A broken escape, NUL, or bytes that are no UTF-8: no name holds any of these.
                 guard
                     !decoded.unicodeScalars.contains(where: {
-                        ["%", "\u{FFFD}", "\0"].contains($0)
+                        ["\u{FFFD}", "\0"].contains($0) || $0 == "%" && pattern != Self.freeText
                     })
                 else { return nil }
                 captures[String(pattern.dropFirst().dropLast())] = decoded

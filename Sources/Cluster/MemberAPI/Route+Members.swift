@@ -43,7 +43,7 @@ extension Route {
         switch access {
         case .cluster: return nil
         case .open: reach = .open
-        case .role: reach = .tenant
+        case .role, .roleOrApp: reach = .tenant
         case .signedIn, .clusterRole, .worker: reach = .other
         }
         return endpoint.map { OpenAPI.Operation($0, access: access.words, reach: reach) }

@@ -136,6 +136,7 @@ package struct Router: Sendable {
         _ route: Route,
         _ captures: [String: String]
     ) throws(Problem) {
+        if case .roleOrApp = route.access { return }
         guard let app = principal.scope?.app, ![.signedIn, .worker].contains(route.access),
             !route.pattern.hasPrefix("/v1/runs/{id}")
         else { return }

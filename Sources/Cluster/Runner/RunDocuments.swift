@@ -61,7 +61,7 @@ extension RunOrder {
 
 extension RunReport {
     private enum Key: String {
-        case run, fence, state, exit, results, dropped, reason, retry
+        case run, fence, state, exit, results, dropped, reason, retry, silent
     }
 
     var value: Value {
@@ -75,6 +75,7 @@ extension RunReport {
             members[.dropped] = .object(dropped.mapValues { .string($0.rawValue) })
         }
         members[.reason] = .string(reason)
+        if isSilent { members[.silent] = true }
         members[.retry] = retry.map { .integer($0.milliseconds) }
         return members.value
     }
@@ -93,6 +94,7 @@ extension RunReport {
             exit: members[.exit]?.string.flatMap(ExitStatus.init),
             reason: members.text(.reason)
         )
+        isSilent = members[.silent] == true
         retry = members[.retry]?.integer.map { .milliseconds($0) }
         results = members[.results]?.object?.compactMapValues(\.string) ?? [:]
         dropped =

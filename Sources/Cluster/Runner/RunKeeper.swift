@@ -158,6 +158,7 @@ package actor RunKeeper {
         guard runs[run] == nil, finished[run] == nil, unrecorded[run] == nil else { return }
         runs[run] = Active(order: order, machine: RunMachine(RunMachine.Rules(order.spec)))
         logs[run] = RunLog(job: order.grant.key.job, keep: order.spec.keep)
+        logs[run]?.isHeldBack = order.grant.cause.timer != nil
         if isStopping {
             handle(.shutdown(patience: .zero), for: run)
         } else if let kill = earlyKills[run] {
@@ -359,6 +360,9 @@ package actor RunKeeper {
         let reason = logs[run]?.covered(words) ?? words
         log.debug("run.finished", ["run": run.text, "state": state.rawValue, "reason": reason])
         var report = RunReport(entry.order.grant, state, exit, reason)
+        report.isSilent =
+            state.wentWell && logs[run]?.isHeldBack == true && entry.lease?.isInherited != true
+        if report.isSilent { logs[run] = nil }
         if let results = logs[run]?.results(at: SystemClock.wall) {
             report.results = results.travelling
             report.dropped = results.dropped

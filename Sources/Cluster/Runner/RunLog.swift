@@ -38,6 +38,8 @@ struct RunLog {
     var isWriting = false
     /// Lines have waited long enough for company.
     var isDue = false
+    /// Whether nothing is written before the task prints something or ends badly.
+    var isHeldBack = false
     private var mask = SecretMask.none
     private var lastPrinted: MonotonicInstant?
     private var isOpen = false
@@ -103,6 +105,7 @@ struct RunLog {
         at now: MonotonicInstant,
         _ wall: Instant
     ) {
+        if !bytes.isEmpty { isHeldBack = false }
         collector.limit = isFailing ? share : OutputCollector.pendingLimit
         collector.take(bytes, from: stream, at: wall)
         if lastPrinted.map({ $0.duration(to: now) >= company }) ?? true { isDue = true }
@@ -148,6 +151,7 @@ struct RunLog {
     mutating func finish(at now: MonotonicInstant, _ wall: Instant) {
         collector.endLines(at: wall)
         isEnding = true
+        isHeldBack = false
         giveUpAt = now.advanced(by: Self.patience)
     }
 
@@ -158,7 +162,7 @@ struct RunLog {
 
     /// The next write, or `nil` if there is nothing to do now.
     mutating func next(at now: MonotonicInstant) -> Work? {
-        guard !isComplete else { return nil }
+        guard !isComplete, !isHeldBack else { return nil }
         if let retryAt, now < retryAt { return nil }
         guard isOpen else { return .open }
         guard let end else { return .find }

@@ -1,15 +1,31 @@
 // What an application is told of a run.
 
+internal import Documents
 internal import LockLease
 internal import Platform
 package import Vocabulary
 
 extension RunOrder {
+    /// The same for every attempt at a run, and another for every shard, timer and round of a timer.
+    var idempotencyKey: String {
+        let key = grant.key
+        let parts = [
+            "\(key.job)/\(key.instant)", key.shard == .whole ? nil : "\(key.shard)",
+            grant.cause.timer.map { "timer/" + TaskTemplate.escapedForURL($0.text) },
+            grant.inputs[InputName.round],
+        ]
+        return parts.compactMap(\.self).joined(separator: "/")
+    }
+
+    /// That of its timer, if it has one.
+    var payload: String? { grant.cause.timer == nil ? nil : grant.inputs[InputName.payload] }
+
     /// What a poll is answered with; `nil` if this is no worker's, or cannot be filled.
     package var offer: Value? {
         guard case .worker(let task) = spec.task,
             (try? checkFilledSize(with: TaskVariables.values(for: self, secrets: [:]))) != nil,
-            let payload = try? filling(task.payload)
+            let payload = payload.map({ (try? JSON.parse(Array($0.utf8))) ?? .string($0) })
+                ?? (try? filling(task.payload))
         else { return nil }
         let key = grant.key
         let instant = key.instant.description
@@ -18,8 +34,9 @@ extension RunOrder {
             "job": .string(name.name), "handler": .string(task.handler),
             "instant": .string(instant), "attempt": .of(key.attempt),
             "shard": .string(key.shard.description), "payload": payload,
-            "key": .string("\(key.job)/\(instant)" + (key.shard == .whole ? "" : "/\(key.shard)")),
+            "key": .string(idempotencyKey),
         ]
+        offer["timer"] = grant.cause.timer.map { .string($0.text) }
         if task.exitsIfDeaf { offer["deaf"] = "exit" }
         return .object(offer)
     }
@@ -34,7 +51,7 @@ extension RunOrder {
     /// `value` with the run's inputs in those texts that name one; elsewhere braces are just text.
     func filling(_ value: Value) throws(SpawnError) -> Value {
         switch value {
-        case .string(let text) where text.namesInput:
+        case .string(let text) where spec.namesInput(text):
             do throws(TaskTemplate.Flaw) {
                 return .string(
                     try TaskTemplate(text).filled(

@@ -45,6 +45,8 @@ package struct RunReport: Equatable, Sendable {
     package var dropped: [String: ResultLoss] = [:]
     /// When its handler wants the next attempt; below zero: never.
     package var retry: Duration?
+    /// Whether it has left no log at all, as a timer's run does that goes well without a word.
+    package var isSilent = false
 
     package init(
         run: RunID,

@@ -50,6 +50,7 @@ struct JobPlan: Sendable {
     let misfires: Misfires
     let pause: Pause?
     let plannedPauses: [Pause]
+    let hasTimers: Bool
     /// For plans that are shared, or read anew when calendars change.
     var kept: Kept?
     var spans: [Span]
@@ -77,6 +78,9 @@ struct PlanLibrary: Sendable {
     private var plans: [JobPlan] = []
     private var shared: [JobPlan.Kept: JobPlan.Index] = [:]
     private var vacant: [JobPlan.Index] = []
+
+    /// How many of them have timers.
+    private(set) var timerCount = 0
 
     /// How many there are.
     var count: Int { plans.count - vacant.count }
@@ -129,6 +133,7 @@ struct PlanLibrary: Sendable {
             misfires: JobPlan.Misfires(outline.job.spec),
             pause: outline.job.pause,
             plannedPauses: outline.job.plannedPauses,
+            hasTimers: outline.job.spec.timers != nil,
             kept: kept,
             spans: [],
             hasTimes: false,
@@ -139,6 +144,7 @@ struct PlanLibrary: Sendable {
         Self.compile(outline, into: &plan, &library, calendars)
         // What is at fault is read again when there are other time zones.
         if plan.fault != nil { plan.kept = kept ?? JobPlan.Kept(outline) }
+        if plan.hasTimers { timerCount += 1 }
         let index = vacant.popLast() ?? plans.count
         if index == plans.count { plans.append(plan) } else { plans[index] = plan }
         if isShared, let kept { shared[kept] = index }
@@ -166,6 +172,7 @@ struct PlanLibrary: Sendable {
         plans[index].calendars = []
         plans[index].kept = nil
         vacant.append(index)
+        if plan.hasTimers { timerCount -= 1 }
         if let kept = plan.kept {
             if shared[kept] == index { shared[kept] = nil }
             calendars.record(index, uses: nil, in: "")

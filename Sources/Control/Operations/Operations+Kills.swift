@@ -31,11 +31,16 @@ extension Operations {
             grace: grace,
             requestedAt: clock.now
         )
+        let writes = audit("run.kill", run.name.name, by: caller, diff: ["run: \(id)"])
         let marked = try await ask { store async throws(StoreError) in
-            try await store.kill(
-                order,
-                posting: audit("run.kill", run.name.name, by: caller, diff: ["run: \(id)"])
+            guard let key = run.cause.timer else {
+                return try await store.kill(order, posting: writes)
+            }
+            _ = try await store.timers(
+                TimerOrder(.kill(key, order), of: run.key.job),
+                posting: writes
             )
+            return try await store.anyRun(id)
         }
         if run.state.isOpen { await fleet.tell(order, to: run.node) }
         return marked ?? run

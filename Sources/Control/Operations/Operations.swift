@@ -20,6 +20,7 @@ package struct Operations: Sendable {
     package let calendars: CalendarCache
     let tailer: StoreTailer
     let fleet: any Fleet
+    let timerDesk: TimerDesk
 
     /// - Parameters:
     ///   - store: Where changes become law.
@@ -45,6 +46,7 @@ package struct Operations: Sendable {
             fleet: fleet
         )
         calendars = CalendarCache(replica: replica)
+        timerDesk = TimerDesk(editor)
         self.tailer = tailer
         self.fleet = fleet
     }
@@ -121,4 +123,7 @@ package protocol Fleet: Sendable {
 
     /// Starts wait in the store.
     func tellOfStarts() async
+
+    /// Timers will be due soon.
+    func tell(_ hint: TimerHint) async
 }

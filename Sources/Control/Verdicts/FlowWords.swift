@@ -71,7 +71,7 @@ extension Trigger {
                 : Reasons.waits.awaitsRetryTurn(key.attempt)
         case .backfill(let author): Reasons.waits.awaitsBackfillTurn(author)
         case .part(let node): Reasons.waits.awaitsPart(node, key.shard.description)
-        case .schedule, .manual, .after: Reasons.waits.awaitsNode()
+        case .schedule, .manual, .after, .timer: Reasons.waits.awaitsNode()
         }
     }
 }

@@ -54,6 +54,10 @@ package final class WaitReasons: Catalogue {
         "awaits-pool",
         "for a place in the pool {pool}, which has {limit}"
     )
+    package let awaitsRate = Sentence<String, String>(
+        "awaits-rate",
+        "for its turn in the pool {pool}, which starts {rate}"
+    )
     package let awaitsQuota = Sentence<String, Int>(
         "awaits-quota",
         "for room in the tenant's quota {quota}={limit}"

@@ -16,6 +16,10 @@ package final class WhyReasons: Catalogue {
         "schedule-not-kept",
         "nobody can tell: a deleted job's schedule is not kept"
     )
+    package let dueByTimers = Sentence<String>(
+        "due-by-timers",
+        "by timers; ask about one: rota why {job} --timer KEY"
+    )
     package let dueOnlyByHand = PlainSentence("due-only-by-hand", "only by hand or by triggers")
     package let dueBySchedule = Sentence<Instant, String, String, Duration?, String>(
         "due-by-schedule",

@@ -58,7 +58,9 @@ package struct WhyReport: Equatable, Sendable {
             return Reasons.why.dueWithChain(facts.at, facts.job.spec.flow.jobsBefore, first)
         }
         guard let schedule = facts.clock.schedule else {
-            return facts.isDeleted ? Reasons.why.scheduleNotKept() : Reasons.why.dueOnlyByHand()
+            if facts.isDeleted { return Reasons.why.scheduleNotKept() }
+            guard facts.job.spec.timers != nil else { return Reasons.why.dueOnlyByHand() }
+            return Reasons.why.dueByTimers(facts.name)
         }
         let sentence =
             switch facts.calling {
@@ -241,7 +243,7 @@ package struct WhyReport: Equatable, Sendable {
         case .backfill where facts.skip != nil: return
         case .backfill, .catchUp: verdict = .late
         case .after, .part: verdict = .ran
-        case .schedule, .manual, .retry, .nodeLoss, .queued, .replacement:
+        case .schedule, .manual, .retry, .nodeLoss, .queued, .replacement, .timer:
             verdict = delay > Self.punctual ? .late : .ran
         }
         lateness = max(.zero, delay)

@@ -24,6 +24,8 @@ package struct JobSight: Sendable {
     /// The trouble of a node that might have run it.
     private(set) var cause: Incident.Topic?
 
+    package var timers: TimerTrouble?
+
     /// A job that cannot be read.
     package init(unreadable record: ObjectRecord) {
         key = record.key
@@ -94,7 +96,8 @@ extension Cause {
     fileprivate var waitsItsTurn: Bool {
         switch self {
         case .backfill, .part: true
-        case .schedule, .catchUp, .manual, .retry, .nodeLoss, .queued, .replacement, .after: false
+        case .timer, .schedule, .catchUp, .manual, .retry, .nodeLoss, .queued, .replacement, .after:
+            false
         }
     }
 }

@@ -99,6 +99,17 @@ struct Patrol {
             return alerts.raise(job.incident(.unreadable, reason, since: now, at: now), at: now)
         }
         alerts.recover(job.topic(.unreadable), at: now)
+        if let trouble = job.timers {
+            alerts.raise(
+                job.incident(.timers, trouble.reason, since: trouble.since, at: now),
+                at: now
+            )
+        } else if job.isPaused {
+            // Late timers still wait; they only stop counting.
+            alerts.close(job.topic(.timers), as: .paused, at: now)
+        } else {
+            alerts.recover(job.topic(.timers), at: now)
+        }
         var cause = job.cause
         if let app = WorkerNeed(of: spec.task, in: job.key.tenant)?.app, !job.isPaused,
             !tags.contains(app.tag)

@@ -141,6 +141,7 @@ struct PatrolRound: Sendable {
         let starts = try await starts(of: records, watching: watched)
         let members = host.members
         var sights: [JobSight] = []
+        var census: TimerCensus?
         for record in records {
             guard let job = try? JobDocument.decodeBody(record.body) else {
                 sights.append(JobSight(unreadable: record))
@@ -161,6 +162,10 @@ struct PatrolRound: Sendable {
                 starts: starts[record.uid] ?? [],
                 at: now
             )
+            if job.spec.timers != nil, census == nil { census = try await host.store.timerCensus() }
+            sight.timers = census.flatMap {
+                TimerTrouble($0.jobs[record.uid], of: job, at: $0.clock)
+            }
             if sight.due != nil || watched.contains(record.key) { sight.place(among: members) }
             sights.append(sight)
         }

@@ -76,7 +76,7 @@ package struct RunMessages: Sendable {
         // A store that is away is waited for, for an hour.
         for _ in 0..<720 {
             do {
-                guard let run = try await host.store.run(id) else { return }
+                guard let run = try await host.store.anyRun(id) else { return }
                 if output == nil { output = await host.output(of: run, limit: 128 << 10) }
                 guard let output, !output.isEmpty else { return }
                 let shell: ShellTask? = if case .shell(let task) = job.task { task } else { nil }

@@ -1,6 +1,6 @@
 // Objects, runs and skips as text in a backup.
 
-internal import Vocabulary
+package import Vocabulary
 
 /// Writes records in the bytes that stores keep, in Base64; every later release reads those.
 package enum BackupForm {
@@ -25,6 +25,35 @@ package enum BackupForm {
             writer.put(entry.value)
         }
         return Base64Codec.text(writer.bytes)
+    }
+
+    /// The text that ``timers(in:)`` reads.
+    package static func text(of timers: [TimerRecord]) -> String {
+        var writer = CompactWriter()
+        writer.put(each: timers) { writer, timer in
+            writer.put(timer.id.job.text)
+            writer.put(timer.id.key.text)
+            writer.put(timer.bytes)
+        }
+        return Base64Codec.text(writer.bytes)
+    }
+
+    /// The timers in `text`; `nil` if no backup can hold one of them.
+    package static func timers(in text: String) -> [TimerRecord]? {
+        var reader = CompactReader(Base64Codec.bytes(ArraySlice(text.utf8)) ?? [])
+        let timers = try? reader.list { reader throws(UnreadableValue) in
+            let job = UID(try reader.text())
+            guard let key = TimerKey(checking: try reader.text()) else { throw UnreadableValue() }
+            return try TimerRecord(TimerID(key, of: job), try reader.data())
+        }
+        return timers?.allSatisfy(isSound) == true && reader.isAtEnd ? timers : nil
+    }
+
+    private static func isSound(_ timer: TimerRecord) -> Bool {
+        let counts = [timer.round, timer.started, timer.returned, timer.retries, timer.losses]
+        return isID(timer.id.job.text) && counts.allSatisfy((0..<Int.max / 2).contains)
+            && [timer.at, timer.plan.due, timer.next?.due].compactMap(\.self).allSatisfy(isTime)
+            && timer.attempts.allSatisfy { isID($0.run.text) && $0.fence.rawValue < Int64.max / 2 }
     }
 
     /// The entries in `text`; `nil` if no backup can hold one of them.

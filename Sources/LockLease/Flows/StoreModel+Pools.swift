@@ -2,14 +2,31 @@
 
 package import Vocabulary
 
-/// A pool's limit, where claims find it.
-package enum PoolLimit {
-    static func key(_ tenant: String, _ name: String) -> String { "pool/\(tenant):\(name)" }
+/// A pool, as it stands in keys of the ledger.
+struct PoolName {
+    let text: String
 
+    init(text: String) { self.text = text }
+    init(_ pool: ObjectKey) { text = "\(pool.tenant):\(pool.name)" }
+
+    fileprivate var limitKey: String { "pool/" + text }
+    fileprivate var rateKey: String { "pool-rate/" + text }
+    fileprivate var useKey: String { "local/pool/" + text }
+    fileprivate var paceKey: String { "local/pool-pace/" + text }
+}
+
+/// A pool's limit and rate, where claims find them.
+package enum PoolLimit {
     /// The write that sets the limit of `pool`, or with `nil` removes it.
     package static func write(_ limit: Int?, for pool: ObjectKey) -> LedgerWrite {
-        let key = key(pool.tenant, pool.name)
+        let key = PoolName(pool).limitKey
         return limit.map { .put(key, Array("\($0)".utf8)) } ?? .remove(key)
+    }
+
+    /// The same for its rate.
+    package static func write(rate: StartRate?, for pool: ObjectKey) -> LedgerWrite {
+        let key = PoolName(pool).rateKey
+        return rate.map { .put(key, Array("\($0)".utf8)) } ?? .remove(key)
     }
 }
 
@@ -48,13 +65,21 @@ private struct PoolUse {
 extension StoreModel {
     /// Notes that `job` waits for its pool or has a place in it, or that it has freed one `at`.
     mutating func usePool(of job: UID, freeingAt now: Instant? = nil) {
-        guard let cursor = jobs[job]?.cursor, enterFlow(of: cursor),
-            let key = cursor.poolKey.map({ "local/" + $0 })
+        guard let cursor = jobs[job]?.cursor, enterFlow(of: cursor), let key = cursor.pool?.useKey
         else { return }
         var use = PoolUse(value(key))
         if !use.jobs.contains(job) { use.jobs.append(job) }
         use.freedAt = now ?? use.freedAt
         ledger[key] = use.bytes
+    }
+
+    /// Notes that a timer has freed a place; answers whether any job's starts may wait for it.
+    mutating func free(placeIn pool: PoolName, at now: Instant) -> Bool {
+        var use = PoolUse(value(pool.useKey))
+        guard !use.jobs.isEmpty else { return false }
+        use.freedAt = now
+        ledger[pool.useKey] = use.bytes
+        return true
     }
 
     /// Why the pool of `job` has no place for `trigger`; `nil` if it has one.
@@ -63,37 +88,82 @@ extension StoreModel {
         _ job: JobCursor,
         at now: Instant
     ) -> ClaimOutcome? {
-        guard let key = job.poolKey else { return nil }
-        var use = PoolUse(value("local/" + key))
-        let limit = value(key).flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? 0
-        for uid in use.jobs { has(.work(uid)) }
-        let members = Set(use.jobs + [job.uid]).filter { jobs[$0]?.cursor.poolKey == key }
-        let free = members.reduce(limit) { $0 - (jobs[$1]?.cursor.open ?? 0) }
-        guard free > 0 else { return .taken(cursor: job.at) }
-        use.lapsed = use.lapsed.filter { $1.duration(to: now) < PoolUse.lapse }
-        use.lapsed[job.uid.text] = nil
-        let ahead = dueTriggers(limit: .max, at: now).filter { rival in
-            guard rival.key.job != job.uid, members.contains(rival.key.job),
-                use.lapsed[rival.key.job.text] == nil
-            else { return false }
-            let priority = jobs[rival.key.job]?.cursor.flow.priority ?? 0
+        guard let pool = job.pool else { return nil }
+        let (free, room, use) = places(in: pool, for: job, at: now) { rival, priority in
+            guard rival.key.job != job.uid else { return false }
             guard priority == job.flow.priority else { return priority > job.flow.priority }
             return (rival.notBefore, rival.id) < (trigger.notBefore, trigger.id)
+        }
+        guard free > 0 else { return .taken(cursor: job.at) }
+        guard room > 0 else { return .early(clock: now) }
+        if var pace = pace(of: pool, at: now) {
+            guard pace.room > 0 else {
+                // The claimant comes back when this clock would have reached the trigger's time.
+                let wait = now.duration(to: pace.refill)
+                return .early(clock: trigger.notBefore.advanced(by: .zero - wait))
+            }
+            pace.take(1)
+            save(pace, of: pool)
+        }
+        ledger[pool.useKey] = use.bytes
+        return nil
+    }
+
+    /// How many timers of `job` have a place; other starts of the same priority go first.
+    mutating func poolRoom(forTimersOf job: JobCursor, in pool: PoolName, at now: Instant) -> Int {
+        let (_, room, use) = places(in: pool, for: job, at: now) { $1 >= job.flow.priority }
+        if room > 0, ledger[pool.useKey] != nil { ledger[pool.useKey] = use.bytes }
+        return room
+    }
+
+    /// `nil`: the pool has no rate.
+    mutating func pace(of pool: PoolName, at now: Instant) -> StartPace? {
+        let rate = value(pool.rateKey).flatMap { StartRate(String(decoding: $0, as: UTF8.self)) }
+        return rate.map { StartPace($0, value(pool.paceKey), at: now) }
+    }
+
+    mutating func save(_ pace: StartPace, of pool: PoolName) { ledger[pool.paceKey] = pace.bytes }
+
+    /// The free places, those of them that `job` may have, and the use to write down if it takes any.
+    ///
+    /// `goesFirst`: Whether a start that is due, of a job with that priority, has precedence.
+    private mutating func places(
+        in pool: PoolName,
+        for job: JobCursor,
+        at now: Instant,
+        goesFirst: (Trigger, _ priority: Int) -> Bool
+    ) -> (free: Int, room: Int, use: PoolUse) {
+        var use = PoolUse(value(pool.useKey))
+        let whole = value(pool.limitKey).flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? 0
+        let limit = whole - TimerUse.count(value(TimerUse.key(pool)))
+        // Asked for in the same round trip as the rest.
+        has(.ledger(pool.rateKey))
+        for uid in use.jobs { has(.work(uid)) }
+        let members = Set(use.jobs + [job.uid]).filter { jobs[$0]?.cursor.pool?.text == pool.text }
+        let free = members.reduce(limit) { $0 - (jobs[$1]?.cursor.open ?? 0) }
+        guard free > 0 else { return (free, 0, use) }
+        use.lapsed = use.lapsed.filter { $1.duration(to: now) < PoolUse.lapse }
+        let ahead = dueTriggers(limit: .max, at: now).filter { rival in
+            members.contains(rival.key.job) && use.lapsed[rival.key.job.text] == nil
+                && goesFirst(rival, jobs[rival.key.job]?.cursor.flow.priority ?? 0)
         }
         let lapsed = ahead.filter {
             max($0.notBefore, use.freedAt).duration(to: now) >= PoolUse.precedence
         }
-        guard ahead.count - lapsed.count < free else { return .early(clock: now) }
+        use.lapsed[job.uid.text] = nil
         if ahead.count >= free {
             for rival in lapsed { use.lapsed[rival.key.job.text] = now }
         }
         let waiting = Set(pending.values.map(\.trigger.key.job))
         use.jobs = members.filter { waiting.contains($0) || jobs[$0]?.cursor.open != 0 }.sorted()
-        ledger["local/" + key] = use.bytes
-        return nil
+        return (free, free - (ahead.count - lapsed.count), use)
     }
 }
 
 extension JobCursor {
-    fileprivate var poolKey: String? { gate.flow?.pool.map { PoolLimit.key(name.tenant, $0) } }
+    package var isInPool: Bool { pool != nil }
+
+    var pool: PoolName? {
+        gate.flow?.pool.map { PoolName(ObjectKey(tenant: name.tenant, kind: .pool, name: $0)) }
+    }
 }

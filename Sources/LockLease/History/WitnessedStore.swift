@@ -301,6 +301,25 @@ extension WitnessedStore {
         }
     }
 
+    package var timerLimit: Int? { store.timerLimit }
+
+    package func timers(
+        _ order: TimerOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> TimerOutcome {
+        try await writing { store async throws(StoreError) in
+            try await store.timers(order, posting: writes)
+        }
+    }
+
+    package func timers(_ query: TimerQuery) async throws(StoreError) -> [TimerRecord] {
+        try await reading { store async throws(StoreError) in try await store.timers(query) }
+    }
+
+    package func timerCensus() async throws(StoreError) -> TimerCensus {
+        try await reading { store async throws(StoreError) in try await store.timerCensus() }
+    }
+
     package func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]

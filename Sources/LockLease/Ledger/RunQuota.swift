@@ -24,6 +24,11 @@ package struct RunQuota: Equatable, Sendable {
 
     package static func key(_ tenant: String) -> String { prefix + tenant }
 
+    /// The keys that say how much of it is used, besides the tenant's open runs.
+    package static func useKeys(_ tenant: String) -> [String] {
+        [StartWindow.key(tenant), TimerUse.key(tenant: tenant)]
+    }
+
     /// The write that makes this the quota of `tenant`; runs under way go on.
     package func write(for tenant: String) -> LedgerWrite {
         guard running != nil || starts != nil else { return .remove(Self.key(tenant)) }

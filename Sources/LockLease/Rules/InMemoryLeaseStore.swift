@@ -188,6 +188,19 @@ package actor InMemoryLeaseStore: LeaseStore {
         model.waitingTriggers(in: tenant, limit: limit)
     }
 
+    package func timers(
+        _ order: TimerOrder,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> TimerOutcome {
+        let now = clock()
+        return try model.posting(writes, at: now) { model throws(StoreError) in
+            try model.carryOut(order, at: now)
+        }
+    }
+
+    package func timers(_ query: TimerQuery) -> [TimerRecord] { model.timers(query) }
+    package func timerCensus() -> TimerCensus { model.timerCensus(at: clock()) }
+
     package func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]

@@ -114,7 +114,9 @@ extension Cause {
     package var waitsInPause: Bool {
         switch self {
         case .manual, .part: false
-        case .schedule, .catchUp, .retry, .nodeLoss, .queued, .replacement, .backfill, .after: true
+        case .schedule, .catchUp, .retry, .nodeLoss, .queued, .replacement, .backfill, .after,
+            .timer:
+            true
         }
     }
 }

@@ -172,6 +172,16 @@ package struct ModelStore: Sendable {
         model.triggerOutlook(limit: limit, at: now)
     }
 
+    package mutating func carryOut(
+        _ order: TimerOrder,
+        at now: Instant
+    ) throws(StoreError) -> TimerOutcome {
+        try model.carryOut(order, at: now)
+    }
+
+    package func timers(_ query: TimerQuery) -> [TimerRecord] { model.timers(query) }
+    package func timerCensus(at now: Instant) -> TimerCensus { model.timerCensus(at: now) }
+
     package mutating func kill(_ order: KillOrder) -> RunRecord? { model.kill(order) }
 
     package mutating func prune(_ retention: StoreRetention, at now: Instant) -> Int {

@@ -28,6 +28,7 @@ package struct StoreDelta: Equatable {
     package let skips: [Skip]
     package let runs: Changes<RunID, StoredRun>
     package let triggers: Changes<TriggerID, PendingTrigger>
+    package let timers: Changes<TimerID, TimerRecord>
     /// What was made of runs, in order.
     package let events: [RunEvent]
     /// Requests that are to be remembered.
@@ -48,6 +49,7 @@ package struct StoreDelta: Equatable {
         skips = Self.skips(from: before.jobs, to: after.jobs)
         runs = Changes(from: before.runs, to: after.runs)
         triggers = Changes(from: before.pending, to: after.pending)
+        timers = Changes(from: before.timers, to: after.timers)
         events = after.events.dropFirst(before.events.count).flatMap(\.events)
         requests = Changes(from: before.requests, to: after.requests).put
             .map { Request(id: $0.key, outcome: $0.value) }
@@ -59,6 +61,16 @@ package struct StoreDelta: Equatable {
 
     /// Whether the call changed nothing at all, so that nothing need be written.
     package var isEmpty: Bool { !counters.isChanged }
+
+    /// By how many the timers in each state have become more; `before` is the slice that it was made from.
+    package func timerCounts(from before: StoreModel) -> [(state: TimerState, change: Int64)] {
+        var counts: [TimerState: Int64] = [:]
+        for entry in timers.put { counts[entry.value.state, default: 0] += 1 }
+        for id in timers.put.map(\.key) + timers.removed {
+            if let state = before.timers[id]?.state { counts[state, default: 0] -= 1 }
+        }
+        return TimerState.allCases.map { ($0, counts[$0] ?? 0) }.filter { $1 != 0 }
+    }
 
     private static func skips(
         from before: [UID: StoreModel.Job],

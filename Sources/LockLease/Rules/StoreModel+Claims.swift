@@ -338,7 +338,8 @@ extension StoreModel {
             let isNextAttempt =
                 switch waiting.trigger.cause {
                 case .retry, .nodeLoss, .part: true
-                case .schedule, .catchUp, .manual, .queued, .replacement, .backfill, .after: false
+                case .schedule, .catchUp, .manual, .queued, .replacement, .backfill, .after, .timer:
+                    false
                 }
             return isNextAttempt && other.job == key.job && other.instant == key.instant
                 && other.shard == key.shard && waiting.lineage.isByHand == run.lineage.isByHand

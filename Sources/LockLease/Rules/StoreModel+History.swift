@@ -32,6 +32,7 @@ extension StoreModel {
         counters.fenceFloor = max(counters.fenceFloor, Fence(numbers))
         counters.sessions = max(counters.sessions, numbers)
         counters.triggers = max(counters.triggers, numbers)
+        ledger[Acceptance.key] = Acceptance(ofEpoch: epoch, at: now).bytes
         count(triggers: true, kills: true)
         // Whoever follows the events has to list the runs now.
         events = []
@@ -64,7 +65,7 @@ extension Cause {
     package var isOfSchedule: Bool {
         switch self {
         case .schedule, .catchUp, .queued, .replacement: true
-        case .manual, .retry, .nodeLoss, .backfill, .after, .part: false
+        case .manual, .retry, .nodeLoss, .backfill, .after, .part, .timer: false
         }
     }
 }

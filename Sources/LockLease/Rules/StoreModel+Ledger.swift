@@ -37,19 +37,26 @@ extension StoreModel {
 
     /// Counts `count` more runs against the quota of `tenant`, unless they would exceed it.
     mutating func admit(_ count: Int, of tenant: String, at now: Instant) -> Bool {
-        guard count > 0, !ledger.isEmpty, let bytes = ledger[RunQuota.key(tenant)],
-            let quota = try? RunQuota(bytes)
-        else { return true }
-        let running =
-            runningByTenant[tenant] ?? openRuns.count { runs[$0]?.record.name.tenant == tenant }
-        facts?.consult(.ledger(StartWindow.key(tenant)))
+        guard count > 0, let room = quotaRoom(of: tenant, at: now) else { return true }
+        guard count <= room else { return false }
         var starts = StartWindow(ledger[StartWindow.key(tenant)], at: now)
-        guard running + count <= quota.running ?? .max, starts.count + count <= quota.starts ?? .max
-        else { return false }
         starts.add(count)
         ledger[StartWindow.key(tenant)] = starts.bytes
         runningByTenant[tenant]? += count
         return true
+    }
+
+    /// How many more runs `tenant` may start; `nil`: it has no quota.
+    mutating func quotaRoom(of tenant: String, at now: Instant) -> Int? {
+        guard !ledger.isEmpty, let bytes = ledger[RunQuota.key(tenant)],
+            let quota = try? RunQuota(bytes)
+        else { return nil }
+        let others =
+            runningByTenant[tenant] ?? openRuns.count { runs[$0]?.record.name.tenant == tenant }
+        let running = others + TimerUse.count(ledger[TimerUse.key(tenant: tenant)])
+        facts?.consult(.ledger(StartWindow.key(tenant)))
+        let starts = StartWindow(ledger[StartWindow.key(tenant)], at: now).count
+        return min((quota.running ?? .max) - running, (quota.starts ?? .max) - starts)
     }
 
     /// The tenants of the jobs in this slice.

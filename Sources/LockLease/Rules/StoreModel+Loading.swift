@@ -24,6 +24,10 @@ extension StoreModel {
         pending[waiting.trigger.id] = waiting
     }
 
+    package mutating func add(_ timer: TimerRecord) {
+        timers[timer.id] = timer
+    }
+
     /// Adds a skip that a call looks at and leaves as it is, so that its age does not matter.
     package mutating func add(_ skip: SkipRange, of job: UID) {
         jobs[job]?.skips[skip.through] = StoredSkip(range: skip, at: .epoch)

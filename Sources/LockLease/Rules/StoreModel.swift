@@ -68,6 +68,9 @@ package struct StoreModel {
     package var openRuns: Set<RunID> = []
     package var pending: [TriggerID: PendingTrigger] = [:]
 
+    package var timers: [TimerID: TimerRecord] = [:]
+    package var timerFacts = TimerFacts()
+
     /// What calls have made of runs, oldest first.
     package var events: [RunEventBatch] = []
     /// What came up to here is no longer known.

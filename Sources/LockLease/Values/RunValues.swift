@@ -28,6 +28,17 @@ extension CompactWriter {
         put(order.requestedAt)
     }
 
+    mutating func put(_ exit: ExitStatus) {
+        let (kind, number): (UInt64, Int64) =
+            switch exit {
+            case .code(let code): (0, Int64(code))
+            case .signal(let number): (1, Int64(number))
+            case .httpStatus(let status): (2, Int64(status))
+            }
+        put(kind)
+        put(number)
+    }
+
     /// Of a job: the kind is known.
     package mutating func put(job name: ObjectKey) {
         put(name.tenant)
@@ -88,19 +99,7 @@ extension StoredRun {
         writer.put(record.state.rawValue)
         writer.put(record.claimedAt)
         writer.put(record.finishedAt) { $0.put($1) }
-        writer.put(record.exit) { writer, exit in
-            switch exit {
-            case .code(let code):
-                writer.put(UInt64(0))
-                writer.put(Int64(code))
-            case .signal(let number):
-                writer.put(UInt64(1))
-                writer.put(Int64(number))
-            case .httpStatus(let status):
-                writer.put(UInt64(2))
-                writer.put(Int64(status))
-            }
-        }
+        writer.put(record.exit) { $0.put($1) }
         writer.put(record.reason)
         writer.put(record.kill) { $0.put($1) }
         writer.put(retry?.rawValue) { $0.put($1) }
@@ -148,7 +147,7 @@ extension StoredRun {
 }
 
 extension CompactReader {
-    fileprivate mutating func exit() throws(UnreadableValue) -> ExitStatus {
+    mutating func exit() throws(UnreadableValue) -> ExitStatus {
         let kind = try unsigned()
         let number = try number()
         switch kind {

@@ -14,6 +14,8 @@ package enum Quota: String, CaseIterable, Sendable {
     case tokens, calendars, channels, templates, policies, pools, secrets, users
     /// Messages in any hour, but for alerts.
     case messages
+    /// Timers that are kept, in any state.
+    case timers
 
     /// Those that release 0.2.0 knows; it cannot read a tenant that has another.
     package static let earliest: Set<Self> = [.jobs, .running, .starts, .logBytes, .tokens]
@@ -30,6 +32,7 @@ package enum Quota: String, CaseIterable, Sendable {
         case .starts: "How many runs may start in any hour."
         case .logBytes: "The room for logs: `keep.log` times `keep.runs`, of all jobs together."
         case .messages: "How many messages may be posted in any hour, alerts aside."
+        case .timers: "How many timers it may have, also those that are over and still kept."
         case .jobs, .tokens, .calendars, .channels, .templates, .policies, .pools, .secrets, .users:
             "How many \(rawValue) it may have."
         }

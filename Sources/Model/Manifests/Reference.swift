@@ -63,6 +63,9 @@ extension JobSpec: ObjectSpec {
         case .shell, .http, .sql, .approval, .worker, .executor, .ping: break
         }
         all += secrets.storedNames.map { Reference(.secret, $0) }
+        if let name = hook?.secret, !secrets.storedNames.contains(name) {
+            all.append(Reference(.secret, name))
+        }
         return all + flow.after.keys.sorted().map { Reference(.job, $0) }
     }
 }

@@ -4,6 +4,12 @@
 package enum InputName {
     package static let resultPrefix = "after."
     package static let parameterPrefix = "parameters."
+    /// Of a timer's run: its key, its payload if it has one, and its round from the second on.
+    package static let timer = "timer"
+    package static let payload = "payload"
+    package static let round = "timer-round"
+    /// Those of them that templates may name.
+    package static let ofTimer = [timer, payload]
     /// The most bytes of a run's results, names included, that reach the next job.
     package static let travellingBytes = 4_096
 
@@ -89,10 +95,9 @@ extension JobSpec {
     ///
     /// Only those are that name an input of a job that has some: elsewhere braces are just text.
     package var environmentTemplates: [String: String] {
-        guard case .shell(let task) = task, !flow.after.isEmpty || !flow.parameters.isEmpty else {
-            return [:]
-        }
-        return task.environment.filter { $1.namesInput }
+        let hasInputs = !flow.after.isEmpty || !flow.parameters.isEmpty || timers != nil
+        guard case .shell(let task) = task, hasInputs else { return [:] }
+        return task.environment.filter { namesInput($1) }
     }
 
     /// The texts of its task that a run fills its inputs into.
@@ -107,7 +112,7 @@ extension JobSpec {
         case .sql(let task): texts["sql.parameters"] = task.parameters
         case .approval, .ping: break
         case .worker(let task):
-            texts["worker.payload"] = task.payload.allTexts.filter(\.namesInput).sorted()
+            texts["worker.payload"] = task.payload.allTexts.filter(namesInput).sorted()
         case .executor(let task): texts["executor.param"] = [task.param].filter(\.namesInput)
         case .message(let task):
             texts["sql.parameters"] = task.query?.parameters ?? []

@@ -140,6 +140,9 @@ package struct JobSpec: Hashable, Sendable {
     package var route = RoutePolicy.spread
     package var keep = Retention()
     package var flow = FlowSpec()
+    package var timers: TimerSpec?
+    /// A job that has one has `timers` too.
+    package var hook: HookSpec?
 
     package init(task: TaskSpec, schedule: String? = nil) {
         self.task = task

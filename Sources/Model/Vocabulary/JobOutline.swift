@@ -22,6 +22,7 @@ package struct JobOutline: Hashable, Sendable {
         spec.storeLoss = job.spec.storeLoss
         spec.selector = job.spec.selector
         spec.route = job.spec.route
+        spec.timers = job.spec.timers
         let pause = job.pause.map { Pause(reason: "", since: $0.since, until: $0.until) }
         var outline = Job(spec: spec, pause: pause, eras: job.eras)
         outline.plannedPauses = job.plannedPauses.map {

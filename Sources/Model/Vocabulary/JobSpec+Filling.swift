@@ -30,7 +30,7 @@ extension JobSpec {
         case .http(let task): task.templates
         case .sql(let task): task.templates
         case .message(let task): task.query?.templates ?? []
-        case .worker(let task): task.payload.allTexts.filter(\.namesInput)
+        case .worker(let task): task.payload.allTexts.filter(namesInput)
         case .executor(let task): [task.param].filter(\.namesInput)
         case .approval, .ping: []
         }

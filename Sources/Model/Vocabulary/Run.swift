@@ -37,6 +37,8 @@ package enum Cause: Hashable, Sendable {
     case after
     /// Any attempt at one part of an instant; a part of a broadcast names its node.
     case part(on: NodeName?)
+    /// Any attempt at a timer.
+    case timer(TimerKey)
 }
 
 extension Cause {
@@ -53,6 +55,7 @@ extension Cause {
         case .backfill: "backfill"
         case .after: "after"
         case .part: "part"
+        case .timer: "timer"
         }
     }
 
@@ -62,6 +65,7 @@ extension Cause {
         case .manual(let author), .backfill(let author): author
         case .retry(let run), .nodeLoss(let run): run.text
         case .part(let node): node?.text ?? ""
+        case .timer(let key): key.text
         case .schedule, .catchUp, .queued, .replacement, .after: ""
         }
     }
@@ -70,11 +74,13 @@ extension Cause {
     package var isFurtherAttempt: Bool {
         switch self {
         case .retry, .nodeLoss: true
-        case .schedule, .catchUp, .manual, .queued, .replacement, .backfill, .after, .part: false
+        case .schedule, .catchUp, .manual, .queued, .replacement, .backfill, .after, .part, .timer:
+            false
         }
     }
 
     package var isBackfill: Bool { if case .backfill = self { true } else { false } }
+    package var timer: TimerKey? { if case .timer(let key) = self { key } else { nil } }
     package var isPart: Bool { if case .part = self { true } else { false } }
 
     package init?(word: String, detail: String) {
@@ -86,6 +92,7 @@ extension Cause {
         case "node-loss": self = .nodeLoss(of: RunID(detail))
         case "after": self = .after
         case "part": self = .part(on: detail.isEmpty ? nil : NodeName(detail))
+        case "timer": self = .timer(TimerKey(detail))
         case "queued": self = .queued
         case "replacement": self = .replacement
         case "backfill": self = .backfill(by: detail)

@@ -8,10 +8,14 @@ extension RunID {
         at now: Instant,
         using random: inout some RandomNumberGenerator
     ) -> Self {
-        let time = UInt64(clamping: now.unixMilliseconds)
         // Eight characters are 40 bits; a draw may be a call into the kernel.
-        let (first, second) = (random.next(), random.next())
-        let alphabet = alphabet
+        Self(at: now, random.next(), random.next())
+    }
+
+    /// Of `first` and `second` it takes the high 40 bits each.
+    init(at now: Instant, _ first: UInt64, _ second: UInt64) {
+        let time = UInt64(clamping: now.unixMilliseconds)
+        let alphabet = Self.alphabet
         let text = unsafe String(unsafeUninitializedCapacity: 26) { buffer in
             for place in 0..<10 {
                 let digit = time >> UInt64(45 - 5 * place) & 31
@@ -24,6 +28,17 @@ extension RunID {
             }
             return 26
         }
-        return Self(text)
+        self.init(text)
+    }
+
+    /// What the characters at `places` spell; `nil` if this is no ULID.
+    func number(in places: Range<Int>) -> UInt64? {
+        guard text.utf8.count == 26 else { return nil }
+        var number: UInt64 = 0
+        for byte in text.utf8.dropFirst(places.lowerBound).prefix(places.count) {
+            guard let digit = Self.alphabet.firstIndex(of: byte) else { return nil }
+            number = number << 5 | UInt64(digit)
+        }
+        return number
     }
 }

@@ -60,7 +60,8 @@ extension TaskTemplate {
     static func isJSONName(_ name: String) -> Bool {
         let inner = bare(name)
         let isSecret = inner.hasPrefix(secretPrefix) && inner != secretPrefix
-        return inner != name && (names.contains(inner) || InputName.isOne(inner) || isSecret)
+        let isInput = InputName.isOne(inner) || InputName.ofTimer.contains(inner)
+        return inner != name && (names.contains(inner) || isInput || isSecret)
     }
 
     /// `name` without a `json.` in front.

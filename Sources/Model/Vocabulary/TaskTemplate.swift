@@ -57,6 +57,7 @@ package struct TaskTemplate: Hashable, Sendable {
             // Only messages know more names, and there each channel escapes by itself.
             pieces.append(.name(name))
         } else if Self.names.contains(name) || InputName.isOne(name)
+            || more.isEmpty && InputName.ofTimer.contains(name)
             || more.contains(where: { $0.hasSuffix(".") ? name.hasPrefix($0) : name == $0 })
         {
             pieces.append(.name(name))

@@ -31,7 +31,8 @@ struct NodeAPI: Sendable {
     private var routes: [Route] {
         let shared =
             [.health, .readiness(checks), node.events.route] + LogRoutes(node.origin).routes
-        return shared + ownRoutes + memberRoutes + WorkRoutes(node: node).routes
+        let timers = TimerRoutes(node.operations, at: node.settings.member.name).routes
+        return shared + ownRoutes + memberRoutes + WorkRoutes(node: node).routes + timers
     }
 
     private var ownRoutes: [Route] {

@@ -28,6 +28,7 @@ final class LogCopier: Sendable {
     private static let parallel = 8
 
     private let list = Mutex(PendingCopies())
+    private let timerRuns = Mutex<[RunID: Retention]>([:])
     private let isFailing = Mutex(false)
     private let logs: any LogReader
     private let client: MemberClient
@@ -49,12 +50,24 @@ final class LogCopier: Sendable {
         self.log = log
     }
 
+    /// Most runs of timers have no log, so theirs are copied only once they have ended with one.
     func track(_ order: RunOrder) {
         let grant = order.grant
+        guard grant.cause.timer == nil else {
+            return timerRuns.withLock { $0[grant.run] = order.spec.keep }
+        }
         list.withLock { $0.add(grant.run, job: grant.key.job, keep: order.spec.keep) }
     }
 
     /// Its log will be complete soon.
+    func ended(_ report: RunReport) {
+        if let keep = timerRuns.withLock({ $0.removeValue(forKey: report.run) }) {
+            guard !report.isSilent else { return }
+            list.withLock { $0.add(report.run, job: report.key.job, keep: keep) }
+        }
+        ended(report.run)
+    }
+
     func ended(_ run: RunID) {
         list.withLock { $0.ended(run) }
     }

@@ -6,12 +6,14 @@ package import Vocabulary
 
 /// Carries completions to the store; none is dropped before the store has answered for it.
 ///
-/// Each ``CommitLane`` has its own queue, so an end waits only for those of its lane.
+/// Each ``CommitLane`` has its own queue, and so have the timers of each job: an end waits only for those of its lane.
 package actor Completions {
     /// One finished run.
     package struct Item: Sendable {
         package let session: SessionID
         package let completion: Completion
+        /// The timer whose run it was.
+        package var timer: (job: UID, key: TimerKey)?
 
         package init(session: SessionID, completion: Completion) {
             self.session = session
@@ -20,6 +22,13 @@ package actor Completions {
 
         /// Whether other runs may start once this is recorded.
         var isAwaited: Bool { completion.lane != .plain || completion.state == .returned }
+
+        fileprivate var lane: Lane { timer.map { .timers($0.job) } ?? .runs(completion.lane) }
+    }
+
+    fileprivate enum Lane: Hashable {
+        case runs(CommitLane)
+        case timers(UID)
     }
 
     private static let batchLimit = 200
@@ -33,12 +42,13 @@ package actor Completions {
     private let recorded: @Sendable (RunID) -> Void
     private let triggered: @Sendable () -> Void
     private let failed: @Sendable () -> Void
+    private let timersEnded: @Sendable (UID, TimerOutcome) -> Void
     /// Since when each lane has been trying to deliver its present batch.
-    private var tries: [CommitLane: MonotonicInstant] = [:]
+    private var tries: [Lane: MonotonicInstant] = [:]
     /// A lane is here for as long as it is being delivered.
-    private var lanes: [CommitLane: [Item]] = [:]
+    private var lanes: [Lane: [Item]] = [:]
     private var waiting: Set<RunID> = []
-    private let newLanes = Mailbox<CommitLane>()
+    private let newLanes = Mailbox<Lane>()
 
     /// `recorded`: Called on the loop for each run whose end the store has, or never will.
     ///
@@ -49,6 +59,7 @@ package actor Completions {
         log: DaemonLog,
         triggered: @escaping @Sendable () -> Void = {},
         failed: @escaping @Sendable () -> Void = {},
+        timersEnded: @escaping @Sendable (UID, TimerOutcome) -> Void = { _, _ in },
         recorded: @escaping @Sendable (RunID) -> Void
     ) {
         self.loop = loop
@@ -57,6 +68,7 @@ package actor Completions {
         self.recorded = recorded
         self.triggered = triggered
         self.failed = failed
+        self.timersEnded = timersEnded
     }
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -77,7 +89,7 @@ package actor Completions {
     /// Takes an end, unless one of the same run is on its way.
     package func add(_ item: Item) {
         guard waiting.insert(item.completion.run).inserted else { return }
-        let lane = item.completion.lane
+        let lane = item.lane
         if lanes[lane] == nil { newLanes.post(lane) }
         lanes[lane, default: []].append(item)
     }
@@ -91,7 +103,7 @@ package actor Completions {
         }
     }
 
-    private func deliverAll(of lane: CommitLane) async {
+    private func deliverAll(of lane: Lane) async {
         // What ends at the same moment goes in one commit.
         if lanes[lane]?.contains(where: \.isAwaited) == false {
             try? await Task.sleep(for: Self.pause)
@@ -115,12 +127,29 @@ package actor Completions {
     }
 
     /// The first of a lane, all of one session; `nil`: none waits.
-    private func nextBatch(of lane: CommitLane) -> [Item]? {
+    private func nextBatch(of lane: Lane) -> [Item]? {
         guard let items = lanes[lane], let session = items.first?.session else { return nil }
         return Array(items.prefix(Self.batchLimit).prefix { $0.session == session })
     }
 
+    private func deliver(_ batch: [Item], ofTimersOf job: UID) async throws(StoreError) {
+        let ends = batch.compactMap { item in
+            item.timer.map { TimerEnd(item.completion, of: $0.key) }
+        }
+        let outcome = try await store.timers(TimerOrder(.finish(ends), of: job), posting: [])
+        for (end, verdict) in zip(ends, outcome.ends) {
+            // Most of those that are stale were only reported in case they had been forgotten.
+            if !end.completion.state.wentWell, case .recorded = verdict {
+                report(verdict, of: end.completion)
+            }
+            waiting.remove(end.completion.run)
+            recorded(end.completion.run)
+        }
+        timersEnded(job, outcome)
+    }
+
     private func deliver(_ batch: [Item]) async throws(StoreError) {
+        if let job = batch[0].timer?.job { return try await deliver(batch, ofTimersOf: job) }
         let outcomes = try await store.finish(
             batch[0].session,
             completions: batch.map(\.completion)

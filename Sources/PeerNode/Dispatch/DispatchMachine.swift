@@ -35,6 +35,7 @@ package struct DispatchMachine: Sendable {
         case claimed(RequestID, [ClaimOutcome])
         /// `isUnknown`: The store may have taken the claim all the same.
         case failed(RequestID, isUnknown: Bool)
+        case timers(TimerEvent)
     }
 
     /// What the shell is to do.
@@ -59,6 +60,7 @@ package struct DispatchMachine: Sendable {
         case refresh([UID])
         /// Ask to be woken at this wall time, with `deadlineReached` for the scheduler.
         case wake(at: Instant)
+        case timers(TimerAction)
     }
 
     /// Why a run that was won is not started.
@@ -79,11 +81,12 @@ package struct DispatchMachine: Sendable {
         var lane = CommitLane.plain
     }
 
-    private struct OpenRun {
+    struct OpenRun {
         let session: SessionID
         /// How its job is tried again; `nil`: it was never started.
         let retries: RetryPolicy?
         let lane: CommitLane
+        var timer: TimerKey?
     }
 
     /// How many items make a claim that waits in its lane full.
@@ -94,13 +97,14 @@ package struct DispatchMachine: Sendable {
     private let me: NodeName
     /// How many runs this node takes at once.
     package var slots: Int
-    private var scheduler: SchedulerMachine
+    var scheduler: SchedulerMachine
     private var requests: [RequestID: Request] = [:]
     /// The claims of each lane of flows that has any; the first is under way.
     private var lanes: [CommitLane: [RequestID]] = [:]
     /// What the jobs are of the claim whose answer is being carried out.
     private var granted: [UID: JobDefinition] = [:]
-    private var openRuns: [RunID: OpenRun] = [:]
+    var timers: TimerDispatch
+    var openRuns: [RunID: OpenRun] = [:]
     /// Those of them that only wait for a person, and take no slot.
     private var approvals: Set<RunID> = []
     private var sticky = StickyOutlines()
@@ -108,7 +112,9 @@ package struct DispatchMachine: Sendable {
     package private(set) var session: SessionID?
     private var trustedUntil: MonotonicInstant?
 
-    package init(me: NodeName, scheduler: SchedulerMachine, slots: Int) {
+    /// `seed`: For the nonces of claims of timers; another in each life of a node.
+    package init(me: NodeName, scheduler: SchedulerMachine, slots: Int, seed: UInt64 = 0) {
+        timers = TimerDispatch(random: SeededGenerator(seed: seed))
         self.me = me
         self.scheduler = scheduler
         self.slots = slots
@@ -116,7 +122,13 @@ package struct DispatchMachine: Sendable {
 
     /// Takes in what happened at `now`, and says what the shell is to do, in this order.
     package mutating func handle(_ event: Event, at now: Moment) -> [Action] {
+        let actions = take(event, at: now)
+        return actions + attendToTimers(at: now)
+    }
+
+    private mutating func take(_ event: Event, at now: Moment) -> [Action] {
         switch event {
+        case .timers(let event): return handle(event, at: now)
         case .began: return schedule(.slots(free: freeSlots), at: now)
         case .heard(let event):
             let actions = schedule(event, at: now)
@@ -135,15 +147,7 @@ package struct DispatchMachine: Sendable {
             self.isDraining = isDraining
             return schedule(.slots(free: freeSlots), at: now)
         case .adopted(let orders):
-            for order in orders {
-                openRuns[order.grant.run] = OpenRun(
-                    session: order.session,
-                    retries: order.spec.retries,
-                    // An order does not tell whether other jobs follow.
-                    lane: .flows(tenant: order.name.tenant)
-                )
-                if case .approval = order.spec.task { approvals.insert(order.grant.run) }
-            }
+            for order in orders { adopt(order) }
             return schedule(.slots(free: freeSlots), at: now)
         case .ended(let report): return end(report, at: now)
         case .defined(let id, let found): return define(id, found, at: now)
@@ -199,12 +203,12 @@ package struct DispatchMachine: Sendable {
         triggers.count { scheduler.endOfPause(holding: $0, at: now) != nil }
     }
 
-    private var freeSlots: Int { isDraining ? 0 : max(0, slots - takenSlots) }
+    var freeSlots: Int { isDraining ? 0 : max(0, slots - takenSlots - timers.queues.reserved) }
     private var takenSlots: Int { openRuns.count - min(approvals.count, Self.freeApprovals) }
 
     // MARK: The scheduler's wishes
 
-    private mutating func schedule(_ event: SchedulerEvent, at now: Moment) -> [Action] {
+    mutating func schedule(_ event: SchedulerEvent, at now: Moment) -> [Action] {
         let wishes = scheduler.handle(event, at: now)
         // All that was granted takes its slot before any of it gives one back.
         let approvalsBefore = approvals.count
@@ -224,15 +228,7 @@ package struct DispatchMachine: Sendable {
                 } else if let report = granted[grant.key.job]?.spec.failure(ofInputsOf: grant) {
                     unfit.append(report)
                 } else if let known = granted[grant.key.job] {
-                    var order = RunOrder(
-                        grant: withInputs(grant, of: known),
-                        name: known.name,
-                        spec: known.spec,
-                        node: me,
-                        session: session
-                    )
-                    order.secrets = known.secrets
-                    actions.append(.start(order))
+                    actions.append(.start(order(grant, of: known, by: session)))
                 }
             case .readCursors(let uids): actions.append(.readCursors(uids))
             case .settle(let notes): actions.append(.settle(notes))
@@ -358,6 +354,31 @@ package struct DispatchMachine: Sendable {
 
     // MARK: Runs
 
+    private mutating func adopt(_ order: RunOrder) {
+        let grant = order.grant
+        openRuns[grant.run] = OpenRun(
+            session: order.session,
+            retries: order.spec.retries,
+            // An order does not tell whether other jobs follow.
+            lane: .flows(tenant: order.name.tenant),
+            timer: grant.cause.timer
+        )
+        if grant.cause.timer != nil { timers.runs[grant.run] = grant.key.job }
+        if case .approval = order.spec.task { approvals.insert(grant.run) }
+    }
+
+    func order(_ grant: Grant, of job: JobDefinition, by session: SessionID) -> RunOrder {
+        var order = RunOrder(
+            grant: withInputs(grant, of: job),
+            name: job.name,
+            spec: job.spec,
+            node: me,
+            session: session
+        )
+        order.secrets = job.secrets
+        return order
+    }
+
     private mutating func open(_ grant: Grant) {
         guard let session else { return }
         let retries = granted[grant.key.job]?.spec.retries
@@ -389,13 +410,18 @@ package struct DispatchMachine: Sendable {
         return isTrusted(at: now) ? nil : .untrusted
     }
 
-    /// Reports a granted run that was never started as lost.
-    private mutating func refuse(_ grant: Grant, _ why: Refusal, at now: Moment) -> [Action] {
+    /// Reports a granted run that was never started.
+    mutating func refuse(
+        _ grant: Grant,
+        _ why: Refusal,
+        as state: RunState = .lost,
+        at now: Moment
+    ) -> [Action] {
         let report = RunReport(
             run: grant.run,
             key: grant.key,
             fence: grant.fence,
-            state: .lost,
+            state: state,
             exit: nil,
             reason: Reasons.endings.notStarted(why.rawValue).text
         )
@@ -403,14 +429,16 @@ package struct DispatchMachine: Sendable {
     }
 
     /// Hands on how a run has ended, and gives its slot back.
-    private mutating func end(_ report: RunReport, at now: Moment) -> [Action] {
+    mutating func end(_ report: RunReport, at now: Moment) -> [Action] {
         guard let run = openRuns.removeValue(forKey: report.run) else { return [] }
         approvals.remove(report.run)
+        timers.runs[report.run] = nil
         let ended = EndedRun(
             session: run.session,
             report: report,
             retries: run.retries ?? RetryPolicy(),
-            lane: run.lane
+            lane: run.lane,
+            timer: run.timer
         )
         return [.finish(ended)] + schedule(.slots(free: freeSlots), at: now)
     }
@@ -422,6 +450,8 @@ package struct EndedRun: Sendable {
     package let report: RunReport
     package let retries: RetryPolicy
     var lane = CommitLane.plain
+    /// The timer whose run it was.
+    package var timer: TimerKey?
 
     /// `chance`: In `[0, 1)`; spreads what is tried again.
     package func completion(chance: Double) -> Completion {

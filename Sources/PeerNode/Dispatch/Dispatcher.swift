@@ -22,6 +22,8 @@ package actor Dispatcher: ListHolder {
         case finish(Completions.Item)
         /// A claim has left triggers, for this node and the others.
         case triggered
+        /// The store has an order to end a timer's run here.
+        case kill(KillOrder)
     }
 
     private enum Work: Sendable {
@@ -29,6 +31,9 @@ package actor Dispatcher: ListHolder {
         case claim(RequestID, [ClaimItem], SessionID)
         case readCursors([UID])
         case readLastNodes([UID])
+        case takeCensus
+        case claimTimers(UID, TimerClaim)
+        case audit(UID, through: Instant)
     }
 
     private let loop: EventLoop
@@ -142,6 +147,10 @@ package actor Dispatcher: ListHolder {
         handle(.heard(.ran(lastNodes)))
     }
 
+    package func timers(_ event: TimerEvent) {
+        handle(.timers(event))
+    }
+
     /// Stops claiming; what runs goes on.
     package func drain(_ isDraining: Bool) {
         handle(.draining(isDraining))
@@ -219,7 +228,10 @@ package actor Dispatcher: ListHolder {
                 log.warning("run.not-started", ["run": grant.run.text, "reason": why.rawValue])
             case .finish(let run):
                 let completion = run.completion(chance: .random(in: 0..<1))
-                tell(.finish(Completions.Item(session: run.session, completion: completion)))
+                var item = Completions.Item(session: run.session, completion: completion)
+                item.timer = run.timer.map { (run.report.key.job, $0) }
+                tell(.finish(item))
+            case .timers(let action): perform(action)
             case .readCursors(let uids): work.post(.readCursors(uids))
             case .readLastNodes(let uids): work.post(.readLastNodes(uids))
             case .settle(let notes): tell(.settle(notes))
@@ -227,6 +239,26 @@ package actor Dispatcher: ListHolder {
             case .place(let lastNodes): tell(.place(lastNodes))
             case .refresh(let uids): tell(.refresh(uids))
             case .wake(let instant): wake(at: instant)
+            }
+        }
+    }
+
+    private func perform(_ action: TimerAction) {
+        switch action {
+        case .takeCensus: work.post(.takeCensus)
+        case .claim(let job, let claim): work.post(.claimTimers(job, claim))
+        case .audit(let job, let through): work.post(.audit(job, through: through))
+        case .kill(let order): tell(.kill(order))
+        case .close(let job, let end):
+            var item = Completions.Item(
+                session: machine.session ?? SessionID(0),
+                completion: end.completion
+            )
+            item.timer = (job, end.key)
+            tell(.finish(item))
+        case .wake(let time):
+            loop.call(at: time) { [weak self] in
+                self?.assumeIsolated { $0.timers(.deadlineReached) }
             }
         }
     }
@@ -248,6 +280,9 @@ package actor Dispatcher: ListHolder {
 
     private func start(_ order: RunOrder) {
         let grant = order.grant
+        defer { tell(.start(order)) }
+        // They come by the thousand, and their timers keep all of this.
+        guard grant.cause.timer == nil else { return }
         log.info(
             "run.started",
             [
@@ -256,7 +291,6 @@ package actor Dispatcher: ListHolder {
                 "fence": "\(grant.fence.rawValue)",
             ]
         )
-        tell(.start(order))
     }
 
     // MARK: What takes time
@@ -279,6 +313,31 @@ package actor Dispatcher: ListHolder {
                 handle(.heard(.cursorsUnavailable(uids)))
             }
         case .readLastNodes(let uids): for uid in uids { await readLastNode(uid) }
+        case .takeCensus: timers(.census(try? await store.timerCensus()))
+        case .claimTimers(let job, let claim): timers(await send(claim, of: job))
+        case .audit(let job, let through):
+            guard let running = try? await store.runningTimers(of: job, through: through) else {
+                return
+            }
+            timers(.audited(job, running))
+        }
+    }
+
+    private func send(_ claim: TimerClaim, of job: UID) async -> TimerEvent {
+        guard let definition = try? await definitions([job])[job] else {
+            return .failed(job, isUnknown: false)
+        }
+        var claim = claim
+        claim.deadline = definition.spec.timers?.deadline
+        do throws(StoreError) {
+            return .claimed(
+                job,
+                try await store.timers(TimerOrder(.claim(claim), of: job), posting: []),
+                definition
+            )
+        } catch {
+            log.warning("timers.unclaimed", ["job": definition.name.name, "error": "\(error)"])
+            return .failed(job, isUnknown: error.mayBeDone)
         }
     }
 

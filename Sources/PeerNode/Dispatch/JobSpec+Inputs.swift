@@ -9,8 +9,8 @@ extension JobSpec {
     ///
     /// No attempt follows, since it would get the same.
     func failure(ofInputsOf grant: Grant) -> RunReport? {
-        guard !grant.inputs.isEmpty || !grant.withheld.isEmpty,
-            let why = withheldInput(of: grant) ?? wrongParameter(of: grant)
+        guard !grant.inputs.isEmpty || !grant.withheld.isEmpty || grant.cause.timer != nil,
+            let why = withheldInput(of: grant) ?? wrongParameter(of: grant) ?? unfitTimer(grant)
         else { return nil }
         var report = RunReport(grant, .failed, nil, Reasons.endings.notStarted(why).text)
         report.retry = .seconds(-1)
@@ -32,5 +32,17 @@ extension JobSpec {
             return "the parameter \(name) is \(value.quoted), and this job takes \(advice)"
         }
         return nil
+    }
+
+    /// The job may have been edited since the timer was set.
+    private func unfitTimer(_ grant: Grant) -> String? {
+        guard grant.cause.timer != nil else { return nil }
+        if let name = flow.parameters.keys.filter({ grant.inputs[InputName.parameter($0)] == nil })
+            .min()
+        {
+            return "the timer has no parameter \(name), and the job no default for it"
+        }
+        return grant.inputs[InputName.payload] != nil && !takesPayload
+            ? "the job's task does not take the timer's payload" : nil
     }
 }

@@ -581,7 +581,7 @@ package actor RunnerLink {
 
 extension JobSpec {
     fileprivate var needsVersion3: Bool {
-        hasJSONNames || !brought.isEmpty || !secrets.storedNames.isEmpty
+        hasJSONNames || !brought.isEmpty || !secrets.storedNames.isEmpty || timers != nil
     }
 }
 

@@ -87,7 +87,7 @@ final class WorkRoutes: Sendable {
     /// `nil`: the run is not open.
     private func home(of id: RunID, in tenant: String) async throws(StoreError) -> NodeName? {
         if let home = homes.withLock({ $0[id] }) { return home }
-        guard let run = try await node.store.run(id), run.state.isOpen, run.name.tenant == tenant
+        guard let run = try await node.store.anyRun(id), run.state.isOpen, run.name.tenant == tenant
         else { return nil }
         homes.withLock {
             if $0.count >= 10_000 { $0 = [:] }

@@ -11,6 +11,8 @@ enum WriteCounter: Equatable {
     case liveSession(SessionID)
     /// For calls that nobody's session stands behind.
     case store
+    /// For calls that come by the thousand, and whose loss the sessions' beats would show.
+    case nobody
 }
 
 /// Turns a ``StoreDelta`` into statements.
@@ -65,6 +67,7 @@ struct DeltaWriter {
         writer.putRunValues()
         writer.putTriggers()
         writer.putSkips()
+        writer.steps += delta.timerSteps(from: slice.model)
         writer.putLedger()
         writer.putEvents(at: slice.now)
         writer.putRequests(items, at: slice.now)
@@ -284,7 +287,7 @@ struct DeltaWriter {
         if !delta.skips.isEmpty { add(Self.putSkip, "new_skip", delta.skips.map(\.row)) }
     }
 
-    private static let putLedger = """
+    static let putLedger = """
         INSERT INTO ledger SELECT * FROM unnest($1::text[], $2::bytea[])
         ON CONFLICT (key) DO UPDATE SET value=excluded.value
         """
@@ -360,7 +363,7 @@ struct DeltaWriter {
         switch counter {
         case .session(let id): (sql, session) = (Self.countInSession, id)
         case .liveSession(let id): (sql, session) = (Self.countInLiveSession, id)
-        case .store: return
+        case .store, .nobody: return
         }
         add(
             sql,
@@ -391,7 +394,7 @@ struct DeltaWriter {
         """
 
     private mutating func putMeta() {
-        guard counter == .store else { return }
+        guard counter == .store || counter == .nobody && triggers > 0 else { return }
         let counts: [Parameter] = [.integer(writes), .integer(triggers), .integer(kills)]
         guard delta.head.isChanged else {
             add(Self.countInStore, counts)

@@ -60,7 +60,9 @@ extension PostgresLeaseStore {
             let begun = try link.round([beginning], until: deadline)
             let epoch = UInt32(clamping: begun[0].first?.integer(0) ?? 0)
             let numbers = StoreHistory.firstNumber(ofEpoch: epoch)
-            _ = try link.commit(Self.acceptance(at: now, numbers), until: deadline)
+            let note = Acceptance(ofEpoch: epoch, at: now).bytes
+            let noting = Step(DeltaWriter.putLedger, [.texts([Acceptance.key]), .blobs([note])])
+            _ = try link.commit(Self.acceptance(at: now, numbers) + [noting], until: deadline)
         } catch {
             link.rollBack()
             throw link.inStoreWords(error)

@@ -47,7 +47,8 @@ extension PostgresLeaseStore {
             ],
             until: deadline
         )
-        slice.model.ledger = try link.decoding { () throws(StoreError) in try answers[1].ledger() }
+        let values = try link.decoding { () throws(StoreError) in try answers[1].ledger() }
+        slice.model.ledger.merge(values) { $1 }
         slice.setClock(answers[2])
     }
 
@@ -66,13 +67,13 @@ extension PostgresLeaseStore {
         let answers = try link.round(
             [
                 Step(Self.values + " ORDER BY key FOR UPDATE", [.texts(tenants.map(RunQuota.key))]),
-                Step(Self.values, [.texts(tenants.map(StartWindow.key))]),
+                Step(Self.values, [.texts(tenants.flatMap(RunQuota.useKeys))]),
                 Step(running, [.texts(tenants)]),
             ],
             until: deadline
         )
         try link.decoding { () throws(StoreError) in
-            slice.model.ledger = try answers[0].ledger().merging(answers[1].ledger()) { $1 }
+            for rows in answers[...1] { slice.model.ledger.merge(try rows.ledger()) { $1 } }
             for (tenant, count) in try answers[2].all("a count", { ($0.text(), $0.integer()) }) {
                 slice.model.runningByTenant[tenant] = Int(count)
             }

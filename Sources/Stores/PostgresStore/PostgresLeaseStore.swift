@@ -19,7 +19,7 @@ package import Vocabulary
 /// - an advisory lock of the list: edits take it for themselves, and whoever decides by calendars
 ///   or names shares it.
 ///
-/// In this order: tenants' flows, list, cursors, ledger or quotas, session, the store's own row.
+/// In this order: tenants' flows, list, cursors or timers, ledger or quotas, session, the store's own row.
 ///
 /// Runs on a thread of its own, since it waits for the server; renewals and notifications have one
 /// each, and so has each of the ``FlowLanes``. Between BEGIN and COMMIT nothing suspends. The
@@ -35,6 +35,9 @@ package actor PostgresLeaseStore: LeaseStore {
     private let url: SchemaAddress
     private let line: StoreLine
     private let flowLanes = FlowLanes<PostgresLeaseStore>(limit: 4)
+    private let timerLanes = FlowLanes<PostgresLeaseStore>(limit: 3)
+    /// The jobs whose timers this lane has found in a pool or under a quota, with their tenants.
+    var limitedTimers: [UID: String] = [:]
 
     /// A store at `url`: `postgres://user@host:port,host:port/database?schema=rota`.
     ///
@@ -76,7 +79,7 @@ package actor PostgresLeaseStore: LeaseStore {
     /// Closes the connections, as the end of the process would; the next call opens them again.
     package func disconnect() async {
         link.close()
-        for lane in flowLanes.all { await lane.disconnect() }
+        for lane in flowLanes.all + timerLanes.all { await lane.disconnect() }
         await renewals.disconnect()
         await pulses.disconnect()
     }
@@ -96,6 +99,16 @@ package actor PostgresLeaseStore: LeaseStore {
         guard let tenant = tenants.min() else { return try await call(self) }
         let (place, lane) = flowLanes.enter(for: tenant) { PostgresLeaseStore(beside: self) }
         defer { flowLanes.leave(place, for: tenant) }
+        return try await call(lane)
+    }
+
+    /// Makes `call` on a connection for timers; calls of the same `kind` share one.
+    nonisolated func inTimerLane<Answer>(
+        for kind: String,
+        _ call: (PostgresLeaseStore) async throws(StoreError) -> Answer
+    ) async throws(StoreError) -> Answer {
+        let (place, lane) = timerLanes.enter(for: kind) { PostgresLeaseStore(beside: self) }
+        defer { timerLanes.leave(place, for: kind) }
         return try await call(lane)
     }
 

@@ -84,8 +84,9 @@ struct StoreTables {
 
     /// Whether the schema has what a release may lack that made it, and that does not mind it.
     private func hasAdditions() throws(StoreError) -> Bool {
-        let sql = "SELECT true FROM pg_attribute WHERE attrelid=to_regclass($1) AND attname='given'"
-        return try ask(Step.once(sql, [.text("\(schema).closed_run")])).first?.flag(0) == true
+        // They are made in one transaction, so the newest stands for all.
+        let sql = "SELECT to_regclass($1) IS NOT NULL"
+        return try ask(Step.once(sql, [.text("\(schema).timer_count")])).first?.flag(0) == true
     }
 
     private func checkIsOurs() throws(StoreError) {
@@ -152,6 +153,17 @@ struct Migration {
         ALTER TABLE cursor ADD COLUMN IF NOT EXISTS flow bytea;
         ALTER TABLE open_run ADD COLUMN IF NOT EXISTS given bytea;
         ALTER TABLE closed_run ADD COLUMN IF NOT EXISTS given bytea;
+        CREATE SEQUENCE IF NOT EXISTS timer_fence;
+        CREATE TABLE IF NOT EXISTS timer(
+            mark bigint NOT NULL, at bigint NOT NULL, state bigint NOT NULL,
+            job text COLLATE "C" NOT NULL, key text COLLATE "C" NOT NULL, body bytea NOT NULL,
+            PRIMARY KEY(mark, job, key)
+        ) WITH (autovacuum_vacuum_scale_factor=0.02);
+        CREATE INDEX IF NOT EXISTS timer_place ON timer(job, state, at, mark);
+        CREATE TABLE IF NOT EXISTS timer_count(
+            job text COLLATE "C" NOT NULL, state bigint NOT NULL, stripe integer NOT NULL,
+            count bigint NOT NULL, PRIMARY KEY(job, state, stripe)
+        ) WITH (fillfactor=30, autovacuum_vacuum_scale_factor=0.02);
         """
 
     static let all = [first]

@@ -26,6 +26,10 @@ extension SQLiteLeaseStore {
                 "UPDATE run SET state=?, reason=?, finished_at=? WHERE state='open'",
                 [.text(RunState.lost.rawValue), .text(StoreHistory.reason), .instant(now)]
             )
+            try file.run(
+                "INSERT OR REPLACE INTO ledger VALUES(?, ?)",
+                [.text(Acceptance.key), .blob(Acceptance(ofEpoch: epoch, at: now).bytes)]
+            )
             try file.forgetTriggers(at: now)
             try file.moveCursors(to: now)
             file.moveTriggers()

@@ -53,7 +53,7 @@ extension StoreFile {
         for tenant in model.tenants {
             guard let quota = try ledger(RunQuota.key(tenant)) else { continue }
             model.ledger[RunQuota.key(tenant)] = quota
-            model.ledger[StartWindow.key(tenant)] = try ledger(StartWindow.key(tenant))
+            for key in RunQuota.useKeys(tenant) { model.ledger[key] = try ledger(key) }
             model.runningByTenant[tenant] = try first(
                 "SELECT count(*) FROM run INDEXED BY run_open WHERE state='open' AND tenant=?",
                 [.text(tenant)]

@@ -89,6 +89,7 @@ extension StoreFile {
         }
         for entry in delta.triggers.put { try put(entry.value) }
         for entry in delta.skips { try put(entry.skip, of: entry.job) }
+        try putTimers(delta, from: before)
         try put(delta.events, at: now)
         for request in delta.requests where !request.outcome.isToldByRuns {
             try remember(request.id, PackedBytes(request.outcome, of: items), at: now)

@@ -37,6 +37,21 @@ enum StoreSchema {
         CREATE TABLE IF NOT EXISTS ledger(key TEXT PRIMARY KEY, value BLOB NOT NULL)
             STRICT, WITHOUT ROWID;
         \(events)
+        \(timers)
+        """
+
+    /// Timers by their marks, and how many each job has in each state.
+    private static let timers = """
+        CREATE TABLE IF NOT EXISTS timer(
+            mark INTEGER NOT NULL, job TEXT NOT NULL, key TEXT NOT NULL,
+            state INTEGER NOT NULL, at INTEGER NOT NULL, body BLOB NOT NULL,
+            PRIMARY KEY(mark, job, key)
+        ) STRICT, WITHOUT ROWID;
+        CREATE INDEX IF NOT EXISTS timer_place ON timer(job, state, at, mark);
+        CREATE TABLE IF NOT EXISTS timer_count(
+            job TEXT NOT NULL, state INTEGER NOT NULL, count INTEGER NOT NULL,
+            PRIMARY KEY(job, state)
+        ) STRICT, WITHOUT ROWID;
         """
 
     /// Columns of bytes that such a file may lack.

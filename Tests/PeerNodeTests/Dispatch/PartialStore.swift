@@ -68,6 +68,12 @@ extension PartialStore {
         in _: String?,
         limit _: Int
     ) async throws(StoreError) -> [Trigger] { throw nothing }
+    func timers(
+        _ order: TimerOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> TimerOutcome { throw .unavailable("no timers here") }
+    func timers(_ query: TimerQuery) async throws(StoreError) -> [TimerRecord] { [] }
+    func timerCensus() async throws(StoreError) -> TimerCensus { TimerCensus(at: .epoch) }
     func steer(
         _ order: FlowOrder,
         posting writes: [LedgerWrite]

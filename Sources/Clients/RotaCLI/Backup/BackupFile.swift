@@ -72,7 +72,7 @@ struct BackupReader {
     private(set) var summary = BackupSummary()
     /// Where the other pages begin, in the order of a restore.
     ///
-    /// The list comes last, since a job starts as soon as it is there.
+    /// The list comes late, since a job starts as soon as it is there; only its timers follow.
     private(set) var offsets: [Int] = []
     /// Where those of them begin that a store may refuse for their size.
     private(set) var largeOffsets: [Int] = []
@@ -124,6 +124,7 @@ struct BackupReader {
         var checksum = Checksum()
         checksum.add(BackupFile.firstLine)
         var list: [Int] = []
+        var timers: [Int] = []
         while true {
             let (offset, line) = (file.offset, try line())
             guard line.last == 0x0A else { throw damaged("It is cut after \(file.offset) bytes.") }
@@ -131,7 +132,7 @@ struct BackupReader {
                 guard line == checksum.lastLine, try self.line().isEmpty else {
                     throw damaged("Its checksum does not match what it holds.")
                 }
-                return offsets += list
+                return offsets += list + timers
             }
             checksum.add(line)
             let page = BackupPage(lenient: tree)
@@ -144,6 +145,8 @@ struct BackupReader {
                 head = Written(reading: tree)
             } else if contents.objects != nil {
                 list.append(offset)
+            } else if contents.timers != nil {
+                timers.append(offset)
             } else {
                 offsets.append(offset)
             }

@@ -36,7 +36,8 @@ struct BackupSummary {
                 let count = count(of: kind)
                 return "\(count) \(count == 1 ? kind.rawValue : kind.plural)"
             }
-        let held = objects + Self.past.map { counts[$0 + "s", default: 0].counted($0) }
+        let timers = counts["timers"].map { [$0.counted("timer")] } ?? []
+        let held = objects + timers + Self.past.map { counts[$0 + "s", default: 0].counted($0) }
         let expired = counts["logs_expired"].map { " (\($0) more no longer kept by the nodes)" }
         return held.joined(separator: ", ") + (expired ?? "")
     }
@@ -69,7 +70,9 @@ struct BackupSummary {
             "missing": .array(missing.map(\.value)),
         ]
         for kind in Self.kinds { members[kind.plural] = .of(count(of: kind)) }
-        for name in Self.past.map({ $0 + "s" }) + ["skips", "logs_expired", "logs_missing"] {
+        for name in Self.past.map({ $0 + "s" }) + [
+            "timers", "skips", "logs_expired", "logs_missing",
+        ] {
             members[name] = .integer(Int64(counts[name, default: 0]))
         }
         return members

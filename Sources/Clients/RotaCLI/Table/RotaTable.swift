@@ -16,6 +16,7 @@ package enum RotaTable {
         groups: ObjectNoun.all.map(\.group) + [
             CommandGroup("job import", "Take jobs over from elsewhere"),
             CommandGroup("run", "What ran or is running, and its output"),
+            CommandGroup("timer", "Single starts that applications set and cancel"),
             CommandGroup("backfill", "Runs for instants of the past"),
             CommandGroup("node", "The machines that run jobs"),
             CommandGroup("cluster", "The members, and what they trust one another by"),
@@ -38,7 +39,9 @@ package enum RotaTable {
     private static var commands: [Command] {
         let objects = ObjectNoun.all.map { $0.verbs.map(\.command) }
         let parts =
-            [overview] + objects.prefix(1) + [jobs, imports, runs, nodes, clusters, backups, flows]
+            [overview] + objects.prefix(1) + [
+                jobs, imports, runs, nodes, clusters, backups, flows, timers,
+            ]
             + objects.dropFirst() + [workers, messages, manifests, people, own]
         return parts.flatMap(\.self)
     }
@@ -116,7 +119,7 @@ package enum RotaTable {
             "why",
             "Why a job did, did not or will not start",
             arguments: [jobName],
-            options: [Upcoming.dueTime.option],
+            options: [Upcoming.dueTime.option, Timers.asked],
             examples: [
                 Example("rota why etl/orders", "What about its next start?"),
                 Example("rota why etl/orders --at 2026-11-21T03:00:00Z", "What about that one?"),

@@ -35,5 +35,6 @@ struct GossipFleet: Fleet {
 
     func tellOfPost() async { await gossip.send(.post, to: nil) }
 
+    func tell(_ hint: TimerHint) async { await gossip.send(.timers(hint), to: nil) }
     func tellOfStarts() async { await gossip.send(.triggers, to: nil) }
 }

@@ -62,7 +62,7 @@ struct LogFinding {
     private func remoteLog(of run: RunRecord, at address: String) -> RemoteLog {
         let (store, id) = (origin.store, run.id)
         return RemoteLog(node: run.node, at: address, .own, origin, tenant: run.name.tenant) {
-            guard let run = try? await store.run(id) else { return false }
+            guard let run = try? await store.anyRun(id) else { return false }
             // A run is reported before its log is closed.
             guard let end = run.finishedAt else { return true }
             return end.duration(to: SystemClock.wall) < Self.closingTime
@@ -113,6 +113,8 @@ struct LogFinding {
 
     static func problem(_ error: LogError, of run: RunRecord) -> Problem {
         switch error {
+        case .noSuchLog where run.cause.timer != nil && (run.state.wentWell || run.state.isOpen):
+            Refusals.logs.logOfSilentTimer(run.id)
         case .noSuchLog:
             Refusals.logs.logRemoved(run.id, run.node)
         case .full, .unavailable, .closed, .gap, .misconfigured:

@@ -59,4 +59,10 @@ package final class LogRefusals: Catalogue {
         .badRequest,
         "q is to say what to look for, in 1 to {limit} bytes."
     )
+    package let logOfSilentTimer = Refusal<RunID>(
+        "log-of-silent-timer",
+        .notFound,
+        "Run {run} has no log. A timer's run gets one when it prints something or fails.",
+        hint: "rota run show {run}"
+    )
 }

@@ -12,7 +12,7 @@ extension TaskVariables {
         secrets: [String: String]
     ) -> [String: String] {
         let key = order.grant.key
-        let own = [
+        var own = [
             "job": order.name.name,
             "tenant": order.name.tenant,
             "run": order.grant.run.text,
@@ -22,6 +22,11 @@ extension TaskVariables {
             "shard": key.shard.description,
             "node": order.node.text,
         ]
+        // A start by hand or by schedule has neither.
+        if order.spec.timers != nil {
+            own[InputName.timer] = order.grant.cause.timer?.text ?? ""
+            own[InputName.payload] = order.payload ?? ""
+        }
         return own.merging(TaskTemplate.secretValues(secrets)) { mine, _ in mine }.merging(
             order.grant.inputs
         ) { mine, _ in mine }
@@ -36,6 +41,9 @@ extension TaskVariables {
         of spec: JobSpec
     ) throws(SpawnError) -> ShellTask {
         var task = task
+        if task.input == nil, let payload = values[InputName.payload], !payload.isEmpty {
+            task.input = payload
+        }
         for name in spec.flow.parameters.keys {
             task.environment[name] = values[InputName.parameter(name)]
         }

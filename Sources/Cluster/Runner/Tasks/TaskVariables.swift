@@ -50,20 +50,20 @@ enum TaskVariables {
             "ROTA_FENCE": "\(order.grant.fence.rawValue)",
             "ROTA_NODE": order.node.text,
         ]) { _, ours in ours }
+        if let timer = order.grant.cause.timer { variables["ROTA_TIMER"] = timer.text }
         return variables
     }
 
     /// The headers of an HTTP task: the job's own, and Rota's over them.
-    ///
-    /// The idempotency key is the same for every attempt at a run and another for every shard.
     static func headers(for order: RunOrder, task: HTTPTask) -> [(name: String, value: String)] {
-        let key = order.grant.key
-        let part = key.shard == .whole ? "" : "/\(key.shard)"
-        let ours = [
-            (name: "Idempotency-Key", value: "\(key.job)/\(key.instant)\(part)"),
+        var ours = [
+            (name: "Idempotency-Key", value: order.idempotencyKey),
             (name: "Rota-Fence", value: "\(order.grant.fence.rawValue)"),
             (name: "Rota-Run-ID", value: order.grant.run.text),
         ]
+        if let timer = order.grant.cause.timer {
+            ours.append((name: "Rota-Timer", value: TaskTemplate.escapedForURL(timer.text)))
+        }
         let names = Set(ours.map { $0.name.lowercased() })
         let own = task.headers.sorted { $0.key < $1.key }
             .filter { !names.contains($0.key.lowercased()) }

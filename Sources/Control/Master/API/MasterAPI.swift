@@ -18,6 +18,10 @@ enum MasterAPI {
             StartRoutes(master: master).routes,
             PauseRoutes(master: master).routes,
             TriggerRoutes(master: master).routes,
+            TimerRoutes(master.operations, at: master.settings.name) { job in
+                var sight = HindranceSight(master)
+                return await sight.wait(ofTimersOf: job)
+            }.routes,
             RunRoutes(master: master).routes,
             LogRoutes(master.logs).routes,
             WhyRoutes(master: master).routes,

@@ -43,7 +43,7 @@ final class RateLimiter: Sendable {
             rate: settings.tokenRate
         )
         // Only there is the tenant known to be the caller's.
-        guard case .role = access else { return }
+        guard access.isOfTenant else { return }
         try take(
             from: "tenant \(call.tenant)",
             Refusals.callers.partyTenant(call.tenant),

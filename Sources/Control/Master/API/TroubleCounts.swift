@@ -1,17 +1,24 @@
 // The list of troubles in numbers.
 
+internal import LockLease
 internal import MemberAPI
 internal import Messages
+internal import Operations
 internal import Vocabulary
 
-/// How many entries a ``TroubleList`` has, by tenant and kind.
+/// How many entries a ``TroubleList`` has, by tenant and kind, and how timers stand.
 struct TroubleCounts: Sendable {
     private var byTenant: [String: [Incident.Kind: Int]] = [:]
+    private var timers: TimerCensus
 
     /// `tenant`: `nil` for all of them.
     ///
     /// - Throws: That the store does not answer.
     init(_ master: MasterParts, of tenant: String?) async throws(Problem) {
+        timers = try await master.editor.timerCensus()
+        timers.jobs = timers.jobs.filter {
+            $1.name != nil && $1.name?.tenant == tenant ?? $1.name?.tenant
+        }
         for name in try await master.tenants(tenant) { byTenant[name] = [:] }
         for topic in try await TroubleList(master, of: tenant).entries.map(\.incident.topic) {
             byTenant[topic.tenant, default: [:]][topic.kind, default: 0] += 1
@@ -24,6 +31,24 @@ struct TroubleCounts: Sendable {
             for kind in Incident.Kind.allCases where kind.isTrouble {
                 page.add(.troubles, count: counts[kind] ?? 0, tenant, kind.rawValue)
             }
+        }
+        let jobs = timers.jobs.values.compactMap { job in job.name.map { ($0, job) } }.sorted {
+            $0.0 < $1.0
+        }
+        for (key, job) in jobs {
+            for state in TimerState.allCases {
+                page.add(
+                    .timers,
+                    count: job.counts[state] ?? 0,
+                    key.tenant,
+                    key.name,
+                    state.rawValue
+                )
+            }
+        }
+        for (key, job) in jobs {
+            let delay = job.oldest[.waiting]?.duration(to: timers.clock) ?? .zero
+            page.add(.timerDelay, max(0, delay / .seconds(1)), key.tenant, key.name)
         }
     }
 }

@@ -55,6 +55,12 @@ struct TroubleList {
             hasMoreHomeless = hasMoreHomeless || sight.hasMoreHomeless
             for (run, job) in sight.running { alerts.saw(open: run, of: job, at: now) }
         }
+        let timers = try await Self.timerTroubles(master, of: tenant)
+        seen += timers
+        for topic in alerts.open.keys
+        where topic.kind == .timers && !timers.contains(where: { $0.incident.topic == topic }) {
+            alerts.recover(topic, at: now)
+        }
         let known = Set(alerts.incidents.values.compactMap(\.failedRun))
         let failures = try await source.runs(of: tenant, besides: known, master)
         let runs = try await Self.bringUpToDate(&alerts, failures: failures, besides: known, master)
@@ -69,6 +75,29 @@ struct TroubleList {
         elsewhere = Dictionary(grouping: others, by: \.tenant).mapValues {
             Set($0.map(\.subject)).count
         }
+    }
+
+    private static func timerTroubles(
+        _ master: MasterParts,
+        of tenant: String?
+    ) async throws(Problem) -> [Entry] {
+        let census = try await master.editor.timerCensus()
+        var entries: [Entry] = []
+        for timers in census.jobs.values {
+            guard let key = timers.name, key.tenant == tenant ?? key.tenant,
+                let record = try? await master.replica.record(key),
+                let job = try? Editor.decode(record),
+                let trouble = TimerTrouble(timers, of: job, at: census.clock)
+            else { continue }
+            let view = AttentionView(
+                .timers,
+                job: key.name,
+                trouble.reason,
+                hint: "rota timer list \(key.name)"
+            )
+            entries.append(Entry(.init(.timers, of: key), view, since: trouble.since))
+        }
+        return entries
     }
 
     /// The members that the courier knows to be down and gossip here has forgotten.

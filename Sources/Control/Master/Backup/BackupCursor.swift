@@ -8,6 +8,7 @@ internal import Vocabulary
 enum BackupCursor: Equatable {
     case objects(after: ObjectKey?, since: Revision)
     case ledger(after: String)
+    case timers(after: TimerID?)
     case skips(Backup.SkipPlace)
     case runs(before: RunID?)
     /// In the middle of a long log; older runs follow it.
@@ -19,6 +20,8 @@ enum BackupCursor: Equatable {
             case .objects(let key, let start):
                 ["in": "objects", "key": Self.value(of: key), "since": .string("\(start)")]
             case .ledger(let key): ["in": "ledger", "after": .string(key)]
+            case .timers(let last):
+                ["in": "timers", "job": .of(last?.job.text), "after": .of(last?.key.text)]
             case .skips(let place):
                 [
                     "in": "skips", "key": Self.value(of: place.job),
@@ -46,6 +49,12 @@ enum BackupCursor: Equatable {
             guard let start = Revision(value["since"]?.string ?? "") else { return nil }
             self = .objects(after: key, since: start)
         case "ledger": self = .ledger(after: value.text("after"))
+        case "timers":
+            self = .timers(
+                after: value["job"]?.string.map {
+                    TimerID(TimerKey(value.text("after")), of: UID($0))
+                }
+            )
         case "skips":
             self = .skips(.init(job: key, from: from.map { Instant(unixMilliseconds: $0) }))
         case "runs": self = .runs(before: run)

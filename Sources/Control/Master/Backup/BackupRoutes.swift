@@ -62,7 +62,17 @@ struct BackupRoutes: Sendable {
             let entries = try await backup.ledger(after: key)
             let next = entries.last.map { BackupCursor.ledger(after: $0.key) }
             let page = BackupContents { $0.ledger = BackupForm.text(of: entries) }
-            return (page, next ?? .skips(.init(job: nil)))
+            return (page, next ?? .timers(after: nil))
+        case .timers(let last):
+            let timers = try await backup.timers(after: last)
+            // A backup without timers has no word of them, and so an earlier release can restore it.
+            guard let last = timers.last else {
+                return try await contents(at: .skips(.init(job: nil)), of: backup)
+            }
+            var page = BackupContents()
+            page.timers = BackupForm.text(of: timers)
+            page.counts = ["timers": timers.count]
+            return (page, .timers(after: last.id))
         case .skips(let place):
             let (skips, next) = try await backup.skips(at: place)
             var page = BackupContents()

@@ -65,6 +65,8 @@ struct RestoreRoutes: Sendable {
         let logs = try Self.read(page.logs.map(Value.array), by: SavedLog.all)
         let objects = try Self.read(page.objects, by: BackupForm.objects)
         let ledger = try Self.read(page.ledger, by: BackupForm.ledger)
+        let timers = try Self.read(page.timers, by: BackupForm.timers)
+        if !timers.isEmpty { try await restore.add(timers) }
         if !ledger.isEmpty { try await restore.add(ledger) }
         if !logs.isEmpty { try await LogRestore(master.logs).send(logs) }
         if !past.isEmpty { try await restore.add(past) }

@@ -20,10 +20,16 @@ extension MasterParts {
         }
         let running = Dictionary(grouping: runs) { jobs?[$0.name.name]?.pool }
         let waiting = Dictionary(grouping: starts) { jobs?[$0.name.name]?.pool }
+        let keys = pools.map { TimerUse.key(pool: $0.key) }
+        let timers = try await ask { store async throws(StoreError) in
+            try await store.ledger(keys: keys)
+        }
         return pools.map { pool in
             var view = PoolView(pool)
             view.status = PoolStatus { status in
-                status.running = running[pool.key.name]?.count ?? 0
+                status.running =
+                    (running[pool.key.name]?.count ?? 0)
+                    + TimerUse.count(timers[TimerUse.key(pool: pool.key)])
                 status.waiting = waiting[pool.key.name]?.count ?? 0
             }
             return view

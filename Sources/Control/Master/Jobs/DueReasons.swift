@@ -13,6 +13,8 @@ package final class DueReasons: Catalogue {
         "expects-pings",
         "expects pings: [[{schedule}||every {period}]]"
     )
+    package let byTimers = PlainSentence("by-timers", "by timers")
+    package let byWebhook = PlainSentence("by-webhook", "by its webhook")
     package let onlyByHand = PlainSentence("only-by-hand", "only by hand")
     package let dueUnknown = Sentence<Reason>(
         "due-unknown",

@@ -25,7 +25,10 @@ extension JobSpec {
         if case .ping(let task) = task {
             return Reasons.due.expectsPings(task.schedule, task.schedule == nil ? task.period : nil)
         }
-        guard self.schedule != nil else { return Reasons.due.onlyByHand() }
+        guard self.schedule != nil else {
+            if hook != nil { return Reasons.due.byWebhook() }
+            return timers == nil ? Reasons.due.onlyByHand() : Reasons.due.byTimers()
+        }
         guard schedule == nil else { return nil }
         return rules.calendar.map { Reasons.due.notDueWithoutCalendar($0.names) }
             ?? Reasons.due.dueUnknown(ZonePackage.reason(lacking: timeZone))

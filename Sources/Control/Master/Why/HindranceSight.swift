@@ -4,6 +4,7 @@ internal import API
 internal import JobList
 internal import LockLease
 internal import Manifests
+internal import MemberAPI
 internal import Membership
 internal import Operations
 internal import Verdicts
@@ -27,6 +28,20 @@ struct HindranceSight {
         let found = try await find(job)
         ofJobs[job] = .some(found)
         return found
+    }
+
+    /// What the timers of a job wait for that are due.
+    mutating func wait(ofTimersOf key: ObjectKey) async -> Reason? {
+        guard let job = await job(key)?.job else { return nil }
+        if job.isPaused(at: master.clock.now) { return Reasons.waits.awaitsResume() }
+        if let hindrance = try? await hindrance(of: key) { return hindrance.wait }
+        guard let name = job.spec.flow.pool,
+            let pool = try? await master.replica.record(
+                ObjectKey(tenant: key.tenant, kind: .pool, name: name)
+            ),
+            let rate = PoolSpec(body: pool.body)?.rate
+        else { return Reasons.waits.awaitsNode() }
+        return Reasons.waits.awaitsRate(name, rate.description)
     }
 
     /// `nil` for one that is gone or cannot be read.

@@ -14,6 +14,8 @@ package enum Permission: CaseIterable, Sendable {
     /// Saying that a step was done by hand.
     case markRun
     case approveRun
+    /// Setting, cancelling and retrying them.
+    case changeTimers
     case sendMessage
     case silenceIncidents
     case drainNode
@@ -35,7 +37,7 @@ package enum Permission: CaseIterable, Sendable {
     package var role: Role {
         switch self {
         case .pauseJob, .resumeJob, .startJob, .backfillJob, .cancelStarts, .killRun, .retryRun,
-            .markRun, .approveRun, .sendMessage, .silenceIncidents,
+            .markRun, .approveRun, .changeTimers, .sendMessage, .silenceIncidents,
             .drainNode:
             .operator
         case .editJob, .editCalendar, .applyManifests: .editor
@@ -50,7 +52,7 @@ package enum Permission: CaseIterable, Sendable {
         switch self {
         case .drainNode, .backUpCluster, .restoreCluster, .governTenants, .governAccess: true
         case .pauseJob, .resumeJob, .startJob, .backfillJob, .cancelStarts, .killRun, .retryRun,
-            .markRun, .approveRun, .sendMessage, .silenceIncidents,
+            .markRun, .approveRun, .changeTimers, .sendMessage, .silenceIncidents,
             .editJob, .editCalendar, .applyManifests, .editTenant, .manageUsers, .manageTokens,
             .readAudit:
             false

@@ -157,6 +157,27 @@ package struct Backup: Sendable {
         }
     }
 
+    /// A page of timers behind `last`, in any state; an empty one is the end.
+    ///
+    /// Those that are over keep a repeated request from starting anything.
+    package func timers(after last: TimerID?) async throws(Problem) -> [TimerRecord] {
+        var page: [TimerRecord] = []
+        var budget = ByteBudget(Self.pageBytes)
+        while true {
+            let query = TimerQuery.all(after: page.last?.id ?? last, limit: 200)
+            let more = try await operations.ask { store async throws(StoreError) in
+                try await store.timers(query)
+            }
+            for timer in more {
+                guard budget.spend(timer.bytes.count + TimerKey.byteLimit) || page.isEmpty else {
+                    return page
+                }
+                page.append(timer)
+            }
+            if more.count < 200 { return page }
+        }
+    }
+
     /// A page of the ledger behind `key`; an empty one is the end.
     package func ledger(after key: String) async throws(Problem) -> [LedgerEntry] {
         var page: [LedgerEntry] = []

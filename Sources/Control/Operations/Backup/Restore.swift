@@ -35,7 +35,7 @@ extension Operations {
 /// The store's part of a restore; every step may be made again, through any master.
 ///
 /// Add the ledger, runs and skips first, and then the objects in the order of the backup: a job
-/// starts as soon as it is there.
+/// starts as soon as it is there. Timers come last.
 package struct Restore: Sendable {
     /// Is there while a restore lasts; every release reads its kind, and no backup holds it.
     static let key = ObjectKey(tenant: "system", kind: .keyring, name: "restore")
@@ -104,6 +104,15 @@ package struct Restore: Sendable {
     package func add(_ past: [RunEvent]) async throws(Problem) {
         try await operations.ask { store async throws(StoreError) in
             try await store.restore(past: past)
+        }
+    }
+
+    /// Adds timers to their jobs, which have to be there; those of deleted jobs are left out.
+    package func add(_ timers: [TimerRecord]) async throws(Problem) {
+        for (job, own) in Dictionary(grouping: timers, by: \.id.job) {
+            _ = try await operations.ask { store async throws(StoreError) in
+                try await store.timers(TimerOrder(.restore(own), of: job), posting: [])
+            }
         }
     }
 

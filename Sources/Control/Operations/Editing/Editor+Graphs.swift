@@ -142,11 +142,12 @@ extension Editor {
                 Refusals.edits.noSuchPool()
             )
         }
-        return pools.map { pool in
-            PoolLimit.write(
-                (try? JSON.parse(pool.body ?? []))?["spec"].map { PoolSpec(lenient: $0).limit },
-                for: pool.key
-            )
+        return pools.flatMap { pool in
+            let spec = PoolSpec(body: pool.body)
+            return [
+                PoolLimit.write(spec?.limit, for: pool.key),
+                PoolLimit.write(rate: spec?.rate, for: pool.key),
+            ]
         }
     }
 }

@@ -78,6 +78,9 @@ extension Editor {
         try holdBack("the results of all parts", from: older, whoCannot: "fill", in: steps) {
             $0.hasPartResults
         }
+        try holdBack("timers", from: fleet.lacking(.timers), whoCannot: "read", in: steps) {
+            $0.timers != nil
+        }
         try holdBackSets(in: steps)
         try holdBackChannelFields(in: steps)
         try await holdBackSecrets(in: steps)

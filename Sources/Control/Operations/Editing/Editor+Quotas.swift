@@ -85,6 +85,10 @@ extension Editor {
             let accounts = Accounts(store: store) { [clock] in clock.now }
             sum = try await accounts.users().count { $0.roles[tenant] != nil }
         case .messages: sum = try await MessageLog(store).posted(by: tenant, at: clock.now)
+        case .timers:
+            sum = try await timerCensus().jobs.values.filter { $0.name?.tenant == tenant }.map(
+                \.total
+            ).reduce(0, +)
         case .logBytes:
             try await replica.forEach(.job, in: tenant) {
                 sum = min(1 << 60, sum + quota.use(by: $0.body))
@@ -101,6 +105,9 @@ extension Editor {
                     quota == .running
                     ? try await store.runs(open).count
                     : try await store.starts(of: tenant, at: clock.now)
+                if quota == .running {
+                    sum += TimerUse.count(try await store.ledger(TimerUse.key(tenant: tenant)))
+                }
             } catch { throw Problem(error) }
         }
         return sum

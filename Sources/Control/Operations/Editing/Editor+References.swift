@@ -22,7 +22,9 @@ extension Editor {
                 try demandUpdatedFleet()
             }
             // A job's calendars, pool and neighbours are looked up where more is asked of them.
-            let fields = [TaskKind.message.rawValue, JobSpec.name(of: \.secrets)]
+            let fields = [
+                TaskKind.message.rawValue, JobSpec.name(of: \.secrets), JobSpec.name(of: \.hook),
+            ]
             guard kind != .job || fields.contains(where: { spec[$0] != nil }) else { continue }
             let references = kind.references(in: spec).filter {
                 $0.kind.isMessageRule || $0.kind == .secret

@@ -41,6 +41,7 @@ package struct Editor: Sendable {
         try Self.check(edits, knowing: known)
         try await checkApp(Array(zip(edits, former)), of: caller)
         try await checkReleases(Array(zip(edits, former)))
+        try await checkTimers(Array(zip(edits, former)))
         try await checkReferences(Array(zip(edits, former)))
         for (edit, old) in zip(edits, former) {
             try Self.checkCredentials(of: edit, replacing: old)
@@ -51,7 +52,8 @@ package struct Editor: Sendable {
         }
         try await checkHandovers(Array(zip(edits, former)))
         return try await linking(edits, in: caller.tenant) { linked, guards async throws(Problem) in
-            try await change(
+            try Self.checkFollowersOfTimers(linked)
+            return try await change(
                 linked,
                 guarded: guards + writes + pingWrites(for: linked),
                 as: caller,

@@ -21,7 +21,10 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case origin = "origin/"
     case totals = "totals/"
     case poolLimit = "pool/"
+    case poolRate = "pool-rate/"
     case poolUse = "local/pool/"
+    case poolPace = "local/pool-pace/"
+    case poolTimers = "local/pool-timers/"
 
     case workerCode = "worker-code/"
     case workerSets = "worker-sets/"
@@ -37,6 +40,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case quotaReceipt = "local/counted/"
     case runQuota = "quota/"
     case starts = "local/starts/"
+    case runningTimers = "local/running-timers/"
     case editTurn = "local/edits/"
     case graphTurn = "local/graphs/"
 
@@ -53,6 +57,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case audit = "audit/"
     case auditCounter = "local/audit"
     case totalsMark = "local/totals"
+    case acceptance = "local/accepted"
     case courier = "local/courier"
     case request = "local/request/"
     case expiry = "expiry/"
@@ -91,17 +96,17 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case .version, .flowStep: .jobAndPart
         case .ping: .job
         case .totals: .dayAndTenant
-        case .poolLimit, .poolUse: .tenantAnd(":")
+        case .poolLimit, .poolRate, .poolUse, .poolPace, .poolTimers: .tenantAnd(":")
         case .messageLog, .origin, .workerCode, .workerSets, .workerDrain, .executor,
             .quotaReceipt, .backfill:
             .tenantAnd(" ")
         case .executorGroups, .settings, .addition, .runQuota, .starts, .editTurn, .graphTurn,
-            .laterQuotas, .postedMessages:
+            .laterQuotas, .postedMessages, .runningTimers:
             .tenant
         // A tenant that has users or tokens is not removed.
         case .user, .login, .tokenUse: .cluster
         case .removal, .removalTurn, .welcome, .audit, .auditCounter, .totalsMark, .courier,
-            .request, .expiry, .userTurn, .sizeProbe:
+            .request, .expiry, .userTurn, .sizeProbe, .acceptance:
             .cluster
         }
     }

@@ -58,7 +58,7 @@ extension Tenancy {
 
     /// The run `id` if it is of `tenant`, and not of a removed one of that name.
     package func run(_ id: RunID, of tenant: String) async throws(Problem) -> RunRecord? {
-        let run = try await ask { () async throws(StoreError) in try await store.run(id) }
+        let run = try await ask { () async throws(StoreError) in try await store.anyRun(id) }
         guard let run, run.name.tenant == tenant else { return nil }
         return try await own([run], of: tenant).first
     }

@@ -43,6 +43,7 @@ package struct AlertWords {
         return switch kind {
         case .failed: say("FAILED", "失败")
         case .lost: say("LOST", "丢失")
+        case .timers: say("TIMERS", "定时器异常")
         case .late: say("LATE", "延迟")
         case .notStarted: say("NOT STARTED", "未启动")
         case .tooLong: say("TOO LONG", "运行过久")

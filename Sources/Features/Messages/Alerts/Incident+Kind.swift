@@ -9,6 +9,8 @@ extension Incident {
         case notStarted = "not-started"
         case tooLong = "too-long"
         case late
+        /// Timers of a job have failed, or are late.
+        case timers
         case noWorker = "no-worker"
         case nodeDown = "node-down"
         case runnerSilent = "runner-silent"
@@ -41,7 +43,7 @@ extension Incident.Kind {
 
     package var subject: Subject {
         switch self {
-        case .unreadable, .noNode, .failed, .lost, .approval, .notStarted, .tooLong, .late,
+        case .unreadable, .noNode, .failed, .lost, .approval, .notStarted, .tooLong, .late, .timers,
             .succeeded, .killed:
             .job
         case .noWorker: .app

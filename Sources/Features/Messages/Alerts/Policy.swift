@@ -34,7 +34,10 @@ package struct Policy: Sendable {
     /// Whether `incident` is its business, and has lasted long enough to be one.
     package func wants(_ incident: Incident, at now: Instant) -> Bool {
         let topic = incident.topic
-        guard kinds.contains(topic.kind) else { return false }
+        // Who wants to hear of failed runs would not want to miss those of timers.
+        guard kinds.contains(topic.kind) || topic.kind == .timers && kinds.contains(.failed) else {
+            return false
+        }
         guard topic.kind.isOfJob else { return true }
         let patience = [.tooLong: spec.longerThan, .late: spec.lateBy][topic.kind]
         if let patience, now < incident.since.advanced(by: patience) { return false }

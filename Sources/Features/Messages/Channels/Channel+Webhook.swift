@@ -35,17 +35,16 @@ extension Channel {
 
     /// Signatures by each word of the secret, so that it can be changed without a gap.
     func webhookSignature(id: String, at now: Instant, body: [UInt8]) -> String {
-        let signed = "\(id).\(now.unixSeconds).".utf8Bytes + body
-        return secret.split(separator: " ").flatMap(Self.webhookKeys)
-            .map { "v1," + Base64.text(Hashing.hmacSHA256(signed, key: $0)) }
-            .joined(separator: " ")
+        WebhookSignature.all(by: secret, id: id, time: "\(now.unixSeconds)", body: body).joined(
+            separator: " "
+        )
     }
 
     /// The keys that a receiver may make of `word`.
     ///
     /// The reference libraries decode it also without its mark or its padding. Other receivers
     /// take the letters of such a word as they are, and find their signature first.
-    private static func webhookKeys(of word: Substring) -> [[UInt8]] {
+    fileprivate static func webhookKeys(of word: Substring) -> [[UInt8]] {
         let digits = word.trimmingPrefix(webhookSecretMark)
         if word.hasPrefix(webhookSecretMark), let key = Base64.bytes(String(digits)) {
             return [key]
@@ -72,5 +71,16 @@ extension Message.Alert {
     fileprivate var eventType: String {
         if isOfRun { return "run.\(kind.rawValue)" }
         return isRecovery ? "incident.recovered" : "incident.\(kind.rawValue)"
+    }
+}
+
+/// The signatures of Standard Webhooks.
+package enum WebhookSignature {
+    /// One by each word of `secret`; `time` is in Unix seconds, as the header has it.
+    package static func all(by secret: String, id: String, time: String, body: [UInt8]) -> [String]
+    {
+        let signed = "\(id).\(time).".utf8Bytes + body
+        return secret.split(separator: " ").flatMap(Channel.webhookKeys)
+            .map { "v1," + Base64.text(Hashing.hmacSHA256(signed, key: $0)) }
     }
 }

@@ -72,6 +72,7 @@ package struct BackupContents: Payload {
     package var objects: String?
     package var ledger: String?
     package var past: String?
+    package var timers: String?
     package var logs: [Value]?
     package var missing: [Written<MissingLog>]?
     package var counts: [String: Int]?
@@ -83,6 +84,8 @@ package struct BackupContents: Payload {
         Field.optional("objects", \.objects, "Objects of the list, packed.", as: "").readingNull,
         Field.optional("ledger", \.ledger, "Entries of the ledger, packed.", as: "").readingNull,
         Field.optional("past", \.past, "Runs or skips, packed.", as: "").readingNull,
+        Field.optional("timers", \.timers, "Timers, packed; restore them after their jobs.", as: "")
+            .readingNull,
         Field.optional("logs", \.logs, "Parts of the logs of those runs.").readingNull,
         .optional("missing", \.missing, "The logs that it lacks."),
         .optional("counts", \.counts, "How many it has of each kind of thing.", as: ["jobs": 120]),

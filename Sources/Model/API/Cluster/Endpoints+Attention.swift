@@ -63,7 +63,7 @@ package struct AttentionView: Payload {
     /// What sort of trouble it is.
     package enum Kind: String, Worded {
         case failing, homeless, blocking, unreadable, member, messages, restore, sealed
-        case waiting, approval, worker, store
+        case waiting, approval, worker, store, timers
 
         package init(_ trouble: Incident.Kind) {
             self =
@@ -73,6 +73,7 @@ package struct AttentionView: Payload {
                 case .unreadable: .unreadable
                 case .notStarted, .late, .tooLong: .waiting
                 case .approval: .approval
+                case .timers: .timers
                 case .noWorker: .worker
                 case .nodeDown, .runnerSilent, .sessionLost, .clockOff, .listDiverged, .diskFull,
                     .endsLate,

@@ -79,6 +79,7 @@ package struct OffersView: Payload {
         package var shard = ""
         package var key = ""
         package var payload = Value.null
+        package var timer: String?
         package var ifDeaf: Word<Remedy>?
 
         package init() {}
@@ -93,6 +94,7 @@ package struct OffersView: Payload {
             .always("shard", \.shard, "Which part of how many.", as: "1/1"),
             .always("key", \.key, "The same for all attempts at it.", as: "UID/INSTANT"),
             .always("payload", \.payload, "What the job gives its handler.", as: ["month": "last"]),
+            .optional("timer", \.timer, "The key of the timer whose run it is.", as: "4711"),
             .optional("deaf", \.ifDeaf, "End the process if the handler outlasts its grace."),
         ])
     }

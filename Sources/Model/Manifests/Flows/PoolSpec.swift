@@ -2,12 +2,13 @@
 
 package import Fields
 internal import Messages
-internal import Vocabulary
+package import Vocabulary
 
 /// What people write about a pool.
 package struct PoolSpec: Equatable, Sendable {
     /// How many runs of its jobs may be under way at once.
     package var limit = 0
+    package var rate: StartRate?
     package var description = ""
 }
 
@@ -23,6 +24,20 @@ extension PoolSpec: Document {
             example: 4
         )
         .required(write: "how many may run at once"),
+        Field(
+            "rate",
+            \.rate,
+            .parsed(
+                .phrase(forms: ["N/s", "N/m", "N/h"], pattern: "^[0-9]+/[smh]$"),
+                advice:
+                    "1 to \(StartRate.counts.upperBound) by the second, minute or hour, as in 500/s",
+                parse: StartRate.init,
+                text: \.description
+            ),
+            help:
+                "How many runs of its jobs may start in any second, minute or hour, in the whole cluster.",
+            example: "500/s"
+        ),
         Field(
             "description",
             \.description,

@@ -133,4 +133,32 @@ package final class JobReasons: Catalogue {
         2026-02-15..2026-02-23, or drop years that are over
         """
     )
+    package let nameNeedsTimers = Sentence<String>(
+        "name-needs-timers",
+        "only a job with timers has a {name}; add timers to it"
+    )
+    package let timersOfOtherTask = Sentence<String>(
+        "timers-of-other-task",
+        "timers start shell, http, sql and worker tasks, and this is {kind}"
+    )
+    package let timersInChain = PlainSentence(
+        "timers-in-chain",
+        "a job with timers has no after, serial or shards; leave those out"
+    )
+    package let routeOfTimers = PlainSentence(
+        "route-of-timers",
+        "timers are spread over the nodes; write spread, or name a node"
+    )
+    package let overlapOfTimers = PlainSentence(
+        "overlap-of-timers",
+        "timers run side by side; to limit them, give the job a pool"
+    )
+    package let deadlineOfTimers = PlainSentence(
+        "deadline-of-timers",
+        "this is for a schedule; for timers, write timers.deadline"
+    )
+    package let hookFieldNeedsToken = PlainSentence(
+        "hook-field-needs-token",
+        "header and key are for verify: token; leave them out"
+    )
 }

@@ -15,14 +15,17 @@ extension JobSpec: Document {
         attempts,
         lateness,
         placing,
-        flows
+        flows,
+        timerFields
     )
     .choosing(for: "job") { members in
         let others = TaskKind.allCases.filter { $0 != .shell }.map(\.rawValue)
         members.place.fault(Refusals.manifests.jobWithoutTask(others))
     }
     .then(ScheduleList.readParameters)
+    .then(completeTimers)
     .checked(checkFlow)
+    .checked(checkTimers)
 
     /// The traits of what decides when and where a job runs, and a tenant may say for all its jobs.
     private static let planning: Set<Trait> = [.scheduling, .tenantDefault, .declarableByCode]
@@ -222,6 +225,25 @@ extension JobSpec: Document {
     ]
 
     private static let flows: [Field<Self>] = FlowSpec.table.fields.map { $0.within(\.flow) }
+
+    private static let timerFields: [Field<Self>] = [
+        Field(
+            "timers",
+            \.timers,
+            .document,
+            [.scheduling, .declarableByCode],
+            help: "Lets callers set timers, each of which starts the task once at its own time.",
+            example: ["keep": "1d"]
+        ),
+        Field(
+            "hook",
+            \.hook,
+            .document,
+            help:
+                "Lets signed requests to `/hooks/TENANT/JOB` start the task, as timers that are due at once.",
+            example: ["verify": "github", "secret": "github-hook"]
+        ),
+    ]
 
     /// A route to a node that the selector leaves out would never run.
     private static func checkRoute(_ spec: Self, _ members: Members<Self>) {

@@ -197,6 +197,7 @@ extension EtcdLeaseStore {
                     .put(keys.head, slice.headValue(of: model).bytes),
                     .put(keys.sessionCount, countBytes(model.counters.sessions)),
                     .put(keys.counters, counters.bytes),
+                    .put(keys.ledger(Acceptance.key), model.ledger[Acceptance.key] ?? []),
                     .delete(keys.accepting),
                 ]
             )

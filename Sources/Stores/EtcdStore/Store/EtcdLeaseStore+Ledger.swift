@@ -73,7 +73,7 @@ extension EtcdLeaseStore {
         let tenants = slice.model.tenants.filter { cache.quotas.contains(RunQuota.key($0)) }
         guard !tenants.isEmpty else { return }
         try await load(
-            ledger: tenants.map(RunQuota.key) + tenants.map(StartWindow.key),
+            ledger: tenants.map(RunQuota.key) + tenants.flatMap(RunQuota.useKeys),
             at: revision,
             into: &slice
         )

@@ -163,7 +163,8 @@ extension Cause {
     fileprivate var isAskedForByClaims: Bool {
         switch self {
         case .queued, .replacement: true
-        case .schedule, .catchUp, .manual, .retry, .nodeLoss, .backfill, .after, .part: false
+        case .schedule, .catchUp, .manual, .retry, .nodeLoss, .backfill, .after, .part, .timer:
+            false
         }
     }
 }

@@ -121,6 +121,45 @@ struct StoreKeys: Sendable {
         key("y/", hex(session.rawValue), "/", id.text)
     }
 
+    // MARK: Timers
+
+    var timers: EtcdKey { key("z/t/") }
+    func timers(_ mark: TimerMark) -> EtcdKey { key("z/t/", hex(mark.rawValue), "/") }
+    func timer(_ id: TimerID) -> EtcdKey {
+        key("z/t/", hex(id.mark.rawValue), "/", id.job.text, "/", id.key.text)
+    }
+
+    /// The jobs that have timers, or have had some.
+    var timerJobs: EtcdKey { key("z/j/") }
+    func timerJob(_ uid: UID) -> EtcdKey { key("z/j/", uid.text) }
+
+    /// A job's timers by state and place.
+    func places(of uid: UID) -> EtcdKey { key("z/p/", uid.text, "/") }
+    func places(of uid: UID, _ state: TimerState) -> EtcdKey {
+        key("z/p/", uid.text, "/\(state.code)/")
+    }
+    func place(_ place: TimerPlace, of uid: UID, _ state: TimerState) -> EtcdKey {
+        let rest = "\(hex(place.at.unixMilliseconds))/\(hex(place.mark.rawValue))/"
+        return EtcdKey(places(of: uid, state).bytes + rest.utf8)
+    }
+    func place(of timer: TimerRecord) -> EtcdKey {
+        EtcdKey(place(timer.place, of: timer.id.job, timer.state).bytes + timer.id.key.text.utf8)
+    }
+
+    /// The timer that a key under ``timers(_:)`` names.
+    func timerID(_ key: EtcdKey) throws(UnreadableValue) -> TimerID {
+        let (job, rest) = try jobAndRest(key, under: timers(TimerMark(0)))
+        return TimerID(TimerKey(String(decoding: rest, as: UTF8.self)), of: job)
+    }
+
+    /// The timer and the time that a key under ``places(of:_:)`` names.
+    func placed(_ key: EtcdKey, of uid: UID) throws(UnreadableValue) -> (id: TimerID, at: Instant) {
+        let rest = key.bytes.dropFirst(places(of: uid, .waiting).bytes.count)
+        let time = try lastNumber(EtcdKey(Array(rest.prefix(16))))
+        let name = TimerKey(String(decoding: rest.dropFirst(34), as: UTF8.self))
+        return (TimerID(name, of: uid), Instant(unixMilliseconds: time))
+    }
+
     // MARK: Events
 
     /// What the last transactions have made of runs; what earlier ones did is in etcd's history.

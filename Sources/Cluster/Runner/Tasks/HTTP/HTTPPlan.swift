@@ -35,6 +35,10 @@ struct HTTPPlan {
         for (name, text) in task.headers { task.headers[name] = try filled(text) }
         var headers = TaskVariables.headers(for: order, task: task)
         harmless = headers.filter { task.headers[$0.name] == nil }
+        let payload = task.takesPayload ? order.payload : nil
+        if payload != nil, !headers.contains(where: { $0.name.lowercased() == "content-type" }) {
+            headers.append(("Content-Type", "application/json"))
+        }
         switch task.credentials {
         case .basic(let user, let password)?:
             let pair = "\(try filled(user)):\(try filled(password))"
@@ -47,6 +51,7 @@ struct HTTPPlan {
         let isSafe = ["GET", "HEAD"].contains(task.method)
         redirectLimit = task.redirectLimit ?? (isSafe ? 5 : 0)
         redirectsLeft = redirectLimit
+        let body = if let payload { payload } else { try filled(task.body ?? "") }
         call = HTTPCall(
             method: task.method,
             url: try TaskTemplate(task.url).filledURL(
@@ -54,7 +59,7 @@ struct HTTPPlan {
                 mayBeEmpty: order.spec.offersEmptyValue
             ),
             headers: headers,
-            body: Array(try filled(task.body ?? "").utf8),
+            body: Array(body.utf8),
             // The run's own timeout comes first; this one ends what did not hear of it.
             timeout: order.spec.timeout.map { $0 + order.spec.killGrace },
             connectTimeout: task.connectTimeout,

@@ -1,0 +1,256 @@
+// The commands under `timer`.
+
+internal import API
+internal import CommandTable
+internal import Documents
+internal import Vocabulary
+
+/// Sets, shows, cancels and retries the timers of a job.
+enum Timers {
+    static let job = Argument("JOB", "The job that the timer starts", from: Noun.job.source)
+    static let key = Argument("KEY", "Your name for the timer, such as an order's number")
+    static let keys = Argument("KEY", "The timers; without any, give --state", count: .any)
+    static let time = TimeOption("at", looking: .forward, "When it is due, as in 18:00")
+    static let delay = Option.duration("in", "DURATION", "Or in how long")
+    static let payload = Option.text("payload", "JSON", "What the task gets")
+    static let replace = Option.flag("replace", "Take the place of a timer with this key")
+    static let latest = TimeOption(
+        "not-after",
+        looking: .forward,
+        "With --replace: the latest time, which further ones do not move"
+    )
+    static let state = Option.text(
+        "state",
+        "STATE",
+        "Only those in this state",
+        from: .choices(TimerState.words)
+    )
+    static let cancelled = Option.text(
+        "state",
+        "STATE",
+        "All in this state",
+        from: .choices([TimerState.waiting, .failed].map(\.word))
+    )
+    static let retried = Option.text(
+        "state",
+        "STATE",
+        "All in this state",
+        from: .choices([TimerState.failed, .expired].map(\.word))
+    )
+    static let asked = Option.text("timer", "KEY", "What has become of this timer")
+
+    static func set(_ session: Session) async throws(Failure) -> ExitCode {
+        let given = session.invocation
+        var body = TimerRequest()
+        body.at = try session.time(time)
+        body.delay = given.duration(delay)
+        guard (body.at == nil) != (body.delay == nil) else {
+            throw .usage("Give either --in, as in --in 30m, or --at")
+        }
+        if let text = given.text(payload) {
+            guard let value = try? JSON.parse(Array(text.utf8)) else {
+                throw .usage("--payload is \(text.quoted). Write JSON, as in '{\"order\": 4711}'")
+            }
+            body.payload = value
+        }
+        let parameters = try given.assignments(Running.parameter)
+        if !parameters.isEmpty { body.parameters = .object(parameters.mapValues(Value.string)) }
+        if given.has(replace) { body.existing = Word(.replace) }
+        body.latest = try session.time(latest).map { .at($0) }
+        let question = Endpoints.setTimer(
+            TimerPath(given.word(key), of: given.word(job)),
+            body: body
+        )
+        let view = try await session.api.change(question, key: session.world.clock.uniqueKey())
+            .answer
+        let due = view.due.map(session.times.withWeekday) ?? ""
+        let words =
+            view.result.known == .kept
+            ? "was there already, and stays \(view.state?.text ?? ""); --replace sets it anew"
+            : "is due \(due)"
+        session.report(
+            "timer \(view.key.plain) \(words)",
+            revision: nil,
+            object: view.value,
+            as: [view.key]
+        )
+        return .done
+    }
+
+    static func show(_ session: Session) async throws(Failure) -> ExitCode {
+        try await show(session.invocation.word(key), of: session.invocation.word(job), session)
+    }
+
+    static func show(
+        _ key: String,
+        of job: String,
+        _ session: Session
+    ) async throws(Failure) -> ExitCode {
+        let timer = try await session.api.get(Endpoints.timer(TimerPath(key, of: job)))
+        let times = session.times
+        var facts = FactSheet(columns(times.withWeekday).dropLast(), of: timer.content)
+        facts.add("not after", timer.latest.map(times.withWeekday))
+        facts.add(
+            "payload",
+            timer.payload.map { String(decoding: JSON.bytes($0), as: UTF8.self).cut(to: 400) }
+        )
+        let parameters = timer.parameters.sorted { $0.key < $1.key }.map { "\($0)=\($1)" }
+        facts.add("parameters", parameters.isEmpty ? nil : parameters.joined(separator: " "))
+        facts.add("verdict", times.localized(timer.verdict))
+        if [.failed, .expired].contains(timer.state.known) {
+            facts.add("mend", "rota timer retry \(job) \(key.shellQuoted)")
+        }
+        session.print(timer.value, as: timer.key, facts: facts)
+        guard session.settings.format.isForPeople, let runs = timer.runs, !runs.isEmpty else {
+            return .done
+        }
+        let columns: [ListColumn<RunView>] = [
+            ListColumn(.fixed("RUN")) { $0.id.text },
+            ListColumn(.fixed("ATTEMPT")) { "\($0.attempt)" },
+            ListColumn(.fixed("STATE")) { $0.state.cell },
+            ListColumn(.elastic("REASON")) { $0.reason },
+        ]
+        session.print("\n")
+        session.print(TextTable(columns, of: runs))
+        return .done
+    }
+
+    static func list(_ session: Session) async throws(Failure) -> ExitCode {
+        let given = session.invocation
+        let query = TimersQuery { $0.state = given.text(state).map(Word.init(text:)) }
+        let question = Endpoints.timers(given.word(job), query: query)
+        let timers = try await session.api.list(
+            question,
+            limit: given.number(RotaTable.limit) ?? 50
+        )
+        try session.list(
+            timers,
+            as: \.key,
+            orSay: "There are no such timers.",
+            columns: columns(session.times.near)
+        )
+        guard session.settings.format.isForPeople, !timers.isEmpty else { return .done }
+        let counts = try await session.api.get(question.adding(PageQuery(limit: 1))).more.counts
+        let words = TimerState.words.compactMap { word in
+            counts[word].flatMap { $0 > 0 ? "\($0) \(word)" : nil }
+        }
+        session.note("In all: " + words.joined(separator: ", "))
+        return .done
+    }
+
+    static func cancel(_ session: Session) async throws(Failure) -> ExitCode {
+        try await change(.cancel, choosingBy: cancelled, session)
+    }
+
+    static func retry(_ session: Session) async throws(Failure) -> ExitCode {
+        try await change(.retry, choosingBy: retried, session)
+    }
+
+    private static func change(
+        _ operation: TimerItem.Operation,
+        choosingBy option: Option,
+        _ session: Session
+    ) async throws(Failure) -> ExitCode {
+        let given = session.invocation
+        let name = given.word(job)
+        let chosen = given.words(keys)
+        guard chosen.isEmpty == given.has(option) else {
+            throw .usage("Give either keys, or --state")
+        }
+        if let word = given.text(option) {
+            return try await change(operation, all: word, of: name, session)
+        }
+        var report = ChangeReport(of: chosen.count, session)
+        defer { report.finish() }
+        var refusal: Failure?
+        for key in chosen {
+            let endpoint = operation == .cancel ? Endpoints.cancelTimer : Endpoints.retryTimer
+            do throws(Failure) {
+                let view = try await session.api.change(endpoint(TimerPath(key, of: name))).answer
+                let words =
+                    operation == .cancel
+                    ? "is cancelled, and will never start" : "will be tried again"
+                report.add(
+                    "timer \(key.plain) \(words)",
+                    revision: nil,
+                    object: view.value,
+                    as: key
+                )
+            } catch  where error.code == .conflict {
+                if let refusal { session.warn(refusal.what) }
+                refusal = error
+            }
+        }
+        if let refusal { throw refusal }
+        return .done
+    }
+
+    /// Goes through the timers in a state page by page, but not on to those that get there meanwhile.
+    private static func change(
+        _ operation: TimerItem.Operation,
+        all word: String,
+        of job: String,
+        _ session: Session
+    ) async throws(Failure) -> ExitCode {
+        let question = Endpoints.timers(job, query: TimersQuery { $0.state = Word(text: word) })
+        var page = try await session.api.get(question.adding(PageQuery(limit: PageLimits.items)))
+        let total = page.more.counts[word] ?? 0
+        if total > 0, operation == .cancel {
+            try session.confirm("Cancel \(total.counted("\(word) timer")) of job/\(job)")
+        }
+        var results: [String: Int] = [:]
+        var left = total
+        while left > 0, !page.items.isEmpty {
+            let body = TimerBatchRequest {
+                $0.items = page.items.prefix(left).map { TimerItem(operation, $0.key) }
+            }
+            for item in try await session.api.change(Endpoints.changeTimers(job, body: body)).answer
+                .items
+            {
+                results[item.result.text, default: 0] += 1
+            }
+            left -= body.items.count
+            session.showProgress("\(total - left) of \(total)")
+            guard let cursor = page.next else { break }
+            page = try await session.api.get(
+                question.adding(PageQuery(limit: PageLimits.items, cursor: cursor))
+            )
+        }
+        session.showProgress("")
+        let late = results[TimerChangeView.Result.started.word].map {
+            "; \($0) had started, and get no further attempt"
+        }
+        let done = operation == .cancel ? "cancelled" : "will be tried again"
+        let words = "\(results.values.reduce(0, +).counted("timer")) \(done)\(late ?? "")"
+        session.report(
+            words,
+            revision: nil,
+            object: ["counts": .object(results.mapValues(Value.of))],
+            as: []
+        )
+        return .done
+    }
+
+    private static func columns(_ time: @escaping TimeText.Writing) -> [ListColumn<TimerView>] {
+        [
+            ListColumn(.elastic("KEY")) { $0.key },
+            ListColumn(.fixed("STATE").of(TimerState.words)) { $0.state.cell },
+            ListColumn(.fixed("DUE")) { time($0.due) },
+            ListColumn(.fixed("ATTEMPTS")) { "\($0.attempts)" },
+            ListColumn(.fixed("RUN")) { $0.run?.text },
+        ]
+    }
+}
+
+extension TimerState: Signed {
+    var sign: StateSign {
+        switch self {
+        case .waiting: .other
+        case .running: .active
+        case .done: .good
+        case .cancelled: .over
+        case .expired: .doubtful
+        case .failed: .bad
+        }
+    }
+}

@@ -1,0 +1,52 @@
+// What has become of a timer, in words.
+
+package import Vocabulary
+
+extension Reasons {
+    package static let timers = TimerReasons()
+}
+
+/// The verdicts of timers.
+package final class TimerReasons: Catalogue {
+    package let timerWaits = Sentence<Instant>("timer-waits", "it waits until {until}")
+    package let timerAwaitsRetry = Sentence<Instant, Int>(
+        "timer-awaits-retry",
+        "it waits until {until} for attempt {attempt}"
+    )
+    package let timerDue = Sentence<Instant, Reason?>(
+        "timer-due",
+        "it is due since {since}[[, and waits {wait}]]"
+    )
+    package let timerRunning = Sentence<Int, NodeName>(
+        "timer-running",
+        "attempt {attempt} runs on {node}"
+    )
+    package let timerAttemptEnded = Sentence<Int, String, String?>(
+        "timer-attempt-ended",
+        "attempt {attempt} has ended as {state}[[: {why}]]"
+    )
+    package let timerCancelled = Sentence<Instant>(
+        "timer-cancelled",
+        "it was cancelled at {at}, before it started"
+    )
+    package let timerCancelledEarly = Sentence<Instant>(
+        "timer-cancelled-early",
+        "it was cancelled at {at}, before it was set; setting it starts nothing"
+    )
+    package let timerStopped = PlainSentence(
+        "timer-stopped",
+        "it was cancelled after its start, so no further attempt follows"
+    )
+    package let timerExpired = PlainSentence(
+        "timer-expired",
+        "nothing started it within the job's timers.deadline"
+    )
+    package let timerInDoubt = PlainSentence(
+        "timer-in-doubt",
+        "it came due in the time that a restore has lost, and may have run"
+    )
+    package let timerFollowed = Sentence<Instant>(
+        "timer-followed",
+        "a replacement follows, due at {due}"
+    )
+}

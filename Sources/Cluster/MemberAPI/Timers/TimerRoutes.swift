@@ -1,0 +1,187 @@
+// The routes of timers and webhooks, which masters and nodes both serve.
+
+internal import API
+internal import HTTPService
+internal import LockLease
+package import Operations
+internal import Platform
+internal import Sealing
+package import Vocabulary
+
+/// The routes under `/v1/jobs/{name}/timers`, and `/hooks`.
+package struct TimerRoutes: Sendable {
+    private let operations: Operations
+    private let member: NodeName
+    private let wait: @Sendable (ObjectKey) async -> Reason?
+
+    /// `wait`: What keeps all nodes from the timers of a job, as far as `member` can tell.
+    package init(
+        _ operations: Operations,
+        at member: NodeName,
+        wait: @escaping @Sendable (ObjectKey) async -> Reason? = { _ in nil }
+    ) {
+        self.operations = operations
+        self.member = member
+        self.wait = wait
+    }
+
+    package var routes: [Route] {
+        let access = Access.roleOrApp(Permission.changeTimers.role)
+        return [
+            Route(Endpoints.setTimer, access, replying: set),
+            Route(Endpoints.cancelTimer, access) { request async throws(Problem) in
+                try await change(.cancel, request.path, request.call)
+            },
+            Route(Endpoints.retryTimer, access) { request async throws(Problem) in
+                try await change(.retry, request.path, request.call)
+            },
+            Route(Endpoints.changeTimers, access, batch),
+            Route(Endpoints.timer, .roleOrApp(.reader), show),
+            Route(Endpoints.timers, .roleOrApp(.reader), list),
+            Route(Endpoints.hook, .open, replying: deliver),
+        ]
+    }
+
+    private func caller(_ call: Call) -> Caller {
+        call.principal.caller(in: call.tenant, from: call.request.peer, at: member)
+    }
+
+    private func change(
+        _ items: [TimerItem],
+        of job: String,
+        _ call: Call
+    ) async throws(Problem) -> [TimerChangeView] {
+        let stamp = call.request.header("idempotency-key").map { key in
+            Hashing.digest(Array(key.utf8) + [0] + call.request.body).low
+        }
+        let answers = try await operations.changeTimers(
+            of: job,
+            items,
+            as: caller(call),
+            stamp: stamp ?? SecureRandom.seed()
+        )
+        return zip(answers, items).map { TimerChangeView($0, key: $1.key) }
+    }
+
+    /// One change, of which all that was not done is a refusal.
+    private func change(
+        _ operation: TimerItem.Operation,
+        _ path: TimerPath,
+        _ call: Call,
+        _ request: TimerRequest = TimerRequest()
+    ) async throws(Problem) -> TimerChangeView {
+        let view: TimerChangeView
+        do throws(Problem) {
+            view = try await change([TimerItem(operation, path.key, request)], of: path.job, call)[
+                0
+            ]
+        } catch { throw error.moved(from: "#/items/0", to: "#") }
+        let refusals = Refusals.timers
+        switch view.result.known {
+        case .started:
+            let refusal =
+                view.run.map { refusals.timerStarted(path.key, $0) }
+                ?? refusals.timerMayHaveStarted(path.key)
+            throw refusal.with(extra: view.value.object ?? [:])
+        case .nothingToRetry:
+            throw view.state.map { refusals.timerNotFailed(path.key, $0.text) }
+                ?? refusals.noSuchTimer(path.job, path.key)
+        case .overQuota: throw refusals.tooManyTimers(call.tenant)
+        case .created, .replaced, .kept, .cancelled, .retried, nil: return view
+        }
+    }
+
+    private func set(
+        _ request: APIRequest<TimerPath, Nothing, TimerRequest>
+    ) async throws(Problem) -> Reply<TimerChangeView> {
+        let view = try await change(.set, request.path, request.call, request.body)
+        return .json(view, status: view.result.known == .created ? 201 : 200)
+    }
+
+    private func batch(
+        _ request: APIRequest<String, Nothing, TimerBatchRequest>
+    ) async throws(Problem) -> TimerBatchView {
+        let items = try await change(request.body.items, of: request.path, request.call)
+        return TimerBatchView { $0.items = items }
+    }
+
+    private func show(
+        _ request: APIRequest<TimerPath, Nothing, Nothing>
+    ) async throws(Problem) -> TimerView {
+        let caller = caller(request.call)
+        let path = request.path
+        let timer = try await operations.timer(path.key, of: path.job, as: caller)
+        let now = SystemClock.wall
+        let key = ObjectKey(tenant: caller.tenant, kind: .job, name: path.job)
+        let wait = timer.state == .waiting && timer.at <= now ? await wait(key) : nil
+        var view = TimerView(timer, of: path.job, at: now, wait: wait)
+        view.runs = timer.attempts.map { RunView(timer.record(of: $0)) }
+        return view
+    }
+
+    private func list(
+        _ request: APIRequest<String, TimersQuery, Nothing>
+    ) async throws(Problem) -> TimerListing {
+        let key = ObjectKey(tenant: request.call.tenant, kind: .job, name: request.path)
+        let job = try await operations.jobOfTimers(key.name, as: caller(request.call))
+        let counts = try await operations.editor.timerCensus().jobs[job]?.counts ?? [:]
+        let start = try request.query.page.cursor.map(TimerCursor.init)
+        let wanted = request.query.state?.known
+        let now = SystemClock.wall
+        var page = ListPage<Written<TimerView>>(limit: request.query.page.limit ?? 100)
+        for state in TimerCursor.order.drop(while: { $0 != start?.state ?? $0 })
+        where state == wanted ?? state {
+            let after = start?.state == state ? start?.place : nil
+            let hasAll = try await operations.readTimers(of: job, state, after: after) { timer in
+                page.add(TimerView(timer, of: key.name, at: now), cursor: TimerCursor(timer).text)
+            }
+            guard hasAll else { break }
+        }
+        var more = TimerCounts()
+        for state in TimerState.allCases { more.counts[state.word] = counts[state] ?? 0 }
+        return Listing(page, more: more)
+    }
+
+    private func deliver(
+        _ request: APIRequest<HookPath, Nothing, Nothing>
+    ) async throws(Problem) -> Reply<HookView> {
+        let sent = request.call.request
+        let delivery = HookDelivery(headers: sent.headers, body: sent.body)
+        guard let answer = try await operations.deliver(delivery, to: request.path.job) else {
+            return .json(HookView { $0.result = Word(.ignored) }, status: 200)
+        }
+        guard let timer = answer.timer else {
+            throw Refusals.timers.tooManyTimers(request.path.job.tenant)
+        }
+        var view = HookView()
+        view.result = Word(answer.result == .created ? .accepted : .repeated)
+        view.key = timer.id.key.text
+        return .json(view)
+    }
+}
+
+/// Where a page of timers has ended.
+private struct TimerCursor {
+    /// What needs somebody comes first, and what is over last.
+    static let order: [TimerState] =
+        [.failed, .running, .waiting] + TimerState.allCases.filter(\.isSettled)
+
+    let state: TimerState
+    let place: TimerPlace
+
+    init(_ timer: TimerRecord) {
+        state = timer.state
+        place = timer.place
+    }
+
+    init(_ text: String) throws(Problem) {
+        let numbers = text.split(separator: ".").compactMap { Int64($0) }
+        guard numbers.count == 3, let state = TimerState(code: numbers[0]) else {
+            throw .noCursor(text)
+        }
+        self.state = state
+        place = TimerPlace(at: Instant(unixMilliseconds: numbers[1]), mark: TimerMark(numbers[2]))
+    }
+
+    var text: String { "\(state.code).\(place.at.unixMilliseconds).\(place.mark.rawValue)" }
+}

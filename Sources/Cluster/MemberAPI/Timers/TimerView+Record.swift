@@ -1,0 +1,82 @@
+// A timer as the API shows it.
+
+internal import API
+internal import Documents
+internal import LockLease
+internal import Vocabulary
+
+extension TimerView {
+    /// `wait`: What keeps all nodes from it, if it is due.
+    init(_ timer: TimerRecord, of job: String, at now: Instant, wait: Reason? = nil) {
+        self.init()
+        self.job = job
+        key = timer.id.key.text
+        state = Word(timer.state)
+        due = timer.plan.due
+        at = timer.at
+        latest = timer.plan.latest
+        following = timer.next?.due
+        let text = timer.plan.data.payload
+        payload = text.isEmpty ? nil : (try? JSON.parse(Array(text.utf8))) ?? .string(text)
+        parameters = timer.plan.data.parameters
+        attempts = timer.started
+        run = timer.run?.run
+        reasons = timer.reasons(at: now, wait: wait)
+        verdict = reasons.map(\.text).joined(separator: "; ")
+    }
+}
+
+extension TimerRecord {
+    fileprivate func reasons(at now: Instant, wait: Reason?) -> [Reason] {
+        let words = Reasons.timers
+        var past =
+            run.map { run in
+                run.state.isOpen
+                    ? [words.timerRunning(run.number, run.node)]
+                    : [
+                        words.timerAttemptEnded(
+                            run.number,
+                            run.state.rawValue,
+                            run.reason.isEmpty ? nil : run.reason
+                        )
+                    ]
+            } ?? []
+        if isInDoubt, state != .done { past.append(words.timerInDoubt()) }
+        let rest: [Reason?] =
+            switch state {
+            case .waiting where at <= now: [words.timerDue(at, wait)]
+            case .waiting:
+                [started > 0 ? words.timerAwaitsRetry(at, started + 1) : words.timerWaits(at)]
+            case .running:
+                [isStopped ? words.timerStopped() : nil, next.map { words.timerFollowed($0.due) }]
+            case .cancelled where hasStarted: [run?.kill == nil ? words.timerStopped() : nil]
+            case .cancelled: [round == 0 ? words.timerCancelledEarly(at) : words.timerCancelled(at)]
+            case .expired: [words.timerExpired()]
+            case .done, .failed: []
+            }
+        return past + rest.compactMap(\.self)
+    }
+}
+
+extension TimerChangeView {
+    init(_ answer: TimerAnswer, key: String) {
+        self.init()
+        self.key = key
+        let told: Result =
+            switch answer.result {
+            case .created: .created
+            case .replaced: .replaced
+            case .kept: .kept
+            case .cancelled: .cancelled
+            case .started: .started
+            case .retried: .retried
+            case .nothingToRetry: .nothingToRetry
+            case .overQuota: .overQuota
+            }
+        result = Word(told)
+        guard let timer = answer.timer else { return }
+        state = Word(timer.state)
+        due = timer.round == 0 ? nil : (timer.next ?? timer.plan).due
+        run = timer.hasStarted ? timer.run?.run : nil
+    }
+}

@@ -1,0 +1,57 @@
+// What the scheduler knows that claims of timers go by; the timers themselves are in the store.
+
+package import Vocabulary
+
+/// How this node stands to the timers of one job.
+package struct TimerStanding: Equatable, Sendable {
+    package let revision: Revision
+    /// Those in which it goes first.
+    package let lanes: TimerLanes
+    /// The free slots of its workers; `nil`: the job needs none.
+    package let workerRoom: Int?
+}
+
+extension SchedulerMachine {
+    /// Whether any job has timers.
+    package var hasTimers: Bool { plans.timerCount > 0 }
+
+    /// The free slots that no claim under way may need.
+    package var spareSlots: Int { max(0, pendingClaims.available) }
+
+    /// `nil`: the job is unknown, paused or without timers, or this node may not run it.
+    package mutating func standing(toTimersOf job: UID, at now: Instant) -> TimerStanding? {
+        guard let slot = jobs.slot(of: job), let index = jobs.plan(of: slot),
+            plans[index].hasTimers,
+            !plans.isPaused(index, at: now)
+        else { return nil }
+        let audience = plans.audience(of: index)
+        let question = RouteQuestion(route: ranking.route(of: audience))
+        var lanes = TimerLanes()
+        for lane in 0..<TimerLanes.count {
+            // A lane ranks the nodes as a virtual shard does.
+            let number =
+                jobs[record: slot].shard.number + lane * VirtualShard.count / TimerLanes.count
+            guard
+                let rank = ranking.rank(
+                    audience,
+                    VirtualShard(number: number % VirtualShard.count),
+                    question
+                )
+            else { return nil }
+            if rank == 0 { lanes.insert(TimerLanes(lane: lane)) }
+        }
+        return TimerStanding(
+            revision: jobs.revision(of: slot),
+            lanes: lanes,
+            workerRoom: worker(of: slot).map {
+                workerWaits.room(for: $0, besides: pendingClaims.workers)
+            }
+        )
+    }
+
+    /// Counts runs of timers against the slots of their workers, until those are told anew.
+    package mutating func count(timerRuns runs: Int, of job: UID) {
+        guard let worker = jobs.slot(of: job).flatMap(worker) else { return }
+        workerWaits.count(won: runs, of: worker)
+    }
+}

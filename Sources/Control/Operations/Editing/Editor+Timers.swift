@@ -1,0 +1,64 @@
+// What edits are held to where timers and rates are concerned.
+
+internal import Documents
+internal import Fields
+internal import Gossip
+package import LockLease
+package import Manifests
+package import Vocabulary
+
+extension Editor {
+    /// Refuses a job after one with timers, whose runs belong to no chain.
+    static func checkFollowersOfTimers(_ linked: [Replacement]) throws(Problem) {
+        for (edit, _) in linked {
+            guard let job = edit.job, job.spec.timers != nil,
+                let follower = job.links.followers.keys.min()
+            else { continue }
+            throw Refusals.timers.jobAfterTimers(follower, edit.key.name)
+        }
+    }
+
+    /// Refuses to leave timers with a job that would not start them.
+    ///
+    /// - Complexity: One read of the store, if a job loses its timers.
+    func checkTimers(_ steps: [Replacement]) async throws(Problem) {
+        try holdBackRates(in: steps)
+        let losing = steps.compactMap { edit, former in
+            former?.jobSpec?.timers != nil && edit.job.map { $0.spec.timers == nil } == true
+                ? former : nil
+        }
+        guard !losing.isEmpty else { return }
+        let census = try await timerCensus()
+        for record in losing {
+            let open = (census.jobs[record.uid]?.counts ?? [:]).filter { !$0.key.isSettled }.values
+                .reduce(0, +)
+            guard open == 0 else { throw Refusals.timers.timersLeft(record.key.name, open) }
+        }
+    }
+
+    /// How many timers each job of the cluster has.
+    package func timerCensus() async throws(Problem) -> TimerCensus {
+        do throws(StoreError) { return try await store.timerCensus() } catch {
+            throw Problem(error)
+        }
+    }
+
+    private func holdBackRates(in steps: [Replacement]) throws(Problem) {
+        let outdated = fleet.lacking(.timers)
+        guard !outdated.isEmpty else { return }
+        for (edit, former) in steps
+        where edit.key.kind == .pool && PoolSpec(body: edit.body)?.rate != nil
+            && PoolSpec(body: former?.body)?.rate == nil
+        {
+            throw Refusals.edits.releaseLacksFeature(edit.key.name, "a rate", outdated, "obey")
+        }
+    }
+}
+
+extension PoolSpec {
+    /// What can be read of a pool's document; `nil` if it is deleted.
+    package init?(body: [UInt8]?) {
+        guard let spec = (try? JSON.parse(body ?? []))?["spec"] else { return nil }
+        self.init(lenient: spec)
+    }
+}

@@ -1,0 +1,146 @@
+// One request to a webhook: whether it is genuine, and which timer it stands for; pure.
+
+internal import Documents
+internal import LockLease
+internal import Manifests
+internal import Messages
+internal import Sealing
+internal import Vocabulary
+
+/// A request as it has arrived.
+package struct HookDelivery: Sendable {
+    private static let tolerance = Duration.seconds(300)
+    private static let bodyBytes = 1 << 20
+
+    /// By their names in small letters.
+    private let headers: [String: String]
+    private let body: [UInt8]
+
+    package init(headers: [(name: String, value: String)], body: [UInt8]) {
+        self.headers = Dictionary(headers.map { ($0.name.lowercased(), $0.value) }) { first, _ in
+            first
+        }
+        self.body = body
+    }
+
+    /// Refuses it unless it was made with `secret`, and lately where the scheme tells.
+    ///
+    /// - SeeAlso: GitHub, "Validating webhook deliveries"; Stripe, "Receive Stripe events in your
+    ///   webhook endpoint"; Standard Webhooks 1.0.0.
+    func verify(by hook: HookSpec, secret: String, at now: Instant) throws(Problem) {
+        let name = hook.signatureHeader
+        let given = headers[name.lowercased()] ?? ""
+        var offered = [given]
+        var time: String?
+        let expected: [String]
+        switch hook.scheme {
+        case .github:
+            expected = ["sha256=" + Hashing.hmacSHA256(body, key: Array(secret.utf8)).hexadecimal]
+        case .stripe:
+            offered = given.split(separator: ",").map(String.init)
+            let stamp = offered.first { $0.hasPrefix("t=") }?.dropFirst(2) ?? ""
+            time = String(stamp)
+            expected = [
+                "v1="
+                    + Hashing.hmacSHA256(Array("\(stamp).".utf8) + body, key: Array(secret.utf8))
+                    .hexadecimal
+            ]
+        case .standard:
+            offered = given.split(separator: " ").map(String.init)
+            let stamp = headers["webhook-timestamp"] ?? ""
+            time = stamp
+            expected = WebhookSignature.all(
+                by: secret,
+                id: headers["webhook-id"] ?? "",
+                time: stamp,
+                body: body
+            )
+        case .token: expected = [hook.header == nil ? "Bearer " + secret : secret]
+        }
+        let isRight = offered.contains { one in
+            expected.contains { Hashing.areEqual(Array(one.utf8), Array($0.utf8)) }
+        }
+        guard isRight, !secret.isEmpty else { throw Refusals.timers.hookSignatureWrong(name) }
+        guard let time else { return }
+        let slack = Self.tolerance.milliseconds / 1_000 - 1
+        guard let seconds = Int64(time),
+            (now.unixSeconds - slack...now.unixSeconds + slack).contains(seconds)
+        else { throw Refusals.timers.hookTooOld(Self.tolerance) }
+    }
+
+    /// The timer that it sets; `nil` if it is none of those that `hook` wants.
+    func change(by hook: HookSpec, of spec: JobSpec) throws(Problem) -> TimerChange? {
+        guard body.count <= Self.bodyBytes else {
+            throw Refusals.timers.hookBodyTooLarge(body.count, Self.bodyBytes)
+        }
+        // GitHub sends this once, when the webhook is made.
+        if hook.scheme == .github, headers["x-github-event"] == "ping" { return nil }
+        let parts =
+            Array(hook.only.keys) + hook.parameters.values + [hook.keyPart].compactMap(\.self)
+        var document = Value.null
+        if parts.contains(where: { $0.path != nil }) {
+            guard let parsed = try? JSON.parse(body) else {
+                throw Refusals.timers.hookBodyNotJSON()
+            }
+            document = parsed
+        }
+        guard hook.only.allSatisfy({ text(of: $0.key, document) == $0.value }) else { return nil }
+        var setting = TimerSetting(.after(.zero), stamp: 0)
+        let given = hook.parameters.compactMapValues { text(of: $0, document) }
+        setting.data.parameters = try spec.inputs(
+            ofParameters: .object(given.mapValues(Value.string))
+        ).under(InputName.parameterPrefix)
+        if hook.passesBody, spec.takesPayload {
+            guard let text = String(validating: body, as: UTF8.self) else {
+                throw Refusals.timers.hookBodyNotText()
+            }
+            let room = TimerData.byteLimit - setting.data.byteCount
+            guard body.count <= room else {
+                throw Refusals.timers.hookBodyTooLarge(body.count, room)
+            }
+            setting.data.payload = text
+        }
+        return TimerChange(.set(setting), try key(at: hook.keyPart, document))
+    }
+
+    private func key(at part: HookPart?, _ document: Value) throws(Problem) -> TimerKey {
+        guard let part else { return TimerKey(Hashing.sha256(body).hexadecimal) }
+        guard let name = text(of: part, document), !name.isEmpty else {
+            throw Refusals.timers.hookValueMissing(part.text)
+        }
+        return TimerKey(checking: name) ?? TimerKey(Hashing.sha256(Array(name.utf8)).hexadecimal)
+    }
+
+    private func text(of part: HookPart, _ document: Value) -> String? {
+        guard let path = part.path else { return headers[part.text.lowercased()] }
+        var value: Value? = document
+        for step in path {
+            let items = value?.array ?? []
+            value =
+                value?[step] ?? Int(step).flatMap { items.indices.contains($0) ? items[$0] : nil }
+        }
+        guard let value, value != .null else { return nil }
+        return value.string ?? String(decoding: JSON.bytes(value), as: UTF8.self)
+    }
+}
+
+extension HookSpec {
+    fileprivate var signatureHeader: String {
+        switch scheme {
+        case .github: "X-Hub-Signature-256"
+        case .stripe: "Stripe-Signature"
+        case .standard: "webhook-signature"
+        case .token: header ?? "Authorization"
+        }
+    }
+
+    /// What names a delivery; `nil`: its body does. GitHub's id of one is not signed.
+    fileprivate var keyPart: HookPart? {
+        switch scheme {
+        case .github: nil
+        case .stripe: HookPart("/id")
+        case .standard: HookPart("webhook-id")
+        case .token: key
+        }
+    }
+}

@@ -1,0 +1,32 @@
+// Requests to webhooks, which prove themselves by their signatures.
+
+package import LockLease
+internal import Manifests
+package import Vocabulary
+
+extension Operations {
+    /// Commits the timer that `delivery` stands for; `nil` if the hook does not want it.
+    ///
+    /// - Throws: The same for a job that is not there as for one without a hook; that the signature
+    ///   is wrong or old; that the request lacks what the hook reads.
+    package func deliver(
+        _ delivery: HookDelivery,
+        to job: ObjectKey
+    ) async throws(Problem) -> TimerAnswer? {
+        do throws(Problem) {
+            return try await changeTimers(of: job) { spec async throws(Problem) in
+                guard let hook = spec.hook else { throw Refusals.timers.noSuchHook() }
+                var opener = SecretOpener(editor.replica, vault: fleet.vault)
+                guard
+                    let secret = try await opener.open([hook.secret], of: job.tenant).values[
+                        hook.secret
+                    ]
+                else { throw Refusals.timers.hookSecretMissing() }
+                try delivery.verify(by: hook, secret: secret, at: clock.now)
+                return try delivery.change(by: hook, of: spec).map { [$0] } ?? []
+            }.first
+        } catch  where [.notFound, .conflict].contains(error.kind) {
+            throw Refusals.timers.noSuchHook()
+        }
+    }
+}

@@ -1,0 +1,141 @@
+// Timers: set, cancelled, retried and read, at any member.
+
+package import API
+internal import JobList
+package import LockLease
+internal import Manifests
+internal import Sealing
+package import Vocabulary
+
+extension Operations {
+    /// So many timers are read from the store at once; each may have 64 KiB.
+    private static let timerPage = 200
+
+    /// Makes `items` of the job `name`, in one commit; if one is wrong, none is made.
+    ///
+    /// - Parameters:
+    ///   - name: The job.
+    ///   - items: What is wanted of each timer, in order.
+    ///   - caller: Who wants it; retries are in the audit log.
+    ///   - stamp: Names the request, where a replacement that is sent again is to change nothing.
+    /// - Returns: One answer for each item.
+    /// - Throws: That there is no such job or that it takes no timers; a fault below `#/items/N`.
+    /// - Complexity: One commit, which other callers share.
+    package func changeTimers(
+        of name: String,
+        _ items: [TimerItem],
+        as caller: Caller,
+        stamp: UInt64 = SecureRandom.seed()
+    ) async throws(Problem) -> [TimerAnswer] {
+        if caller.role != .worker { try caller.demand(.changeTimers) }
+        guard (1...TimerBatchRequest.limit).contains(items.count) else {
+            throw .field("items", Refusals.timers.timerBatchSize(TimerBatchRequest.limit))
+        }
+        let retried = items.filter { $0.operation.known == .retry }.map { "timer: \($0.key.plain)" }
+        let diff = retried.prefix(10) + (retried.count > 10 ? ["count: \(retried.count)"] : [])
+        let writes =
+            retried.isEmpty ? [] : audit("timer.retry", name, by: caller, diff: Array(diff))
+        let now = clock.now
+        return try await changeTimers(of: caller.job(name), as: caller, posting: writes) {
+            spec throws(Problem) in
+            try items.enumerated().map { index, item throws(Problem) in
+                do throws(Problem) {
+                    return try item.change(of: name, spec, stamp: stamp &+ UInt64(index), at: now)
+                } catch { throw error.moved(from: "#", to: "#/items/\(index)") }
+            }
+        }
+    }
+
+    /// - Throws: That there is no such job, or that it is beyond the token of an app.
+    package func jobOfTimers(_ name: String, as caller: Caller) async throws(Problem) -> UID {
+        try await reach(caller.job(name), as: caller) { key async throws(Problem) in
+            try await editor.record(key)
+        }.uid
+    }
+
+    /// - Throws: That there is no such job, or no such timer.
+    package func timer(
+        _ key: String,
+        of name: String,
+        as caller: Caller
+    ) async throws(Problem) -> TimerRecord {
+        let id = TimerID(try TimerKey(given: key), of: try await jobOfTimers(name, as: caller))
+        let timer = try await ask { store async throws(StoreError) in try await store.timer(id) }
+        guard let timer else { throw Refusals.timers.noSuchTimer(name, key) }
+        return timer
+    }
+
+    /// Hands the timers of a job in `state` to `take`, in the order of their times, until it answers `false`.
+    ///
+    /// - Returns: Whether it has had all.
+    package func readTimers(
+        of job: UID,
+        _ state: TimerState,
+        after start: TimerPlace?,
+        take: (TimerRecord) -> Bool
+    ) async throws(Problem) -> Bool {
+        var after = start
+        while true {
+            let query = TimerQuery.page(job, state, after: after, limit: Self.timerPage)
+            let page = try await ask { store async throws(StoreError) in
+                try await store.timers(query)
+            }
+            guard page.allSatisfy(take) else { return false }
+            guard page.count == Self.timerPage else { return true }
+            after = page.last?.place
+        }
+    }
+
+    /// Makes the `changes` that fit the job as it is in the store at the commit.
+    ///
+    /// This member's copy of the list is tried first, and so a refusal counts only once it is fresh.
+    func changeTimers(
+        of key: ObjectKey,
+        as caller: Caller? = nil,
+        posting writes: [LedgerWrite] = [],
+        _ changes: (JobSpec) async throws(Problem) -> [TimerChange]
+    ) async throws(Problem) -> [TimerAnswer] {
+        for attempt in 0..<4 {
+            if attempt > 0 { try await editor.catchUp() }
+            let record: ObjectRecord
+            let wanted: [TimerChange]
+            do throws(Problem) {
+                record = try await reach(key, as: caller, by: knownRecord)
+                let spec = try timerDesk.job(of: record).spec
+                guard spec.timers != nil else { throw Refusals.timers.jobWithoutTimers(key.name) }
+                wanted = try await changes(spec)
+            } catch {
+                guard attempt == 0 else { throw error }
+                continue
+            }
+            guard !wanted.isEmpty else { return [] }
+            if let answers = try await timerDesk.send(wanted, of: record, posting: writes) {
+                return answers
+            }
+        }
+        throw Refusals.timers.timerJobChanging(key.name)
+    }
+
+    /// A token of an app reaches the app's jobs, and that of its code those which it carries out.
+    /// Of other names it does not learn whether they are jobs.
+    private func reach(
+        _ key: ObjectKey,
+        as caller: Caller?,
+        by read: (ObjectKey) async throws(Problem) -> ObjectRecord
+    ) async throws(Problem) -> ObjectRecord {
+        guard let caller, let app = caller.app else { return try await read(key) }
+        if caller.role != .worker, AppScope(codeOf: app).owns(key.name, nil) {
+            return try await read(key)
+        }
+        do throws(Problem) {
+            let record = try await read(key)
+            if try timerDesk.job(of: record).spec.task.app == app { return record }
+        } catch  where error.kind == .notFound {}
+        throw Refusals.timers.timersNotOfApp(app, key.name.plain)
+    }
+
+    private func knownRecord(_ key: ObjectKey) async throws(Problem) -> ObjectRecord {
+        if let record = try? await editor.replica.record(key), !record.isDeleted { return record }
+        return try await editor.record(key)
+    }
+}

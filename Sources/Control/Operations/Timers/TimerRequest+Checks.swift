@@ -1,0 +1,86 @@
+// From what a caller says of a timer to what the store is asked.
+
+internal import API
+internal import Documents
+internal import LockLease
+internal import Manifests
+internal import Vocabulary
+
+extension TimerRequest {
+    private static let farthest = Duration.seconds(100 * 366 * 86_400)
+
+    /// The setting that it asks for of the job `name`; faults point into the request.
+    func setting(
+        of name: String,
+        _ spec: JobSpec,
+        stamp: UInt64,
+        at now: Instant
+    ) throws(Problem) -> TimerSetting {
+        let time: TimerSetting.Time
+        switch (at, delay) {
+        case (let instant?, nil) where now.duration(to: instant) <= Self.farthest:
+            time = .at(instant)
+        case (nil, let delay?) where delay <= Self.farthest: time = .after(delay)
+        case (nil, nil), (_?, _?): throw .field("in", Refusals.timers.timerTimeNeeded())
+        case (_?, nil), (nil, _?):
+            throw .field(at == nil ? "in" : "at", Refusals.timers.timerTooFar())
+        }
+        var setting = TimerSetting(time, stamp: stamp)
+        setting.replaces = existing?.known == .replace
+        switch latest {
+        case nil: break
+        case _? where !setting.replaces:
+            throw .field("not_after", Refusals.timers.latestNeedsReplace())
+        case .at(let instant)?: setting.latest = .at(instant)
+        case .after(let delay)?: setting.latest = .after(min(delay, Self.farthest))
+        }
+        if let payload, payload != .null {
+            guard spec.takesPayload else {
+                throw .field("payload", Refusals.timers.payloadNotTaken(name))
+            }
+            setting.data.payload = String(decoding: JSON.bytes(payload), as: UTF8.self)
+        }
+        setting.data.parameters = try spec.inputs(ofParameters: parameters).under(
+            InputName.parameterPrefix
+        )
+        guard setting.data.byteCount <= TimerData.byteLimit else {
+            throw .field(
+                "payload",
+                Refusals.timers.timerTooLarge(setting.data.byteCount, TimerData.byteLimit)
+            )
+        }
+        return setting
+    }
+}
+
+extension TimerItem {
+    func change(
+        of name: String,
+        _ spec: JobSpec,
+        stamp: UInt64,
+        at now: Instant
+    ) throws(Problem) -> TimerChange {
+        let key = try TimerKey(given: key)
+        switch operation.known ?? .set {
+        case .set:
+            return TimerChange(
+                .set(try request.setting(of: name, spec, stamp: stamp, at: now)),
+                key
+            )
+        case .cancel, .retry:
+            if let field = request.value.object?.keys.min() {
+                throw .field(field, Refusals.timers.timerFieldOfSet())
+            }
+            return TimerChange(operation.known == .cancel ? .cancel : .retry, key)
+        }
+    }
+}
+
+extension TimerKey {
+    init(given text: String) throws(Problem) {
+        guard let key = Self(checking: text) else {
+            throw .field("key", Refusals.timers.timerKeyInvalid(Self.byteLimit))
+        }
+        self = key
+    }
+}

@@ -1,0 +1,90 @@
+// Which timers a claim starts.
+
+internal import Vocabulary
+
+extension StoreModel {
+    /// The data of one claim's timers, so that its commit fits every store.
+    private static let claimBytes = 512 << 10
+
+    mutating func claim(
+        _ claim: TimerClaim,
+        of job: JobCursor,
+        on node: NodeName,
+        _ call: inout TimerCall
+    ) {
+        let now = call.now
+        let waiting = timers(of: job.uid, .waiting).filter { $0.at >= claim.floor }
+        let due = waiting.filter { claim.turn(at: $0.place) <= now }.prefix(max(0, claim.limit))
+        let candidates = sift(due, by: claim.deadline, &call)
+        let admission = admit(timers: candidates.count, of: job, at: now)
+        let first = StoreHistory.firstNumber(ofEpoch: call.acceptance.epoch)
+        let fence = Fence(first + (timerFacts.number ?? counters.writes) + 1)
+        for var timer in candidates.prefix(admission.count) {
+            var attempt = TimerAttempt(
+                run: RunID(at: now, timer.id.mark, claim.nonce),
+                of: job.name
+            )
+            attempt.number = timer.started + 1
+            attempt.due = timer.plan.due
+            attempt.fence = max(fence, Fence((timer.attempts.last?.fence.rawValue ?? 0) + 1))
+            attempt.revision = job.revision
+            attempt.node = node
+            attempt.session = claim.session
+            attempt.claimedAt = now
+            attempt.places = admission.places
+            timer.begin(attempt)
+            save(timer, &call)
+            call.outcome.grants.append(Grant(attempt, of: timer, digest: job.digest))
+        }
+        call.outcome.obstacle = admission.obstacle
+        let left = waiting.filter { timers[$0.id]?.state == .waiting }.map(\.place)
+        let turns = (left + timerFacts.ahead).map(claim.turn)
+        // A slice that is full may lack some that are due.
+        let next = !due.isEmpty && due.count == claim.limit ? now : turns.min()
+        call.outcome.next =
+            admission.retry
+            ?? next.flatMap { $0 <= now.advanced(by: TimerClaim.horizon) ? max($0, now) : nil }
+    }
+
+    /// Ends those of `due` that must not start; answers as many of the others as one commit takes.
+    private mutating func sift(
+        _ due: some Sequence<TimerRecord>,
+        by deadline: Duration?,
+        _ call: inout TimerCall
+    ) -> [TimerRecord] {
+        var candidates: [TimerRecord] = []
+        // Two of one mark would get the same run id.
+        var marks: Set<TimerMark> = []
+        var bytes = 0
+        for found in due where bytes < Self.claimBytes {
+            guard var timer = timer(found.id, call) else { continue }
+            bytes += timer.plan.data.byteCount
+            if let deadline, !timer.hasStarted, timer.at.duration(to: call.now) > deadline {
+                timer.enter(.expired, at: call.now)
+            }
+            if timer.state != .waiting {
+                save(timer, &call)
+            } else if marks.insert(timer.id.mark).inserted {
+                candidates.append(timer)
+            }
+        }
+        return candidates
+    }
+}
+
+extension Grant {
+    fileprivate init(_ attempt: TimerAttempt, of timer: TimerRecord, digest: Digest) {
+        self.init(
+            run: attempt.run,
+            key: RunKey(job: timer.id.job, instant: attempt.due, attempt: attempt.number),
+            cause: .timer(timer.id.key),
+            fence: attempt.fence,
+            digest: digest
+        )
+        for (name, value) in timer.plan.data.parameters {
+            inputs[InputName.parameter(name)] = value
+        }
+        if !timer.plan.data.payload.isEmpty { inputs[InputName.payload] = timer.plan.data.payload }
+        if timer.round > 1 { inputs[InputName.round] = "\(timer.round)" }
+    }
+}

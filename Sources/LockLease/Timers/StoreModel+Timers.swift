@@ -1,0 +1,199 @@
+// The model's timers: what an order makes of them.
+
+package import Vocabulary
+
+/// What a back end reads for an order besides its timers, its job and ``Acceptance/key``.
+package struct TimerFacts {
+    /// For a claim: a number that has grown since any earlier claim of the same timers.
+    package var number: Int64?
+    /// For a claim: timers that wait and are not loaded, the first of them at least.
+    package var ahead: [TimerPlace] = []
+}
+
+/// When a restored store was last accepted.
+package struct Acceptance {
+    package static let key = "local/accepted"
+
+    var epoch: UInt32 = 0
+    var at = Instant.startOfTime
+
+    package init(ofEpoch epoch: UInt32, at now: Instant) {
+        self.epoch = epoch
+        at = now
+    }
+
+    init(_ bytes: [UInt8]?) {
+        var reader = CompactReader(bytes ?? [])
+        guard let number = try? reader.unsigned(), let time = try? reader.instant() else { return }
+        epoch = UInt32(clamping: number)
+        at = time
+    }
+
+    package var bytes: [UInt8] {
+        var writer = CompactWriter()
+        writer.put(UInt64(epoch))
+        writer.put(at)
+        return writer.bytes
+    }
+}
+
+extension StoreModel {
+    /// Carries out `order`; see ``LeaseStore/timers(_:posting:)``.
+    package mutating func carryOut(
+        _ order: TimerOrder,
+        at now: Instant
+    ) throws(StoreError) -> TimerOutcome {
+        let job = jobs[order.job].flatMap { $0.cursor.isDeleted ? nil : $0.cursor }
+        var call = TimerCall(Acceptance(ledger[Acceptance.key]), at: now)
+        switch order.action {
+        case .change(let changes, let revision, let room):
+            guard let job else { return TimerOutcome(.gone, at: now) }
+            guard job.revision == revision else { return TimerOutcome(.stale, at: now) }
+            for change in changes { make(change, of: job.uid, room: room, &call) }
+        case .claim(let claim):
+            guard let view = sessions[claim.session]?.view, view.isLive else { throw .sessionLost }
+            guard let job else { return TimerOutcome(.gone, at: now) }
+            guard job.revision == claim.revision else { return TimerOutcome(.stale, at: now) }
+            guard job.gate.isEnabled else { return TimerOutcome(.paused, at: now) }
+            self.claim(claim, of: job, on: view.node.name, &call)
+        case .finish(let ends):
+            for end in ends { finish(end, of: order.job, under: job?.gate, &call) }
+        case .kill(let key, let kill):
+            var timer = timer(TimerID(key, of: order.job), call)
+            timer?.kill(kill)
+            if let timer { save(timer, &call) }
+        case .purge(let state, let through, let limit):
+            guard state.isSettled || job == nil && state != .running else { break }
+            let old = timers(of: order.job, state).prefix(limit).filter { $0.at <= through }
+            for timer in old { timers[timer.id] = nil }
+            call.outcome.removed = old.count
+        case .restore(let saved):
+            guard job != nil else { return TimerOutcome(.gone, at: now) }
+            for timer in saved where timers[timer.id] == nil { restore(timer, &call) }
+        }
+        // Nodes ask for triggers only if one may have waited for the places that are free now.
+        isInFlow = false
+        if call.hasChanged || call.outcome.removed > 0 { count(triggers: call.freesPool) }
+        return call.outcome
+    }
+
+    /// A timer as it is, once the last acceptance has had its say.
+    func timer(_ id: TimerID, _ call: TimerCall) -> TimerRecord? {
+        guard var timer = timers[id] else { return nil }
+        let accepted = call.acceptance
+        if timer.state == .waiting, timer.epoch < accepted.epoch, timer.at <= accepted.at {
+            timer.doubt(at: call.now)
+        }
+        return timer
+    }
+
+    mutating func save(_ timer: TimerRecord, _ call: inout TimerCall) {
+        if timer.state == .waiting, timer.at <= call.now.advanced(by: TimerClaim.horizon) {
+            call.outcome.soon.append(timer.place)
+        }
+        let old = timers[timer.id]
+        guard timer != old else { return }
+        var timer = timer
+        // A run from before an acceptance is known as such until it is closed.
+        if timer.state != .running || old?.state != .running { timer.epoch = call.acceptance.epoch }
+        timers[timer.id] = timer
+        call.hasChanged = true
+        if old == nil { call.outcome.added += 1 }
+    }
+
+    private mutating func make(
+        _ change: TimerChange,
+        of job: UID,
+        room: Int,
+        _ call: inout TimerCall
+    ) {
+        let id = TimerID(change.key, of: job)
+        let now = call.now
+        var timer = timer(id, call)
+        let result: TimerAnswer.Result
+        switch change.wish {
+        case .retry: result = timer?.retry(at: now) ?? .nothingToRetry
+        case .set where timer == nil && call.outcome.added >= room,
+            .cancel where timer == nil && call.outcome.added >= room:
+            result = .overQuota
+        case .set(let setting):
+            result = timer?.set(setting, at: now) ?? .created
+            timer = timer ?? TimerRecord(id, setting, at: now)
+        case .cancel:
+            result = timer?.cancel(at: now) ?? .cancelled
+            timer = timer ?? TimerRecord(cancelling: id, at: now)
+        }
+        if let timer { save(timer, &call) }
+        call.outcome.answers.append(TimerAnswer(result: result, timer: timers[id]))
+    }
+
+    private mutating func finish(
+        _ end: TimerEnd,
+        of job: UID,
+        under gate: JobGate?,
+        _ call: inout TimerCall
+    ) {
+        let completion = end.completion
+        precondition(!completion.state.isOpen, "run \(completion.run) was finished as open")
+        guard var timer = timers[TimerID(end.key, of: job)],
+            let attempt = timer.attempts.last(where: { $0.run == completion.run })
+        else { return call.outcome.ends.append(.noSuchRun) }
+        guard attempt.state.isOpen else {
+            let isRepeated = attempt.state == completion.state
+            return call.outcome.ends.append(
+                isRepeated ? .recorded(retry: nil) : .stale(attempt.state)
+            )
+        }
+        for place in attempt.places {
+            call.freesPool = leave(place, at: call.now) || call.freesPool
+        }
+        // What became of it in the lost part of the history is unknown, and so of the next round.
+        let isOfLostHistory = timer.epoch < call.acceptance.epoch
+        timer.end(completion, under: isOfLostHistory ? nil : gate, at: call.now)
+        if isOfLostHistory, timer.state == .waiting, timer.plan.due <= call.acceptance.at {
+            timer.doubt(at: call.now)
+        }
+        save(timer, &call)
+        call.outcome.ends.append(.recorded(retry: nil))
+    }
+
+    private mutating func restore(_ saved: TimerRecord, _ call: inout TimerCall) {
+        var timer = saved
+        if let run = timer.run, run.state.isOpen {
+            let reason = Reasons.endings.openInBackup().text
+            timer.end(Completion(losing: run, because: reason), under: nil, at: call.now)
+        }
+        if timer.state == .waiting, timer.at <= call.now { timer.doubt(at: call.now) }
+        save(timer, &call)
+    }
+}
+
+/// What one order has come to so far.
+struct TimerCall {
+    let acceptance: Acceptance
+    var outcome: TimerOutcome
+    var hasChanged = false
+    /// Whether it has freed places of a pool that other jobs use.
+    var freesPool = false
+
+    init(_ acceptance: Acceptance, at now: Instant) {
+        self.acceptance = acceptance
+        outcome = TimerOutcome(at: now)
+    }
+
+    var now: Instant { outcome.clock }
+}
+
+extension Completion {
+    /// The end of a timer's run that its node cannot tell of.
+    package init(losing run: TimerAttempt, as state: RunState = .lost, because reason: String) {
+        self.init(
+            run: run.run,
+            fence: run.fence,
+            state: state,
+            exit: nil,
+            reason: reason,
+            retryDelay: .zero
+        )
+    }
+}

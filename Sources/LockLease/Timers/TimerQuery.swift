@@ -1,0 +1,174 @@
+// What can be read of timers.
+
+package import Vocabulary
+
+/// Which timers to read.
+package enum TimerQuery: Equatable, Sendable {
+    /// All that have this mark, of any job.
+    case marked(TimerMark)
+    /// Those of a job in one state, in the order of their places.
+    case page(UID, TimerState, after: TimerPlace?, limit: Int)
+    /// Those of all jobs, in an order that no change moves them in.
+    case all(after: TimerID?, limit: Int)
+}
+
+/// How many timers each job has, in one question.
+package struct TimerCensus: Equatable, Sendable {
+    package struct Job: Equatable, Sendable {
+        /// `nil`: it is deleted.
+        package var name: ObjectKey?
+        /// Only of states that have any.
+        package var counts: [TimerState: Int] = [:]
+        /// The earliest ``TimerRecord/at`` in each of them.
+        package var oldest: [TimerState: Instant] = [:]
+
+        package init() {}
+
+        package var total: Int { counts.values.reduce(0, +) }
+    }
+
+    /// Those that have any.
+    package var jobs: [UID: Job] = [:]
+    /// The store's clock.
+    package var clock: Instant
+
+    package init(at clock: Instant) { self.clock = clock }
+
+    /// Notes that a job has `count` in `state`.
+    package mutating func add(
+        _ count: Int,
+        _ state: TimerState,
+        since oldest: Instant?,
+        of job: UID,
+        named name: ObjectKey?
+    ) {
+        guard count > 0 else { return }
+        jobs[job, default: Job()].name = name
+        jobs[job]?.counts[state, default: 0] += count
+        let known = jobs[job]?.oldest[state]
+        jobs[job]?.oldest[state] = [known, oldest].compactMap(\.self).min()
+    }
+}
+
+/// Open runs of one job's timers, and which sessions were alive after those were read.
+package struct RunningTimers: Sendable {
+    package var runs: [(key: TimerKey, attempt: TimerAttempt)] = []
+    package var living: Set<SessionID> = []
+
+    package init() {}
+
+    /// The ends of those whose node is gone.
+    package var lost: [TimerEnd] {
+        runs.filter { !living.contains($1.session) }.map { key, attempt in
+            let reason = Reasons.endings.nodeLost(attempt.node).text
+            return TimerEnd(Completion(losing: attempt, because: reason), of: key)
+        }
+    }
+}
+
+extension LeaseStore {
+    package func timer(_ id: TimerID) async throws(StoreError) -> TimerRecord? {
+        try await timers(.marked(id.mark)).first { $0.id == id }
+    }
+
+    /// The timer that keeps `run` among its attempts.
+    package func timer(of run: RunID) async throws(StoreError) -> TimerRecord? {
+        guard let mark = TimerMark(of: run) else { return nil }
+        return try await timers(.marked(mark)).first { $0.attempts.contains { $0.run == run } }
+    }
+
+    /// A run of any kind; that of a timer is known for as long as its timer keeps it.
+    package func anyRun(_ id: RunID) async throws(StoreError) -> RunRecord? {
+        if let run = try await run(id) { return run }
+        guard let timer = try await timer(of: id) else { return nil }
+        return timer.attempts.last { $0.run == id }.map(timer.record)
+    }
+
+    /// The timers of `job` that run since `through` or longer, and then the sessions that live.
+    ///
+    /// In this order, so a run whose session is not among them has lost it for good.
+    package func runningTimers(
+        of job: UID,
+        through: Instant
+    ) async throws(StoreError) -> RunningTimers {
+        var found = RunningTimers()
+        var after: TimerPlace?
+        repeat {
+            let page = try await timers(.page(job, .running, after: after, limit: 200))
+            found.runs += page.filter { $0.at <= through }.compactMap { timer in
+                timer.run.map { (timer.id.key, $0) }
+            }
+            after = page.count == 200 ? page.last?.place : nil
+        } while after.map({ $0.at <= through }) == true
+        guard !found.runs.isEmpty else { return found }
+        found.living = Set(try await sessions().filter(\.isLive).map(\.id))
+        return found
+    }
+
+    /// Removes what is settled for longer than `keep` says, and all that deleted jobs have left.
+    ///
+    /// - Parameter keep: How long a job keeps its timers; `nil` if that is not known.
+    /// - Returns: How many went.
+    package func pruneTimers(
+        keep: (UID) async -> Duration?
+    ) async throws(StoreError) -> Int {
+        let census = try await timerCensus()
+        var count = 0
+        for (uid, job) in census.jobs {
+            var through = Instant.endOfTime
+            if job.name != nil {
+                guard let keep = await keep(uid) else { continue }
+                through = census.clock.advanced(by: .zero - keep)
+            }
+            // No node looks after the runs of a job that it does not have.
+            if job.name == nil, job.counts[.running] != nil {
+                let lost = try await runningTimers(of: uid, through: .endOfTime).lost
+                if !lost.isEmpty {
+                    _ = try await timers(TimerOrder(.finish(lost), of: uid), posting: [])
+                }
+            }
+            for (state, oldest) in job.oldest where oldest <= through {
+                guard state.isSettled || job.name == nil else { continue }
+                // In small commits, between which others get on.
+                let order = TimerOrder(.purge(state, through: through, limit: 500), of: uid)
+                while !Task.isCancelled,
+                    case let removed = try await timers(order, posting: []).removed, removed > 0
+                { count += removed }
+            }
+        }
+        return count
+    }
+}
+
+extension StoreModel {
+    func timers(_ query: TimerQuery) -> [TimerRecord] {
+        switch query {
+        case .marked(let mark):
+            return timers.values.filter { $0.id.mark == mark }.sorted { $0.id < $1.id }
+        case .all(let after, let limit):
+            let rest = timers.values.filter { timer in after.map { $0 < timer.id } ?? true }
+            return Array(rest.sorted { $0.id < $1.id }.prefix(max(0, limit)))
+        case .page(let job, let state, let after, let limit):
+            let all = timers(of: job, state).drop { timer in after.map { timer.place <= $0 } == true
+            }
+            return Array(all.prefix(max(0, limit)))
+        }
+    }
+
+    /// Those that this slice has, in the order of their places.
+    func timers(of job: UID, _ state: TimerState) -> [TimerRecord] {
+        timers.values.filter { $0.state == state && $0.id.job == job }.sorted {
+            $0.place < $1.place
+        }
+    }
+
+    func timerCensus(at now: Instant) -> TimerCensus {
+        var census = TimerCensus(at: now)
+        for timer in timers.values {
+            let job = jobs[timer.id.job]?.cursor
+            let name = job?.isDeleted == false ? job?.name : nil
+            census.add(1, timer.state, since: timer.at, of: timer.id.job, named: name)
+        }
+        return census
+    }
+}

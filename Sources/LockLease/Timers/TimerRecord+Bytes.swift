@@ -1,0 +1,120 @@
+// A timer as bytes; its job and key are kept beside them.
+
+package import Vocabulary
+
+extension TimerState {
+    /// As stores keep it; never changed.
+    package var code: Int64 {
+        switch self {
+        case .waiting: 0
+        case .running: 1
+        case .done: 2
+        case .cancelled: 3
+        case .expired: 4
+        case .failed: 5
+        }
+    }
+
+    package init?(code: Int64) {
+        guard let state = Self.allCases.first(where: { $0.code == code }) else { return nil }
+        self = state
+    }
+}
+
+extension TimerRecord {
+    package var bytes: [UInt8] {
+        var writer = CompactWriter()
+        writer.put(state.code)
+        writer.put(at)
+        writer.put(plan)
+        for number in [round, started, returned, retries, losses] { writer.put(Int64(number)) }
+        writer.put(each: attempts) { $0.put($1) }
+        writer.put(next) { $0.put($1) }
+        writer.put(isStopped)
+        writer.put(isInDoubt)
+        writer.put(stamp)
+        writer.put(UInt64(epoch))
+        return writer.bytes
+    }
+
+    package init(_ id: TimerID, _ bytes: [UInt8]) throws(UnreadableValue) {
+        var reader = CompactReader(bytes)
+        guard let state = TimerState(code: try reader.number()) else { throw UnreadableValue() }
+        let at = try reader.instant()
+        self.init(id, try reader.timerPlan(), at: at)
+        self.state = state
+        self.at = at
+        round = Int(try reader.number())
+        started = Int(try reader.number())
+        returned = Int(try reader.number())
+        retries = Int(try reader.number())
+        losses = Int(try reader.number())
+        attempts = try reader.list { reader throws(UnreadableValue) in try reader.timerAttempt() }
+        next = try reader.optional { reader throws(UnreadableValue) in try reader.timerPlan() }
+        isStopped = try reader.flag()
+        isInDoubt = try reader.flag()
+        stamp = try reader.unsigned()
+        epoch = UInt32(clamping: try reader.unsigned())
+        guard started >= 0, state != .running || run?.state == .open else {
+            throw UnreadableValue()
+        }
+    }
+}
+
+extension CompactWriter {
+    fileprivate mutating func put(_ plan: TimerPlan) {
+        put(plan.due)
+        put(plan.latest) { $0.put($1) }
+        put(plan.data.payload)
+        put(named: plan.data.parameters) { $0.put($1) }
+    }
+
+    fileprivate mutating func put(_ attempt: TimerAttempt) {
+        put(attempt.run.text)
+        put(job: attempt.job)
+        put(Int64(attempt.number))
+        put(attempt.due)
+        put(attempt.fence.rawValue)
+        put(attempt.revision)
+        put(attempt.node.text)
+        put(attempt.session.rawValue)
+        put(attempt.state.rawValue)
+        put(attempt.claimedAt)
+        put(attempt.finishedAt) { $0.put($1) }
+        put(attempt.exit) { $0.put($1) }
+        put(attempt.reason)
+        put(attempt.kill) { $0.put($1) }
+        put(each: attempt.places) { $0.put($1) }
+    }
+}
+
+extension CompactReader {
+    fileprivate mutating func timerPlan() throws(UnreadableValue) -> TimerPlan {
+        TimerPlan(
+            due: try instant(),
+            latest: try optional { reader throws(UnreadableValue) in try reader.instant() },
+            data: TimerData(payload: try text(), parameters: try namedTexts())
+        )
+    }
+
+    fileprivate mutating func timerAttempt() throws(UnreadableValue) -> TimerAttempt {
+        let run = RunID(try text())
+        var attempt = TimerAttempt(run: run, of: try jobName())
+        attempt.number = Int(try number())
+        attempt.due = try instant()
+        attempt.fence = Fence(try number())
+        attempt.revision = try revision()
+        attempt.node = NodeName(try text())
+        attempt.session = SessionID(try number())
+        attempt.state = try choice()
+        attempt.claimedAt = try instant()
+        attempt.finishedAt = try optional { reader throws(UnreadableValue) in try reader.instant() }
+        attempt.exit = try optional { reader throws(UnreadableValue) in try reader.exit() }
+        attempt.reason = try text()
+        attempt.kill = try optional { reader throws(UnreadableValue) in
+            try reader.killOrder(of: run)
+        }
+        attempt.places = try texts()
+        return attempt
+    }
+}

@@ -1,0 +1,138 @@
+// How one timer gets from state to state.
+
+internal import Vocabulary
+
+extension TimerRecord {
+    /// The most bytes of a reason that are kept.
+    private static let reasonBytes = 500
+
+    /// A new one.
+    init(_ id: TimerID, _ setting: TimerSetting, at now: Instant) {
+        self.init(id, TimerPlan(setting, at: now), at: now)
+        stamp = setting.stamp
+    }
+
+    /// What is remembered of a cancel that has come before its timer.
+    init(cancelling id: TimerID, at now: Instant) {
+        self.init(id, TimerPlan(due: now), at: now)
+        state = .cancelled
+        round = 0
+    }
+
+    /// Takes `setting` for a key that is there.
+    mutating func set(_ setting: TimerSetting, at now: Instant) -> TimerAnswer.Result {
+        guard setting.replaces, setting.stamp != stamp else { return .kept }
+        // Only a round that has not begun hands its latest time on.
+        let pending = next ?? (state == .waiting && !hasStarted ? plan : nil)
+        let wanted = TimerPlan(setting, at: now, latest: pending?.latest)
+        let current = next ?? plan
+        if round > 0, wanted.due == current.due, wanted.data == current.data,
+            wanted.latest == current.latest
+        {
+            return .kept
+        }
+        stamp = setting.stamp
+        if state == .running {
+            next = wanted
+        } else if pending != nil {
+            plan = wanted
+            // One that is due keeps its place in the queue, however often it is replaced.
+            at = max(wanted.due, min(at, now))
+        } else {
+            beginRound(wanted, at: now)
+        }
+        return .replaced
+    }
+
+    /// Keeps all from starting that has not; a run under way goes on.
+    mutating func cancel(at now: Instant) -> TimerAnswer.Result {
+        next = nil
+        switch state {
+        case .running: isStopped = true
+        case .waiting, .expired, .failed: enter(.cancelled, at: now)
+        case .done, .cancelled: break
+        }
+        return hasStarted ? .started : .cancelled
+    }
+
+    /// Gives it the job's retries anew.
+    mutating func retry(at now: Instant) -> TimerAnswer.Result {
+        guard state == .failed || state == .expired else { return .nothingToRetry }
+        retries = 0
+        losses = 0
+        enter(.waiting, at: now)
+        return .retried
+    }
+
+    mutating func begin(_ attempt: TimerAttempt) {
+        started += 1
+        attempts = (attempts + [attempt]).suffix(Self.attemptLimit)
+        enter(.running, at: attempt.claimedAt)
+    }
+
+    /// Ends the run under way; `gate` is `nil` if no further attempt may follow.
+    mutating func end(_ completion: Completion, under gate: JobGate?, at now: Instant) {
+        guard var attempt = attempts.popLast() else { return }
+        attempt.state = completion.state
+        attempt.exit = completion.exit
+        attempt.reason = String(
+            decoding: completion.reason.utf8.prefix(Self.reasonBytes),
+            as: UTF8.self
+        )
+        attempt.finishedAt = now
+        attempt.places = []
+        attempts.append(attempt)
+        if attempt.state == .returned { returned += 1 }
+        if let next { return beginRound(next, at: now) }
+        guard !completion.state.wentWell else { return enter(.done, at: now) }
+        guard !isStopped, attempt.kill == nil else { return enter(.cancelled, at: now) }
+        let lineage = Lineage(retries: retries, losses: losses)
+        guard let gate, !completion.isFinal,
+            let further = lineage.next(
+                after: attempt.state,
+                of: attempt.run,
+                isKilled: false,
+                gate: gate
+            )
+        else { return enter(.failed, at: now) }
+        retries = further.lineage.retries
+        losses = further.lineage.losses
+        enter(.waiting, at: now.advanced(by: max(.zero, completion.retryDelay)))
+    }
+
+    mutating func kill(_ order: KillOrder) {
+        guard run?.run == order.run else { return }
+        if state == .waiting { enter(.cancelled, at: order.requestedAt) }
+        guard state == .running, run?.kill == nil else { return }
+        attempts[attempts.count - 1].kill = order
+    }
+
+    /// Fails it, since nobody knows whether it has run: that is better than a second start.
+    mutating func doubt(at now: Instant) {
+        isInDoubt = true
+        enter(.failed, at: now)
+    }
+
+    mutating func enter(_ state: TimerState, at time: Instant) {
+        self.state = state
+        at = time
+    }
+
+    private mutating func beginRound(_ plan: TimerPlan, at now: Instant) {
+        var fresh = Self(id, plan, at: now)
+        fresh.round = round + 1
+        fresh.attempts = attempts
+        fresh.stamp = stamp
+        fresh.epoch = epoch
+        self = fresh
+    }
+}
+
+extension TimerPlan {
+    /// `latest`: What an earlier setting has fixed.
+    fileprivate init(_ setting: TimerSetting, at now: Instant, latest fixed: Instant? = nil) {
+        let latest = fixed ?? setting.latest?.instant(from: now)
+        let due = setting.time.instant(from: now)
+        self.init(due: min(due, latest ?? due), latest: latest, data: setting.data)
+    }
+}

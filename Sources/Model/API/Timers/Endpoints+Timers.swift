@@ -1,0 +1,185 @@
+// Timers and webhooks: what is asked.
+
+package import Fields
+package import Vocabulary
+
+extension Endpoints {
+    package static let timers = Endpoint<String, TimersQuery, Nothing, TimerListing>(
+        .get,
+        "/v1/jobs/{name}/timers",
+        "Lists a job's timers by state and time"
+    )
+    package static let changeTimers = Endpoint<String, Nothing, TimerBatchRequest, TimerBatchView>(
+        .post,
+        "/v1/jobs/{name}/timers:batch",
+        "Sets, cancels and retries many timers, each with its own answer"
+    )
+    package static let timer = Endpoint<TimerPath, Nothing, Nothing, TimerView>(
+        .get,
+        "/v1/jobs/{name}/timers/{key}",
+        "Shows a timer with its verdict and its runs"
+    )
+    package static let setTimer = Endpoint<TimerPath, Nothing, TimerRequest, TimerChangeView>(
+        .put,
+        "/v1/jobs/{name}/timers/{key}",
+        "Sets a timer",
+        statuses: [201, 200]
+    )
+    package static let cancelTimer = Endpoint<TimerPath, Nothing, Nothing, TimerChangeView>(
+        .delete,
+        "/v1/jobs/{name}/timers/{key}",
+        "Cancels a timer; 409 with the run if it has started"
+    )
+    package static let retryTimer = Endpoint<TimerPath, Nothing, Nothing, TimerChangeView>(
+        .post,
+        "/v1/jobs/{name}/timers/{key}:retry",
+        "Gives a timer that has failed or expired another attempt"
+    )
+    package static let hook = Endpoint<HookPath, Nothing, Nothing, HookView>(
+        .post,
+        "/hooks/{owner}/{job}",
+        "Takes a signed request for a job of the tenant `owner`",
+        statuses: [202, 200],
+        [.takesBytes]
+    )
+}
+
+/// A job's name, and the key of one of its timers.
+package struct TimerPath: PathSteps {
+    package static let stepCount = 2
+
+    package let steps: [String]
+
+    package init(steps: [String]) { self.steps = steps }
+    package init(_ key: String, of job: String) { steps = [job, key] }
+
+    package var job: String { steps.first ?? "" }
+    package var key: String { steps.last ?? "" }
+}
+
+/// A tenant, and the name of one of its jobs.
+package struct HookPath: PathSteps {
+    package static let stepCount = 2
+
+    package let steps: [String]
+
+    package init(steps: [String]) { self.steps = steps }
+
+    package var job: ObjectKey {
+        ObjectKey(tenant: steps.first ?? "", kind: .job, name: steps.last ?? "")
+    }
+}
+
+extension TimerState: Worded {}
+
+/// Which of a job's timers are listed.
+package struct TimersQuery: Payload {
+    package var state: Word<TimerState>?
+    package var page = PageQuery()
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        [.optional("state", \.state, "Only those in this state.")],
+        .fields(of: \.page)
+    )
+}
+
+/// When a timer is to start its job, and with what.
+package struct TimerRequest: Payload {
+    /// What a setting does to a timer that has its key.
+    package enum Existing: String, Worded {
+        case keep, replace
+    }
+
+    /// A time, or how long from now.
+    package enum Latest: Equatable, Sendable, WireValue {
+        case at(Instant)
+        case after(Duration)
+
+        package static var wireFormat: Format<Self> {
+            .parsed(.scalar(bytes: 64), advice: #"an instant, or a duration such as "2h""#) {
+                text in
+                Instant(rfc3339: text).map(Self.at) ?? DurationText.parse(text).map(Self.after)
+            } text: { latest in
+                switch latest {
+                case .at(let instant): instant.description
+                case .after(let duration): DurationText.format(duration)
+                }
+            }
+        }
+    }
+
+    package var at: Instant?
+    package var delay: Duration?
+    package var payload: Value?
+    package var parameters: Value?
+    package var existing: Word<Existing>?
+    package var latest: Latest?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional("at", \.at, "When it is due; a time that is past is due now."),
+        .optional("in", \.delay, "Or in how long, by the store's clock.", as: "30m"),
+        .optional(
+            "payload",
+            \.payload,
+            "Any JSON for the task, 64 KiB at most.",
+            as: ["order": 4711]
+        ),
+        .optional("parameters", \.parameters, "The job's, by name.", as: ["day": "2026-12-01"]),
+        .optional(
+            "if_exists",
+            \.existing,
+            "Whether a timer with this key stays, as by default, or gives way."
+        ),
+        .optional(
+            "not_after",
+            \.latest,
+            "With `replace`: the latest time, which further replacements do not move.",
+            as: "2h"
+        ),
+    ])
+}
+
+/// What is wanted of one timer of a batch.
+package struct TimerItem: Payload {
+    /// What can be done to a timer.
+    package enum Operation: String, Worded {
+        case set, cancel, retry
+    }
+
+    package var key = ""
+    package var operation = Word(Operation.set)
+    package var request = TimerRequest()
+
+    package init() {}
+
+    package init(_ operation: Operation, _ key: String, _ request: TimerRequest = TimerRequest()) {
+        self.key = key
+        self.operation = Word(operation)
+        self.request = request
+    }
+
+    package static let table = FieldTable<Self>(
+        [
+            .always("key", \.key, "The timer's.", as: "4711").demanded,
+            .standard("op", \.operation, "What is done to it; the other fields are for `set`."),
+        ],
+        .fields(of: \.request)
+    )
+}
+
+/// Changes to timers of one job; if one is wrong, none is made.
+package struct TimerBatchRequest: Payload {
+    package static let limit = 1_000
+
+    package var items: [TimerItem] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("items", \.items, "Up to \(limit), which are made in their order.").demanded
+    ])
+}

@@ -1,0 +1,192 @@
+// The fields of a job's timers and of its webhook.
+
+package import Fields
+package import Vocabulary
+
+extension TimerSpec: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field(
+            "keep",
+            \.keep,
+            .duration(in: .seconds(60)...(.seconds(400 * 86_400))),
+            help:
+                "How long a timer is kept once it is done, cancelled or expired. So long its key starts nothing more."
+        ),
+        Field(
+            "deadline",
+            \.deadline,
+            .duration(in: .seconds(1)...(.seconds(400 * 86_400))),
+            help:
+                "A timer that has not started so long after its time expires. Without it, none does.",
+            example: "1h"
+        ),
+    ])
+}
+
+extension HookSpec: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>([
+        Field(
+            "verify",
+            \.scheme,
+            .oneOfWords,
+            help: "How a request proves who has sent it.",
+            example: "github"
+        )
+        .required(write: "github, stripe, standard or token"),
+        Field(
+            "secret",
+            \.secret,
+            .parsed(.scalar(bytes: 127), advice: "the name of a secret, as in rota secret list") {
+                ObjectKey.isValid(name: $0) ? $0 : nil
+            } text: {
+                $0
+            },
+            help: "The name of the tenant's secret that signs requests, or that is their token.",
+            example: "github-hook"
+        )
+        .required(write: "the name of a secret"),
+        Field(
+            "header",
+            \.header,
+            .parsed(.scalar(bytes: 200), advice: "the name of a header") {
+                HookPart($0).flatMap { $0.path == nil ? $0.text : nil }
+            } text: {
+                $0
+            },
+            help:
+                "With `token`: the header that has it. By default it follows `Bearer` in `Authorization`.",
+            example: "X-Gitlab-Token"
+        ),
+        Field(
+            "key",
+            \.key,
+            .part,
+            help:
+                "With `token`: the header or JSON pointer that names a delivery. By default its body does.",
+            example: "X-Gitlab-Event-UUID"
+        ),
+        Field(
+            "only",
+            \.only,
+            .conditions,
+            help:
+                "Headers and JSON pointers with the values that a request must have. Others start nothing.",
+            example: ["/ref": "refs/heads/main"]
+        ),
+        Field(
+            "parameters",
+            \.parameters,
+            .map(of: .part, count: 64) { _, _ in nil },
+            help: "The header or JSON pointer from which each of the job's parameters is taken.",
+            example: ["commit": "/after"]
+        ),
+        Field(
+            "payload",
+            \.passesBody,
+            .flag,
+            help: "Whether the task gets the body, which may then have 64 KiB. Without it, 1 MiB.",
+            example: false
+        ),
+    ])
+}
+
+extension Format<HookPart> {
+    fileprivate static let advice = "the name of a header, or a JSON pointer such as /data/id"
+
+    fileprivate static var part: Self {
+        .parsed(.scalar(bytes: 200), advice: advice, parse: HookPart.init, text: \.text)
+    }
+}
+
+extension Format<[HookPart: String]> {
+    fileprivate static var conditions: Self {
+        let texts = Format<[String: String]>.map(of: .looseText(bytes: 1_024), count: 16) {
+            name,
+            _ in
+            HookPart(name) == nil ? "write " + Format<HookPart>.advice : nil
+        }
+        return texts.converted { texts, _ in
+            Dictionary(texts.compactMap { name, text in HookPart(name).map { ($0, text) } }) { $1 }
+        } back: {
+            Dictionary($0.map { ($0.text, $1) }) { $1 }
+        }
+    }
+}
+
+extension JobSpec {
+    /// A webhook's deliveries are timers.
+    static func completeTimers(_ spec: inout Self, _ members: Members<Self>) {
+        if spec.hook != nil, spec.timers == nil { spec.timers = TimerSpec() }
+    }
+
+    /// Tells of fields that timers would not obey, and of templates that only timers can fill.
+    static func checkTimers(_ spec: Self, _ members: Members<Self>) {
+        guard !members.place.reading.isStored else { return }
+        let place = members.place[spec.task.kind.rawValue]
+        guard spec.timers != nil else {
+            let names = spec.inputTemplates.flatMap(\.template.names)
+            if let name = names.first(where: InputName.ofTimer.contains) {
+                place.fault(Reasons.jobs.nameNeedsTimers(name))
+            }
+            return
+        }
+        switch spec.task {
+        case .shell(let task) where task.arguments.contains(where: \.namesTimer):
+            place.fault(Reasons.jobs.inputInCommand())
+        case .sql(let task) where task.statement.namesTimer || task.connection.namesTimer:
+            place.fault(Reasons.jobs.inputInStatement())
+        case .worker(let task):
+            for text in task.payload.allTexts.sorted() where text.namesTimer {
+                place.checkPublicTemplate(text)
+            }
+        case .shell, .http, .sql: break
+        case .approval, .message, .executor, .ping:
+            members.fault(\.timers, Reasons.jobs.timersOfOtherTask(spec.task.kind.rawValue))
+        }
+        if !spec.flow.after.isEmpty || spec.flow.shards != nil || spec.flow.isSerial {
+            members.fault(\.timers, Reasons.jobs.timersInChain())
+        }
+        if spec.route == .sticky || spec.route == .roundRobin {
+            members.fault(\.route, Reasons.jobs.routeOfTimers())
+        }
+        // With a schedule these are about its runs.
+        if spec.schedule == nil, members.has(\.overlap),
+            spec.overlap == .queue || spec.overlap == .replace || spec.overlap.limitsSome
+        {
+            members.fault(\.overlap, Reasons.jobs.overlapOfTimers())
+        }
+        if spec.schedule == nil, members.has(\.startDeadline),
+            spec.startDeadline != Self.blank.startDeadline
+        {
+            members.fault(\.startDeadline, Reasons.jobs.deadlineOfTimers())
+        }
+        if let hook = spec.hook { checkHook(hook, of: spec, members) }
+    }
+
+    private static func checkHook(_ hook: HookSpec, of spec: Self, _ members: Members<Self>) {
+        let place = members.place[name(of: \.hook)]
+        if hook.scheme != .token, hook.header != nil || hook.key != nil {
+            place.fault(Reasons.jobs.hookFieldNeedsToken())
+        }
+        let parameters = place[HookSpec.name(of: \.parameters)]
+        for name in hook.parameters.keys.sorted() where spec.flow.parameters[name] == nil {
+            parameters.fault(
+                Reasons.jobs.inputUndeclared(
+                    InputName.parameter(name),
+                    FlowSpec.name(of: \.parameters)
+                )
+            )
+        }
+        for name in spec.flow.lacking(in: hook.parameters.mapValues(\.text)).sorted() {
+            parameters.fault(Reasons.jobs.parameterNeedsDefault(name))
+        }
+    }
+}
+
+extension OverlapPolicy {
+    fileprivate var limitsSome: Bool { if case .allow(_?) = self { true } else { false } }
+}

@@ -1,0 +1,25 @@
+// Word of timers that will be due before nodes would find them by themselves.
+
+/// When the first of some timers of a job is due, and in which lanes they are.
+package struct TimerHint: Equatable, Sendable {
+    package let job: UID
+    /// By the store's clock.
+    package let at: Instant
+    package let lanes: TimerLanes
+
+    package init(job: UID, at: Instant, lanes: TimerLanes) {
+        self.job = job
+        self.at = at
+        self.lanes = lanes
+    }
+
+    /// `nil` if there are no `places`.
+    package init?(_ places: [TimerPlace], of job: UID) {
+        guard let first = places.min() else { return nil }
+        self.init(
+            job: job,
+            at: first.at,
+            lanes: TimerLanes(places.map { TimerLanes(lane: $0.mark.lane) })
+        )
+    }
+}

@@ -1,0 +1,234 @@
+// A node's part in timers: claiming what is due, and closing runs that nobody has.
+
+package import JobList
+package import LockLease
+internal import Runner
+internal import Scheduler
+package import Vocabulary
+
+/// What the shell tells of timers.
+package enum TimerEvent: Sendable {
+    /// `nil`: the store did not answer.
+    case census(TimerCensus?)
+    case hint(TimerHint)
+    /// The store has ends of the job's timers from this node.
+    case recorded(UID)
+    case claimed(UID, TimerOutcome, JobDefinition)
+    /// `isUnknown`: The store may have taken the claim all the same.
+    case failed(UID, isUnknown: Bool)
+    case audited(UID, RunningTimers)
+    case deadlineReached
+}
+
+/// What the shell is to do for timers; it answers a census and a claim in any case.
+package enum TimerAction: Sendable {
+    case takeCensus
+    /// Read the job, give the claim its deadline, and send it.
+    case claim(UID, TimerClaim)
+    /// Read the runs that have been open since this time or longer.
+    case audit(UID, through: Instant)
+    case kill(KillOrder)
+    /// Close a run that this node does not have.
+    case close(UID, TimerEnd)
+    case wake(at: MonotonicInstant)
+}
+
+/// What a ``DispatchMachine`` keeps for timers.
+struct TimerDispatch: Sendable {
+    var queues = TimerQueues()
+    var random: SeededGenerator
+    /// When the census under way was asked for.
+    var asked: MonotonicInstant?
+    var nextCensus: MonotonicInstant?
+    var censusCount = 0
+    var alarm: MonotonicInstant?
+    /// The job of each open run.
+    var runs: [RunID: UID] = [:]
+    /// The last claims whose answers never came: what they have won has not been started.
+    var doubts: [(nonce: ClaimNonce, at: MonotonicInstant)] = []
+}
+
+extension DispatchMachine {
+    /// Every node looks at all runs with every so-manieth census, whoever else does.
+    private static let auditTurns = 15
+    /// So long a claim without an answer may yet be committed, for all that this node assumes.
+    private static let doubtTime = Duration.seconds(30)
+
+    mutating func handle(_ event: TimerEvent, at now: Moment) -> [Action] {
+        switch event {
+        case .census(let census):
+            defer { timers.asked = nil }
+            guard let census, let asked = timers.asked else { return [] }
+            timers.queues.read(census.clock, askedAt: asked)
+            return take(census, at: now)
+        case .hint(let hint):
+            if let standing = scheduler.standing(toTimersOf: hint.job, at: now.wall) {
+                timers.queues.hear(hint, standing)
+            }
+            return []
+        case .recorded(let job):
+            timers.queues.release(job)
+            return []
+        case .claimed(let job, let outcome, let definition):
+            return start(outcome, of: job, definition, at: now)
+        case .failed(let job, let isUnknown):
+            if isUnknown, let claim = timers.queues.claim(of: job) {
+                timers.doubts = (timers.doubts + [(claim.nonce, now.monotonic)]).suffix(1_000)
+            }
+            timers.queues.fail(job, at: now)
+            return schedule(.slots(free: freeSlots), at: now)
+        case .audited(let job, let running): return audit(running, of: job).map(Action.timers)
+        case .deadlineReached:
+            if timers.alarm.map({ $0 <= now.monotonic }) == true { timers.alarm = nil }
+            return []
+        }
+    }
+
+    /// Asks for what is due, and sets the alarm for the rest; called after every event.
+    mutating func attendToTimers(at now: Moment) -> [Action] {
+        guard scheduler.hasTimers || !timers.runs.isEmpty, let session, isTrusted(at: now.monotonic)
+        else { return [] }
+        var actions: [Action] = []
+        if timers.asked == nil, timers.nextCensus.map({ $0 <= now.monotonic }) ?? true {
+            timers.asked = now.monotonic
+            timers.nextCensus = now.monotonic.advanced(by: TimerQueues.censusInterval)
+            actions.append(.timers(.takeCensus))
+        }
+        let clock = timers.queues.clock(at: now)
+        actions += claimTimers(timers.queues.due(at: clock), by: session, at: now)
+        let times = [
+            timers.asked == nil ? timers.nextCensus : nil,
+            timers.queues.wake(after: clock).map {
+                now.monotonic.advanced(by: clock.duration(to: $0))
+            },
+        ]
+        if let time = times.compactMap(\.self).min(),
+            timers.alarm.map({ time < $0 || $0 <= now.monotonic }) ?? true
+        {
+            timers.alarm = time
+            actions.append(.timers(.wake(at: time)))
+        }
+        return actions
+    }
+
+    private mutating func claimTimers(
+        _ jobs: [UID],
+        by session: SessionID,
+        at now: Moment
+    ) -> [Action] {
+        guard !jobs.isEmpty else { return [] }
+        // A quarter of the slots stays free for other runs, however many timers are due.
+        let share = slots - slots / 4 - timers.runs.count - timers.queues.reserved
+        var room = min(share, scheduler.spareSlots)
+        var actions: [Action] = []
+        for (index, job) in jobs.enumerated() where room > 0 {
+            guard let standing = scheduler.standing(toTimersOf: job, at: now.wall) else {
+                timers.queues.forget(job)
+                continue
+            }
+            let limit = min(max(1, room / (jobs.count - index)), standing.workerRoom ?? .max)
+            guard limit > 0 else { continue }
+            let nonce = ClaimNonce(timers.random.next())
+            var claim = TimerClaim(
+                by: session,
+                revision: standing.revision,
+                nonce: nonce,
+                limit: limit
+            )
+            claim.lanes = standing.lanes
+            claim = timers.queues.send(claim, of: job, at: now)
+            room -= claim.limit
+            actions.append(.timers(.claim(job, claim)))
+        }
+        return actions.isEmpty ? [] : actions + schedule(.slots(free: freeSlots), at: now)
+    }
+
+    private mutating func take(_ census: TimerCensus, at now: Moment) -> [Action] {
+        timers.censusCount += 1
+        let hasDoubts =
+            timers.doubts.last.map { $0.at.duration(to: now.monotonic) < Self.doubtTime } == true
+        let through =
+            hasDoubts ? census.clock : census.clock.advanced(by: .zero - TimerQueues.censusInterval)
+        let own = Set(timers.runs.values)
+        var actions: [Action] = []
+        for (job, found) in census.jobs.sorted(by: { $0.key < $1.key }) {
+            let standing = scheduler.standing(toTimersOf: job, at: now.wall)
+            if let standing, let oldest = found.oldest[.waiting] {
+                timers.queues.count(job, oldest: oldest, at: census.clock, standing)
+            }
+            guard let oldest = found.oldest[.running], oldest <= through,
+                hasDoubts || own.contains(job)
+                    || standing?.lanes.contains(TimerLanes(lane: 0)) == true
+                    || timers.censusCount.isMultiple(of: Self.auditTurns)
+            else { continue }
+            actions.append(.timers(.audit(job, through: through)))
+        }
+        return actions
+    }
+
+    private func audit(_ running: RunningTimers, of job: UID) -> [TimerAction] {
+        var actions = running.lost.filter { !isOpen($0.completion.run) }.map {
+            TimerAction.close(job, $0)
+        }
+        for (key, attempt) in running.runs where attempt.session == session {
+            let nonce = ClaimNonce(of: attempt.run)
+            if isOpen(attempt.run) {
+                if let order = attempt.kill { actions.append(.kill(order)) }
+            } else if nonce != timers.queues.claim(of: job)?.nonce {
+                // If it has ended here meanwhile, its true end is ahead of this one, and stands.
+                let state: RunState =
+                    timers.doubts.contains { $0.nonce == nonce } ? .returned : .lost
+                let reason =
+                    state == .lost ? Reasons.endings.runnerEnded() : Reasons.endings.neverStarted()
+                actions.append(
+                    .close(
+                        job,
+                        TimerEnd(
+                            Completion(losing: attempt, as: state, because: reason.text),
+                            of: key
+                        )
+                    )
+                )
+            }
+        }
+        return actions
+    }
+
+    private mutating func start(
+        _ outcome: TimerOutcome,
+        of job: UID,
+        _ definition: JobDefinition,
+        at now: Moment
+    ) -> [Action] {
+        guard let claim = timers.queues.claim(of: job) else { return [] }
+        timers.queues.conclude(job, outcome)
+        scheduler.count(timerRuns: outcome.grants.count, of: job)
+        var actions: [Action] = outcome.obstacle == .stale ? [.refresh([job])] : []
+        for grant in outcome.grants {
+            timers.runs[grant.run] = job
+            openRuns[grant.run] = OpenRun(
+                session: claim.session,
+                retries: definition.spec.retries,
+                lane: .plain,
+                timer: grant.cause.timer
+            )
+        }
+        let isTrusted = claim.session == session && isTrusted(at: now.monotonic)
+        for var grant in outcome.grants {
+            for (name, parameter) in definition.spec.flow.parameters
+            where grant.inputs[InputName.parameter(name)] == nil {
+                grant.inputs[InputName.parameter(name)] = parameter.standard
+            }
+            if let why = isTrusted
+                ? (grant.digest == definition.digest ? nil : .differs) : Refusal.untrusted
+            {
+                actions += refuse(grant, why, as: .returned, at: now)
+            } else if let report = definition.spec.failure(ofInputsOf: grant) {
+                actions += end(report, at: now)
+            } else {
+                actions.append(.start(order(grant, of: definition, by: claim.session)))
+            }
+        }
+        return actions + schedule(.slots(free: freeSlots), at: now)
+    }
+}

@@ -1,0 +1,224 @@
+// Orders for timers in etcd: each is written if nothing has changed that it was decided by.
+
+package import LockLease
+internal import Vocabulary
+
+extension EtcdLeaseStore {
+    /// Timers of one transaction: each is a condition, and three steps at most.
+    private static let timersPerWrite = 48
+
+    /// etcd holds all in memory, 2 GiB by default, and counts by walking.
+    package nonisolated var timerLimit: Int? { 100_000 }
+
+    package func timers(
+        _ order: TimerOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> TimerOutcome {
+        try await ready()
+        let halves = order.halves
+        if halves == nil || order.ids.count <= Self.timersPerWrite {
+            do throws(StoreError) {
+                return try await carryOut(order, posting: writes)
+            } catch {
+                guard case .tooLarge = error, halves != nil else { throw error }
+            }
+        }
+        guard let (first, second) = halves else { preconditionFailure("one item is never split") }
+        var outcome = try await timers(first, posting: writes)
+        guard outcome.obstacle == nil else { return outcome }
+        do throws(StoreError) {
+            outcome.append(try await timers(second.following(outcome), posting: []))
+        } catch {
+            throw error.partlyApplied
+        }
+        return outcome
+    }
+
+    private func carryOut(
+        _ order: TimerOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> TimerOutcome {
+        var limit = Self.timersPerWrite
+        return try await withTurn("timers") { turn throws(StoreError) in
+            while true {
+                let now = gateway.clock
+                var (slice, ids) = try await load(
+                    for: order,
+                    limit: limit,
+                    at: now,
+                    isContested: limit < Self.timersPerWrite
+                )
+                var (model, outcome) = try await decide(on: &slice) { model throws(StoreError) in
+                    try model.carryOut(order, at: now)
+                }
+                try await post(writes, &slice, &model)
+                if model.counters == slice.model.counters { return outcome }
+                let conditions = conditions(of: order, ids, slice)
+                do throws(StoreError) {
+                    let steps = steps(from: slice.model, to: model, of: order.job)
+                    if try await write(slice, model, .whole, if: conditions, with: steps, in: &turn)
+                        == []
+                    {
+                        if outcome.removed > 0 { try await forget(ifEmpty: order.job) }
+                        return outcome
+                    }
+                } catch {
+                    guard case .tooLarge = error, order.ids.isEmpty, limit > 1 else { throw error }
+                }
+                // The fewer timers, the less likely that another changes one of them.
+                limit = max(1, limit / 2)
+                try await wait(for: &turn)
+            }
+        }
+    }
+
+    /// Two round trips; answers also the timers whose keys it has read.
+    private func load(
+        for order: TimerOrder,
+        limit: Int,
+        at now: Instant,
+        isContested: Bool
+    ) async throws(StoreError) -> (EtcdSlice, [TimerID]) {
+        let accepted = keys.ledger(Acceptance.key)
+        var ranges: [KeyRange] = [
+            .all(under: keys.job(order.job)), .one(accepted), .one(keys.counters),
+        ]
+        var ids = order.ids
+        ranges += ids.map { .one(keys.timer($0)) }
+        if case .purge(let state, _, let most) = order.action {
+            ranges.append(
+                .all(
+                    under: keys.places(of: order.job, state),
+                    limit: max(1, min(most, limit)),
+                    .keysOnly
+                )
+            )
+        }
+        if let claim = order.claim {
+            ranges += [
+                .one(keys.living(claim.session)),
+                .all(under: keys.ledger(RunQuota.prefix), .keysOnly),
+                waitingRange(for: claim, of: order.job, at: now),
+            ]
+        }
+        let reading = try await read(ranges)
+        var answers = reading.answers
+        var slice = slice()
+        slice.revision = reading.revision
+        try add([order.job], [answers[0]], in: &slice)
+        slice.model.ledger[Acceptance.key] = slice.add(accepted, answers[1])?.value
+        try add(counters: answers[2], in: &slice)
+        if let claim = order.claim {
+            try self.reading("a session") { () throws(UnreadableValue) in
+                try slice.add(session: claim.session, answers[3].entries.first)
+            }
+            try await loadQuotas(answers[4], at: reading.revision, into: &slice)
+            let page = try places(answers[5], of: order.job)
+            var choice = TimerChoice(page, isCut: answers[5].hasMore)
+            ids = choice.take(
+                min(limit, claim.limit),
+                for: claim,
+                at: now,
+                preferringOwn: isContested
+            )
+            slice.model.timerFacts.ahead = choice.rest
+            slice.model.timerFacts.number = reading.revision
+        } else if case .purge = order.action {
+            ids = try places(answers[3], of: order.job).map(\.id)
+        }
+        answers =
+            order.ids.isEmpty
+            ? try await read(ids.map { .one(keys.timer($0)) }, at: reading.revision).answers
+            : Array(answers.dropFirst(3))
+        for (id, answer) in zip(ids, answers) {
+            if let entry = slice.add(keys.timer(id), answer) { slice.model.add(try timer(entry)) }
+        }
+        return (slice, ids)
+    }
+
+    private func waitingRange(for claim: TimerClaim, of job: UID, at now: Instant) -> KeyRange {
+        func key(_ time: Instant) -> EtcdKey {
+            keys.place(TimerPlace(at: time, mark: TimerMark(0)), of: job, .waiting)
+        }
+        let end = now.advanced(by: TimerClaim.horizon + .milliseconds(1))
+        return KeyRange(
+            start: key(min(claim.floor, now)),
+            end: key(end).bytes,
+            limit: 4 * Self.timersPerWrite,
+            what: .keysOnly
+        )
+    }
+
+    private func conditions(
+        of order: TimerOrder,
+        _ ids: [TimerID],
+        _ slice: EtcdSlice
+    ) -> [KeyCondition] {
+        var conditions = (ids.map(keys.timer) + [keys.ledger(Acceptance.key)]).map(slice.unchanged)
+        conditions.append(
+            .modified(keys.gate(order.job), at: slice.rooms[order.job]?.gateRevision ?? 0)
+        )
+        guard let claim = order.claim else { return conditions }
+        return conditions + [.exists(keys.living(claim.session))] + slice.quotaConditions(keys)
+    }
+
+    private func steps(from before: StoreModel, to after: StoreModel, of job: UID) -> [KeyOperation]
+    {
+        let changes = StoreDelta(from: before, to: after).timers
+        var steps: [KeyOperation] =
+            changes.put.contains(where: \.isNew) ? [.put(keys.timerJob(job), [])] : []
+        for id in changes.removed + changes.put.map(\.key) {
+            let timer = after.timers[id]
+            steps.append(timer.map { .put(keys.timer(id), $0.bytes) } ?? .delete(keys.timer(id)))
+            let old = before.timers[id].map(keys.place)
+            let new = timer.map(keys.place)
+            guard old != new else { continue }
+            if let old { steps.append(.delete(old)) }
+            if let new { steps.append(.put(new, [])) }
+        }
+        return steps.isEmpty
+            ? [] : [.nested(EtcdTransaction(success: EtcdTransaction.grouped(steps, width: 48)))]
+    }
+
+    private func forget(ifEmpty job: UID) async throws(StoreError) {
+        let isEmpty = KeyCondition.isEmpty(.all(under: keys.places(of: job)))
+        _ = try await send(
+            EtcdTransaction(conditions: [isEmpty], success: [.delete(keys.timerJob(job))])
+        )
+    }
+}
+
+/// Which of the timers at the head of a job's queue a claim reads.
+private struct TimerChoice {
+    private var page: [(id: TimerID, at: Instant)]
+    /// The time of the page's last, if more wait behind it.
+    private let end: Instant?
+
+    init(_ page: [(id: TimerID, at: Instant)], isCut: Bool) {
+        self.page = page
+        end = isCut ? page.last?.at : nil
+    }
+
+    /// The oldest; after a lost race those of its own lanes, if it has any.
+    mutating func take(
+        _ limit: Int,
+        for claim: TimerClaim,
+        at now: Instant,
+        preferringOwn: Bool
+    ) -> [TimerID] {
+        let due = page.filter { claim.turn(at: TimerPlace(at: $0.at, mark: $0.id.mark)) <= now }
+            .map(\.id)
+        let own = due.filter { claim.lanes.has($0.mark) }
+        let taken = Set((preferringOwn && !own.isEmpty ? own : due).prefix(max(0, limit)))
+        page.removeAll { taken.contains($0.id) }
+        return taken.sorted()
+    }
+
+    /// What it has left; behind the page, any lane may have its next.
+    var rest: [TimerPlace] {
+        let unseen = end.map { end in
+            (0..<TimerLanes.count).map { TimerPlace(at: end, mark: TimerMark(Int64($0))) }
+        }
+        return page.map { TimerPlace(at: $0.at, mark: $0.id.mark) } + (unseen ?? [])
+    }
+}

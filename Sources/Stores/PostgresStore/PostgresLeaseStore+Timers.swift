@@ -1,0 +1,122 @@
+// Timers in PostgreSQL: each row is locked by itself, and no job's cursor is.
+
+package import LockLease
+internal import Postgres
+package import Vocabulary
+
+extension PostgresLeaseStore {
+    package nonisolated func timers(
+        _ order: TimerOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> TimerOutcome {
+        let kind =
+            switch order.action {
+            case .claim: "claims"
+            case .finish: "ends"
+            case .change, .kill, .purge, .restore: "changes"
+            }
+        return try await inTimerLane(for: kind) { lane throws(StoreError) in
+            try await lane.carryOut(order, posting: writes)
+        }
+    }
+
+    package func timers(_ query: TimerQuery) throws(StoreError) -> [TimerRecord] {
+        try link.read([TimerStatements.step(for: query)])[0].timers()
+    }
+
+    package func timerCensus() throws(StoreError) -> TimerCensus {
+        let rows = try link.read(TimerStatements.census, [clock])
+        var census = TimerCensus(at: Instant(unixMilliseconds: rows.first?.integer(0) ?? 0))
+        _ = rows.map { row in
+            guard let job = row.text(1), let state = row.integer(2).flatMap(TimerState.init) else {
+                return
+            }
+            census.add(
+                Int(row.integer(3) ?? 0),
+                state,
+                since: row.integer(4).map(Instant.init(unixMilliseconds:)),
+                of: UID(job),
+                named: row.text(6).map {
+                    ObjectKey(tenant: row.text(5) ?? "", kind: .job, name: $0)
+                }
+            )
+        }
+        return census
+    }
+
+    private func carryOut(
+        _ order: TimerOrder,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> TimerOutcome {
+        let deadline = link.deadline()
+        let counter = order.claim.map { WriteCounter.liveSession($0.session) } ?? .nobody
+        var call = WriteCall(counter: counter, writes: writes) { model, now throws(StoreError) in
+            try model.carryOut(order, at: now)
+        }
+        switch order.action {
+        // This only spares them the round in which they would find out that they need the lock.
+        case .claim, .finish: call.tenants = limitedTimers[order.job].map { [$0] } ?? []
+        case .change, .kill, .purge, .restore: break
+        }
+        return try write(call, until: deadline) { _ throws(LinkFailure) in
+            try load(for: order, deadline)
+        }
+    }
+
+    /// One round trip, and one more for a claim under a quota.
+    private func load(
+        for order: TimerOrder,
+        _ deadline: Connection.Deadline
+    ) throws(LinkFailure) -> Slice {
+        let jobs = Parameter.texts([order.job])
+        var steps = [
+            ServerLink.begin,
+            Step(SliceQuery.shareList, [lockSpace]),
+            Step(SliceQuery.cursors(where: "uid=ANY($1)", .looking), [jobs]),
+            Step(Self.values, [.texts([Acceptance.key])]),
+            Step(Self.limitedTenants, [jobs]),
+            TimerStatements.lock(for: order, clock: clock),
+            Step("SELECT \(SliceQuery.clock(1))", [clock]),
+        ]
+        if let claim = order.claim {
+            steps += [
+                Step(SliceQuery.sessions(where: "id=$1"), [.integer(claim.session)]),
+                Step("SELECT nextval('timer_fence')"),
+            ]
+            steps += TimerStatements.probes(of: claim, order.job, clock: clock)
+        }
+        let answers = try link.round(steps, until: deadline)
+        var slice = Slice(settings: settings)
+        let limited = try link.decoding { () throws(StoreError) in
+            try slice.addJobs(answers[2])
+            slice.model.ledger = try answers[3].ledger()
+            for timer in try answers[5].timers() { slice.model.add(timer) }
+            slice.setClock(answers[6])
+            if order.claim != nil {
+                try slice.addSessions(answers[7])
+                slice.model.timerFacts.number = answers[8].first?.integer(0)
+                for rows in answers[9...] { slice.model.timerFacts.ahead += try rows.timerPlaces() }
+            }
+            return try answers[4].all("a tenant") { $0.text() }
+        }
+        let job = slice.model.jobs[order.job]?.cursor
+        limitedTimers[order.job] =
+            limited.isEmpty && job?.isInPool != true ? nil : job?.name.tenant
+        if order.claim != nil, !limited.isEmpty { try lockQuotas(of: limited, &slice, deadline) }
+        return slice
+    }
+}
+
+extension Rows {
+    fileprivate func timers() throws(StoreError) -> [TimerRecord] {
+        try all("a timer") { columns in
+            let job = UID(columns.text())
+            let id = TimerID(TimerKey(columns.text()), of: job)
+            return try? TimerRecord(id, columns.bytes())
+        }
+    }
+
+    fileprivate func timerPlaces() throws(StoreError) -> [TimerPlace] {
+        try all("a timer") { TimerPlace(at: $0.instant(), mark: TimerMark($0.integer())) }
+    }
+}

@@ -1,0 +1,158 @@
+// The statements that read and write timers.
+
+internal import LockLease
+internal import Postgres
+internal import Vocabulary
+
+/// Each is written so that only one index can serve it: a plan made for an empty table is kept.
+enum TimerStatements {
+    private static let select = "SELECT job, key, body FROM timer"
+    private static let isWaiting = "job=$1 AND state=\(TimerState.waiting.code)"
+    private static let isInLanes = "($2 >> (mark % \(TimerLanes.count))::int4) & 1=1"
+    /// The same for all statements of a transaction, so that no timer falls between two of them.
+    private static let start = "coalesce($3, floor(extract(epoch FROM now()) * 1000)::int8)"
+    private static let page = """
+        \(select) WHERE job=$1 AND state=$2 AND (at, mark)>($3, $4) ORDER BY at, mark LIMIT $5
+        """
+
+    /// Has one row at least, for the clock.
+    static let census = """
+        SELECT now, job, state, count, (SELECT min(at) FROM timer
+            WHERE timer.job=counts.job AND timer.state=counts.state), tenant, name
+        FROM (SELECT \(SliceQuery.clock(1)) AS now) AS clock LEFT JOIN (
+            SELECT job, state, sum(count)::int8 AS count FROM timer_count GROUP BY job, state
+            HAVING sum(count)>0) AS counts ON true
+        LEFT JOIN cursor ON uid=job AND deleted_at IS NULL
+        """
+
+    static func step(for query: TimerQuery) -> Step {
+        switch query {
+        case .marked(let mark):
+            Step("\(select) WHERE mark=$1 ORDER BY job, key", [.integer(mark.rawValue)])
+        case .all(let after, let limit):
+            Step(
+                "\(select) WHERE (mark, job, key)>($1, $2, $3) ORDER BY mark, job, key LIMIT $4",
+                [
+                    .integer(after?.mark.rawValue ?? -1), .text(after?.job.text ?? ""),
+                    .text(after?.key.text ?? ""), .integer(max(0, limit)),
+                ]
+            )
+        case .page(let job, let state, let after, let limit):
+            Step(page, values(job, state, after: after, limit: limit))
+        }
+    }
+
+    /// Reads and locks the timers that `order` is decided by; a claim passes over those of others.
+    static func lock(for order: TimerOrder, clock: Parameter) -> Step {
+        switch order.action {
+        case .claim(let claim):
+            Step(
+                """
+                \(select) WHERE \(isWaiting) AND at BETWEEN $4 AND \(start)
+                AND (at<=\(start)-$5 OR \(isInLanes)) ORDER BY at, mark LIMIT $6 FOR UPDATE SKIP LOCKED
+                """,
+                [
+                    .text(order.job), .integer(Int64(claim.lanes.rawValue)), clock,
+                    .instant(claim.floor),
+                    .integer(claim.patience.milliseconds), .integer(max(0, claim.limit)),
+                ]
+            )
+        case .purge(let state, _, let limit):
+            Step(
+                page + " FOR UPDATE SKIP LOCKED",
+                values(order.job, state, after: nil, limit: limit)
+            )
+        case .change, .finish, .kill, .restore:
+            Step(
+                "\(select) WHERE mark=ANY($1) AND job||''=$2 ORDER BY mark, job, key FOR UPDATE",
+                [.integers(order.ids.map(\.mark.rawValue)), .text(order.job)]
+            )
+        }
+    }
+
+    /// Find what ``TimerFacts/ahead`` needs.
+    static func probes(of claim: TimerClaim, _ job: UID, clock: Parameter) -> [Step] {
+        let sql = """
+            SELECT at, mark FROM timer WHERE \(isWaiting) AND at>\(start)+$4
+            AND at<=\(start)+\(TimerClaim.horizon.milliseconds) AND \(isInLanes) ORDER BY at, mark LIMIT 1
+            """
+        return claim.probes(at: .epoch).map { probe in
+            Step(
+                sql,
+                [.text(job), .integer(Int64(probe.lanes.rawValue)), clock, .instant(probe.after)]
+            )
+        }
+    }
+
+    private static func values(
+        _ job: UID,
+        _ state: TimerState,
+        after: TimerPlace?,
+        limit: Int
+    ) -> [Parameter] {
+        [
+            .text(job), .integer(state.code), .instant(after?.at ?? .startOfTime),
+            .integer(after?.mark.rawValue ?? -1), .integer(max(0, limit)),
+        ]
+    }
+}
+
+extension StoreDelta {
+    /// A timer that another has made meanwhile fails this, and all is decided afresh.
+    private static let insert = """
+        INSERT INTO timer(job, mark, key, state, at, body)
+        SELECT $1, * FROM unnest($2::int8[], $3::text[], $4::int8[], $5::int8[], $6::bytea[])
+        """
+    private static let update = """
+        \(insert) ON CONFLICT (mark, job, key)
+        DO UPDATE SET state=excluded.state, at=excluded.at, body=excluded.body
+        """
+    /// A stripe for each connection, or nearly: one row would have all commits go one by one.
+    private static let count = """
+        INSERT INTO timer_count(job, stripe, state, count)
+        SELECT $1, pg_backend_pid() % 32, * FROM unnest($2::int8[], $3::int8[])
+        ON CONFLICT (job, state, stripe) DO UPDATE SET count=timer_count.count+excluded.count
+        """
+    private static let forgetCounts = """
+        DELETE FROM timer_count WHERE job=$1 AND NOT EXISTS(SELECT 1 FROM timer WHERE job=$1)
+        """
+
+    /// Writes its timers, which are all of one job.
+    func timerSteps(from before: StoreModel) -> [Step] {
+        guard let job = (timers.put.first?.key ?? timers.removed.first)?.job else { return [] }
+        var steps: [Step] = []
+        for (sql, isNew) in [(Self.update, false), (Self.insert, true)] {
+            let rows = timers.put.filter { $0.isNew == isNew }.map(\.value)
+            guard !rows.isEmpty else { continue }
+            let columns: [Parameter] = [
+                .integers(rows.map(\.id.mark.rawValue)), .texts(rows.map(\.id.key.text)),
+                .integers(rows.map(\.state.code)), .integers(rows.map(\.at.unixMilliseconds)),
+                .blobs(rows.map(\.bytes)),
+            ]
+            steps.append(Step(sql, [.text(job)] + columns))
+        }
+        let gone = timers.removed
+        if !gone.isEmpty {
+            steps.append(
+                Step(
+                    "DELETE FROM timer WHERE mark=ANY($1) AND job||''=$2 AND key||''=ANY($3)",
+                    [
+                        .integers(gone.map(\.mark.rawValue)), .text(job),
+                        .texts(gone.map(\.key.text)),
+                    ]
+                )
+            )
+        }
+        let counts = timerCounts(from: before)
+        if !counts.isEmpty {
+            let columns: [Parameter] = [
+                .integers(counts.map(\.state.code)), .integers(counts.map(\.change)),
+            ]
+            steps.append(Step(Self.count, [.text(job)] + columns))
+        }
+        if !gone.isEmpty, before.jobs[job]?.cursor.isDeleted != false {
+            steps.append(Step(Self.forgetCounts, [.text(job)]))
+        }
+        return steps
+    }
+}

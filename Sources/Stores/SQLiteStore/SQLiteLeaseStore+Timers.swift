@@ -1,0 +1,177 @@
+// Timers in the embedded store.
+
+package import LockLease
+internal import SQLite
+package import Vocabulary
+
+extension SQLiteLeaseStore {
+    package func timers(
+        _ order: TimerOrder,
+        posting writes: [LedgerWrite]
+    ) throws(StoreError) -> TimerOutcome {
+        let file = try file()
+        return try file.write { () throws(StoreError) in
+            let now = settings.clock()
+            return try file.decide(at: now, posting: writes) { model throws(StoreError) in
+                try file.load(for: order, at: now, into: &model)
+            } call: { model throws(StoreError) in
+                try model.carryOut(order, at: now)
+            }
+        }
+    }
+
+    package func timers(_ query: TimerQuery) throws(StoreError) -> [TimerRecord] {
+        try file().timers(query)
+    }
+
+    package func timerCensus() throws(StoreError) -> TimerCensus {
+        var census = TimerCensus(at: settings.clock())
+        let sql = """
+            SELECT job, state, count, tenant, name, (SELECT min(at) FROM timer
+                WHERE timer.job=timer_count.job AND timer.state=timer_count.state)
+            FROM timer_count LEFT JOIN cursor ON uid=job AND deleted_at IS NULL
+            """
+        _ = try file().rows(sql, []) { row in
+            guard let state = TimerState(code: row.integer(1)) else { return }
+            let name = ObjectKey(tenant: row.text(3), kind: .job, name: row.text(4))
+            census.add(
+                Int(row.integer(2)),
+                state,
+                since: Instant(unixMilliseconds: row.integer(5)),
+                of: UID(row.text(0)),
+                named: name.name.isEmpty ? nil : name
+            )
+        }
+        return census
+    }
+}
+
+extension StoreFile {
+    private static let inOrder = "INDEXED BY timer_place WHERE job=? AND state=?"
+    private static let isInLanes = "(? >> (mark % \(TimerLanes.count))) & 1"
+
+    fileprivate func load(
+        for order: TimerOrder,
+        at now: Instant,
+        into model: inout StoreModel
+    ) throws(StoreError) {
+        try load(job: order.job, into: &model)
+        model.ledger[Acceptance.key] = try ledger(Acceptance.key)
+        var found: [TimerRecord] = []
+        for id in order.ids { found += try timers(.marked(id.mark)) }
+        if case .purge(let state, _, let limit) = order.action {
+            found = try timers(.page(order.job, state, after: nil, limit: limit))
+        }
+        if let claim = order.claim {
+            try load(session: claim.session, into: &model)
+            try loadQuotas(into: &model)
+            found = try due(for: claim, of: order.job, at: now)
+            model.timerFacts.ahead = try ahead(of: claim, order.job, at: now)
+            model.timerFacts.number = try meta().writes
+        }
+        for timer in found { model.add(timer) }
+    }
+
+    fileprivate func timers(_ query: TimerQuery) throws(StoreError) -> [TimerRecord] {
+        switch query {
+        case .marked(let mark):
+            try timers("WHERE mark=? ORDER BY job, key", [.integer(mark.rawValue)])
+        case .all(let after, let limit):
+            try timers(
+                "WHERE (mark, job, key)>(?, ?, ?) ORDER BY mark, job, key LIMIT ?",
+                (after?.values ?? [.integer(-1), .text(""), .text("")]) + [.integer(max(0, limit))]
+            )
+        case .page(let job, let state, let after, let limit):
+            try timers(
+                "\(Self.inOrder) AND (at, mark)>(?, ?) ORDER BY at, mark LIMIT ?",
+                [
+                    .text(job.text), .integer(state.code), .instant(after?.at ?? .startOfTime),
+                    .integer(after?.mark.rawValue ?? -1), .integer(max(0, limit)),
+                ]
+            )
+        }
+    }
+
+    private func due(
+        for claim: TimerClaim,
+        of job: UID,
+        at now: Instant
+    ) throws(StoreError) -> [TimerRecord] {
+        try timers(
+            """
+            \(Self.inOrder) AND at BETWEEN ? AND ? AND (at<=? OR \(Self.isInLanes))
+            ORDER BY at, mark LIMIT ?
+            """,
+            [
+                .text(job.text), .integer(TimerState.waiting.code), .instant(claim.floor),
+                .instant(now),
+                .instant(now.advanced(by: .zero - claim.patience)),
+                .integer(Int64(claim.lanes.rawValue)), .integer(max(0, claim.limit)),
+            ]
+        )
+    }
+
+    private func ahead(
+        of claim: TimerClaim,
+        _ job: UID,
+        at now: Instant
+    ) throws(StoreError) -> [TimerPlace] {
+        let sql = """
+            SELECT at, mark FROM timer \(Self.inOrder) AND at>? AND at<=? AND \(Self.isInLanes)
+            ORDER BY at, mark LIMIT 1
+            """
+        var places: [TimerPlace] = []
+        for probe in claim.probes(at: now) {
+            let values: [SQLValue] = [
+                .text(job.text), .integer(TimerState.waiting.code), .instant(probe.after),
+                .instant(now.advanced(by: TimerClaim.horizon)),
+                .integer(Int64(probe.lanes.rawValue)),
+            ]
+            places += try rows(sql, values) {
+                TimerPlace(
+                    at: Instant(unixMilliseconds: $0.integer(0)),
+                    mark: TimerMark($0.integer(1))
+                )
+            }
+        }
+        return places
+    }
+
+    private func timers(_ clause: String, _ values: [SQLValue]) throws(StoreError) -> [TimerRecord]
+    {
+        let found = try rows("SELECT job, key, body FROM timer \(clause)", values) { row in
+            try? TimerRecord(TimerID(TimerKey(row.text(1)), of: UID(row.text(0))), row.blob(2))
+        }
+        return try all(found, what: "a timer")
+    }
+
+    func putTimers(_ delta: StoreDelta, from before: StoreModel) throws(StoreError) {
+        guard let job = (delta.timers.put.first?.key ?? delta.timers.removed.first)?.job else {
+            return
+        }
+        for id in delta.timers.removed {
+            try run("DELETE FROM timer WHERE mark=? AND job=? AND key=?", id.values)
+        }
+        for timer in delta.timers.put.map(\.value) {
+            try run(
+                "INSERT OR REPLACE INTO timer VALUES(?, ?, ?, ?, ?, ?)",
+                timer.id.values + [
+                    .integer(timer.state.code), .instant(timer.at), .blob(timer.bytes),
+                ]
+            )
+        }
+        for (state, change) in delta.timerCounts(from: before) {
+            try run(
+                "INSERT INTO timer_count VALUES(?, ?, ?) ON CONFLICT DO UPDATE SET count=count+excluded.count",
+                [.text(job.text), .integer(state.code), .integer(change)]
+            )
+        }
+        try run("DELETE FROM timer_count WHERE job=? AND count=0", [.text(job.text)])
+    }
+}
+
+extension TimerID {
+    fileprivate var values: [SQLValue] {
+        [.integer(mark.rawValue), .text(job.text), .text(key.text)]
+    }
+}

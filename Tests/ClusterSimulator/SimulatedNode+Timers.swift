@@ -1,0 +1,105 @@
+// What `Dispatcher` and `Completions` do for timers.
+
+internal import LockLease
+internal import PeerNode
+internal import Vocabulary
+
+extension SimulatedNode {
+    func perform(_ action: TimerAction) {
+        switch action {
+        case .takeCensus:
+            ask(isWriting: false) { [unowned world] in
+                world.store.model.timerCensus(at: world.storeClock)
+            } then: { [unowned self] census, _ in
+                handle(.timers(.census(census)))
+            }
+        case .claim(let job, let claim): self.claim(claim, of: job)
+        case .audit(let job, let through): audit(job, through: through)
+        case .kill(let order): kill(order)
+        case .close(let job, let end): finish(end, of: job)
+        case .wake(let time):
+            world.after(delay(until: time), on: self, "timers") { [unowned self] in
+                handle(.timers(.deadlineReached))
+            }
+        }
+    }
+
+    /// Sends an end until the store has answered; of two for one run, only the first.
+    func finish(_ end: TimerEnd, of job: UID, isRepeated: Bool = false) {
+        guard timerEnds.insert(end.completion.run).inserted || isRepeated else { return }
+        ask(isWriting: true) { [unowned world] () throws(StoreError) in
+            try world.store.model.carryOut(
+                TimerOrder(.finish([end]), of: job),
+                at: world.storeClock
+            )
+        } then: { [unowned self] outcome, _ in
+            guard let outcome else {
+                return world.after(2_000, on: self, "timers") { [unowned self] in
+                    finish(end, of: job, isRepeated: true)
+                }
+            }
+            timerEnds.remove(end.completion.run)
+            handle(.timers(.recorded(job)))
+            world.tell(outcome, of: job, from: index)
+        }
+    }
+
+    private func claim(_ claim: TimerClaim, of job: UID) {
+        guard let definition = known[job] else {
+            return world.after(0, on: self, "timers") { [unowned self] in
+                handle(.timers(.failed(job, isUnknown: false)))
+            }
+        }
+        ask(isWriting: true) { [unowned world] () throws(StoreError) in
+            let outcome = try world.store.model.carryOut(
+                TimerOrder(.claim(claim), of: job),
+                at: world.storeClock
+            )
+            world.timerClients?.claimed(outcome.grants)
+            return outcome
+        } then: { [unowned self] outcome, isUnknown in
+            handle(
+                .timers(
+                    outcome.map { .claimed(job, $0, definition) }
+                        ?? .failed(job, isUnknown: isUnknown)
+                )
+            )
+        }
+    }
+
+    private func audit(_ job: UID, through: Instant) {
+        guard world.mutant != .timersNotAudited else { return }
+        ask(isWriting: false) { [unowned world] in
+            var running = RunningTimers()
+            let timers = world.store.model.timers(.page(job, .running, after: nil, limit: .max))
+            running.runs = timers.filter { $0.at <= through }.compactMap { timer in
+                timer.run.map { (timer.id.key, $0) }
+            }
+            running.living = Set(world.store.model.sessions.filter(\.isLive).map(\.id))
+            return running
+        } then: { [unowned self] running, _ in
+            guard let running else { return }
+            for (key, attempt) in running.runs
+            where world.mutant == .lostTimerReturned && !running.living.contains(attempt.session) {
+                finish(
+                    TimerEnd(Completion(losing: attempt, as: .returned, because: ""), of: key),
+                    of: job
+                )
+            }
+            handle(.timers(.audited(job, running)))
+        }
+    }
+
+    /// Has `work` done at the store; `then` gets its answer, or else whether it may have been done.
+    private func ask<Answer>(
+        isWriting: Bool,
+        _ work: @escaping () throws(StoreError) -> Answer,
+        then: @escaping (Answer?, _ isUnknown: Bool) -> Void
+    ) {
+        var answer: Answer?
+        ask(.work(isWriting: isWriting) { () throws(StoreError) in answer = try work() }) { reply in
+            guard case .failed(let error) = reply else { return then(answer, false) }
+            then(nil, error.isUnknown)
+        }
+    }
+}

@@ -1,0 +1,182 @@
+// A job with timers, applications that set and cancel them, and the checks of what becomes of them.
+
+internal import LockLease
+internal import Manifests
+internal import PeerNode
+internal import Runner
+internal import Vocabulary
+
+/// Sets timers, and replaces or cancels them right at their time.
+final class TimerClients {
+    private static let name = "job-timers"
+    private static let pool = ObjectKey(tenant: "t", kind: .pool, name: "shop")
+    private static let poolLimit = 6
+    private static let startsPerSecond = 5
+
+    unowned let world: World
+    private let uid: UID
+    private let spec: JobSpec
+    private var count = 0
+    /// Those whose setting, and whose cancel, was answered with success.
+    private var acknowledged: Set<TimerKey> = []
+    private var cancelled: Set<TimerKey> = []
+    /// How often a task has begun for each round of each timer.
+    private(set) var starts: [TimerKey: [String: Int]] = [:]
+    private var fences: [TimerKey: Fence] = [:]
+    private var claimTimes: [Int64] = []
+
+    init(_ world: World) {
+        self.world = world
+        uid = UID(Digest(high: StableHash.of(Self.name), low: world.chance.next()).description)
+        var habits = TaskHabits()
+        habits.longest = world.pick([300, 8_000])
+        habits.failsInPercent = world.pick([0, 20])
+        var spec = JobSpec(task: .shell(ShellTask(command: habits.command)))
+        spec.timers = TimerSpec()
+        spec.retries.limit = world.pick([0, 1])
+        spec.flow.pool = world.happens(50) ? Self.pool.name : nil
+        self.spec = spec
+        let rate = PoolLimit.write(rate: StartRate("\(Self.startsPerSecond)/s"), for: Self.pool)
+        try? world.store.model.post(
+            [PoolLimit.write(Self.poolLimit, for: Self.pool), rate],
+            at: world.storeClock
+        )
+        world.master?.create(try? JobGraph([Self.name: (uid, Job(spec: spec))]))
+        keepBusy()
+    }
+
+    private func keepBusy() {
+        world.after(world.draw(100...Int64.seconds(60)), "timers") { [unowned self] in
+            guard !world.evidence.isHealing else { return }
+            for _ in 0..<world.draw(1...8) { begin() }
+            keepBusy()
+        }
+    }
+
+    private func begin() {
+        count += 1
+        let key = TimerKey("timer-\(count)")
+        let delay = world.pick([0, 50, 2_000, 30_000] as [Int64])
+        send(.set(TimerSetting(.after(.milliseconds(delay)), stamp: world.chance.next())), key)
+        var replacement = TimerSetting(
+            .after(.milliseconds(world.draw(0...100))),
+            stamp: world.chance.next()
+        )
+        replacement.replaces = true
+        guard
+            let wish = world.pick(
+                [nil, .cancel, .cancel, .set(replacement)] as [TimerChange.Wish?]
+            )
+        else { return }
+        world.after(max(0, delay + world.draw(-20...20)), "timers") { [unowned self] in
+            send(wish, key)
+        }
+    }
+
+    /// Sends a change until it is answered, three times at most.
+    private func send(_ wish: TimerChange.Wish, _ key: TimerKey, tries: Int = 3) {
+        let wasWaiting = timer(key)?.state == .waiting
+        var outcome: TimerOutcome?
+        let work = { [unowned self] () throws(StoreError) in
+            let job = world.store.model.object(ObjectKey(tenant: "t", kind: .job, name: Self.name))
+            let change = TimerOrder.Action.change(
+                [TimerChange(wish, key)],
+                revision: job?.revision ?? .zero,
+                room: .max
+            )
+            outcome = try world.store.model.carryOut(
+                TimerOrder(change, of: uid),
+                at: world.storeClock
+            )
+        }
+        world.send(.work(isWriting: true, work), from: -1) { [unowned self] reply in
+            guard case .done = reply, let outcome, let answer = outcome.answers.first else {
+                if tries > 1 { send(wish, key, tries: tries - 1) }
+                return
+            }
+            world.say("\(key): \(answer.result)")
+            let isMistaken = world.mutant == .cancelByEarlierLook && wish == .cancel && wasWaiting
+            if answer.result == .cancelled || isMistaken { cancelled.insert(key) }
+            acknowledged.insert(key)
+            world.tell(outcome, of: uid, from: nil)
+        }
+    }
+
+    private func timer(_ key: TimerKey) -> TimerRecord? {
+        let id = TimerID(key, of: uid)
+        return world.store.model.timers(.marked(id.mark)).first { $0.id == id }
+    }
+
+    // MARK: Checks
+
+    private func report(_ rule: String, _ key: TimerKey, _ text: String) {
+        world.evidence.report(rule, at: world.now, key.text, text)
+    }
+
+    /// The store has granted these.
+    func claimed(_ grants: [Grant]) {
+        for grant in grants {
+            guard let key = grant.cause.timer else { continue }
+            if grant.fence <= fences[key] ?? Fence(0) {
+                report("T4", key, "its fence has not grown")
+            }
+            if grant.key.instant > world.storeClock, !world.setup.has(.storeClock) {
+                report("T4", key, "it was claimed before its time")
+            }
+            fences[key] = grant.fence
+            guard spec.flow.pool != nil else { continue }
+            claimTimes = (claimTimes + [world.now]).filter { $0 > world.now - 1_000 }
+            if claimTimes.count > Self.startsPerSecond, !world.setup.has(.storeClock) {
+                report("T5", key, "it was claimed beyond its pool's rate")
+            }
+            if world.store.model.timers(.page(uid, .running, after: nil, limit: .max)).count
+                > Self.poolLimit
+            {
+                report("T5", key, "it was claimed beyond its pool's limit")
+            }
+        }
+    }
+
+    /// A task has begun.
+    func started(_ grant: Grant, of key: TimerKey) {
+        let round = grant.inputs[InputName.round] ?? "1"
+        starts[key, default: [:]][round, default: 0] += 1
+        if starts[key]?[round] ?? 0 > 1 + spec.retries.limit {
+            report("T1", key, "it has started more often than its job allows")
+        }
+    }
+
+    /// All troubles are over for a while.
+    func finish() {
+        for key in cancelled.sorted() where starts[key] != nil {
+            report("T2", key, "its cancel was in time, and it has started")
+        }
+        for key in acknowledged.sorted() {
+            let state = timer(key)?.state
+            if state == nil || state == .waiting || state == .running
+                || state == .done && starts[key] == nil
+            {
+                report(
+                    "T3",
+                    key,
+                    "it is \(state?.rawValue ?? "gone"), after \(starts[key]?.count ?? 0) rounds"
+                )
+            }
+        }
+        if world.store.model.ledger[TimerUse.key(pool: Self.pool)] != nil {
+            report("T5", TimerKey(Self.name), "a place of its pool is still taken")
+        }
+    }
+}
+
+extension World {
+    /// Spreads word of the timers that `outcome` has left due soon; some of it is lost.
+    func tell(_ outcome: TimerOutcome, of job: UID, from sender: Int?) {
+        guard let hint = TimerHint(outcome.soon, of: job) else { return }
+        for node in nodes where node.isUp {
+            carry(from: sender ?? node.index, to: node, "hint") { [unowned node] in
+                node.handle(.timers(.hint(hint)))
+            }
+        }
+    }
+}

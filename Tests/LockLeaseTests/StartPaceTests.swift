@@ -1,0 +1,45 @@
+import Testing
+import Vocabulary
+
+@testable import LockLease
+
+@Suite struct `A rate` {
+    /// The milliseconds at which a greedy claimant starts runs, who comes up to `lateness` too late.
+    private func starts(_ rate: StartRate, lateness: Int, periods: Int64) -> [Int64] {
+        var random = SeededGenerator(seed: UInt64(rate.count))
+        var bytes: [UInt8]?
+        var now = Bench.start
+        var times: [Int64] = []
+        while Bench.start.duration(to: now) < rate.period.length * periods {
+            var pace = StartPace(rate, bytes, at: now)
+            times += Array(repeating: now.unixMilliseconds, count: pace.room)
+            pace.take(pace.room)
+            bytes = pace.bytes
+            now = pace.refill.advanced(
+                by: .milliseconds(Int.random(in: 0...lateness, using: &random))
+            )
+        }
+        return times
+    }
+
+    @Test(arguments: ["1/s", "7/s", "39/s", "200/s", "5000/s", "90/m", "3/h"])
+    func `is never exceeded in any period, and nearly used`(_ text: String) throws {
+        let rate = try #require(StartRate(text))
+        let times = starts(rate, lateness: rate.count < 40 ? 1 : 20, periods: 10)
+        let spans = zip(times, times.dropFirst(rate.count)).map { $1 - $0 }
+        #expect(try #require(spans.min()) >= rate.period.length.milliseconds)
+        #expect(Double(times.count) >= 0.93 * Double(rate.count * 10))
+    }
+
+    @Test(arguments: ["", "5", "0/s", "-1/s", "5/d", "100001/s", "5/s/s", " 5/s"])
+    func `is a number of starts by the second, minute or hour`(_ text: String) {
+        #expect(StartRate(text) == nil)
+    }
+
+    @Test func `is not held up for long by a clock that was far ahead`() throws {
+        let rate = try #require(StartRate("1/s"))
+        var pace = StartPace(rate, nil, at: Bench.at(3_600))
+        pace.take(1)
+        #expect(StartPace(rate, pace.bytes, at: Bench.at(0)).room == 1)
+    }
+}

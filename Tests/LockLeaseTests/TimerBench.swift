@@ -1,0 +1,127 @@
+import LockLease
+import Manifests
+import Synchronization
+import Testing
+import Vocabulary
+
+/// A bench with one job, whose timers are called by their keys.
+struct TimerBench {
+    private(set) var flow: FlowBench
+    var bench: Bench { flow.bench }
+    let uid = UID("uid-a")
+    private let stamps = Counter()
+
+    init(
+        _ backEnd: BackEnd,
+        _ spec: Value = [:],
+        besides others: [String: Value] = [:]
+    ) async throws {
+        flow = try await FlowBench(backEnd, others.merging(["a": spec]) { $1 })
+    }
+
+    var revision: Revision { flow.jobs["a"]?.revision ?? .zero }
+
+    mutating func edit(_ spec: Value = [:], isPaused: Bool = false) async throws {
+        try await flow.put(["a": spec], paused: isPaused ? "a" : nil)
+    }
+
+    func id(_ key: String) -> TimerID { TimerID(TimerKey(key), of: uid) }
+
+    /// Due `seconds` after the bench's start.
+    func setting(_ seconds: Int64, _ payload: String = "", replacing: Bool = false) -> TimerSetting
+    {
+        var setting = TimerSetting(.at(Bench.at(seconds)), stamp: stamps.next())
+        setting.data.payload = payload
+        setting.replaces = replacing
+        return setting
+    }
+
+    func order(
+        _ action: TimerOrder.Action,
+        by store: (any LeaseStore)? = nil
+    ) async throws -> TimerOutcome {
+        try await (store ?? bench.store).timers(TimerOrder(action, of: uid), posting: [])
+    }
+
+    @discardableResult
+    func change(
+        _ wish: TimerChange.Wish,
+        _ keys: [String],
+        room: Int = .max
+    ) async throws -> [TimerAnswer.Result] {
+        let changes = keys.map { TimerChange(wish, TimerKey($0)) }
+        return try await order(.change(changes, revision: revision, room: room), by: bench.other)
+            .answers.map(\.result)
+    }
+
+    @discardableResult
+    func change(_ wish: TimerChange.Wish, _ key: String = "k") async throws -> TimerAnswer.Result? {
+        try await change(wish, [key]).first
+    }
+
+    @discardableResult
+    func set(_ key: String = "k", at seconds: Int64 = 0) async throws -> TimerAnswer.Result? {
+        try await change(.set(setting(seconds)), key)
+    }
+
+    func claim(
+        limit: Int = 40,
+        by store: (any LeaseStore)? = nil,
+        _ adjust: (inout TimerClaim) -> Void = { _ in }
+    ) async throws -> TimerOutcome {
+        var claim = TimerClaim(
+            by: flow.session,
+            revision: revision,
+            nonce: ClaimNonce(stamps.next()),
+            limit: limit
+        )
+        adjust(&claim)
+        return try await order(.claim(claim), by: store)
+    }
+
+    @discardableResult
+    func take() async throws -> [Grant] { try await claim().grants }
+
+    @discardableResult
+    func end(
+        _ grants: [Grant],
+        as state: RunState = .succeeded,
+        delay: Duration = .zero
+    ) async throws -> [FinishOutcome] {
+        #expect(!grants.isEmpty)
+        let ends = try grants.map { grant in
+            let completion = Completion(
+                run: grant.run,
+                fence: grant.fence,
+                state: state,
+                exit: .code(3),
+                reason: "why",
+                retryDelay: delay
+            )
+            return TimerEnd(completion, of: try #require(grant.cause.timer))
+        }
+        let first = try await order(.finish(ends)).ends
+        // Once more, as after an answer that was lost.
+        #expect(try await order(.finish(ends), by: bench.other).ends == first)
+        return first
+    }
+
+    func timer(_ key: String = "k") async throws -> TimerRecord {
+        try #require(try await bench.other.timer(id(key)))
+    }
+
+    func counts() async throws -> [TimerState: Int] {
+        try await bench.other.timerCensus().jobs[uid]?.counts ?? [:]
+    }
+}
+
+extension [Grant] {
+    /// The keys of their timers, in order.
+    var keys: [String] { compactMap(\.cause.timer?.text).sorted() }
+}
+
+private final class Counter: Sendable {
+    private let count = Atomic<UInt64>(0)
+
+    func next() -> UInt64 { count.wrappingAdd(1, ordering: .relaxed).newValue }
+}

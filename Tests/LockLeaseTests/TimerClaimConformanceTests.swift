@@ -1,0 +1,225 @@
+// Who may claim which timers, and how they are kept.
+
+import LockLease
+import Manifests
+import Testing
+import Vocabulary
+
+@Suite struct `A claim of timers` {
+    @Test(arguments: BackEnd.allCases)
+    func `needs the revision, no pause and a live session`(_ backEnd: BackEnd) async throws {
+        var timers = try await TimerBench(backEnd)
+        try await timers.set()
+        let old = timers.revision
+        try await timers.edit(isPaused: true)
+        #expect(try await timers.claim { $0.revision = old }.obstacle == .stale)
+        #expect(try await timers.order(.change([], revision: old, room: 1)).obstacle == .stale)
+        #expect(try await timers.claim().obstacle == .paused)
+        try await timers.edit()
+        try await timers.bench.store.closeSession(timers.flow.session)
+        await #expect(throws: StoreError.sessionLost) { try await timers.take() }
+        #expect(try await timers.counts() == [.waiting: 1])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `takes other lanes only once they are late`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd)
+        let keys = (0..<30).map { "k\($0)" }
+        try await timers.change(.set(timers.setting(0)), keys)
+        let lanes = TimerLanes(rawValue: 0x00FF)
+        func claim() async throws -> TimerOutcome {
+            try await timers.claim { claim in
+                claim.lanes = lanes
+                claim.patience = .seconds(1)
+            }
+        }
+        let first = try await claim()
+        #expect(first.grants.keys == keys.filter { lanes.has(timers.id($0).mark) }.sorted())
+        #expect(first.next == Bench.at(1) && !first.grants.isEmpty)
+        timers.bench.advance(to: 1)
+        let second = try await claim()
+        #expect((first.grants + second.grants).keys == keys.sorted() && second.next == nil)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `takes the oldest, and says that more is due`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd)
+        for second: Int64 in [3, 1, 2] { try await timers.set("k\(second)", at: second) }
+        timers.bench.advance(to: 4)
+        let outcome = try await timers.claim(limit: 2)
+        #expect(outcome.grants.keys == ["k1", "k2"] && outcome.next == Bench.at(4))
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `shares the places of a pool with other runs, which go first`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let timers = try await TimerBench(backEnd, ["pool": "db"], besides: ["b": ["pool": "db"]])
+        try await timers.bench.store.post([PoolLimit.write(2, for: .pool)])
+        try await timers.change(.set(timers.setting(0)), ["x", "y", "z"])
+        let full = try await timers.claim()
+        #expect(full.grants.count == 2 && full.obstacle == .pool)
+        #expect(try await timers.flow.tick("b") + timers.flow.take() == [])
+        let pulse = try await timers.bench.store.pulse().triggers
+        try await timers.end([full.grants[0]])
+        #expect(try await timers.bench.store.pulse().triggers != pulse)
+        #expect(try await timers.take().isEmpty)
+        let other = try await timers.flow.take()
+        #expect(try await timers.take().isEmpty)
+        try await timers.flow.end(other)
+        #expect(try await timers.take().count == 1)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `gives its place back to a pool that its job has left`(_ backEnd: BackEnd) async throws {
+        var timers = try await TimerBench(backEnd, ["pool": "db"])
+        try await timers.bench.store.post([PoolLimit.write(1, for: .pool)])
+        try await timers.set()
+        let running = try await timers.take()
+        try await timers.edit()
+        #expect(try await timers.bench.store.ledger(TimerUse.key(pool: .pool)) != nil)
+        try await timers.end(running)
+        #expect(try await timers.bench.store.ledger(TimerUse.key(pool: .pool)) == nil)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `shares the rate of a pool with other runs`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd, ["pool": "db"], besides: ["b": ["pool": "db"]])
+        let rate = PoolLimit.write(rate: StartRate("2/m"), for: .pool)
+        try await timers.bench.store.post([PoolLimit.write(9, for: .pool), rate])
+        try await timers.change(.set(timers.setting(0)), ["x", "y"])
+        timers.bench.advance(to: 59)
+        let first = try await timers.claim()
+        #expect(first.grants.count == 1 && first.obstacle == .rate && first.next == Bench.at(89))
+        #expect(try await timers.flow.tick("b") + timers.flow.take() == [])
+        timers.bench.advance(to: 89)
+        #expect(try await timers.flow.take().count == 1)
+        #expect(try await timers.claim().next == Bench.at(119))
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `counts in the quotas of its tenant`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd, besides: ["b": [:]])
+        try await timers.bench.store.post([RunQuota(running: 2, starts: 3).write(for: "default")])
+        try await timers.change(.set(timers.setting(0)), ["w", "x", "y", "z"])
+        let first = try await timers.claim()
+        #expect(first.grants.count == 2 && first.obstacle == .quota)
+        #expect(try await timers.flow.tick("b") == [])
+        try await timers.end(first.grants)
+        #expect(try await timers.take().count == 1)
+    }
+}
+
+@Suite struct `The timers of a job` {
+    @Test(arguments: BackEnd.allCases)
+    func `are set by the thousand, as far as there is room`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd)
+        let results = try await timers.change(
+            .set(timers.setting(5)),
+            (0..<1_000).map { "k\($0)" },
+            room: 990
+        )
+        #expect(
+            results == Array(repeating: .created, count: 990)
+                + Array(repeating: .overQuota, count: 10)
+        )
+        #expect(
+            try await timers.change(.cancel, ["k1", "new"], room: 0) == [.cancelled, .overQuota]
+        )
+        var listed: [TimerRecord] = []
+        while case let page = try await timers.bench.other.timers(
+            .page(timers.uid, .waiting, after: listed.last?.place, limit: 300)
+        ), !page.isEmpty { listed += page }
+        #expect(
+            Set(listed.map(\.id)).count == 989
+                && listed.map(\.place) == listed.map(\.place).sorted()
+        )
+        var all: [TimerID] = []
+        while case let page = try await timers.bench.other.timers(.all(after: all.last, limit: 400)),
+            !page.isEmpty
+        { all += page.map(\.id) }
+        #expect(Set(all).count == 990 && all == all.sorted())
+        let census = try #require(try await timers.bench.store.timerCensus().jobs[timers.uid])
+        #expect(census.counts == [.waiting: 989, .cancelled: 1] && census.name == Bench.key("a"))
+        #expect(census.oldest == [.waiting: Bench.at(5), .cancelled: Bench.at(0)])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `with the largest payloads are set, claimed and ended`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd)
+        let payload = String(repeating: "x", count: TimerData.byteLimit)
+        try await timers.change(.set(timers.setting(0, payload)), (0..<32).map { "k\($0)" })
+        var grants: [Grant] = []
+        while case let more = try await timers.take(), !more.isEmpty { grants += more }
+        try await timers.end(grants)
+        #expect(try await timers.counts() == [.done: 32])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `are pruned once they are settled, and all go with their job`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let timers = try await TimerBench(backEnd)
+        try await timers.set("failed")
+        try await timers.end(timers.take(), as: .failed)
+        try await timers.change(.cancel, "old")
+        try await timers.set("running")
+        let running = try await timers.take()
+        timers.bench.advance(to: 100)
+        try await timers.change(.cancel, "young")
+        try await timers.set("waiting", at: 500)
+        #expect(try await timers.bench.store.pruneTimers { _ in nil } == 0)
+        #expect(try await timers.bench.store.pruneTimers { _ in .seconds(60) } == 1)
+        try await timers.bench.delete("a")
+        #expect(try await timers.claim().obstacle == .gone)
+        #expect(try await timers.bench.store.pruneTimers { _ in nil } == 3)
+        try await timers.end(running, as: .returned)
+        #expect(try await timers.bench.store.pruneTimers { _ in nil } == 1)
+        #expect(try await timers.bench.store.timerCensus().jobs.isEmpty)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `that came due in a lost history fail, and later ones start`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let timers = try await TimerBench(backEnd, ["node_loss": "retry(3)"])
+        try await timers.set("running")
+        let running = try await timers.take()
+        try await timers.set("due", at: 5)
+        try await timers.set("ahead", at: 20)
+        timers.bench.advance(to: 10)
+        _ = try await timers.bench.store.acceptHistory()
+        try await timers.set("new", at: 0)
+        try await timers.end(running, as: .lost)
+        timers.bench.advance(to: 20)
+        let session = try await timers.bench.session("n2")
+        let grants = try await timers.claim { $0.session = session }.grants
+        #expect(grants.keys == ["ahead", "new"])
+        #expect(grants.allSatisfy { $0.fence.rawValue > StoreHistory.firstNumber(ofEpoch: 2) })
+        #expect(try await timers.counts() == [.failed: 2, .running: 2])
+        #expect(try await timers.change(.retry, "due") == .retried)
+        #expect(try await timers.claim { $0.session = session }.grants.keys == ["due"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `come back from a backup, and fail if they may have run since`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let old = try await TimerBench(.model)
+        try await old.set("running")
+        try await old.take()
+        try await old.set("due", at: 5)
+        try await old.set("ahead", at: 20)
+        let saved = try await [old.timer("running"), old.timer("due"), old.timer("ahead")]
+        let timers = try await TimerBench(backEnd)
+        timers.bench.advance(to: 10)
+        #expect(try await timers.order(.restore(saved)).added == 3)
+        #expect(try await timers.order(.restore(saved)).added == 0)
+        #expect(try await timers.counts() == [.failed: 2, .waiting: 1])
+        #expect(try await timers.change(.cancel, "due") == .started)
+    }
+}
+
+extension ObjectKey {
+    fileprivate static let pool = Self(tenant: "default", kind: .pool, name: "db")
+}

@@ -1,0 +1,221 @@
+// What every store makes of timers.
+
+import LockLease
+import Manifests
+import Testing
+import Vocabulary
+
+@Suite struct `A timer` {
+    @Test(arguments: BackEnd.allCases)
+    func `starts once, not before its time, with its data`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd)
+        var setting = TimerSetting(.after(.seconds(5)), stamp: 1)
+        setting.data = TimerData(payload: #"{"order":1}"#, parameters: ["shop": "north"])
+        #expect(try await timers.change(.set(setting), "a/b é") == .created)
+        timers.bench.clock.advance(by: .milliseconds(4_999))
+        let early = try await timers.claim()
+        #expect(early.grants.isEmpty && early.next == Bench.at(5))
+        timers.bench.advance(to: 5)
+        let grant = try #require(try await timers.take().first)
+        #expect(grant.key.instant == Bench.at(5) && grant.cause == .timer(TimerKey("a/b é")))
+        #expect(grant.inputs == ["payload": #"{"order":1}"#, "parameters.shop": "north"])
+        #expect(try await timers.take().isEmpty)
+        #expect(try await timers.end([grant]) == [.recorded(retry: nil)])
+        #expect(try await timers.end([grant], as: .lost) == [.stale(.succeeded)])
+        let done = try #require(try await timers.bench.other.timer(of: grant.run))
+        #expect(
+            done.state == .done && done.run?.exit == .code(3) && done.run?.node == NodeName("n1")
+        )
+        #expect(try await timers.counts() == [.done: 1])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `is told from one whose key only looks the same`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd)
+        let keys = ["\u{E9}", "e\u{301}"]
+        #expect(try await timers.change(.set(timers.setting(0)), keys) == [.created, .created])
+        #expect(try await timers.take().count == 2)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `is kept as it is by a second setting, also when it is over`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let timers = try await TimerBench(backEnd)
+        try await timers.set()
+        #expect(try await timers.set(at: 9) == .kept)
+        try await timers.end(timers.take())
+        #expect(try await timers.set() == .kept)
+        #expect(try await timers.take().isEmpty)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `is moved by a replacement, but not beyond its latest time`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let timers = try await TimerBench(backEnd)
+        var first = timers.setting(10, replacing: true)
+        first.latest = .after(.seconds(25))
+        try await timers.change(.set(first))
+        var second = timers.setting(20, "new", replacing: true)
+        second.latest = .at(Bench.at(99))
+        #expect(try await timers.change(.set(second)) == .replaced)
+        #expect(try await timers.timer().at == Bench.at(20))
+        try await timers.change(.set(timers.setting(30, "last", replacing: true)))
+        timers.bench.advance(to: 25)
+        #expect(try await timers.take().map(\.inputs) == [["payload": "last"]])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `runs once more if it is replaced while it runs, and not for a repetition`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let timers = try await TimerBench(backEnd)
+        var first = TimerSetting(.after(.zero), stamp: 99)
+        first.replaces = true
+        try await timers.change(.set(first))
+        let running = try await timers.take()
+        timers.bench.advance(to: 1)
+        #expect(try await timers.change(.set(first)) == .kept)
+        #expect(try await timers.change(.set(timers.setting(0, replacing: true))) == .kept)
+        #expect(
+            try await timers.change(.set(timers.setting(1, "new", replacing: true))) == .replaced
+        )
+        #expect(try await timers.take().isEmpty)
+        try await timers.end(running, as: .failed)
+        let next = try #require(try await timers.take().first)
+        #expect(next.inputs == ["payload": "new", "timer-round": "2"] && next.key.attempt == 1)
+        #expect(next.fence > running[0].fence)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `is tried again as its job says, and then stays failed until it is retried`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let timers = try await TimerBench(backEnd, ["retries": 1])
+        try await timers.set()
+        #expect(try await timers.change(.retry) == .nothingToRetry)
+        try await timers.end(timers.take(), as: .failed, delay: .seconds(3))
+        #expect(try await timers.claim().next == Bench.at(3))
+        timers.bench.advance(to: 3)
+        try await timers.end(timers.take(), as: .timedOut)
+        #expect(try await timers.counts() == [.failed: 1])
+        #expect(try await timers.change(.retry) == .retried)
+        let third = try await timers.take()
+        #expect(third.map(\.key) == [RunKey(job: timers.uid, instant: Bench.at(0), attempt: 3)])
+        try await timers.end(third, as: .failed)
+        #expect(try await timers.timer().state == .waiting)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `fails with its node, unless its job says otherwise or it never began`(
+        _ backEnd: BackEnd
+    ) async throws {
+        var timers = try await TimerBench(backEnd)
+        try await timers.set()
+        try await timers.end(timers.take(), as: .returned)
+        try await timers.end(timers.take(), as: .lost)
+        #expect(try await timers.timer().state == .failed)
+        try await timers.edit(["node_loss": "retry(1)"])
+        try await timers.set("other")
+        try await timers.end(timers.take(), as: .lost)
+        #expect(try await timers.take().keys == ["other"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `has no further attempt after a kill`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd, ["retries": 3])
+        try await timers.change(.set(timers.setting(0)), ["running", "waiting"])
+        let grants = try await timers.take().sorted { $0.cause.detail < $1.cause.detail }
+        try await timers.end([grants[1]], as: .failed)
+        for grant in grants {
+            let order = KillOrder(
+                run: grant.run,
+                author: "ann",
+                grace: nil,
+                requestedAt: Bench.at(0)
+            )
+            _ = try await timers.order(.kill(try #require(grant.cause.timer), order))
+        }
+        #expect(try await timers.timer("running").run?.kill?.author == "ann")
+        try await timers.end([grants[0]], as: .failed)
+        #expect(try await timers.counts() == [.cancelled: 2])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `expires only if its first attempt is too late`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd, ["retries": 1])
+        try await timers.set("retried")
+        try await timers.end(timers.take(), as: .failed)
+        try await timers.set("late")
+        timers.bench.advance(to: 61)
+        try await timers.set("set-late", at: -999)
+        #expect(
+            try await timers.claim { $0.deadline = .seconds(60) }.grants.keys == [
+                "retried", "set-late",
+            ]
+        )
+        #expect(try await timers.timer("late").state == .expired)
+        #expect(try await timers.change(.cancel, "late") == .cancelled)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `gets higher fences after it was pruned and set again`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd)
+        try await timers.set()
+        let first = try await timers.take()
+        try await timers.end(first)
+        #expect(try await timers.bench.store.pruneTimers { _ in .zero } == 1)
+        #expect(try await timers.set() == .created)
+        #expect(try #require(try await timers.take().first).fence > first[0].fence)
+    }
+}
+
+@Suite struct `The cancel of a timer` {
+    @Test(arguments: BackEnd.allCases)
+    func `holds, also if it comes first`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd)
+        try await timers.set("set-first")
+        #expect(
+            try await timers.change(.cancel, ["set-first", "paid-first"]) == [
+                .cancelled, .cancelled,
+            ]
+        )
+        #expect(try await timers.set("paid-first") == .kept)
+        #expect(try await timers.take().isEmpty)
+        #expect(try await timers.change(.cancel, "set-first") == .cancelled)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `that is too late says so, and stops what would follow`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd, ["retries": 3])
+        try await timers.set()
+        let running = try await timers.take()
+        try await timers.change(.set(timers.setting(0, "again", replacing: true)))
+        #expect(try await timers.change(.cancel) == .started)
+        try await timers.end(running, as: .failed)
+        #expect(try await timers.take().isEmpty)
+        #expect(try await timers.change(.cancel) == .started)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `and its start exclude each other in a race`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd)
+        let keys = (0..<60).map { "k\($0)" }
+        try await timers.change(.set(timers.setting(0)), keys)
+        @Sendable func claimAll(by store: any LeaseStore) async throws -> [Grant] {
+            var won: [Grant] = []
+            while try await timers.counts()[.waiting] != nil {
+                won += try await timers.claim(limit: 3, by: store).grants
+            }
+            return won
+        }
+        async let mine = claimAll(by: timers.bench.store)
+        async let theirs = claimAll(by: timers.bench.other)
+        var cancelled: [String] = []
+        for key in keys where try await timers.change(.cancel, key) == .cancelled {
+            cancelled.append(key)
+        }
+        #expect(try await ((mine + theirs).keys + cancelled).sorted() == keys.sorted())
+    }
+}

@@ -1,0 +1,299 @@
+// Timers, from routes and commands to the store.
+
+import HTTPClient
+import LockLease
+import Platform
+import RotaCLI
+import Testing
+import Vocabulary
+
+@testable import Master
+
+/// A desk before the job `order`, whose timers the test runs itself.
+private struct TimerDesk {
+    static let path = "/v1/jobs/order/timers"
+
+    let desk: Desk
+    let runs: TestRuns
+    var yard: ClusterYard { desk.yard }
+
+    static func with(_ work: (Self) async throws -> Void) async throws {
+        try await Desk.with { desk in
+            try await desk.yard.put("order", ["shell": "true", "timers": [:]])
+            try await work(
+                Self(desk: desk, runs: try await TestRuns(desk.yard, boot: BootIdentity.current))
+            )
+        }
+    }
+
+    /// Claims all that is due, and ends it as `state`.
+    @discardableResult
+    func run(as state: RunState?) async throws -> [Grant] {
+        let job = try #require(
+            try await yard.store.object(ObjectKey(tenant: "default", kind: .job, name: "order"))
+        )
+        let claim = TimerClaim(
+            by: runs.session,
+            revision: job.revision,
+            nonce: ClaimNonce(1),
+            limit: 250
+        )
+        let grants = try await yard.store.timers(
+            TimerOrder(.claim(claim), of: job.uid),
+            posting: []
+        ).grants
+        guard let state else { return grants }
+        let ends = try grants.map { grant in
+            let end = Completion(
+                run: grant.run,
+                fence: grant.fence,
+                state: state,
+                exit: nil,
+                reason: "shop is down",
+                retryDelay: .zero
+            )
+            return TimerEnd(end, of: try #require(grant.cause.timer))
+        }
+        _ = try await yard.store.timers(TimerOrder(.finish(ends), of: job.uid), posting: [])
+        return grants
+    }
+
+    func batch(_ items: [Value]) async throws -> (status: Int, document: Value) {
+        try await yard.ask("POST", Self.path + ":batch", ["items": .array(items)])
+    }
+}
+
+@Suite struct `The routes of timers` {
+    private let path = TimerDesk.path
+
+    @Test func `say whether a cancel has come in time`() async throws {
+        try await TimerDesk.with { timers async throws in
+            let yard = timers.yard
+            #expect(try await yard.ask("PUT", path + "/a", ["in": "0s"]).status == 201)
+            #expect(try await yard.ask("PUT", path + "/a", ["in": "0s"]).status == 200)
+            #expect(try await yard.ask("DELETE", path + "/b").document["result"] == "cancelled")
+            #expect(
+                try await yard.ask("PUT", path + "/b", ["in": "0s"]).document["state"]
+                    == "cancelled"
+            )
+            let run = try await timers.run(as: nil).map(\.run.text)
+            let late = try await yard.ask("DELETE", path + "/a")
+            #expect(late.status == 409 && [late.document.text("run")] == run)
+            let record = try await yard.ask("GET", "/v1/runs/" + run.joined()).document
+            #expect(
+                record["cause"] == "timer" && record["cause_detail"] == "a"
+                    && record["job"] == "order"
+            )
+            #expect(
+                try await yard.ask("GET", "/v1/runs/\(run.joined())?tenant=other").status == 404
+            )
+        }
+    }
+
+    @Test(arguments: [
+        ("order:4711", "order:4711"), ("a%2Fb%20%25", "a/b %"), ("x:retry", "x:retry"),
+    ])
+    func `take any key`(written: String, key: String) async throws {
+        try await TimerDesk.with { timers async throws in
+            #expect(
+                try await timers.yard.ask("PUT", "\(path)/\(written)", ["in": "1h"]).document["key"]
+                    == .string(key)
+            )
+            #expect(
+                await timers.desk.done("timer show order '\(key)' -o json").document["key"]
+                    == .string(key)
+            )
+        }
+    }
+
+    @Test func `refuse a batch whole, and say which item is wrong`() async throws {
+        try await TimerDesk.with { timers async throws in
+            let large = Value.string(String(repeating: "x", count: 70_000))
+            let wrong: [(Value, String)] = [
+                (["key": "k"], "in"),
+                (["key": "k", "in": "1s", "at": "2030-01-01T00:00:00Z"], "in"),
+                (["key": "", "in": "1s"], "key"), (["key": "a\nb", "op": "cancel"], "key"),
+                (["key": "k", "in": "1s", "not_after": "1h"], "not_after"),
+                (["key": "k", "in": "1s", "payload": large], "payload"),
+                (["key": "k", "op": "cancel", "in": "1s"], "in"),
+                (["key": "k", "op": "drop"], "op"),
+                (["key": "k", "at": "9999-01-01T00:00:00Z"], "at"),
+                (["key": "k", "in": "1s", "when": 1], "when"),
+                (["key": "k", "in": "1s", "parameters": ["x": 1]], "parameters/x"),
+            ]
+            for (item, field) in wrong {
+                let answer = try await timers.batch([["key": "good", "in": "1h"], item])
+                #expect(answer.status == 422, "\(field): \(answer.document)")
+                #expect(
+                    answer.document.items("errors").first?["pointer"]
+                        == .string("#/items/1/" + field)
+                )
+            }
+            #expect(try await timers.yard.ask("GET", path).document["items"] == [])
+        }
+    }
+
+    @Test func `refuse a payload that would not reach the task`() async throws {
+        try await TimerDesk.with { timers async throws in
+            let body: Value = ["in": "1h", "payload": 1]
+            try await timers.yard.put(
+                "order",
+                ["http": ["url": "http://shop.example/"], "timers": [:]]
+            )
+            #expect(try await timers.yard.ask("PUT", path + "/a", body).status == 422)
+            try await timers.yard.put(
+                "order",
+                ["http": ["url": "http://shop.example/{{payload}}"], "timers": [:]]
+            )
+            #expect(try await timers.yard.ask("PUT", path + "/a", body).status == 201)
+        }
+    }
+
+    @Test func `page through all states, the failed first`() async throws {
+        try await TimerDesk.with { timers async throws in
+            _ = try await timers.batch(
+                (0..<230).map { ["key": .string("k\($0)"), "in": $0 < 5 ? "0s" : "1h"] }
+            )
+            try await timers.run(as: .failed)
+            var states: [Value] = []
+            var cursor: String? = ""
+            while let next = cursor {
+                let page = try await timers.yard.ask("GET", path + "?limit=5&cursor=" + next)
+                    .document
+                #expect(page["counts"]?["waiting"] == 225)
+                states += page.each("state")
+                cursor = page["next"]?.string
+            }
+            #expect(
+                states == Array(repeating: "failed", count: 5)
+                    + Array(repeating: "waiting", count: 225)
+            )
+        }
+    }
+
+    @Test(arguments: [
+        ("worker", [201, 403, 403, 403], [200, 403]),
+        ("operator", [201, 201, 403, 403], [200, 403]),
+        ("reader", [403, 403, 403, 403], [200, 403]),
+    ])
+    func `hold an app's token to the app's jobs`(
+        role: String,
+        sets: [Int],
+        lists: [Int]
+    ) async throws {
+        try await TimerDesk.with { timers async throws in
+            let yard = timers.yard
+            try await yard.put(
+                "cancel",
+                ["worker": ["app": "shop", "handler": "c"], "timers": [:]]
+            )
+            try await yard.put("shop/deploy", ["shell": "true", "timers": [:]])
+            let wish: Value = ["name": "app", "role": .string(role), "app": "shop"]
+            let token = try #require(
+                try await yard.ask("POST", "/v1/tokens", wish).document["token"]?.string
+            )
+            var statuses: [Int] = []
+            for job in ["cancel", "shop%2Fdeploy", "order", "none"] {
+                let path = "/v1/jobs/\(job)/timers/1"
+                statuses.append(try await yard.ask("PUT", path, ["in": "1h"], token: token).status)
+            }
+            for job in ["cancel", "order"] {
+                statuses.append(
+                    try await yard.ask("GET", "/v1/jobs/\(job)/timers", token: token).status
+                )
+            }
+            #expect(statuses == sets + lists)
+        }
+    }
+
+    @Test func `keep to the tenant's quota, also with cancels`() async throws {
+        try await TimerDesk.with { timers async throws in
+            await timers.desk.done("tenant set default timers=1")
+            #expect(try await timers.yard.ask("PUT", path + "/a", ["in": "1h"]).status == 201)
+            #expect(
+                try await timers.yard.ask("PUT", path + "/b", ["in": "1h"]).document["code"]
+                    == "too-many-timers"
+            )
+            #expect(
+                try await timers.yard.ask("DELETE", path + "/b").document["code"]
+                    == "too-many-timers"
+            )
+            #expect(try await timers.yard.ask("DELETE", path + "/a").status == 200)
+        }
+    }
+}
+
+@Suite struct `The commands for timers` {
+    @Test func `list failed ones as one trouble, until they are retried or cancelled`() async throws
+    {
+        try await TimerDesk.with { timers async throws in
+            let desk = timers.desk
+            for key in ["a", "b", "c"] { await desk.done("timer set order \(key) --in 0s") }
+            try await timers.run(as: .failed)
+            await desk.done("timer set order good --in 0s")
+            try await timers.run(as: .succeeded)
+            #expect(await desk.rota("status").output.contains("timers that have failed: 3"))
+            #expect(await desk.done("why order --timer a").output.contains("shop is down"))
+            let metrics = String(
+                decoding: try await timers.yard.send("GET", "/metrics").body,
+                as: UTF8.self
+            )
+            #expect(
+                metrics.contains(#"rota_timers{tenant="default",job="order",state="failed"} 3"#)
+            )
+            #expect(await desk.rota("timer cancel order a").code == .conflict)
+            #expect(await desk.rota("timer retry order good").code == .conflict)
+            #expect(await desk.done("timer retry order --state failed").output.contains("2 timers"))
+            #expect(await desk.done("audit list").output.contains("timer.retry"))
+            #expect(try await timers.run(as: .succeeded).count == 2)
+            #expect(await desk.rota("status").output.contains("timers that") == false)
+        }
+    }
+
+    @Test func `say that a pause holds one`() async throws {
+        try await TimerDesk.with { timers async throws in
+            await timers.desk.done("job pause order")
+            await timers.desk.done("timer set order a --in 0s --payload '{\"n\":1}'")
+            #expect(await timers.desk.done("timer show order a").output.contains("pause to end"))
+        }
+    }
+
+    @Test func `leave no timer with a job that would not start it`() async throws {
+        try await TimerDesk.with { timers async throws in
+            let desk = timers.desk
+            await desk.done("timer set order a --in 1h")
+            let plain: Value = ["items": [["name": "order", "spec": ["shell": "true"]]]]
+            #expect(
+                try await timers.yard.ask("POST", "/v1/apply", plain).document["code"]
+                    == "timers-left"
+            )
+            await desk.done("timer cancel order --state waiting --yes")
+            #expect(try await timers.yard.ask("POST", "/v1/apply", plain).status == 200)
+            #expect(await desk.rota("timer set order b --in 1h").errors.contains("timers.keep"))
+            await desk.done("job set order timers.keep=1d")
+            await desk.done("timer set order b --in 1h")
+        }
+    }
+
+    @Test(
+        arguments: [
+            ["shards": 2], ["after": "order"], ["overlap": "queue"], ["start_deadline": "5s"],
+            ["route": "sticky"],
+            ["shell": "echo {{timer}}"], ["hook": ["verify": "github", "secret": "none"]],
+            ["timers": .null, "shell": .null, "http": ["url": "http://a.example/{{timer}}"]],
+            ["timers": .null, "after": "order"],
+        ] as [Value]
+    )
+    func `refuse a field that timers would not obey`(_ fields: Value) async throws {
+        try await TimerDesk.with { timers async throws in
+            let all = (["shell": "true", "timers": [:]] as Value).with(fields.object ?? [:])
+            let spec = Value.object((all.object ?? [:]).filter { $1 != .null })
+            let answer = try await timers.yard.ask(
+                "POST",
+                "/v1/apply",
+                ["items": [["name": "other", "spec": spec]]]
+            )
+            #expect((400..<500).contains(answer.status), "\(answer.document)")
+        }
+    }
+}

@@ -1,0 +1,127 @@
+import LockLease
+import Runner
+import Testing
+import Vocabulary
+
+@testable import PeerNode
+
+@Suite struct `A node with timers` {
+    @Test(arguments: [Duration.zero, .seconds(3_600), .seconds(-3_600)], [true, false])
+    func `starts one at its time by the store's clock`(skew: Duration, isTold: Bool) throws {
+        var node = try TimerNode(skew: skew)
+        try node.set(in: .milliseconds(isTold ? 700 : 60_700), isTold: isTold)
+        try node.wait(.seconds(70))
+        let timer = try #require(node.timers(.running).first)
+        #expect(timer.run?.claimedAt == timer.plan.due && node.started.count == 1)
+        #expect(node.claims == 1)
+    }
+
+    @Test func `finds one that is due at once by itself, if word of it is lost`() throws {
+        var node = try TimerNode()
+        try node.set(in: .zero, isTold: false)
+        try node.wait(.seconds(2))
+        #expect(node.started.count == 1)
+    }
+
+    @Test func `claims nothing while none is due, and asks nothing without such a job`() throws {
+        var node = try TimerNode()
+        try node.set(100, in: .seconds(600))
+        try node.wait(.seconds(60))
+        #expect(node.claims == 0 && node.censuses == 31)
+        var plain = try TimerNode { $0.spec.timers = nil }
+        try plain.wait(.seconds(60))
+        #expect(plain.censuses == 0)
+    }
+
+    @Test func `leaves a quarter of its slots to other runs, and goes on as runs end`() throws {
+        var node = try TimerNode()
+        try node.set(20, in: .zero)
+        #expect(node.started.count == 6)
+        for index in 0..<20 { try node.end(try #require(node.started.dropFirst(index).first)) }
+        #expect(node.timers(.done).count == 20)
+    }
+
+    @Test func `leaves other lanes to their nodes for a moment`() throws {
+        var node = try TimerNode(slots: 100, beside: ["n2", "n3"])
+        try node.set(60, in: .seconds(1))
+        try node.wait(.milliseconds(1_249))
+        #expect((5..<40).contains(node.started.count))
+        try node.wait(.milliseconds(1))
+        #expect(node.started.count == 60)
+    }
+
+    @Test func `starts none while it is drained or the job is paused`() throws {
+        var node = try TimerNode {
+            $0.pause = Pause(
+                reason: "",
+                since: .epoch,
+                until: TimerNode.start.advanced(by: .seconds(10))
+            )
+        }
+        try node.set(in: .zero)
+        try node.wait(.seconds(9))
+        try node.handle(.draining(true))
+        try node.wait(.seconds(9))
+        #expect(node.started.isEmpty)
+        try node.handle(.draining(false))
+        #expect(node.started.count == 1)
+    }
+
+    @Test func `gives back what a claim has won whose answer was lost, and starts it once`() throws
+    {
+        var node = try TimerNode()
+        node.losesAnswer = true
+        try node.set(3, in: .zero)
+        #expect(node.started.isEmpty && node.timers(.running).count == 3)
+        try node.wait(.seconds(10))
+        #expect(node.started.map(\.grant.key.attempt) == [2, 2, 2])
+    }
+
+    @Test func `calls a run lost that its former life has claimed`() throws {
+        var node = try TimerNode()
+        try node.set(in: .zero, isTold: false)
+        try node.claim(as: node.session)
+        try node.wait(.seconds(10))
+        #expect(node.timers(.failed).map(\.run?.state) == [.lost] && node.started.isEmpty)
+    }
+
+    @Test func `closes another node's run only once that node is dead`() throws {
+        var node = try TimerNode { $0.spec.nodeLoss = .retry(limit: 1) }
+        let other = try node.store.openSession(
+            TimerNode.identity("n2"),
+            term: .seconds(10),
+            at: node.clock
+        )
+        try node.set(in: .zero, isTold: false)
+        try node.claim(as: other)
+        try node.wait(.seconds(60))
+        #expect(node.started.isEmpty)
+        try node.store.closeSession(other, at: node.clock)
+        try node.wait(.seconds(2))
+        #expect(node.started.map(\.grant.key.attempt) == [2])
+    }
+
+    @Test func `hears of a kill that gossip has not brought`() throws {
+        var node = try TimerNode()
+        try node.set(in: .zero)
+        let grant = try #require(node.started.first).grant
+        let order = KillOrder(run: grant.run, author: "ann", grace: nil, requestedAt: node.clock)
+        try node.order(.kill(try #require(grant.cause.timer), order))
+        try node.wait(.seconds(2))
+        #expect(node.killed == [grant.run])
+    }
+
+    @Test func `gives defaults, and fails one that lacks a parameter which has none`() throws {
+        var optional = JobParameter()
+        optional.standard = "north"
+        var node = try TimerNode { $0.spec.flow.parameters = ["shop": optional] }
+        try node.set(in: .zero)
+        #expect(node.started.map(\.grant.inputs) == [["parameters.shop": "north"]])
+        var strict = try TimerNode { $0.spec.flow.parameters = ["shop": JobParameter()] }
+        try strict.set(in: .zero)
+        #expect(
+            strict.started.isEmpty
+                && strict.timers(.failed).first?.run?.reason.contains("shop") == true
+        )
+    }
+}

@@ -1,0 +1,183 @@
+// A node's dispatcher before a store in memory, with one job that has timers.
+
+import CronEval
+import JobList
+import LockLease
+import Runner
+import Scheduler
+import Testing
+import Vocabulary
+
+@testable import PeerNode
+
+/// Carries out at once what the machine asks for timers, and keeps what it starts.
+struct TimerNode {
+    static let uid = UID("0011223344556677aa")
+    static let start = Instant(unixSeconds: 1_780_272_000)
+
+    var store = ModelStore()
+    private(set) var elapsed = Duration.zero
+    private(set) var started: [RunOrder] = []
+    private(set) var killed: [RunID] = []
+    /// How often it has asked the store.
+    private(set) var censuses = 0
+    private(set) var claims = 0
+    /// Whether the answer to the next claim is lost.
+    var losesAnswer = false
+    let session: SessionID
+    private var machine: DispatchMachine
+    private var alarm: MonotonicInstant?
+    private let definition: JobDefinition
+    private let revision: Revision
+    private let skew: Duration
+
+    /// `skew`: How far its wall clock is ahead of the store's.
+    init(
+        slots: Int = 8,
+        beside others: [String] = [],
+        skew: Duration = .zero,
+        _ change: (inout Job) -> Void = { _ in }
+    ) throws {
+        var job = Job(spec: JobSpec(task: .shell(ShellTask(command: "true"))))
+        job.spec.timers = TimerSpec()
+        change(&job)
+        let key = ObjectKey(tenant: "default", kind: .job, name: "job")
+        let edit = ObjectEdit(
+            key: key,
+            expecting: .any,
+            uid: Self.uid,
+            change: .put(body: [], gate: JobGate(job))
+        )
+        let record = try store.commit([edit], id: RequestID("1"), author: "ann", at: Self.start)
+            .records[0]
+        definition = JobDefinition(name: key, digest: record.digest, spec: job.spec)
+        revision = record.revision
+        self.skew = skew
+        session = try store.openSession(Self.identity("n1"), term: .seconds(10), at: Self.start)
+        let name = NodeName("n1")
+        let scheduler = SchedulerMachine(
+            me: name,
+            settings: SchedulerSettings(),
+            zones: ZoneCatalog { _ in nil },
+            seed: 1
+        )
+        machine = DispatchMachine(me: name, scheduler: scheduler, slots: slots)
+        try handle(.began)
+        try handle(.trusted(session, until: MonotonicInstant(sinceBoot: .seconds(3_600))))
+        try handle(.heard(.members((["n1"] + others).map { Candidate(name: NodeName($0)) })))
+        try handle(
+            .heard(
+                .put([
+                    JobEntry(
+                        uid: Self.uid,
+                        name: key,
+                        revision: revision,
+                        job: job,
+                        createdAt: Self.start
+                    )
+                ])
+            )
+        )
+    }
+
+    static func identity(_ name: String) -> NodeIdentity {
+        NodeIdentity(name: NodeName(name), bootID: "b", processID: 1, address: "")
+    }
+
+    var clock: Instant { Self.start.advanced(by: elapsed) }
+
+    func timers(_ state: TimerState) -> [TimerRecord] {
+        store.timers(.page(Self.uid, state, after: nil, limit: .max))
+    }
+
+    /// Sets timers as another member would; `isTold`: whether its word of them arrives.
+    mutating func set(_ count: Int = 1, in delay: Duration, isTold: Bool = true) throws {
+        let changes = (0..<count).map {
+            TimerChange(
+                .set(TimerSetting(.after(delay), stamp: 0)),
+                TimerKey("\(elapsed) \(delay) \($0)")
+            )
+        }
+        let outcome = try order(.change(changes, revision: revision, room: .max))
+        if isTold, let hint = TimerHint(outcome.soon, of: Self.uid) {
+            try handle(.timers(.hint(hint)))
+        }
+    }
+
+    /// Claims what is due behind the machine's back.
+    mutating func claim(as session: SessionID) throws {
+        try order(
+            .claim(TimerClaim(by: session, revision: revision, nonce: ClaimNonce(1), limit: 99))
+        )
+    }
+
+    @discardableResult
+    mutating func order(_ action: TimerOrder.Action) throws -> TimerOutcome {
+        try store.carryOut(TimerOrder(action, of: Self.uid), at: clock)
+    }
+
+    mutating func wait(_ time: Duration) throws {
+        let end = elapsed + time
+        while let next = alarm, next <= MonotonicInstant(sinceBoot: end) {
+            alarm = nil
+            elapsed = max(elapsed, MonotonicInstant(sinceBoot: .zero).duration(to: next))
+            try handle(.timers(.deadlineReached))
+        }
+        elapsed = end
+    }
+
+    mutating func end(_ order: RunOrder, as state: RunState = .succeeded) throws {
+        try handle(.ended(RunReport(order.grant, state, nil, "")))
+    }
+
+    mutating func handle(_ event: DispatchMachine.Event) throws {
+        let now = Moment(
+            wall: clock.advanced(by: skew),
+            monotonic: MonotonicInstant(sinceBoot: elapsed)
+        )
+        var events: [TimerEvent] = []
+        for action in machine.handle(event, at: now) {
+            switch action {
+            case .start(let order): started.append(order)
+            case .finish(let run):
+                events += try finish(
+                    TimerEnd(run.completion(chance: 0), of: try #require(run.timer))
+                )
+            case .timers(let action): events += try perform(action)
+            case _: break
+            }
+        }
+        for event in events { try handle(.timers(event)) }
+    }
+
+    private mutating func finish(_ end: TimerEnd) throws -> [TimerEvent] {
+        let hint = TimerHint(try order(.finish([end])).soon, of: Self.uid)
+        return [.recorded(Self.uid)] + [hint].compactMap { $0.map(TimerEvent.hint) }
+    }
+
+    private mutating func perform(_ action: TimerAction) throws -> [TimerEvent] {
+        switch action {
+        case .wake(let time): alarm = time
+        case .kill(let order): killed.append(order.run)
+        case .close(_, let end): return try finish(end)
+        case .takeCensus:
+            censuses += 1
+            return [.census(store.timerCensus(at: clock))]
+        case .claim(let job, let claim):
+            claims += 1
+            let outcome = try order(.claim(claim))
+            return [
+                exchange(&losesAnswer, with: false)
+                    ? .failed(job, isUnknown: true) : .claimed(job, outcome, definition)
+            ]
+        case .audit(let job, let through):
+            var running = RunningTimers()
+            running.runs = timers(.running).filter { $0.at <= through }.compactMap { timer in
+                timer.run.map { (timer.id.key, $0) }
+            }
+            running.living = Set(store.sessions.filter(\.isLive).map(\.id))
+            return [.audited(job, running)]
+        }
+        return []
+    }
+}
