@@ -154,3 +154,5 @@ bench-messages: packages ; ./testnet/trials/run messages_figures
 bench-limits: packages ; ./testnet/trials/run limits
 # How soon a job starts in a worker, and how many offers a node makes in a second.
 bench-workers: packages ; ./testnet/trials/run workers_figures
+# Timers beside Quartz and a bare table, and with millions waiting.
+bench-timers: packages ; ./Benchmarks/timers/race

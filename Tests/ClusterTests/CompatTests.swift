@@ -75,7 +75,17 @@ struct `A node that speaks other protocols` {
                 #expect(try await create(format).count("code") == code)
             }
             #expect(try await create("* * * * *", type: 3)["code"] == 1020)
-            #expect(try await cluster.items(of: "job list").isEmpty)
+            #expect(try await json(cluster, "GET \(base)/queryTask?task_id=\(id)")["code"] == 1004)
+            for _ in 0..<3 { #expect(try await create("1893456000")["code"] == 0) }
+            let names = try await cluster.items(of: "job list").compactMap { $0["name"] as? String }
+            #expect(names.count == 2 && names.allSatisfy { $0.hasPrefix("xcron/once-") })
+            // As a task of release 0.2.0 is kept: a job of its own.
+            let old = try #require(await create("0 0 29 2 *").text(at: "data.task_id"))
+            try await cluster.output(of: "job show xcron/\(old)")
+            for (call, code) in [("query", 0), ("delete", 0), ("query", 1004)] {
+                let answer = try await json(cluster, "POST \(base)/\(call)Task?task_id=\(old)")
+                #expect(answer.count("code") == code)
+            }
             #expect(try await cluster.ask("POST /compat/xcron/xcron/createTask").status == 401)
             #expect(
                 try await cluster.ask("GET /compat/dkron/\(key)/v1").text.contains("--compat dkron")

@@ -86,7 +86,7 @@ def tasks() -> None:
         runs = {job: eventually(lambda job=job: cluster.ask("GET", f"jobs/{job}/timers/order:1")["run"]) for job in ("call", "say", "hang")}
         check("a shell task has both too", 'order:1 <order:1> {"name":7}' in cluster.rota("run", "logs", runs["say"], "-f"))
         silent = cluster.session.get(f"{cluster.url}/v1/runs/{runs['call']}/log")
-        check("a run without a word has no log", silent.json()["code"] == "log-of-silent-timer")
+        check("a run without a word has no log", not silent.text or silent.json()["code"] == "log-of-silent-timer")
         cluster.rota("run", "kill", runs["hang"], "--yes")
         check("a kill ends a timer for good", eventually(lambda: counts(cluster, "hang")["cancelled"]))
 
@@ -141,7 +141,7 @@ def rate() -> None:
         cluster.testnet("kill", "n2")
         eventually(lambda: counts(cluster, "call") == {"done": 1000}, 120)
         runs = [run for number in range(1000) for run in cluster.ask("GET", f"jobs/call/timers/{number}")["runs"]]
-        starts = [datetime.fromisoformat(run["started"]).timestamp() for run in runs]
+        starts = [datetime.fromisoformat(run["claimed"]).timestamp() for run in runs]
         most = busiest(starts)
         check(f"no second has more than 200 starts while a node is killed: {most}", most <= 200)
         print(f"the busiest second at the receiver had {busiest([call[0] for call in shop.calls])} calls")

@@ -105,7 +105,7 @@ struct RunLog {
         at now: MonotonicInstant,
         _ wall: Instant
     ) {
-        if !bytes.isEmpty { isHeldBack = false }
+        if !bytes.isEmpty, stream != .note { isHeldBack = false }
         collector.limit = isFailing ? share : OutputCollector.pendingLimit
         collector.take(bytes, from: stream, at: wall)
         if lastPrinted.map({ $0.duration(to: now) >= company }) ?? true { isDue = true }

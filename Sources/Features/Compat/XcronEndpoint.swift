@@ -11,13 +11,10 @@ internal import Sealing
 internal import Synchronization
 internal import Vocabulary
 
-/// `createTask`, `deleteTask` and `queryTask`; a task is the job `xcron/ID`.
+/// `createTask`, `deleteTask` and `queryTask`; a task is a timer, or the job `xcron/ID`.
 ///
 /// - SeeAlso: xcron's `README_CN.md`, section 5.
 final class XcronEndpoint: Endpoint {
-    /// A task that ran once can be asked about for so long.
-    private static let keeping = Duration.seconds(7 * 86_400)
-
     private let member: CompatMember
     /// When each tenant was last rid of older ones.
     private let swept = Mutex<[String: MonotonicInstant]>([:])
@@ -30,12 +27,19 @@ final class XcronEndpoint: Endpoint {
         case ("POST", "xcron/createTask"):
             return Self.reply(["data": ["task_id": .string(try await create(call, caller))]])
         case ("POST", "xcron/deleteTask"):
-            try await member.operations.removeAdopted(
-                try await task(call, caller).record,
-                as: caller
-            )
+            let id = try Self.id(in: call)
+            if let record = try await job(id, caller) {
+                try await member.operations.removeAdopted(record, as: caller)
+            } else {
+                try await timers(caller).delete(id)
+            }
             return Self.reply([:])
-        case (_, "xcron/queryTask"): return Self.reply(["data": try await query(call, caller)])
+        case (_, "xcron/queryTask"):
+            let id = try Self.id(in: call)
+            guard let record = try await job(id, caller) else {
+                return Self.reply(["data": try await timers(caller).query(id)])
+            }
+            return Self.reply(["data": try await query(record)])
         case _: throw call.unknown
         }
     }
@@ -73,8 +77,9 @@ final class XcronEndpoint: Endpoint {
         }
         // xcron's manual and its code disagree on which type is which, so the format decides.
         var schedule = body["format"]?.scalar ?? ""
-        if schedule.utf8.count == 10, let seconds = UInt64(schedule) {
-            guard Instant(unixSeconds: Int64(seconds)) > SystemClock.wall else {
+        let due = schedule.utf8.count == 10 ? UInt64(schedule).map(Int64.init) : nil
+        if let due {
+            guard Instant(unixSeconds: due) > SystemClock.wall else {
                 throw Self.wrong(1002, Refusals.compat.xcronTimePast(schedule))
             }
             schedule = "@at \(schedule)"
@@ -88,15 +93,14 @@ final class XcronEndpoint: Endpoint {
             throw Self.wrong(1003, Refusals.compat.xcronURLMissing())
         }
         let sent = body["callback"]?["body"].flatMap { $0 == .null ? nil : $0 } ?? [:]
-        let spec: Value = [
-            "schedule": .string(schedule), "timeout": "2s", "overlap": "allow",
-            "retries": ["limit": 2, "backoff": "1s"],
-            "http": [
-                "url": .verbatim(url), "method": "POST",
-                "headers": ["Content-Type": "application/json"],
-                "body": .verbatim(String(decoding: JSON.bytes(sent), as: UTF8.self)),
-            ],
-        ]
+        let task = XcronTask(type: body["type"] ?? 1, url: url, body: sent)
+        defer { sweep(as: caller) }
+        if let due, let id = try await timers(caller).create(task, due: due, at: SystemClock.wall) {
+            return id
+        }
+        let spec = task.spec(sending: sent).with([
+            "schedule": .string(schedule), "overlap": "allow",
+        ])
         let id = String(100_000_000_000_000_000 + SecureRandom.seed() % 900_000_000_000_000_000)
         do {
             _ = try await member.operations.adopt("xcron/" + id, spec, original: body, as: caller)
@@ -104,22 +108,29 @@ final class XcronEndpoint: Endpoint {
             throw error.kind == .scheduleInvalid
                 ? Self.wrong(1001, .relaying(error.sentence)) : error
         }
-        sweep(as: caller)
         return id
     }
 
-    private func task(
-        _ call: ForeignCall,
-        _ caller: Caller
-    ) async throws(Problem) -> (record: ObjectRecord, job: Job) {
-        let given = call.request.parameter("task_id")
-        let id = if let given { given } else { try Self.body(of: call).text(at: "task_id") ?? "" }
-        guard UInt64(id) != nil else { throw Refusals.compat.noSuchTaskID() }
-        return try await member.operations.editor.job("xcron/" + id, tenant: caller.tenant)
+    private func timers(_ caller: Caller) -> XcronTimers {
+        XcronTimers(operations: member.operations, caller: caller)
     }
 
-    private func query(_ call: ForeignCall, _ caller: Caller) async throws(Problem) -> Value {
-        let record = try await task(call, caller).record
+    private static func id(in call: ForeignCall) throws(Problem) -> XcronID {
+        let given = call.request.parameter("task_id")
+        let id = if let given { given } else { try body(of: call).text(at: "task_id") ?? "" }
+        guard UInt64(id) != nil else { throw Refusals.compat.noSuchTaskID() }
+        return XcronID(id)
+    }
+
+    /// `nil` for a task that is no job of its own.
+    private func job(_ id: XcronID, _ caller: Caller) async throws(Problem) -> ObjectRecord? {
+        do throws(Problem) {
+            return try await member.operations.editor.job("xcron/" + id.text, tenant: caller.tenant)
+                .record
+        } catch  where error.kind == .notFound { return nil }
+    }
+
+    private func query(_ record: ObjectRecord) async throws(Problem) -> Value {
         let original = try await member.operations.originals(of: [record.key])[0]?.document ?? [:]
         return [
             "task_id": .string(String(record.key.name.trimmingPrefix("xcron/"))),
@@ -143,12 +154,14 @@ final class XcronEndpoint: Endpoint {
             return true
         }
         guard isDue else { return }
-        let bound = SystemClock.wall.advanced(by: .zero - Self.keeping).unixMilliseconds / 1_000
+        let bound =
+            SystemClock.wall.advanced(by: .zero - XcronTimers.keeping).unixMilliseconds / 1_000
         Task { [operations = member.operations] in
             // What is beyond the limit is left to the next sweep.
             let over = try await operations.firstJobs(in: caller.tenant) { name, spec in
                 guard name.hasPrefix("xcron/") else { return false }
-                return spec.schedule.flatMap { Int64($0.trimmingPrefix("@at ")) } ?? .max < bound
+                let time = spec.schedule.flatMap { Int64($0.trimmingPrefix("@at ")) }
+                return time ?? XcronID.end(ofJob: name) ?? .max < bound
             }
             for (record, _) in over.jobs {
                 try await operations.removeAdopted(record, as: caller)

@@ -1,0 +1,152 @@
+// xcron's one-time tasks, as timers.
+
+internal import API
+internal import Documents
+internal import Imports
+internal import LockLease
+internal import Operations
+internal import Sealing
+internal import Vocabulary
+
+/// The id of a task that is a timer: four digits for its period, four for its URL, ten by chance.
+///
+/// Tasks with one URL that are due in the same four weeks share a job. No time that is past is
+/// accepted, so the job of a past period gets no more timers, and is deleted without a race.
+struct XcronID: Equatable {
+    private static let periodSeconds: Int64 = 28 * 86_400
+    private static let firstPeriod: Int64 = 1_000
+    private static let jobPrefix = "xcron/once-"
+
+    let text: String
+
+    /// `turn`: How many jobs were found to be those of other URLs.
+    init(due: Int64, url: String, turn: Int, chance: UInt64) {
+        let slot = Hashing.digest(Array("\(turn) \(url)".utf8)).low % 10_000
+        let rest = 100_000_000_000_000 + slot * 10_000_000_000 + chance % 10_000_000_000
+        text = "\(Self.firstPeriod + due / Self.periodSeconds)" + String(rest).dropFirst()
+    }
+
+    init(_ text: String) { self.text = text }
+
+    var job: String { Self.jobPrefix + text.prefix(8) }
+
+    /// The Unix time by which all timers of the job `name` are due; `nil` for other jobs.
+    static func end(ofJob name: String) -> Int64? {
+        let digits = name.dropFirst(jobPrefix.count)
+        guard name.hasPrefix(jobPrefix), digits.count == 8, let number = Int64(digits) else {
+            return nil
+        }
+        return (number / 10_000 - firstPeriod + 1) * periodSeconds
+    }
+}
+
+/// Makes, shows and deletes the tasks that are timers.
+struct XcronTimers {
+    /// A task that ran once can be asked about for so long.
+    static let keeping = Duration.seconds(7 * 86_400)
+    private static let turns = 4
+    /// What xcron says of a task, and a timer does not know.
+    private static let notes: Value = [
+        "created": ["type": "integer", "default": 0], "kind": ["type": "integer", "default": 1],
+    ]
+
+    let operations: Operations
+    let caller: Caller
+
+    /// Answers the id of a new task, or `nil` if it has to be a job of its own.
+    func create(_ task: XcronTask, due: Int64, at now: Instant) async throws(Problem) -> String? {
+        guard caller.may(.editJob), JSON.bytes(task.body).count < TimerData.byteLimit - 100 else {
+            return nil
+        }
+        var request = TimerRequest()
+        request.at = Instant(unixSeconds: due)
+        request.payload = task.body
+        request.parameters = ["created": .of(Int(now.unixSeconds)), "kind": task.type]
+        for turn in 0..<Self.turns {
+            let id = XcronID(due: due, url: task.url, turn: turn, chance: SecureRandom.seed())
+            guard try await makeSure(ofJob: id.job, for: task) else { continue }
+            let item = TimerItem(.set, id.text, request)
+            switch try await operations.changeTimers(of: id.job, [item], as: caller)[0].result {
+            case .created: return id.text
+            case .overQuota: throw Refusals.timers.tooManyTimers(caller.tenant)
+            case .kept, .replaced, .cancelled, .started, .retried, .nothingToRetry: continue
+            }
+        }
+        return nil
+    }
+
+    /// What `queryTask` says of `id`.
+    func query(_ id: XcronID) async throws(Problem) -> Value {
+        let timer = try await timer(id)
+        let notes = timer.plan.data.parameters
+        let body = (try? JSON.parse(Array(timer.plan.data.payload.utf8))) ?? [:]
+        return [
+            "task_id": .string(id.text), "create_time": .of(notes["created"]),
+            "type": .of(notes["kind"].flatMap { Int($0) }),
+            "format": .string("\(timer.plan.due.unixSeconds)"),
+            "callback": ["url": .of(try await url(ofJob: id.job)), "body": body],
+            "run_count": timer.hasStarted ? 1 : 0,
+        ]
+    }
+
+    /// Keeps `id` from starting, and from being found.
+    func delete(_ id: XcronID) async throws(Problem) {
+        _ = try await timer(id)
+        // A cancel alone leaves one that is done as it is.
+        var again = TimerRequest()
+        again.delay = Self.keeping
+        again.existing = Word(.replace)
+        let items = [TimerItem(.set, id.text, again), TimerItem(.cancel, id.text)]
+        _ = try await operations.changeTimers(of: id.job, items, as: caller)
+    }
+
+    private func timer(_ id: XcronID) async throws(Problem) -> TimerRecord {
+        do throws(Problem) {
+            let timer = try await operations.timer(id.text, of: id.job, as: caller)
+            if timer.state != .cancelled, !timer.isStopped { return timer }
+        } catch  where error.kind == .notFound {}
+        throw Refusals.compat.noSuchTaskID()
+    }
+
+    /// Makes the job `name` unless it is there; answers whether it calls the URL of `task`.
+    private func makeSure(ofJob name: String, for task: XcronTask) async throws(Problem) -> Bool {
+        if let known = try await url(ofJob: name) { return known == task.url }
+        let timers: Value = ["keep": .string(DurationText.format(Self.keeping))]
+        let spec = task.spec(sending: nil).with(["timers": timers, "parameters": Self.notes])
+        do throws(Problem) {
+            _ = try await operations.adopt(
+                name,
+                spec,
+                original: ["url": .string(task.url)],
+                as: caller
+            )
+            return true
+        } catch {
+            // Another request may have made it meanwhile. If not, older members know no timers, or
+            // the task is wrong, which the attempt at a job of its own will say.
+            return try await url(ofJob: name) == task.url
+        }
+    }
+
+    private func url(ofJob name: String) async throws(Problem) -> String? {
+        let key = ObjectKey(tenant: caller.tenant, kind: .job, name: name)
+        return try await operations.originals(of: [key])[0]?.document.text(at: "url")
+    }
+}
+
+/// What xcron's client has asked for, apart from the time.
+struct XcronTask {
+    let type: Value
+    let url: String
+    let body: Value
+
+    /// A job that calls as xcron does; without `body` it sends its timers' payloads.
+    func spec(sending body: Value?) -> Value {
+        var http: [String: Value] = [
+            "url": .verbatim(url), "method": "POST",
+            "headers": ["Content-Type": "application/json"],
+        ]
+        http["body"] = body.map { .verbatim(String(decoding: JSON.bytes($0), as: UTF8.self)) }
+        return ["timeout": "2s", "retries": ["limit": 2, "backoff": "1s"], "http": .object(http)]
+    }
+}
