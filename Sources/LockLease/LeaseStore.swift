@@ -245,10 +245,11 @@ package protocol LeaseStore: Sendable {
 
     /// Carries out `order` on timers of one job.
     ///
-    /// Each timer is linearizable, so a cancel and a claim of it exclude each other. Rules 3, 4 and 6
-    /// hold for each key. Any order but a claim may be sent again after an unknown outcome. What such
-    /// a claim has won is found among the running timers, by its nonce. etcd takes a large order in
-    /// several commits; if it meets an obstacle in between, the answers are of its first items.
+    /// Each timer is linearizable, so a cancel and a claim of it exclude each other. Rules 3, 4 and
+    /// 6 hold for each key. Any order but a claim may be sent again after an unknown outcome. What
+    /// such a claim has won is found among the running timers, by its nonce. etcd takes a large
+    /// order in several commits; if it meets an obstacle in between, the answers are of its first
+    /// items.
     ///
     /// - Throws: ``StoreError/sessionLost`` for a claim.
     func timers(

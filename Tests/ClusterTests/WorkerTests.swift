@@ -13,6 +13,36 @@ import Testing
         return (nodes.compactMap { cluster.members[$0]?.http }.joined(separator: ","), token)
     }
 
+    @Test func `in Swift set and cancel timers at whichever node answers`() async throws {
+        let cluster = try await TestCluster(nodes: 2, term: "20s")
+        let heard = Mutex<[String]>([])
+        let worker = Worker("billing") {
+            On("dun") { (level: Int, run: Run) in
+                heard.withLock { $0.append("\(run.timer ?? "") \(level)") }
+            }.byTimers(keep: .seconds(3_600))
+        }
+        let (url, token) = try await connection(cluster, "n1", "n2")
+        let nodes = Connection(url: url, token: token)
+        await cluster.crash("n1")
+        let working = Task { try await worker.run(at: nodes, grace: .zero, stoppingOn: []) }
+        defer { working.cancel() }
+        try await eventually("its job is there") {
+            try await cluster.items(of: "job list").count == 1
+        }
+        let timers = Timers(of: "dun", connection: nodes)
+        for key in ["a/1", "paid"] {
+            #expect(try await timers.set(key, in: .seconds(3_600), payload: 1))
+        }
+        #expect(try await timers.set("a/1", in: .zero, payload: 2) == false)
+        #expect(try await timers.cancel("paid"))
+        #expect(try await timers.set("a/1", at: Date(), payload: 3, replacing: true))
+        await eventually("it is called") { heard.withLock(\.self) == ["a/1 3"] }
+        #expect(try await timers.cancel("a/1") == false)
+        await #expect(throws: WorkerError.self) {
+            try await Timers(of: "other", connection: nodes).cancel("a/1")
+        }
+    }
+
     @Test func `in Swift declare jobs, run them, are killed and drained, and outlive a node`()
         async throws
     {

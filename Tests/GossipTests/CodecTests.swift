@@ -250,6 +250,17 @@ enum Samples {
         .signal(0, .settled(settled), from: NodeName("web-1")),
         .signal(0, .passed(settled), from: NodeName("web-1")),
         .signal(0, .ran(lastNodes), from: NodeName("web-1")),
+        .signal(
+            0,
+            .timers(
+                TimerHint(
+                    job: UID("01K00000000000000000000000"),
+                    at: Instant(unixSeconds: 1_800_000_000),
+                    lanes: TimerLanes(lane: 15)
+                )
+            ),
+            from: NodeName("web-1")
+        ),
         .signal(0, .triggers, from: NodeName("web-1")), .signalAck(9),
     ]
     static let sheet = RosterSnapshot(sender: sender, statements: [statement, statement])

@@ -4,7 +4,8 @@ import Vocabulary
 @testable import LockLease
 
 @Suite struct `A rate` {
-    /// The milliseconds at which a greedy claimant starts runs, who comes up to `lateness` too late.
+    /// The milliseconds at which a greedy claimant starts runs, who comes up to `lateness` too
+    /// late.
     private func starts(_ rate: StartRate, lateness: Int, periods: Int64) -> [Int64] {
         var random = SeededGenerator(seed: UInt64(rate.count))
         var bytes: [UInt8]?

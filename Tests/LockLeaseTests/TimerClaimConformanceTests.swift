@@ -135,7 +135,8 @@ import Vocabulary
                 && listed.map(\.place) == listed.map(\.place).sorted()
         )
         var all: [TimerID] = []
-        while case let page = try await timers.bench.other.timers(.all(after: all.last, limit: 400)),
+        let store = timers.bench.other
+        while case let page = try await store.timers(.all(after: all.last, limit: 400)),
             !page.isEmpty
         { all += page.map(\.id) }
         #expect(Set(all).count == 990 && all == all.sorted())

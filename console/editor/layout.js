@@ -173,6 +173,20 @@ export const sections = () => [
     ],
   ],
   [
+    t`Timers and webhook`,
+    [
+      ['timers.keep', t`Keep ended timers for`],
+      ['timers.deadline', t`Timers expire after`],
+      ['hook.verify', t`Signature of the webhook`],
+      ['hook.secret', t`Its secret`],
+      ['hook.header', t`Header with the token`],
+      ['hook.key', t`What names a delivery`],
+      ['hook.only', t`Only requests with`],
+      ['hook.parameters', t`Parameters from the request`],
+      ['hook.payload', t`The task gets the body`],
+    ],
+  ],
+  [
     t`Calendars and clock changes`,
     [
       ['calendar.only', t`Only on days of calendar`],

@@ -99,6 +99,7 @@ export function causeText(run) {
     queued: t`Its turn in the queue`,
     replacement: t`Replacing a run`,
     backfill: t`A backfill`,
+    timer: t`The timer ${run.cause_detail}`,
   };
   return texts[run.cause] ?? run.cause;
 }

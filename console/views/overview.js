@@ -85,7 +85,7 @@ const marks = ({ unstable, paused, well_since, silence }) => [
 /** @param {Trouble} trouble */
 function troubleRow(trouble) {
   const { kind, job, name, what, what_coded, hint, run, last, count = 0, said } = trouble;
-  const isTyped = ['sealed', 'messages', 'worker'].includes(kind);
+  const isTyped = ['sealed', 'messages', 'worker', 'timers'].includes(kind);
   const row = count > 1 && ` · ${t`${count < 20 ? count : '20+'} times in a row`}`;
   return h(
     'li',

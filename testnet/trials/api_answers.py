@@ -219,6 +219,20 @@ def workers(api: API) -> None:
         api("POST /v1/apps/{app}:" + verb, app="billing")
 
 
+def timers(api: API) -> None:
+    """At a master or a node, with a job for each."""
+    name = f"timed-{api.url[-4:]}"
+    api.cluster.ask("POST", "apply", {"items": [{"kind": "secret", "name": name, "spec": {"value": api.cluster.token}}]})
+    api.cluster.add({name: {"shell": "exit 1", "hook": {"verify": "token", "secret": name}}})
+    api("PUT /v1/jobs/{name}/timers/{key}", {"in": "0s", "payload": [1]}, name=name, key="a")
+    eventually(lambda: api("GET /v1/jobs/{name}/timers/{key}", name=name, key="a")["state"] == "failed")
+    api("POST /v1/jobs/{name}/timers/{key}:retry", name=name, key="a")
+    api("POST /v1/jobs/{name}/timers:batch", {"items": [{"key": "b", "in": "1h"}, {"key": "a", "op": "cancel"}]}, name=name)
+    api("DELETE /v1/jobs/{name}/timers/{key}", name=name, key="b")
+    api("POST /hooks/{owner}/{job}", owner="default", job=name)
+    api("GET /v1/jobs/{name}/timers", name=name)
+
+
 def node(api: API) -> None:
     """A node has a description of its own."""
     there = API(api.cluster, "n1")
@@ -240,6 +254,7 @@ def node(api: API) -> None:
     for operation in there.operations:
         if operation.startswith("GET") and "{" not in operation:
             there(operation)
+    timers(there)
     refusals(there)
     api.faults += [f"at a node: {fault}" for fault in there.faults]
     api.faults += [f"at a node: {name} was not tried" for name in there.operations.keys() - there.granted - NEVER_GRANTED_BY_NODES.keys()]
@@ -345,7 +360,7 @@ def main() -> None:
         try:
             jobs(api)
             messages(api, Providers())
-            for visit in runs, chains, people, workers, node, lists, restore, deletions, members, refusals:
+            for visit in runs, chains, people, workers, timers, node, lists, restore, deletions, members, refusals:
                 visit(api)
         finally:
             print(*dict.fromkeys(api.faults), sep="\n")

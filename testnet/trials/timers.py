@@ -118,6 +118,20 @@ def hooks() -> None:
         check("each has started once", [call[1:] for call in shop.calls] == [("msg_1", body.encode()), ("evt_1", body.encode())])
 
 
+def scene() -> None:
+    shop = Shop()
+    text = (ROOT / "examples/scenes/unpaid-order.yaml").read_text().replace("https://shop.example.com/", shop.job["http"]["url"])
+    with Cluster() as cluster:
+        cluster.rota("secret", "set", "stripe-hook", text="whsec_example")
+        cluster.rota("apply", "--yes", "-f", "-", text=text)
+        cluster.rota("timer", "cancel", "cancel-order", "4711")
+        for order in "4711", "4712":
+            cluster.rota("timer", "set", "cancel-order", order, "--in", "0s")
+        eventually(lambda: counts(cluster, "cancel-order") == {"done": 1, "cancelled": 1})
+        cluster.rota("timer", "cancel", "cancel-order", "4712", codes=(5,))
+        check("of two orders, only the unpaid one is cancelled", [call[1] for call in shop.calls] == ["4712"])
+
+
 def backup() -> None:
     shop = Shop()
     with Cluster() as old, Cluster() as new:
@@ -238,5 +252,5 @@ def torment_etcd() -> None:
 
 
 if __name__ == "__main__":
-    for part in choose([tasks, hooks, backup, rate, torment_sqlite, torment_postgres, torment_etcd], sys.argv[1:], long=[]):
+    for part in choose([tasks, hooks, scene, backup, rate, torment_sqlite, torment_postgres, torment_etcd], sys.argv[1:], long=[]):
         part()

@@ -69,6 +69,30 @@ public struct Handler: Sendable {
         }
         return handler
     }
+
+    /// Declares a job of this handler's name that ``Timers`` start; its payload is the timer's.
+    ///
+    /// - Parameters:
+    ///   - keep: For how long the key of a timer that is over starts nothing more; a day by
+    ///     default.
+    ///   - retries: How often a failure is tried again.
+    ///   - timeout: After how long a run is cancelled.
+    /// - Returns: The handler with one more job.
+    public func byTimers(
+        keep: Duration? = nil,
+        retries: Int? = nil,
+        timeout: Duration? = nil
+    ) -> Self {
+        var handler = self
+        handler.jobs.append { [name] in
+            var spec: [String: JSON] = ["worker": .object(["handler": .text(name)])]
+            spec["timers"] = .object(keep.map { ["keep": .text("\($0.milliseconds)ms")] } ?? [:])
+            spec["retries"] = retries.map(JSON.integer)
+            spec["timeout"] = timeout.map { .text("\($0.milliseconds)ms") }
+            return .object(["name": .text(name), "spec": .object(spec)])
+        }
+        return handler
+    }
 }
 
 /// Collects handlers, also from `if` and `for`.

@@ -1,5 +1,6 @@
 // Every limit that people and programs can run into, as one list.
 
+internal import API
 internal import CronEval
 internal import Documents
 internal import HTTPService
@@ -31,8 +32,10 @@ package struct StatedLimit: Equatable, Sendable {
             Self("token_rate", tokenRate), Self("tenant_rate", tenantRate),
             Self("burst_seconds", Int(burst.components.seconds)),
         ]
-        return [rates, ofRequests, ofAnswers, ofEdits, ofJobs, ofRuns, ofMessages, ofWorkers]
-            .flatMap(\.self)
+        return [
+            rates, ofRequests, ofAnswers, ofEdits, ofJobs, ofRuns, ofTimers, ofMessages, ofWorkers,
+        ]
+        .flatMap(\.self)
     }
 
     /// The amounts of `limits` by their names.
@@ -114,6 +117,12 @@ package struct StatedLimit: Equatable, Sendable {
         Self("passed_results_bytes", InputName.travellingBytes),
         Self("backfill_instants", BackfillWish.most),
         Self("waiting_starts", WaitingStarts.limit),
+    ]
+
+    private static let ofTimers = [
+        Self("timer_key_bytes", TimerKey.byteLimit),
+        Self("timer_bytes", TimerData.byteLimit),
+        Self("timer_batch", TimerBatchRequest.limit),
     ]
 
     private static let ofMessages = [

@@ -6,7 +6,8 @@ internal import Platform
 package import Vocabulary
 
 extension RunOrder {
-    /// The same for every attempt at a run, and another for every shard, timer and round of a timer.
+    /// The same for every attempt at a run, and another for every shard, timer and round of a
+    /// timer.
     var idempotencyKey: String {
         let key = grant.key
         let parts = [

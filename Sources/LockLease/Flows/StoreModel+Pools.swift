@@ -124,7 +124,8 @@ extension StoreModel {
 
     mutating func save(_ pace: StartPace, of pool: PoolName) { ledger[pool.paceKey] = pace.bytes }
 
-    /// The free places, those of them that `job` may have, and the use to write down if it takes any.
+    /// The free places, those of them that `job` may have, and the use to write down if it takes
+    /// any.
     ///
     /// `goesFirst`: Whether a start that is due, of a job with that priority, has precedence.
     private mutating func places(

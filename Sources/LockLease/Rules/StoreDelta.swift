@@ -62,7 +62,8 @@ package struct StoreDelta: Equatable {
     /// Whether the call changed nothing at all, so that nothing need be written.
     package var isEmpty: Bool { !counters.isChanged }
 
-    /// By how many the timers in each state have become more; `before` is the slice that it was made from.
+    /// By how many the timers in each state have become more; `before` is the slice that it was
+    /// made from.
     package func timerCounts(from before: StoreModel) -> [(state: TimerState, change: Int64)] {
         var counts: [TimerState: Int64] = [:]
         for entry in timers.put { counts[entry.value.state, default: 0] += 1 }

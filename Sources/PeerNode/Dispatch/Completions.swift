@@ -6,7 +6,8 @@ package import Vocabulary
 
 /// Carries completions to the store; none is dropped before the store has answered for it.
 ///
-/// Each ``CommitLane`` has its own queue, and so have the timers of each job: an end waits only for those of its lane.
+/// Each ``CommitLane`` has its own queue, and so have the timers of each job: an end waits only for
+/// those of its lane.
 package actor Completions {
     /// One finished run.
     package struct Item: Sendable {

@@ -19,7 +19,8 @@ package import Vocabulary
 /// - an advisory lock of the list: edits take it for themselves, and whoever decides by calendars
 ///   or names shares it.
 ///
-/// In this order: tenants' flows, list, cursors or timers, ledger or quotas, session, the store's own row.
+/// In this order: tenants' flows, list, cursors or timers, ledger or quotas, session, the store's
+/// own row.
 ///
 /// Runs on a thread of its own, since it waits for the server; renewals and notifications have one
 /// each, and so has each of the ``FlowLanes``. Between BEGIN and COMMIT nothing suspends. The

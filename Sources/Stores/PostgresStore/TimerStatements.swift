@@ -49,7 +49,8 @@ enum TimerStatements {
             Step(
                 """
                 \(select) WHERE \(isWaiting) AND at BETWEEN $4 AND \(start)
-                AND (at<=\(start)-$5 OR \(isInLanes)) ORDER BY at, mark LIMIT $6 FOR UPDATE SKIP LOCKED
+                AND (at<=\(start)-$5 OR \(isInLanes))
+                ORDER BY at, mark LIMIT $6 FOR UPDATE SKIP LOCKED
                 """,
                 [
                     .text(order.job), .integer(Int64(claim.lanes.rawValue)), clock,
@@ -74,7 +75,8 @@ enum TimerStatements {
     static func probes(of claim: TimerClaim, _ job: UID, clock: Parameter) -> [Step] {
         let sql = """
             SELECT at, mark FROM timer WHERE \(isWaiting) AND at>\(start)+$4
-            AND at<=\(start)+\(TimerClaim.horizon.milliseconds) AND \(isInLanes) ORDER BY at, mark LIMIT 1
+            AND at<=\(start)+\(TimerClaim.horizon.milliseconds) AND \(isInLanes)
+            ORDER BY at, mark LIMIT 1
             """
         return claim.probes(at: .epoch).map { probe in
             Step(

@@ -162,7 +162,8 @@ extension StoreFile {
         }
         for (state, change) in delta.timerCounts(from: before) {
             try run(
-                "INSERT INTO timer_count VALUES(?, ?, ?) ON CONFLICT DO UPDATE SET count=count+excluded.count",
+                "INSERT INTO timer_count VALUES(?, ?, ?) ON CONFLICT DO UPDATE SET "
+                    + "count=count+excluded.count",
                 [.text(job.text), .integer(state.code), .integer(change)]
             )
         }

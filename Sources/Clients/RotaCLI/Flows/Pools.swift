@@ -12,6 +12,7 @@ extension PoolSpec: CommandedSpec {
         noun.example = ("db", ["limit=3"])
         noun.columns = [
             .field(Self.self, \.limit), use("RUNNING", \.running), use("WAITING", \.waiting),
+            .field(Self.self, \.rate),
         ]
         let command = noun.setCommand(
             more: "A number alone is the limit, and adds the pool if there is none.",

@@ -8,7 +8,8 @@ extension RotaTable {
             "timer set",
             "Have a job start once, at a time and with data of its own",
             details:
-                "The job needs timers in its spec. A key that is there already stays as it is, also if it has run or was cancelled.",
+                "The job needs timers in its spec. A key that is there already stays as it "
+                + "is, also if it has run or was cancelled.",
             arguments: [Timers.job, Timers.key],
             options: [
                 Timers.delay, Timers.time.option, Timers.payload, Running.parameter, Timers.replace,
@@ -33,7 +34,9 @@ extension RotaTable {
             "timer cancel",
             "Keep timers from starting",
             details:
-                "Exits with 5 if one has started. Its run goes on, and no further attempt follows. Cancelling a failed timer takes it off the list of what is wrong.",
+                "Exits with 5 if one has started. Its run goes on, and no further attempt "
+                + "follows. Cancelling a failed timer takes it off the list of what is "
+                + "wrong.",
             arguments: [Timers.job, Timers.keys],
             options: [Timers.cancelled, confirmed],
             examples: [Example("rota timer cancel cancel-order 4711", "The order is paid.")]

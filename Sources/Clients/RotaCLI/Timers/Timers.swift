@@ -185,7 +185,8 @@ enum Timers {
         return .done
     }
 
-    /// Goes through the timers in a state page by page, but not on to those that get there meanwhile.
+    /// Goes through the timers in a state page by page, but not on to those that get there
+    /// meanwhile.
     private static func change(
         _ operation: TimerItem.Operation,
         all word: String,

@@ -65,7 +65,8 @@ struct BackupRoutes: Sendable {
             return (page, next ?? .timers(after: nil))
         case .timers(let last):
             let timers = try await backup.timers(after: last)
-            // A backup without timers has no word of them, and so an earlier release can restore it.
+            // A backup without timers has no word of them, and so an earlier release can restore
+            // it.
             guard let last = timers.last else {
                 return try await contents(at: .skips(.init(job: nil)), of: backup)
             }

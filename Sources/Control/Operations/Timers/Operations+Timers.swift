@@ -65,7 +65,8 @@ extension Operations {
         return timer
     }
 
-    /// Hands the timers of a job in `state` to `take`, in the order of their times, until it answers `false`.
+    /// Hands the timers of a job in `state` to `take`, in the order of their times, until it
+    /// answers `false`.
     ///
     /// - Returns: Whether it has had all.
     package func readTimers(
@@ -88,7 +89,8 @@ extension Operations {
 
     /// Makes the `changes` that fit the job as it is in the store at the commit.
     ///
-    /// This member's copy of the list is tried first, and so a refusal counts only once it is fresh.
+    /// This member's copy of the list is tried first, and so a refusal counts only once it is
+    /// fresh.
     func changeTimers(
         of key: ObjectKey,
         as caller: Caller? = nil,
@@ -117,6 +119,7 @@ extension Operations {
     }
 
     /// A token of an app reaches the app's jobs, and that of its code those which it carries out.
+    ///
     /// Of other names it does not learn whether they are jobs.
     private func reach(
         _ key: ObjectKey,

@@ -30,8 +30,10 @@ package final class TimerRefusals: Catalogue {
         "timers-left",
         .conflict,
         "{job} has {count} timers that wait, run or have failed, and would start none of them.",
-        hint:
-            "See them: rota timer list {job}. Or cancel them: rota timer cancel {job} --state waiting"
+        hint: """
+            See them: rota timer list {job}. Or cancel them: rota timer cancel {job} \
+            --state waiting
+            """
     )
     package let noSuchTimer = Refusal<String, String>(
         "no-such-timer",
@@ -48,7 +50,10 @@ package final class TimerRefusals: Catalogue {
     package let timerMayHaveStarted = Refusal<String>(
         "timer-may-have-started",
         .conflict,
-        "The timer {key} may have started before the store was restored. No further attempt follows."
+        """
+        The timer {key} may have started before the store was restored. No further \
+        attempt follows.
+        """
     )
     package let timerNotFailed = Refusal<String, String>(
         "timer-not-failed",
@@ -59,7 +64,10 @@ package final class TimerRefusals: Catalogue {
     package let tooManyTimers = Refusal<String>(
         "too-many-timers",
         .quota,
-        "Tenant {tenant} keeps as many timers as it may. Those that are over count until their job's timers.keep has passed.",
+        """
+        Tenant {tenant} keeps as many timers as it may. Those that are over count until \
+        their job's timers.keep has passed.
+        """,
         hint: "Shorten timers.keep, or: rota tenant set {tenant} timers=NUMBER"
     )
     package let timerJobChanging = Refusal<String>(
@@ -90,7 +98,10 @@ package final class TimerRefusals: Catalogue {
     )
     package let payloadNotTaken = Sentence<String>(
         "payload-not-taken",
-        "the task of {job} would not get it; leave it out, or give the job a task without input or body of its own, by POST if it is HTTP"
+        """
+        the task of {job} would not get it; leave it out, or give the job a task without \
+        input or body of its own, by POST if it is HTTP
+        """
     )
     package let timerFieldOfSet = PlainSentence(
         "timer-field-of-set",

@@ -30,12 +30,13 @@ extension PoolSpec: Document {
             .parsed(
                 .phrase(forms: ["N/s", "N/m", "N/h"], pattern: "^[0-9]+/[smh]$"),
                 advice:
-                    "1 to \(StartRate.counts.upperBound) by the second, minute or hour, as in 500/s",
+                    "1 to \(StartRate.counts.upperBound) a second, minute or hour, as in 500/s",
                 parse: StartRate.init,
                 text: \.description
             ),
             help:
-                "How many runs of its jobs may start in any second, minute or hour, in the whole cluster.",
+                "How many runs of its jobs may start in any second, minute or hour, in the "
+                + "whole cluster.",
             example: "500/s"
         ),
         Field(

@@ -240,7 +240,8 @@ extension JobSpec: Document {
             \.hook,
             .document,
             help:
-                "Lets signed requests to `/hooks/TENANT/JOB` start the task, as timers that are due at once.",
+                "Lets signed requests to `/hooks/TENANT/JOB` start the task, as timers "
+                + "that are due at once.",
             example: ["verify": "github", "secret": "github-hook"]
         ),
     ]

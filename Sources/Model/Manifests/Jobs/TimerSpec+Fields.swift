@@ -12,14 +12,16 @@ extension TimerSpec: Document {
             \.keep,
             .duration(in: .seconds(60)...(.seconds(400 * 86_400))),
             help:
-                "How long a timer is kept once it is done, cancelled or expired. So long its key starts nothing more."
+                "How long a timer is kept once it is done, cancelled or expired. So long "
+                + "its key starts nothing more."
         ),
         Field(
             "deadline",
             \.deadline,
             .duration(in: .seconds(1)...(.seconds(400 * 86_400))),
             help:
-                "A timer that has not started so long after its time expires. Without it, none does.",
+                "A timer that has not started so long after its time expires. Without it, "
+                + "none does.",
             example: "1h"
         ),
     ])
@@ -58,7 +60,8 @@ extension HookSpec: Document {
                 $0
             },
             help:
-                "With `token`: the header that has it. By default it follows `Bearer` in `Authorization`.",
+                "With `token`: the header that has it. By default it follows `Bearer` in "
+                + "`Authorization`.",
             example: "X-Gitlab-Token"
         ),
         Field(
@@ -66,7 +69,8 @@ extension HookSpec: Document {
             \.key,
             .part,
             help:
-                "With `token`: the header or JSON pointer that names a delivery. By default its body does.",
+                "With `token`: the header or JSON pointer that names a delivery. By "
+                + "default its body does.",
             example: "X-Gitlab-Event-UUID"
         ),
         Field(
@@ -74,7 +78,8 @@ extension HookSpec: Document {
             \.only,
             .conditions,
             help:
-                "Headers and JSON pointers with the values that a request must have. Others start nothing.",
+                "Headers and JSON pointers with the values that a request must have. "
+                + "Others start nothing.",
             example: ["/ref": "refs/heads/main"]
         ),
         Field(

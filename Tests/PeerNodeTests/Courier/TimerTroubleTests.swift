@@ -1,0 +1,38 @@
+// When the timers of a job need somebody.
+
+import Courier
+import LockLease
+import Manifests
+import Testing
+import Vocabulary
+
+@Suite struct `The trouble of timers` {
+    private static let now = Instant(unixSeconds: 1_800_000_000)
+    private let job = Job(spec: JobSpec(task: .shell(ShellTask(command: "true"))))
+
+    private func ago(_ seconds: Int) -> Instant { Self.now.advanced(by: .seconds(-seconds)) }
+
+    /// `ages`: For how many seconds the oldest in each state has been in it.
+    private func code(_ ages: [TimerState: Int], of job: Job) -> String? {
+        var timers = TimerCensus.Job()
+        timers.counts = ages.mapValues { _ in 2 }
+        timers.oldest = ages.mapValues(ago)
+        return TimerTrouble(timers, of: job, at: Self.now)?.reason.code
+    }
+
+    @Test(arguments: [
+        ([TimerState.waiting: 59, .running: 900, .expired: 900], nil),
+        ([.waiting: 60], "timers-late"), ([.failed: 1, .done: 0], "timers-failed"),
+        ([.failed: 1, .waiting: 60], "timers-failed"),
+    ])
+    func `is a failure, or a minute's wait`(ages: [TimerState: Int], expected: String?) {
+        #expect(code(ages, of: job) == expected)
+    }
+
+    @Test func `counts the wait from the end of a pause`() {
+        let paused = job.paused(reason: "stocktaking", at: ago(900))
+        #expect(code([.waiting: 600], of: paused) == nil)
+        #expect(code([.waiting: 600], of: paused.resumed(at: ago(59))) == nil)
+        #expect(code([.waiting: 600], of: paused.resumed(at: ago(60))) == "timers-late")
+    }
+}
