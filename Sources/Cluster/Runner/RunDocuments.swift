@@ -19,9 +19,7 @@ extension RunOrder {
         members[.digest] = .string(grant.digest.description)
         members[.tenant] = .string(name.tenant)
         members[.name] = .string(name.name)
-        members[.body] = .string(
-            String(decoding: JobDocument.encodeBody(Job(spec: spec)), as: UTF8.self)
-        )
+        members[.body] = .string(SpecTexts.shared.text(of: spec, grant.digest))
         if !grant.inputs.isEmpty {
             members[.inputs] = .object(grant.inputs.mapValues { .string($0) })
         }
@@ -39,7 +37,7 @@ extension RunOrder {
             let digest = Digest(members.text(.digest)),
             let tenant = members[.tenant]?.string, let name = members[.name]?.string,
             let body = members[.body]?.string,
-            let job = try? JobDocument.decodeBody(Array(body.utf8)),
+            let spec = SpecTexts.shared.spec(of: body, digest),
             let node = members[.node]?.string, let session = members[.session]?.integer
         else { return nil }
         self.init(
@@ -51,7 +49,7 @@ extension RunOrder {
                 digest: digest
             ),
             name: ObjectKey(tenant: tenant, kind: .job, name: name),
-            spec: job.spec,
+            spec: spec,
             node: NodeName(node),
             session: SessionID(session)
         )

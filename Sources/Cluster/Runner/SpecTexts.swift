@@ -1,0 +1,38 @@
+// The specs of the last orders, each with its text.
+
+internal import Manifests
+internal import Synchronization
+internal import Vocabulary
+
+/// Writes and reads specs, and remembers the last few: timers bring the same one by the thousand.
+final class SpecTexts: Sendable {
+    static let shared = SpecTexts()
+
+    private static let limit = 8
+    private static let textBytes = 8 << 10
+
+    private let known = Mutex<[(digest: Digest, spec: JobSpec, text: String)]>([])
+
+    /// `digest` is the job's; it tells specs apart whose texts differ only in their normal form.
+    func text(of spec: JobSpec, _ digest: Digest) -> String {
+        let found = known.withLock { $0.last { $0.digest == digest && $0.spec == spec } }
+        if let found { return found.text }
+        let text = String(decoding: JobDocument.encodeBody(Job(spec: spec)), as: UTF8.self)
+        remember(spec, text, digest)
+        return text
+    }
+
+    /// `nil` if this release cannot read `text`.
+    func spec(of text: String, _ digest: Digest) -> JobSpec? {
+        let found = known.withLock { $0.last { $0.digest == digest && $0.text == text } }
+        if let found { return found.spec }
+        guard let spec = try? JobDocument.decodeBody(Array(text.utf8)).spec else { return nil }
+        remember(spec, text, digest)
+        return spec
+    }
+
+    private func remember(_ spec: JobSpec, _ text: String, _ digest: Digest) {
+        guard text.utf8.count <= Self.textBytes else { return }
+        known.withLock { $0 = $0.suffix(Self.limit - 1) + [(digest, spec, text)] }
+    }
+}

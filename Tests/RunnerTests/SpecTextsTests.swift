@@ -1,0 +1,23 @@
+// Specs that are remembered on their way to the runner.
+
+import Testing
+import Vocabulary
+
+@testable import Runner
+
+@Suite struct `Remembered specs` {
+    @Test func `are never taken for others, however alike`() throws {
+        let writer = SpecTexts()
+        let reader = SpecTexts()
+        // The first two are equal as strings, and name different files.
+        let commands = ["cat \u{E9}", "cat e\u{301}"] + (0..<10).map { "echo \($0)" }
+        for index in [0, 1, 0, 1] + commands.indices + [0] {
+            let spec = JobSpec(task: .shell(ShellTask(command: commands[index])))
+            let digest = Digest(high: 0, low: index == 1 ? 1 : 0)
+            let text = writer.text(of: spec, digest)
+            let back = try #require(reader.spec(of: text, digest))
+            #expect(Array(SpecTexts().text(of: back, digest).utf8) == Array(text.utf8))
+            #expect(Array(SpecTexts().text(of: spec, digest).utf8) == Array(text.utf8))
+        }
+    }
+}
