@@ -63,7 +63,7 @@ package struct SessionView: Equatable, Sendable {
     package let isLive: Bool
     /// Whether the process behind it is certainly gone; only a store on one host can tell.
     package let isGone: Bool
-    package let openRuns: Int
+    package var openRuns: Int
 
     package init(
         id: SessionID,

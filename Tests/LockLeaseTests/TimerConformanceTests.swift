@@ -143,6 +143,31 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
+    func `is set again by a replacement that is just as the cancelled one`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let timers = try await TimerBench(backEnd)
+        try await timers.set()
+        try await timers.change(.cancel)
+        #expect(try await timers.change(.set(timers.setting(0, replacing: true))) == .replaced)
+        #expect(try await timers.take().keys == ["k"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `expires although its attempts come back, and has time again when it is retried`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let timers = try await TimerBench(backEnd)
+        try await timers.set()
+        timers.bench.advance(to: 50)
+        try await timers.end(timers.take(), as: .returned)
+        timers.bench.advance(to: 61)
+        #expect(try await timers.claim { $0.deadline = .seconds(60) }.grants.isEmpty)
+        #expect(try await timers.change(.retry) == .retried)
+        #expect(try await timers.claim { $0.deadline = .seconds(60) }.grants.keys == ["k"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
     func `expires only if its first attempt is too late`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerBench(backEnd, ["retries": 1])
         try await timers.set("retried")

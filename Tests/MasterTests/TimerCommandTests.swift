@@ -133,6 +133,17 @@ private struct TimerDesk {
         }
     }
 
+    @Test func `take the earliest time for one that a backup can hold`() async throws {
+        try await TimerDesk.with { timers async throws in
+            let answer = try await timers.yard.ask(
+                "PUT",
+                path + "/a",
+                ["at": "0001-01-01T00:00:00+01:00"]
+            )
+            #expect(answer.document["due"] == "1970-01-01T00:00:00Z")
+        }
+    }
+
     @Test func `refuse a payload that would not reach the task`() async throws {
         try await TimerDesk.with { timers async throws in
             let body: Value = ["in": "1h", "payload": 1]
@@ -247,6 +258,29 @@ private struct TimerDesk {
             #expect(await desk.done("audit list").output.contains("timer.retry"))
             #expect(try await timers.run(as: .succeeded).count == 2)
             #expect(await desk.rota("status").output.contains("timers that") == false)
+        }
+    }
+
+    @Test func `repair a timer, and not its run`() async throws {
+        try await TimerDesk.with { timers async throws in
+            await timers.desk.done("timer set order a --in 0s")
+            let run = try #require(try await timers.run(as: .failed).first).run
+            for (verb, body) in [("retry", [:]), ("mark", ["state": "succeeded"])]
+                as [(String, Value)]
+            {
+                let answer = try await timers.yard.ask("POST", "/v1/runs/\(run):\(verb)", body)
+                #expect(answer.document["code"] == "run-of-timer", "\(answer.document)")
+            }
+        }
+    }
+
+    @Test(arguments: [
+        "set order .. --in 0s", "show order .", "cancel order a ..", "retry order ..",
+    ])
+    func `send no key that would lead to the job itself`(line: String) async throws {
+        try await TimerDesk.with { timers async throws in
+            #expect(await timers.desk.rota("timer " + line).errors.contains("not only dots"))
+            #expect(try await timers.yard.ask("GET", TimerDesk.path).document["items"] == [])
         }
     }
 

@@ -17,6 +17,14 @@ import Vocabulary
         return hook
     }
 
+    @Test func `is read with numbers of any size, and with halves of characters`() throws {
+        let text = #"{"id":12345678901234567890123,"name":"\ud83d"}"#
+        let delivery = HookDelivery(headers: [], body: Array(text.utf8))
+        #expect(
+            try delivery.change(by: hook(.stripe), of: spec)?.key.text == "12345678901234567890123"
+        )
+    }
+
     private func headers(
         _ scheme: HookSpec.Scheme,
         age: Int64 = 0

@@ -60,6 +60,8 @@ def tasks() -> None:
         script = 'echo "$ROTA_TIMER $KEY $(cat)"'
         cluster.add({"call": shop.job, "say": {"timers": {}, "shell": {"command": script, "environment": {"KEY": "<{{timer}}>"}}}})
         cluster.add({"hang": {"timers": {}, "retries": 3, "shell": "sleep 600"}})
+        wrapping = {"app": "shop", "handler": "cancel", "payload": {"shop": "eu", "order": "{{payload}}"}}
+        cluster.add({"wrap": {"timers": {}, "worker": wrapping}})
         token = cluster.worker_token("shop")
         node = cluster.url_of("n1")
         worker = rota_worker.Worker("shop")
@@ -72,6 +74,8 @@ def tasks() -> None:
         cluster.url = node
         for job in "call", "say", "hang":
             cluster.ask("PUT", f"jobs/{job}/timers/order:1", {"in": "50ms", "payload": {"name": 7}})
+        cluster.ask("PUT", "jobs/wrap/timers/w", {"in": "0s", "payload": 7})
+        check("a worker's own payload takes the timer's in", eventually(lambda: heard).pop() == ("w", {"shop": "eu", "order": "7"}))
         timers = rota_worker.Timers("cancel", node, token)
         assert timers.set(1, 0, {"order": 1}) and timers.set(2, timedelta(hours=1)) and not timers.set(2, datetime.now(timezone.utc))
         eventually(lambda: heard and shop.calls)
@@ -89,6 +93,20 @@ def tasks() -> None:
         check("a run without a word has no log", not silent.text or silent.json()["code"] == "log-of-silent-timer")
         cluster.rota("run", "kill", runs["hang"], "--yes")
         check("a kill ends a timer for good", eventually(lambda: counts(cluster, "hang")["cancelled"]))
+
+
+def drain() -> None:
+    with Cluster() as cluster:
+        cluster.rota("tenant", "set", "shop", "jobs=5")
+        cluster.add({"hang": {"timers": {}, "shell": "sleep 600"}}, tenant="shop")
+        cluster.rota("timer", "set", "hang", "a", "--in", "0s", "--tenant", "shop")
+        run = eventually(lambda: cluster.ask("GET", "jobs/hang/timers/a", tenant="shop")["run"])
+        check("a timer's run counts for the cluster", cluster.ask("GET", "cluster", tenant="shop")["running"] == 1)
+        check("for its node", " 1/64" in cluster.rota("node", "list"))
+        removal = cluster.session.delete(f"{cluster.url}/v1/tenants/shop", headers={"If-Match": "*"})
+        check("and for its tenant, which cannot be removed", "runs under way" in removal.text)
+        cluster.rota("node", "drain", "n1", "--deadline", "1s", "--yes")
+        check("a drain's deadline kills it", eventually(lambda: cluster.ask("GET", f"runs/{run}", tenant="shop")["state"] == "killed"))
 
 
 def hooks() -> None:
@@ -224,6 +242,7 @@ def torment(store: str) -> None:
             cluster.testnet(cure, member)
         for client in clients:
             client.join()
+        eventually(lambda: cluster.session.get(f"{cluster.url}/v1/jobs/call/timers?limit=1").ok, what="the store is back")
         eventually(lambda: not {"waiting", "running"} & counts(cluster, "call").keys(), 120, "every timer has its verdict")
         timers = {timer["key"]: timer for timer in cluster.all("jobs/call/timers")}
         states = Counter(timer["state"] for timer in timers.values())
@@ -252,5 +271,5 @@ def torment_etcd() -> None:
 
 
 if __name__ == "__main__":
-    for part in choose([tasks, hooks, scene, backup, rate, torment_sqlite, torment_postgres, torment_etcd], sys.argv[1:], long=[]):
+    for part in choose([tasks, drain, hooks, scene, backup, rate, torment_sqlite, torment_postgres, torment_etcd], sys.argv[1:], long=[]):
         part()

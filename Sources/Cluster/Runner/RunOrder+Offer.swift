@@ -23,9 +23,11 @@ extension RunOrder {
 
     /// What a poll is answered with; `nil` if this is no worker's, or cannot be filled.
     package var offer: Value? {
-        guard case .worker(let task) = spec.task,
-            (try? checkFilledSize(with: TaskVariables.values(for: self, secrets: [:]))) != nil,
-            let payload = payload.map({ (try? JSON.parse(Array($0.utf8))) ?? .string($0) })
+        guard case .worker(let task) = spec.task else { return nil }
+        // A payload of the job's own takes the timer's in by template.
+        let given = task.payload == .null ? payload : nil
+        guard (try? checkFilledSize(with: TaskVariables.values(for: self, secrets: [:]))) != nil,
+            let payload = given.map({ (try? JSON.parse(Array($0.utf8))) ?? .string($0) })
                 ?? (try? filling(task.payload))
         else { return nil }
         let key = grant.key

@@ -65,6 +65,7 @@ extension Operations {
             (filter.node, filter.states, filter.limit) = (node, [.open], 1_000)
             let runs = try await ask { store async throws(StoreError) in
                 try await store.runs(filter)
+                    + store.openTimerRuns(in: nil).filter { $0.node == node }
             }
             guard !runs.isEmpty, let drain = try await editor.current(key),
                 NodeDocument.isDraining(drain.body)

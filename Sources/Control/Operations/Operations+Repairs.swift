@@ -96,6 +96,7 @@ extension Operations {
         try caller.demand(.markRun)
         try wish.check()
         let run = try await run(id, of: caller)
+        try Self.refuse(ofTimer: run)
         let name = wish.job ?? run.name.name
         _ = try await job(of: run)
         let (record, job) = try await editor.job(name, tenant: caller.tenant)
@@ -128,12 +129,19 @@ extension Operations {
         return try await self.run(made, of: caller)
     }
 
+    /// A further attempt by its job and time would lack the timer's key and payload.
+    private static func refuse(ofTimer run: RunRecord) throws(Problem) {
+        guard let key = run.cause.timer else { return }
+        throw Refusals.timers.runOfTimer(run.id, run.name.name, key.text)
+    }
+
     /// The order that a retry of `run` comes to, if `caller` may give it.
     private func planRerun(
         of run: RunRecord,
         isAgain: Bool,
         _ caller: Caller
     ) async throws(Problem) -> (order: FlowOrder.Rerun, job: ObjectRecord, plan: FlowOutcome) {
+        try Self.refuse(ofTimer: run)
         guard !run.state.isOpen else { throw Refusals.starts.runUnderWay(run.id) }
         let record = try await job(of: run)
         let name = run.name.name

@@ -59,7 +59,8 @@ extension StoreModel {
         for found in due where bytes < Self.claimBytes {
             guard var timer = timer(found.id, call) else { continue }
             bytes += timer.plan.data.byteCount
-            if let deadline, !timer.hasStarted, timer.at.duration(to: call.now) > deadline {
+            let wait = (timer.firstTurn ?? timer.at).duration(to: call.now)
+            if let deadline, !timer.hasStarted, wait > deadline {
                 timer.enter(.expired, at: call.now)
             }
             if timer.state != .waiting {

@@ -105,6 +105,33 @@ extension LeaseStore {
         return found
     }
 
+    /// The open runs of timers, also those of deleted jobs; `nil`: of all tenants.
+    ///
+    /// - Complexity: A census, and a read for each job that has some; the nodes' slots bound them.
+    package func openTimerRuns(in tenant: String?) async throws(StoreError) -> [RunRecord] {
+        var runs: [RunRecord] = []
+        for (uid, job) in try await timerCensus().jobs where job.counts[.running] != nil {
+            if let tenant, let name = job.name, name.tenant != tenant { continue }
+            var after: TimerPlace?
+            repeat {
+                let page = try await timers(.page(uid, .running, after: after, limit: 200))
+                runs += page.compactMap { timer in timer.run.map(timer.record) }
+                after = page.count == 200 ? page.last?.place : nil
+            } while after != nil
+        }
+        return runs.filter { $0.name.tenant == tenant ?? $0.name.tenant }
+    }
+
+    /// The sessions, with the runs of timers among their open runs.
+    package func sessionsCountingTimers() async throws(StoreError) -> [SessionView] {
+        let runs = Dictionary(grouping: try await openTimerRuns(in: nil), by: \.session)
+        return try await sessions().map { session in
+            var counted = session
+            counted.openRuns += runs[session.id]?.count ?? 0
+            return counted
+        }
+    }
+
     /// Removes what is settled for longer than `keep` says, and all that deleted jobs have left.
     ///
     /// - Parameter keep: How long a job keeps its timers; `nil` if that is not known.

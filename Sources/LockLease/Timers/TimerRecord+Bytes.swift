@@ -30,6 +30,7 @@ extension TimerRecord {
         for number in [round, started, returned, retries, losses] { writer.put(Int64(number)) }
         writer.put(each: attempts) { $0.put($1) }
         writer.put(next) { $0.put($1) }
+        writer.put(firstTurn) { $0.put($1) }
         writer.put(isStopped)
         writer.put(isInDoubt)
         writer.put(stamp)
@@ -51,6 +52,7 @@ extension TimerRecord {
         losses = Int(try reader.number())
         attempts = try reader.list { reader throws(UnreadableValue) in try reader.timerAttempt() }
         next = try reader.optional { reader throws(UnreadableValue) in try reader.timerPlan() }
+        firstTurn = try reader.optional { reader throws(UnreadableValue) in try reader.instant() }
         isStopped = try reader.flag()
         isInDoubt = try reader.flag()
         stamp = try reader.unsigned()

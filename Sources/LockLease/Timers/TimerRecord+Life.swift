@@ -26,7 +26,8 @@ extension TimerRecord {
         let pending = next ?? (state == .waiting && !hasStarted ? plan : nil)
         let wanted = TimerPlan(setting, at: now, latest: pending?.latest)
         let current = next ?? plan
-        if round > 0, wanted.due == current.due, wanted.data == current.data,
+        let isInForce = next != nil || [.waiting, .running, .done].contains(state) && !isStopped
+        if isInForce, wanted.due == current.due, wanted.data == current.data,
             wanted.latest == current.latest
         {
             return .kept
@@ -36,6 +37,7 @@ extension TimerRecord {
             next = wanted
         } else if pending != nil {
             plan = wanted
+            firstTurn = nil
             // One that is due keeps its place in the queue, however often it is replaced.
             at = max(wanted.due, min(at, now))
         } else {
@@ -60,11 +62,13 @@ extension TimerRecord {
         guard state == .failed || state == .expired else { return .nothingToRetry }
         retries = 0
         losses = 0
+        firstTurn = nil
         enter(.waiting, at: now)
         return .retried
     }
 
     mutating func begin(_ attempt: TimerAttempt) {
+        firstTurn = firstTurn ?? at
         started += 1
         attempts = (attempts + [attempt]).suffix(Self.attemptLimit)
         enter(.running, at: attempt.claimedAt)

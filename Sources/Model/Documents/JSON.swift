@@ -33,6 +33,15 @@ package enum JSON {
         return try reader.document(as: place)
     }
 
+    /// Reads what another's program has sent, to pick values from it; `nil` if it is no JSON.
+    ///
+    /// Numbers become the texts that they are written as, and half a character U+FFFD.
+    package static func skim(_ bytes: [UInt8]) -> Value? {
+        var reader = JSONReader(bytes)
+        reader.isLenient = true
+        return try? reader.document()
+    }
+
     /// The bytes of `value`: fields sorted by name, no escaped slashes, no white space.
     ///
     /// Equal values give equal bytes. A number that is whole is written without a fraction, and

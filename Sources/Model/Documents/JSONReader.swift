@@ -5,6 +5,8 @@ internal import Vocabulary
 
 struct JSONReader {
     private let bytes: [UInt8]
+    /// Whether every number is read as its text, and half a character as U+FFFD.
+    var isLenient = false
     private let texts: TextFields
     private var position = 0
     private var depth = 0
@@ -127,7 +129,7 @@ struct JSONReader {
         }
         let text = String(decoding: bytes[start..<position], as: UTF8.self)
         guard !hasLeadingZero else { throw failure(.leadingZero(text), at: start) }
-        if place.isText { return .string(text) }
+        if place.isText || isLenient { return .string(text) }
         if isWhole {
             guard let number = Int64(text) else {
                 throw failure(.numberOutOfRange(text), at: start)
@@ -195,7 +197,9 @@ struct JSONReader {
         case UInt8(ascii: "n"): return "\n"
         case UInt8(ascii: "r"): return "\r"
         case UInt8(ascii: "t"): return "\t"
-        case UInt8(ascii: "u"): if let scalar = unicodeEscape() { return scalar }
+        case UInt8(ascii: "u"):
+            if let scalar = unicodeEscape() { return scalar }
+            if isLenient { return "\u{FFFD}" }
         case _: break
         }
         let isUnicode = bytes[start...].starts(with: "\\u".utf8)

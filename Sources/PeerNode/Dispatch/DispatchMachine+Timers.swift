@@ -86,7 +86,8 @@ extension DispatchMachine {
 
     /// Asks for what is due, and sets the alarm for the rest; called after every event.
     mutating func attendToTimers(at now: Moment) -> [Action] {
-        guard scheduler.hasTimers || !timers.runs.isEmpty, let session, isTrusted(at: now.monotonic)
+        guard scheduler.hasTimers || !timers.runs.isEmpty || hasDoubts(at: now), let session,
+            isTrusted(at: now.monotonic)
         else { return [] }
         var actions: [Action] = []
         if timers.asked == nil, timers.nextCensus.map({ $0 <= now.monotonic }) ?? true {
@@ -143,10 +144,13 @@ extension DispatchMachine {
         return actions.isEmpty ? [] : actions + schedule(.slots(free: freeSlots), at: now)
     }
 
+    private func hasDoubts(at now: Moment) -> Bool {
+        timers.doubts.last.map { $0.at.duration(to: now.monotonic) < Self.doubtTime } == true
+    }
+
     private mutating func take(_ census: TimerCensus, at now: Moment) -> [Action] {
         timers.censusCount += 1
-        let hasDoubts =
-            timers.doubts.last.map { $0.at.duration(to: now.monotonic) < Self.doubtTime } == true
+        let hasDoubts = hasDoubts(at: now)
         let through =
             hasDoubts ? census.clock : census.clock.advanced(by: .zero - TimerQueues.censusInterval)
         let own = Set(timers.runs.values)

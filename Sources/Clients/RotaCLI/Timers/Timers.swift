@@ -58,7 +58,7 @@ enum Timers {
         if given.has(replace) { body.existing = Word(.replace) }
         body.latest = try session.time(latest).map { .at($0) }
         let question = Endpoints.setTimer(
-            TimerPath(given.word(key), of: given.word(job)),
+            try path(given.word(key), of: given.word(job)),
             body: body
         )
         let view = try await session.api.change(question, key: session.world.clock.uniqueKey())
@@ -86,7 +86,7 @@ enum Timers {
         of job: String,
         _ session: Session
     ) async throws(Failure) -> ExitCode {
-        let timer = try await session.api.get(Endpoints.timer(TimerPath(key, of: job)))
+        let timer = try await session.api.get(Endpoints.timer(try path(key, of: job)))
         let times = session.times
         var facts = FactSheet(columns(times.withWeekday).dropLast(), of: timer.content)
         facts.add("not after", timer.latest.map(times.withWeekday))
@@ -146,6 +146,16 @@ enum Timers {
         try await change(.retry, choosingBy: retried, session)
     }
 
+    /// Checked here, since a key of dots would lead to another route.
+    private static func path(_ key: String, of job: String) throws(Failure) -> TimerPath {
+        guard TimerKey(checking: key) != nil else {
+            throw .usage(
+                "A key has 1 to \(TimerKey.byteLimit) bytes of text, and not only dots"
+            )
+        }
+        return TimerPath(key, of: job)
+    }
+
     private static func change(
         _ operation: TimerItem.Operation,
         choosingBy option: Option,
@@ -163,6 +173,7 @@ enum Timers {
         var report = ChangeReport(of: chosen.count, session)
         defer { report.finish() }
         var refusal: Failure?
+        for key in chosen { _ = try path(key, of: name) }
         for key in chosen {
             let endpoint = operation == .cancel ? Endpoints.cancelTimer : Endpoints.retryTimer
             do throws(Failure) {

@@ -51,6 +51,9 @@ struct ClusterRoutes: Sendable {
         var open = RunFilter()
         open.tenant = tenant
         let running = try await master.openRuns(open)
+        let timers = try await master.ask { store async throws(StoreError) in
+            try await store.openTimerRuns(in: tenant)
+        }
         let troubles = try await TroubleList(master, of: tenant, asking: .store)
         var view = ClusterView()
         view.tenant = tenant ?? "*"
@@ -61,7 +64,7 @@ struct ClusterRoutes: Sendable {
         }
         view.behind = members.aliveNodes.filter { $0.position != head }.map(\.name).sorted()
         for name in try await master.tenants(tenant) { view.jobs += await count(name) }
-        view.running = running.count
+        view.running = running.count + timers.count
         view.masters = members.count { $0.role == .master && $0.state == .alive }
         view.attention = troubles.items.map(\.namingItsMember)
         if call.principal.clusterRole != nil { view.elsewhere = troubles.elsewhere }

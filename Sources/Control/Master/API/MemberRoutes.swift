@@ -51,7 +51,7 @@ struct MemberRoutes: Sendable {
         let sight = await MemberSight(master)
         let members = sight.views(
             of: await master.listedMembers(),
-            sessions: (try? await master.store.sessions()) ?? [],
+            sessions: (try? await master.store.sessionsCountingTimers()) ?? [],
             showing: TagFilter(for: request.call.principal)
         )
         var observer = ObserverView()

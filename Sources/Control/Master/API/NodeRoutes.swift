@@ -30,7 +30,7 @@ struct NodeRoutes: Sendable {
         _ request: APIRequest<Nothing, PageQuery, Nothing>
     ) async throws(Problem) -> Listing<MemberView, Nothing> {
         let sessions = try await master.ask { store async throws(StoreError) in
-            try await store.sessions()
+            try await store.sessionsCountingTimers()
         }
         let sight = await MemberSight(master)
         let members = sight.views(

@@ -106,7 +106,7 @@ extension Editor {
                     ? try await store.runs(open).count
                     : try await store.starts(of: tenant, at: clock.now)
                 if quota == .running {
-                    sum += TimerUse.count(try await store.ledger(TimerUse.key(tenant: tenant)))
+                    sum += try await store.openTimerRuns(in: tenant).count
                 }
             } catch { throw Problem(error) }
         }

@@ -79,7 +79,7 @@ package struct HookDelivery: Sendable {
             Array(hook.only.keys) + hook.parameters.values + [hook.keyPart].compactMap(\.self)
         var document = Value.null
         if parts.contains(where: { $0.path != nil }) {
-            guard let parsed = try? JSON.parse(body) else {
+            guard let parsed = JSON.skim(body) else {
                 throw Refusals.timers.hookBodyNotJSON()
             }
             document = parsed
@@ -87,6 +87,9 @@ package struct HookDelivery: Sendable {
         guard hook.only.allSatisfy({ text(of: $0.key, document) == $0.value }) else { return nil }
         var setting = TimerSetting(.after(.zero), stamp: 0)
         let given = hook.parameters.compactMapValues { text(of: $0, document) }
+        if let part = spec.flow.lacking(in: given).compactMap({ hook.parameters[$0] }).min() {
+            throw Refusals.timers.hookValueMissing(part.text)
+        }
         setting.data.parameters = try spec.inputs(
             ofParameters: .object(given.mapValues(Value.string))
         ).under(InputName.parameterPrefix)

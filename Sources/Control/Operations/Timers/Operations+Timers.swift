@@ -90,30 +90,40 @@ extension Operations {
     /// Makes the `changes` that fit the job as it is in the store at the commit.
     ///
     /// This member's copy of the list is tried first, and so a refusal counts only once it is
-    /// fresh.
+    /// fresh. Without a `caller` anybody may be asking, and the store is spared most such looks.
     func changeTimers(
         of key: ObjectKey,
         as caller: Caller? = nil,
         posting writes: [LedgerWrite] = [],
         _ changes: (JobSpec) async throws(Problem) -> [TimerChange]
     ) async throws(Problem) -> [TimerAnswer] {
+        var answers: [TimerAnswer] = []
         for attempt in 0..<4 {
             if attempt > 0 { try await editor.catchUp() }
             let record: ObjectRecord
             let wanted: [TimerChange]
             do throws(Problem) {
-                record = try await reach(key, as: caller, by: knownRecord)
+                record = try await reach(key, as: caller) { key async throws(Problem) in
+                    try await attempt == 0 ? knownRecord(key) : editor.record(key)
+                }
                 let spec = try timerDesk.job(of: record).spec
                 guard spec.timers != nil else { throw Refusals.timers.jobWithoutTimers(key.name) }
-                wanted = try await changes(spec)
+                wanted = Array(try await changes(spec).dropFirst(answers.count))
+                guard await restoreTrouble() == nil else {
+                    throw Refusals.timers.timersBeingRestored()
+                }
             } catch {
-                guard attempt == 0 else { throw error }
+                guard attempt == 0, caller != nil || timerDesk.admitsLook() else { throw error }
                 continue
             }
-            guard !wanted.isEmpty else { return [] }
-            if let answers = try await timerDesk.send(wanted, of: record, posting: writes) {
-                return answers
-            }
+            guard !wanted.isEmpty else { return answers }
+            let made = try await timerDesk.send(
+                wanted,
+                of: record,
+                posting: answers.isEmpty ? writes : []
+            )
+            answers += made
+            if made.count == wanted.count { return answers }
         }
         throw Refusals.timers.timerJobChanging(key.name)
     }
@@ -137,8 +147,9 @@ extension Operations {
         throw Refusals.timers.timersNotOfApp(app, key.name.plain)
     }
 
+    /// Only a webhook hears its refusal; for all others the store is asked next.
     private func knownRecord(_ key: ObjectKey) async throws(Problem) -> ObjectRecord {
         if let record = try? await editor.replica.record(key), !record.isDeleted { return record }
-        return try await editor.record(key)
+        throw Refusals.timers.noSuchHook()
     }
 }

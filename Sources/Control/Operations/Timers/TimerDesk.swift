@@ -9,8 +9,7 @@ internal import Vocabulary
 
 /// Sends one commit of a job at a time, and puts what comes meanwhile together in the next.
 final class TimerDesk: Sendable {
-    /// The answers, or `nil` if the job is not at the revision that the caller has gone by.
-    private typealias Result = Swift.Result<[TimerAnswer]?, Problem>
+    private typealias Result = Swift.Result<[TimerAnswer], Problem>
 
     private struct Request {
         let changes: [TimerChange]
@@ -28,12 +27,14 @@ final class TimerDesk: Sendable {
     /// For so long a tenant's quota and its use are not read again.
     private static let roomMemory = Duration.seconds(1)
     private static let jobLimit = 256
+    private static let lookInterval = Duration.milliseconds(100)
 
     private let editor: Editor
     /// A line is here for as long as it is being sent.
     private let lines = Mutex<[Line: [Request]]>([:])
     private let rooms = Mutex<[String: (count: Int, until: MonotonicInstant)]>([:])
     private let jobs = Mutex<[Digest: Job]>([:])
+    private let lastLook = Mutex<MonotonicInstant?>(nil)
 
     init(_ editor: Editor) { self.editor = editor }
 
@@ -48,12 +49,22 @@ final class TimerDesk: Sendable {
         return job
     }
 
-    /// Answers `nil` if `job` has been edited or deleted since.
+    /// Whether a request that has proved nothing may have the store asked for a newer list.
+    func admitsLook() -> Bool {
+        let now = SystemClock.monotonic
+        return lastLook.withLock { last in
+            if let last, last.duration(to: now) < Self.lookInterval { return false }
+            last = now
+            return true
+        }
+    }
+
+    /// Answers for the first changes only, or for none, if `job` has been edited or deleted since.
     func send(
         _ changes: [TimerChange],
         of job: ObjectRecord,
         posting writes: [LedgerWrite]
-    ) async throws(Problem) -> [TimerAnswer]? {
+    ) async throws(Problem) -> [TimerAnswer] {
         let line = Line(job: job.uid, revision: job.revision, tenant: job.key.tenant)
         guard writes.isEmpty else { return try await commit(changes, line, posting: writes) }
         let result: Result = await withCheckedContinuation { answer in
@@ -70,10 +81,10 @@ final class TimerDesk: Sendable {
     private func sendAll(_ line: Line) async {
         while let batch = nextBatch(of: line) {
             do throws(Problem) {
-                var answers = try await commit(batch.flatMap(\.changes), line, posting: [])?[...]
+                var answers = try await commit(batch.flatMap(\.changes), line, posting: [])[...]
                 for request in batch {
-                    let own = answers.map { Array($0.prefix(request.changes.count)) }
-                    answers = answers?.dropFirst(request.changes.count)
+                    let own = Array(answers.prefix(request.changes.count))
+                    answers = answers.dropFirst(request.changes.count)
                     request.answer.resume(returning: .success(own))
                 }
             } catch {
@@ -109,7 +120,7 @@ final class TimerDesk: Sendable {
         _ changes: [TimerChange],
         _ line: Line,
         posting writes: [LedgerWrite]
-    ) async throws(Problem) -> [TimerAnswer]? {
+    ) async throws(Problem) -> [TimerAnswer] {
         let room = try await room(of: line.tenant)
         let order = TimerOrder(.change(changes, revision: line.revision, room: room), of: line.job)
         let outcome: TimerOutcome
@@ -118,7 +129,7 @@ final class TimerDesk: Sendable {
         } catch { throw Problem(error) }
         rooms.withLock { $0[line.tenant]?.count -= outcome.added }
         if let hint = TimerHint(outcome.soon, of: line.job) { await editor.fleet.tell(hint) }
-        return outcome.obstacle == nil ? outcome.answers : nil
+        return outcome.answers
     }
 
     /// How many more timers `tenant` may have; what others add is seen a second later.

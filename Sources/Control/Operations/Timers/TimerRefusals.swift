@@ -61,6 +61,18 @@ package final class TimerRefusals: Catalogue {
         "The timer {key} is {state}; only one that has failed or expired is retried.",
         hint: "To have it run once more, set it with if_exists: replace"
     )
+    package let runOfTimer = Refusal<RunID, String, String>(
+        "run-of-timer",
+        .conflict,
+        "Run {run} belongs to a timer of {job}, whose key is {key}. Retry or cancel the timer.",
+        hint: "rota timer retry {job} KEY"
+    )
+    package let timersBeingRestored = PlainRefusal(
+        "timers-being-restored",
+        .unavailable,
+        "A restore is not finished, and may yet bring this timer.",
+        hint: "Send the request again when rota cluster restore has ended"
+    )
     package let tooManyTimers = Refusal<String>(
         "too-many-timers",
         .quota,
@@ -78,7 +90,7 @@ package final class TimerRefusals: Catalogue {
     )
     package let timerKeyInvalid = Sentence<Int>(
         "timer-key-invalid",
-        "write 1 to {limit} bytes without control characters"
+        "write 1 to {limit} bytes without control characters, and not only dots"
     )
     package let timerTimeNeeded = PlainSentence(
         "timer-time-needed",
@@ -153,6 +165,6 @@ package final class TimerRefusals: Catalogue {
     package let hookValueMissing = Refusal<String>(
         "hook-value-missing",
         .fieldInvalid,
-        "The request has no {part}, which names its delivery."
+        "The request has no {part}, which this webhook needs."
     )
 }

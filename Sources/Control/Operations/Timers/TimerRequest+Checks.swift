@@ -16,10 +16,11 @@ extension TimerRequest {
         stamp: UInt64,
         at now: Instant
     ) throws(Problem) -> TimerSetting {
+        // Times before 1970 are as past as any, and the earliest would not fit into a backup.
         let time: TimerSetting.Time
         switch (at, delay) {
         case (let instant?, nil) where now.duration(to: instant) <= Self.farthest:
-            time = .at(instant)
+            time = .at(max(instant, .epoch))
         case (nil, let delay?) where delay <= Self.farthest: time = .after(delay)
         case (nil, nil), (_?, _?): throw .field("in", Refusals.timers.timerTimeNeeded())
         case (_?, nil), (nil, _?):
@@ -31,7 +32,7 @@ extension TimerRequest {
         case nil: break
         case _? where !setting.replaces:
             throw .field("not_after", Refusals.timers.latestNeedsReplace())
-        case .at(let instant)?: setting.latest = .at(instant)
+        case .at(let instant)?: setting.latest = .at(max(instant, .epoch))
         case .after(let delay)?: setting.latest = .after(min(delay, Self.farthest))
         }
         if let payload, payload != .null {

@@ -88,7 +88,7 @@ extension JobSpec {
 
 extension FlowSpec {
     /// The parameters that have neither a default nor one of `values`.
-    func lacking(in values: [String: String]) -> [String] {
+    package func lacking(in values: [String: String]) -> [String] {
         parameters.filter { $1.standard == nil && values[$0] == nil }.keys.sorted()
     }
 }

@@ -113,6 +113,8 @@ package struct TimerRecord: Equatable, Sendable {
     /// How many of them followed a failure, and the loss of a node.
     package var retries = 0
     package var losses = 0
+    /// Since when it was due at its first claim; attempts that come back move no deadline.
+    package var firstTurn: Instant?
     /// Oldest first, of any round.
     package var attempts: [TimerAttempt] = []
     /// The round that follows the run under way.

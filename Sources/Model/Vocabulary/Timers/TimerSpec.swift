@@ -66,7 +66,7 @@ extension JobSpec {
             switch task {
             case .shell(let task): task.input == nil
             case .http(let task): task.takesPayload
-            case .worker: true
+            case .worker(let task): task.payload == .null
             case .sql, .approval, .message, .executor, .ping: false
             }
         return isTaken || inputTemplates.contains { $0.template.names.contains(InputName.payload) }
