@@ -191,10 +191,21 @@ extension StoreModel {
 
     func timerCensus(at now: Instant) -> TimerCensus {
         var census = TimerCensus(at: now)
+        // Without hashing: a simulated node asks every two seconds.
+        var sums: [(job: UID, state: TimerState, count: Int, oldest: Instant)] = []
         for timer in timers.values {
-            let job = jobs[timer.id.job]?.cursor
+            let index = sums.firstIndex { $0.state == timer.state && $0.job == timer.id.job }
+            guard let index else {
+                sums.append((timer.id.job, timer.state, 1, timer.at))
+                continue
+            }
+            sums[index].count += 1
+            sums[index].oldest = min(sums[index].oldest, timer.at)
+        }
+        for sum in sums {
+            let job = jobs[sum.job]?.cursor
             let name = job?.isDeleted == false ? job?.name : nil
-            census.add(1, timer.state, since: timer.at, of: timer.id.job, named: name)
+            census.add(sum.count, sum.state, since: sum.oldest, of: sum.job, named: name)
         }
         return census
     }
