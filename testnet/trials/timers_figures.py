@@ -153,7 +153,7 @@ def look(cluster: Cluster, count: int) -> None:
         "run": lambda _: cluster.rota("job", "run", "plain", "--wait"),
     }
     times = {name: median(seconds(lambda w=work, n=number: w(n)) for number in range(15)) for name, work in works.items()}
-    words = [f"{size / max(1, count):.0f} B each", "MB " + " ".join(f"{part:.1f}" for part in memory)]
+    words = [f"{size / count:.0f} B each" if count else "none", "MB " + " ".join(f"{part:.1f}" for part in memory)]
     print(f"{count:>10} wait:", ", ".join(words + [f"{name} {took * 1000:.1f} ms" for name, took in times.items()]))
 
 
@@ -165,7 +165,7 @@ def wait(store: str) -> None:
             fill(cluster, "later", numbers)
             look(cluster, numbers.stop)
         if store == "postgres":
-            # Nine million more through the API would take a quarter of an hour; these are copies of one row under new keys.
+            # Copies of one row under new keys, which is quicker than the API.
             table = sql(cluster, "SELECT relnamespace::regnamespace FROM pg_class WHERE relname='timer'").strip() + ".timer"
             sql(
                 cluster,
