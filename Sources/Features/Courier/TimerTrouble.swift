@@ -4,7 +4,7 @@ package import LockLease
 internal import Messages
 package import Vocabulary
 
-/// One trouble for all timers of a job; it lasts until none has failed and none is late. Pure.
+/// One trouble for all timers of a job, until none has failed and none is late; pure.
 ///
 /// A good run does not end it, or it would come and go with every timer.
 package struct TimerTrouble: Equatable, Sendable {

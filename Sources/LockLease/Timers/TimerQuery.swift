@@ -136,6 +136,7 @@ extension LeaseStore {
     ///
     /// - Parameter keep: How long a job keeps its timers; `nil` if that is not known.
     /// - Returns: How many went.
+    /// - Throws: The store's errors; what went before one stays gone.
     package func pruneTimers(
         keep: (UID) async -> Duration?
     ) async throws(StoreError) -> Int {

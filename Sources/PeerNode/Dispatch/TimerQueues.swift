@@ -42,7 +42,9 @@ struct TimerQueues: Sendable {
 
     func claim(of job: UID) -> TimerClaim? { queues[job]?.sent?.claim }
 
-    /// The store's clock, by its last reading. Rather ahead than behind: a claim tells the truth.
+    /// The store's clock, by its last reading.
+    ///
+    /// Rather ahead than behind: a claim tells the truth.
     func clock(at now: Moment) -> Instant {
         reading.map { $0.clock.advanced(by: $0.at.duration(to: now.monotonic)) } ?? now.wall
     }

@@ -137,7 +137,9 @@ extension HookSpec {
         }
     }
 
-    /// What names a delivery; `nil`: its body does. GitHub's id of one is not signed.
+    /// What names a delivery; `nil`: its body does.
+    ///
+    /// GitHub's id of one is not signed.
     fileprivate var keyPart: HookPart? {
         switch scheme {
         case .github: nil

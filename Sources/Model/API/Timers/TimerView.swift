@@ -107,7 +107,9 @@ package struct TimerBatchView: Payload {
 
 /// What has become of a request to a webhook.
 package struct HookView: Payload {
-    /// `repeated`: it was delivered before. `ignored`: it is none of those that the hook wants.
+    /// `repeated`: it was delivered before.
+    ///
+    /// `ignored`: it is none of those that the hook wants.
     package enum Result: String, Worded {
         case accepted, repeated, ignored
     }

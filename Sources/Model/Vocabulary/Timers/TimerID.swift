@@ -69,7 +69,9 @@ package struct TimerMark: Hashable, Comparable, Sendable {
     package static func < (lhs: Self, rhs: Self) -> Bool { lhs.rawValue < rhs.rawValue }
 }
 
-/// Some of the lanes of a job's timers. A lane says which node goes first, never which one may.
+/// Some of the lanes of a job's timers.
+///
+/// A lane says which node goes first, never which one may.
 package struct TimerLanes: OptionSet, Hashable, Sendable {
     package static let count = 16
     package static let all = Self(rawValue: .max)

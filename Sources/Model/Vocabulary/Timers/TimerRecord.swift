@@ -103,7 +103,9 @@ package struct TimerRecord: Equatable, Sendable {
     package let id: TimerID
     package var plan: TimerPlan
     package var state = TimerState.waiting
-    /// While it waits: when it may start. Otherwise: since when it is in its state.
+    /// While it waits: when it may start.
+    ///
+    /// Otherwise: since when it is in its state.
     package var at: Instant
     package var round = 1
     /// How many attempts this round has begun.
