@@ -170,6 +170,8 @@ struct `Every route` {
         if pattern.hasSuffix(":backfill") { return ("", span) }
         if pattern.hasSuffix(":mark") { return ("", ["state": "skipped"]) }
         if pattern.hasSuffix("graph:retry") { return ("?at=2026-01-01T00:00:00Z", nil) }
+        if pattern.hasSuffix("timers:batch") { return ("", ["items": [["key": "a", "in": "1h"]]]) }
+        if method == "PUT", pattern.contains("/timers/") { return ("", ["in": "1h"]) }
         let isOfJob = method == "PUT" && pattern.hasPrefix("/v1/jobs/")
         return ("", isOfJob ? ["spec": ["shell": "true"]] : nil)
     }

@@ -51,6 +51,7 @@ struct `The API` {
                     "/healthz", "/readyz", "/version", "/v1/member", "/v1/member/checks",
                     "/v1/cluster/authority", "/v1/cluster/members:join",
                     "/v1/openapi.json", "/v1/messages/{id}/receipts/{token}",
+                    "/hooks/{owner}/{job}",
                 ].contains(pattern) || route == "POST /v1/sessions"
             let path = pattern.split(separator: "/").map { segment in
                 segment.hasPrefix("{") ? "a" + segment.drop { $0 != "}" }.dropFirst() : segment

@@ -9,9 +9,11 @@ import Vocabulary
 @Suite(.timeLimit(.minutes(2))) struct `Every noun` {
     private let table = RotaTable.table
 
-    /// The groups that have a list, but for the audit log, whose entries have no names.
+    /// The groups that have a list, but for the audit log and timers, which no name alone finds.
     private var nouns: [String] {
-        table.words(after: []).map(\.word).filter { command($0, .list) != nil && $0 != "audit" }
+        table.words(after: []).map(\.word).filter {
+            command($0, .list) != nil && !["audit", "timer"].contains($0)
+        }
     }
 
     private func command(_ noun: String, _ verb: CommonVerb) -> Command? {
@@ -39,6 +41,8 @@ import Vocabulary
                 words.append(noun.word == "run" ? "hello" : try await first(noun.word, desk))
             } else if argument.name == "STATE" {
                 words.append("skipped")
+            } else if argument.name == "KEY" {
+                words.append("4711")
             } else if argument.name == "KEY=VALUE" {
                 words.append("description=new")
             }
@@ -165,6 +169,9 @@ import Vocabulary
                 for option in command.options where option.source == TimeOption.source {
                     var start = try await line(command, desk)
                     if command.path == ["job", "add"] { start += " once --shell true" }
+                    if command.path == ["timer", "set"], option.name != "at" {
+                        start += " --in 1m"
+                    }
                     if command.path == ["job", "backfill"] {
                         start += option.name == "to" ? " --plan --from 3h" : " --plan"
                     }
@@ -198,9 +205,10 @@ import Vocabulary
     }
 
     @Test func `is completed wherever a word names one`() {
-        let texts = ["TEXT", "URL", "DATE", "VERSION", "WORD"]
-        // A user of the host or of a channel, a job's own secrets, and the key of a message.
-        let namesakes = ["user", "secret", "key"]
+        // The keys of timers are an application's, and come by the million.
+        let texts = ["TEXT", "URL", "DATE", "VERSION", "WORD", "KEY"]
+        // A user of the host or of a channel, a job's own secrets, the keys of messages and timers.
+        let namesakes = ["user", "secret", "key", "timer"]
         for command in table.commands {
             let makesOne = ["add", "create"].contains(command.path.last)
             for argument in command.arguments where argument.source == .anything {

@@ -2,6 +2,7 @@
 
 import HTTPClient
 import LockLease
+import Operations
 import Platform
 import RotaCLI
 import Testing
@@ -131,6 +132,19 @@ private struct TimerDesk {
             }
             #expect(try await timers.yard.ask("GET", path).document["items"] == [])
         }
+    }
+
+    @Test func `change nothing while a restore may yet bring the same key`() async throws {
+        let yard = try await ClusterYard()
+        let admin = Caller(name: "root", tenant: "default", role: .admin, clusterRole: .admin)
+        let operations = yard.master.parts.operations
+        let mark = try await operations.backup(as: admin).begin()
+        try await operations.restore(as: admin).begin(mark)
+        try await yard.put("order", ["shell": "true", "timers": [:]])
+        #expect(try await yard.ask("DELETE", path + "/a").status == 503)
+        _ = try await operations.restore(as: admin).finish(mark.id)
+        #expect(try await yard.ask("DELETE", path + "/a").status == 200)
+        try await yard.end()
     }
 
     @Test func `take the earliest time for one that a backup can hold`() async throws {

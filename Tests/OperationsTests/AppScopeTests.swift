@@ -267,11 +267,12 @@ import Vocabulary
                 }
             )
         }
-        #expect(try refused(editor) == ["later"])
+        // A hook lets anybody with its secret start the job.
+        #expect(try refused(editor) == ["later", "hook"])
         #expect(
             try refused(worker) == [
                 "later", "shell", "http", "sql", "message", "approval", "executor", "ping",
-                "secrets", "mailto",
+                "secrets", "mailto", "hook",
             ]
         )
     }

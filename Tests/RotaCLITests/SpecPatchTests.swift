@@ -150,7 +150,7 @@ private func json(_ text: String) throws -> Value { try JSON.parse(Array(text.ut
         ("job set etl retr", "retries= retries.limit= retries.backoff= retries.backoff_limit="),
         ("job set etl owner=x where", "where.tags= where.nodes="),
         ("job set etl owner = t", ""),
-        ("tenant set shop t", "time_zone= timeout= tokens= templates="),
+        ("tenant set shop t", "time_zone= timeout= tokens= templates= timers="),
     ])
     func `is completed without a master`(line: String, keys: String) async {
         let fake = FakeWorld()

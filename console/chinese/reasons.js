@@ -1023,7 +1023,7 @@ export default {
   'by-timers': '由定时器启动',
   'by-webhook': '由 Webhook 启动',
   'due-by-timers': '由定时器启动；查询某一个：rota why {job} --timer KEY',
-  'timers-failed': '{count} 个定时器失败[[；另有定时器自 {since} 起到期，尚未启动]]',
+  'timers-failed': '{count} 个定时器失败',
   'timers-late': '有定时器自 {since} 起到期，尚未启动',
   'name-needs-timers': '只有带 timers 的任务才有 {name}；请为它加上 timers',
   'timers-of-other-task': '定时器只能启动 shell、http、sql 和 worker 任务，而这是 {kind}',

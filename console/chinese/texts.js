@@ -43,6 +43,7 @@ export default {
   Then: '到期后',
   'These are paused, and are passed over: {0}': '已暂停，将被跳过：{0}',
   'These follow: {0}': '随后运行：{0}',
+  Timers: '定时器',
   'Timers and webhook': '定时器与 Webhook',
   'Timers expire after': '定时器过期时限',
   Until: '截止',

@@ -26,6 +26,7 @@ const quotas = () =>
     pools: t`Pools`,
     secrets: t`Secrets`,
     messages: t`Messages an hour`,
+    timers: t`Timers`,
   });
 
 /**

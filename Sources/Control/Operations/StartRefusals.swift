@@ -79,7 +79,7 @@ package final class StartRefusals: Catalogue {
         "step-not-reached",
         .conflict,
         "The jobs before {job} have not ended as it wants for this instant.",
-        hint: "See which: rota run tree {run}. Retry those: rota run retry {run} --graph"
+        hint: "See which: rota run tree {run}; retry those: rota run retry {run} --graph"
     )
     package let chainBusy = Refusal<String, Instant>(
         "chain-busy",

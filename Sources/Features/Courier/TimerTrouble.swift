@@ -22,7 +22,9 @@ package struct TimerTrouble: Equatable, Sendable {
             !job.isPaused(at: now) && $0.duration(to: now) >= Self.lateness ? $0 : nil
         }
         if let count = timers.counts[.failed] {
-            reason = Reasons.incidents.timersFailed(count, late)
+            let failed = Reasons.incidents.timersFailed(count)
+            let note = late.map { Reasons.incidents.timersLate($0) }
+            reason = note.map { Reasons.general.withNote(failed, $0) } ?? failed
             since = timers.oldest[.failed] ?? now
         } else if let late {
             reason = Reasons.incidents.timersLate(late)

@@ -23,7 +23,7 @@ import Vocabulary
     @Test(arguments: [
         ([TimerState.waiting: 59, .running: 900, .expired: 900], nil),
         ([.waiting: 60], "timers-late"), ([.failed: 1, .done: 0], "timers-failed"),
-        ([.failed: 1, .waiting: 60], "timers-failed"),
+        ([.failed: 1, .waiting: 60], "with-note"),
     ])
     func `is a failure, or a minute's wait`(ages: [TimerState: Int], expected: String?) {
         #expect(code(ages, of: job) == expected)

@@ -98,10 +98,7 @@ package final class IncidentReasons: Catalogue {
         "store-refuses-writes",
         "{member} cannot write to it, and starts no run: {error}"
     )
-    package let timersFailed = Sentence<Int, Instant?>(
-        "timers-failed",
-        "timers that have failed: {count}[[; others are due since {since}, and have not started]]"
-    )
+    package let timersFailed = Sentence<Int>("timers-failed", "timers that have failed: {count}")
     package let timersLate = Sentence<Instant>(
         "timers-late",
         "timers are due since {since}, and have not started"
