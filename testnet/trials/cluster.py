@@ -2,6 +2,7 @@
 
 import os
 import re
+import signal
 import socket
 import subprocess
 import sys
@@ -34,6 +35,7 @@ class Cluster:
         if store_delay:
             self.shape += ["--store-delay", store_delay]
         self.session = requests.Session()
+        self.links: dict[str, subprocess.Popen[bytes]] = {}
 
     def __enter__(self):
         try:
@@ -52,6 +54,9 @@ class Cluster:
                 troubles = [line for line in log.read_text(errors="replace").splitlines() if not ROUTINE.search(line)]
                 for line in troubles[-5:]:
                     print(f"{log.parent.name} has logged: {line}")
+        for link in self.links.values():
+            link.kill()
+            link.wait()
         self.testnet("down", "--clean")
 
     def url_of(self, member):
@@ -70,6 +75,27 @@ class Cluster:
         self.testnet("kill", member)
         self.add_flags(member, *flags)
         self.testnet("start", member)
+
+    def link(self, member: str) -> None:
+        """Starts a member anew with a way of its own to the store's server, which `cut` and `mend` act on."""
+        url = (self.folder / "store.url").read_text()
+        (target,) = re.findall(r"127\.0\.0\.1:(\d+)", url)
+        port = free_port()
+        self.links[member] = subprocess.Popen([ROOT / "testnet/relay", str(port), target, "0"])
+        eventually(lambda: is_listening(port))
+        own = self.folder / member / "store.url"
+        own.touch(0o600)
+        own.write_text(url.replace(f"127.0.0.1:{target}", f"127.0.0.1:{port}"))
+        command = self.folder / member / "command"
+        command.write_text(command.read_text().replace(str(self.folder / "store.url"), str(own)))
+        self.restart(member)
+
+    def cut(self, member: str) -> None:
+        """Parts a member from the store: it runs on, and what is under way in either direction arrives after `mend`."""
+        self.links[member].send_signal(signal.SIGSTOP)
+
+    def mend(self, member: str) -> None:
+        self.links[member].send_signal(signal.SIGCONT)
 
     def pid_of(self, member):
         return int((self.folder / member / "pid").read_text())

@@ -9,6 +9,7 @@ import threading
 import time
 from collections import Counter
 from datetime import datetime, timedelta, timezone
+from functools import partial
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import requests
@@ -228,18 +229,27 @@ def torment(store: str) -> None:
     chance = random.Random(1)
     with Cluster(store=store, nodes=3, store_delay=None if store == "sqlite" else "5ms") as cluster:
         cluster.add({"call": shop.job})
+        nodes = ["n1", "n2", "n3"]
+        kill, start, pause, resume = (partial(cluster.testnet, script) for script in ("kill", "start", "pause", "resume"))
+        faults = [(kill, start, node) for node in nodes] + [(pause, resume, node) for node in nodes]
+        if store != "sqlite":
+            for member in "m1", *nodes:
+                cluster.link(member)
+            faults += [(cluster.cut, cluster.mend, member) for member in cluster.links]
+            faults += [(kill, start, "store")] if SECONDS >= 60 else []
         end = time.monotonic() + SECONDS
         clients = [Client(cluster, seed, end) for seed in range(4)]
         for client in clients:
             client.start()
-        faults = [("kill", "start", node) for node in ("n1", "n2", "n3")] + [("pause", "resume", node) for node in ("n1", "n2", "n3")]
-        faults += [] if store == "sqlite" or SECONDS < 60 else [("kill", "start", "store")]
+        harms: Counter[str] = Counter()
         while time.monotonic() < end:
             time.sleep(chance.uniform(0, SECONDS**0.5 / 3))
             harm, cure, member = chance.choice(faults)
-            cluster.testnet(harm, member)
+            harm(member)
+            harms[{kill: "kills", pause: "pauses"}.get(harm, "partitions")] += 1
             time.sleep(chance.uniform(0, SECONDS**0.5 / 1.5))
-            cluster.testnet(cure, member)
+            cure(member)
+        print(f"on {store}: {dict(harms)}")
         for client in clients:
             client.join()
         eventually(lambda: cluster.session.get(f"{cluster.url}/v1/jobs/call/timers?limit=1").ok, what="the store is back")
