@@ -90,6 +90,29 @@ import Vocabulary
         #expect(try await direct.runs(RunFilter()).count == 1)
     }
 
+    @Test func `between two writes of many timers is not told as if none was set`() async throws {
+        let job = try await job()
+        let changes = (0..<90).map {
+            TimerChange(.set(TimerSetting(.after(.seconds(60)), stamp: 1)), TimerKey("k\($0)"))
+        }
+        let order = TimerOrder(.change(changes, revision: job.revision, room: .max), of: job.uid)
+        _ = try await store.identify()
+        proxy.cut("request_txn", to: .hold)
+        let call = Task { try await store.timers(order, posting: []) }
+        try await requireEventually { proxy.done == 1 }
+        // Only reads fail from here on, which alone would change nothing.
+        proxy.cut("request_range", times: .max)
+        proxy.release()
+        do {
+            _ = try await call.value
+            Issue.record("no answer was lost")
+        } catch StoreError.unknown {
+            #expect(try await direct.timerCensus().jobs[job.uid]?.total == 45)
+        }
+        let again = try await direct.timers(order, posting: [])
+        #expect(again.answers.count { $0.result == .created } == 45)
+    }
+
     @Test func `to a claim is found again under the same request, and the run is claimed once`()
         async throws
     {

@@ -5,6 +5,7 @@ import LockLease
 import Operations
 import Platform
 import RotaCLI
+import Synchronization
 import Testing
 import Vocabulary
 
@@ -303,6 +304,36 @@ private struct TimerDesk {
             await timers.desk.done("job pause order")
             await timers.desk.done("timer set order a --in 0s --payload '{\"n\":1}'")
             #expect(await timers.desk.done("timer show order a").output.contains("pause to end"))
+        }
+    }
+
+    @Test(arguments: ["job rm order", "apply --prune -f -"])
+    func `say how many would go with their job, before the question`(line: String) async throws {
+        try await TimerDesk.with { timers async throws in
+            let desk = timers.desk
+            func errors() async -> String {
+                desk.state.withLock { $0.input = Array("{name: b, spec: {shell: date}}".utf8) }
+                return await desk.rota(line).errors
+            }
+            await desk.done("timer set order done --in 0s")
+            try await timers.run(as: .succeeded)
+            #expect(await errors().contains("timers") == false)
+            await desk.done("timer set order failed --in 0s")
+            try await timers.run(as: .failed)
+            await desk.done("timer set order waiting --in 1h")
+            let said = await errors()
+            #expect(said.contains("job/order: its timers") && said.contains("for good: 2\n"))
+            #expect(try await timers.yard.names() == ["order"])
+        }
+    }
+
+    @Test func `call no job new whose timers have run`() async throws {
+        try await TimerDesk.with { timers async throws in
+            await timers.desk.done("timer set order a --in 0s")
+            try await timers.run(as: .succeeded)
+            for line in ["job list", "job show order"] {
+                #expect(await timers.desk.done(line).output.contains(" new") == false)
+            }
         }
     }
 

@@ -17,6 +17,14 @@ import Vocabulary
         return hook
     }
 
+    @Test func `that has proved nothing has the store asked ten times a second at most`() throws {
+        let desk = try Workshop().operations.timerDesk
+        let admitted = (0..<1_000).filter {
+            desk.admitsLook(at: MonotonicInstant(sinceBoot: .milliseconds($0)))
+        }
+        #expect(admitted == Array(stride(from: 0, to: 1_000, by: 100)))
+    }
+
     @Test func `is read with numbers of any size, and with halves of characters`() throws {
         let text = #"{"id":12345678901234567890123,"name":"\ud83d"}"#
         let delivery = HookDelivery(headers: [], body: Array(text.utf8))

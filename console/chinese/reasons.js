@@ -294,6 +294,7 @@ export default {
     '其加密的 {fields} 在此无法解密，因此不会发送任何消息；请在清单中填写 {fields} 或 file:PATH，再重新应用',
   'tenant-settings-kept': '其设置有差异但保持不变：只有其管理员可以修改',
   'set-may-undo': '它属于集合 {set}，下次应用该集合时可能撤销此修改',
+  'timers-go-too': '其等待中、运行中或已失败的定时器将一并永久删除：{count} 个',
   'secret-without-value': '它在此处没有值，因此引用它的对象会失败；请执行 rota secret set {secret}',
 
   // What is wrong with the parameters of a request.

@@ -374,6 +374,7 @@ export default {
   Pools: '资源池',
   'Messages an hour': '每小时消息数',
   'Runs to keep': '保留的运行数',
+  "A job's timers are deleted with it, and Undo brings none back.": '任务的定时器将一并删除，撤销也无法恢复。',
   'Runs under way go on. Undo brings a job back, with an empty list of runs.':
     '正在进行的运行不受影响。撤销可找回任务，但其运行列表为空。',
   Runs: '运行',

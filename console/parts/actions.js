@@ -210,7 +210,10 @@ const move = jobs =>
 export const remove = (jobs, then = () => {}) =>
   ask(
     t`Delete ${subject(jobs)}`,
-    () => h('p', t`Runs under way go on. Undo brings a job back, with an empty list of runs.`),
+    () => [
+      h('p', t`Runs under way go on. Undo brings a job back, with an empty list of runs.`),
+      jobs.some(job => job.spec.timers) && h('p', t`A job's timers are deleted with it, and Undo brings none back.`),
+    ],
     t`Delete`,
     () =>
       forEach(

@@ -59,6 +59,9 @@ enum JobEditing {
         let confirmed = Dictionary(uniqueKeysWithValues: jobs.map { ($0.name, $0.object.content) })
         let after = confirmed.mapValues { DeletionOrder.followed(by: SpecTree($0.spec)) }
         let followed = Set(after.values.joined())
+        for (name, job) in jobs where JobSpec(lenient: job.content.spec).timers != nil {
+            try await Timers.warnOfDeleting(name, session)
+        }
         try session.confirm("Delete \(noun.titles(names))")
         // One that others of them follow is refused until those have gone.
         for (name, job) in jobs where jobs.count > 1 && !followed.contains(name) {

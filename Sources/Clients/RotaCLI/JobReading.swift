@@ -72,7 +72,7 @@ enum JobReading {
         for job in jobs {
             let status = job.status
             var row = [
-                Cell(job.head.name, .bold), status.cell,
+                Cell(job.head.name, .bold), job.cell,
                 Cell(session.times.near(status.next)),
                 Cell(session.times.near(status.last?.claimed)),
                 Cell(job.words(session)),
@@ -92,7 +92,7 @@ enum JobReading {
     private static func facts(_ job: JobView, _ session: Session) -> FactSheet {
         let status = job.status
         let times = session.times
-        var facts = FactSheet(["job": job.head.name, "state": status.state])
+        var facts = FactSheet(["job": job.head.name, "state": job.state])
         if let pause = status.pause {
             let until = pause.until.map { ", until \(times.absolute($0))" } ?? ""
             facts.add("paused", "\(pause.reasons) since \(times.absolute(pause.since))\(until)")
@@ -132,19 +132,21 @@ extension JobView {
     }
 }
 
-extension JobView.Status {
+extension JobView {
     /// One word: paused, running, or how the last run ended.
     fileprivate var state: String {
-        if pause != nil { return "paused" }
-        if last?.approval != nil { return RunView.approvalWord }
-        return openRuns > 0 ? RunState.runningWord : last?.wholeStateWord ?? "new"
+        if status.pause != nil { return "paused" }
+        if status.last?.approval != nil { return RunView.approvalWord }
+        if status.openRuns > 0 { return RunState.runningWord }
+        // The runs of timers are kept with them, so their job may be anything but new.
+        return status.last?.wholeStateWord ?? (spec.read().timers == nil ? "new" : "timers")
     }
 
     /// The same for a list, which says how many parts have failed.
     fileprivate var cell: Cell {
-        guard pause == nil, openRuns == 0, let parts = last?.parts, parts.counts.failed > 0 else {
-            return StateSign.cell(state)
-        }
+        guard status.pause == nil, status.openRuns == 0, let parts = status.last?.parts,
+            parts.counts.failed > 0
+        else { return StateSign.cell(state) }
         return StateSign.bad.cell(parts.words)
     }
 }

@@ -113,6 +113,7 @@ extension Operations {
         }
         // What another master has just applied is pruned too.
         try await editor.catchUp()
+        let timers = kinds.contains(.job) ? try await editor.timerCensus().jobs : [:]
         var steps: [ManifestStep] = []
         for kind in ManifestKind.allCases.reversed() where kinds.contains(kind) {
             try await editor.replica.forEach(kind.objectKind, in: tenant) { record in
@@ -120,7 +121,11 @@ extension Operations {
                     marking.prunes(objectIn: ObjectDocument.applySet(of: record.body))
                 else { return }
                 let edit = Editor.delete(record, expecting: .version(record.version))
-                steps.append(ManifestStep(kind, record.key.name, .delete, edit: edit))
+                let open = timers[record.uid]?.unsettled ?? 0
+                let warnings = open > 0 ? [Reasons.warnings.timersGoToo(open)] : []
+                steps.append(
+                    ManifestStep(kind, record.key.name, .delete, warnings: warnings, edit: edit)
+                )
             }
         }
         return steps

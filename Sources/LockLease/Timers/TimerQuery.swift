@@ -25,6 +25,8 @@ package struct TimerCensus: Equatable, Sendable {
         package init() {}
 
         package var total: Int { counts.values.reduce(0, +) }
+        /// How many wait, run or have failed.
+        package var unsettled: Int { counts.filter { !$0.key.isSettled }.values.reduce(0, +) }
     }
 
     /// Those that have any.

@@ -48,6 +48,10 @@ package final class WarningReasons: Catalogue {
         "set-may-undo",
         "it is in the set {set}, whose next apply may undo this"
     )
+    package let timersGoToo = Sentence<Int>(
+        "timers-go-too",
+        "its timers that wait, run or have failed are deleted with it, for good: {count}"
+    )
     package let secretWithoutValue = Sentence<String>(
         "secret-without-value",
         "it has no value here, so what names it fails; rota secret set {secret}"

@@ -1,5 +1,6 @@
 import LockLease
 import Runner
+import Scheduler
 import Testing
 import Vocabulary
 
@@ -75,6 +76,19 @@ import Vocabulary
         #expect(node.started.isEmpty && node.timers(.running).count == 3)
         try node.wait(.seconds(10))
         #expect(node.started.map(\.grant.key.attempt) == [2, 2, 2])
+    }
+
+    @Test func `gives that back also if the job is deleted before it has looked`() throws {
+        var node = try TimerNode()
+        node.losesAnswer = true
+        try node.set(3, in: .zero)
+        try node.handle(.heard(.removed([TimerNode.uid])))
+        try node.wait(.seconds(10))
+        #expect(node.started.isEmpty && node.timers(.running).isEmpty)
+        try node.wait(.seconds(30))
+        let censuses = node.censuses
+        try node.wait(.seconds(60))
+        #expect(node.censuses == censuses)
     }
 
     @Test func `calls a run lost that its former life has claimed`() throws {

@@ -3,6 +3,7 @@
 internal import API
 internal import CommandTable
 internal import Documents
+internal import Manifests
 internal import Vocabulary
 
 /// Sets, shows, cancels and retries the timers of a job.
@@ -136,6 +137,15 @@ enum Timers {
         }
         session.note("In all: " + words.joined(separator: ", "))
         return .done
+    }
+
+    /// Says how many timers would be lost with `job`, if any.
+    static func warnOfDeleting(_ job: String, _ session: Session) async throws(Failure) {
+        let question = Endpoints.timers(job, query: TimersQuery()).adding(PageQuery(limit: 1))
+        let counts = try await session.api.get(question).more.counts
+        let open = TimerState.allCases.filter { !$0.isSettled }.map { counts[$0.word] ?? 0 }
+        guard case let count = open.reduce(0, +), count > 0 else { return }
+        session.noteWarnings([Reasons.warnings.timersGoToo(count).text], about: "job/\(job)")
     }
 
     static func cancel(_ session: Session) async throws(Failure) -> ExitCode {

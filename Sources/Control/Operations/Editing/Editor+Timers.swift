@@ -30,8 +30,7 @@ extension Editor {
         guard !losing.isEmpty else { return }
         let census = try await timerCensus()
         for record in losing {
-            let open = (census.jobs[record.uid]?.counts ?? [:]).filter { !$0.key.isSettled }.values
-                .reduce(0, +)
+            let open = census.jobs[record.uid]?.unsettled ?? 0
             guard open == 0 else { throw Refusals.timers.timersLeft(record.key.name, open) }
         }
     }

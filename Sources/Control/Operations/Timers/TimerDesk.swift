@@ -50,9 +50,8 @@ final class TimerDesk: Sendable {
     }
 
     /// Whether a request that has proved nothing may have the store asked for a newer list.
-    func admitsLook() -> Bool {
-        let now = SystemClock.monotonic
-        return lastLook.withLock { last in
+    func admitsLook(at now: MonotonicInstant = SystemClock.monotonic) -> Bool {
+        lastLook.withLock { last in
             if let last, last.duration(to: now) < Self.lookInterval { return false }
             last = now
             return true
