@@ -143,6 +143,24 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
+    func `fails by a kill that does not give it up, and can be retried`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let timers = try await TimerBench(backEnd, ["retries": 3])
+        try await timers.change(.set(timers.setting(0)), ["a-drained", "b-also-killed", "c-over"])
+        let grants = try await timers.take().sorted { $0.cause.detail < $1.cause.detail }
+        try await timers.end([grants[2]], as: .failed)
+        for (grant, cancels) in grants.map({ ($0, false) }) + [(grants[1], true)] {
+            let key = try #require(grant.cause.timer)
+            let order = KillOrder(run: grant.run, author: "ann", grace: nil, requestedAt: .epoch)
+            _ = try await timers.order(.kill(key, order, cancels: cancels))
+        }
+        try await timers.end(Array(grants.prefix(2)), as: .killed)
+        #expect(try await timers.counts() == [.failed: 1, .cancelled: 1, .waiting: 1])
+        #expect(try await timers.change(.retry, "a-drained") == .retried)
+    }
+
+    @Test(arguments: BackEnd.allCases)
     func `is set again by a replacement that is just as the cancelled one`(
         _ backEnd: BackEnd
     ) async throws {

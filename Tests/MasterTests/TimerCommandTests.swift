@@ -307,6 +307,16 @@ private struct TimerDesk {
         }
     }
 
+    @Test(arguments: [("30m", false), ("2h", true), ("4h", false)])
+    func `say that a planned pause will hold one`(delay: String, isHeld: Bool) async throws {
+        try await TimerDesk.with { timers async throws in
+            await timers.desk.done("job pause order --from 1h --for 2h")
+            await timers.desk.done("timer set order a --in \(delay)")
+            let verdict = await timers.desk.done("why order --timer a").output
+            #expect(verdict.contains("and then for its job's pause to end") == isHeld)
+        }
+    }
+
     @Test(arguments: ["job rm order", "apply --prune -f -"])
     func `say how many would go with their job, before the question`(line: String) async throws {
         try await TimerDesk.with { timers async throws in

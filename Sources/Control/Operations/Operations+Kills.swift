@@ -22,6 +22,16 @@ extension Operations {
         grace: Duration? = nil,
         as caller: Caller
     ) async throws(Problem) -> RunRecord {
+        try await kill(id, grace: grace, cancellingTimer: true, as: caller)
+    }
+
+    /// `cancellingTimer`: Whether the timer that the run belongs to is given up with it.
+    func kill(
+        _ id: RunID,
+        grace: Duration? = nil,
+        cancellingTimer: Bool,
+        as caller: Caller
+    ) async throws(Problem) -> RunRecord {
         try caller.demand(.killRun)
         let run = try await run(id, of: caller)
         guard run.state.isOpen || grace == nil else { return run }
@@ -37,7 +47,7 @@ extension Operations {
                 return try await store.kill(order, posting: writes)
             }
             _ = try await store.timers(
-                TimerOrder(.kill(key, order), of: run.key.job),
+                TimerOrder(.kill(key, order, cancels: cancellingTimer), of: run.key.job),
                 posting: writes
             )
             return try await store.anyRun(id)

@@ -77,7 +77,7 @@ extension Operations {
                 if case .approval? = await editor.replica.spec(of: run.key.job)?.task {
                     try await move(approval: run, as: caller)
                 } else if isOverdue {
-                    _ = try await kill(run.id, as: caller)
+                    _ = try await kill(run.id, cancellingTimer: false, as: caller)
                 }
             }
         }

@@ -4,7 +4,7 @@ package import LockLease
 internal import Messages
 package import Vocabulary
 
-/// One trouble for all timers of a job, until none has failed and none is late; pure.
+/// One trouble for all timers of a job, until none has failed or expired or is late; pure.
 ///
 /// A good run does not end it, or it would come and go with every timer.
 package struct TimerTrouble: Equatable, Sendable {
@@ -21,17 +21,16 @@ package struct TimerTrouble: Equatable, Sendable {
         let late = due.flatMap {
             !job.isPaused(at: now) && $0.duration(to: now) >= Self.lateness ? $0 : nil
         }
-        if let count = timers.counts[.failed] {
-            let failed = Reasons.incidents.timersFailed(count)
-            let note = late.map { Reasons.incidents.timersLate($0) }
-            reason = note.map { Reasons.general.withNote(failed, $0) } ?? failed
-            since = timers.oldest[.failed] ?? now
-        } else if let late {
-            reason = Reasons.incidents.timersLate(late)
-            since = late
-        } else {
-            return nil
-        }
+        let words = Reasons.incidents
+        let found: [(reason: Reason?, since: Instant?)] = [
+            (timers.counts[.failed].map { words.timersFailed($0) }, timers.oldest[.failed]),
+            (timers.counts[.expired].map { words.timersExpired($0) }, timers.oldest[.expired]),
+            (late.map { words.timersLate($0) }, late),
+        ]
+        let reasons = found.compactMap(\.reason)
+        guard let first = reasons.first else { return nil }
+        reason = reasons.dropFirst().reduce(first) { Reasons.general.withNote($0, $1) }
+        since = found.compactMap(\.since).first ?? now
     }
 }
 

@@ -58,9 +58,9 @@ extension StoreModel {
             self.claim(claim, of: job, on: view.node.name, &call)
         case .finish(let ends):
             for end in ends { finish(end, of: order.job, under: job?.gate, &call) }
-        case .kill(let key, let kill):
+        case .kill(let key, let kill, let cancels):
             var timer = timer(TimerID(key, of: order.job), call)
-            timer?.kill(kill)
+            timer?.kill(kill, cancelling: cancels)
             if let timer { save(timer, &call) }
         case .purge(let state, let through, let limit):
             guard state.isSettled || job == nil && state != .running else { break }

@@ -10,7 +10,10 @@ package struct TimerOrder: Equatable, Sendable {
         case claim(TimerClaim)
         case finish([TimerEnd])
         /// Records the order for a run under way, or takes away the attempt that waits behind it.
-        case kill(TimerKey, KillOrder)
+        ///
+        /// Unless it `cancels`, nobody has given the timer up: it fails with its run, and one that
+        /// waits is left alone.
+        case kill(TimerKey, KillOrder, cancels: Bool = true)
         /// Removes the oldest of a state up to `through`: settled ones, or any of a deleted job
         /// that do not run.
         case purge(TimerState, through: Instant, limit: Int)
@@ -32,7 +35,7 @@ package struct TimerOrder: Equatable, Sendable {
             switch action {
             case .change(let changes, _, _): changes.map(\.key)
             case .finish(let ends): ends.map(\.key)
-            case .kill(let key, _): [key]
+            case .kill(let key, _, _): [key]
             case .restore(let timers): timers.map(\.id.key)
             case .claim, .purge: []
             }

@@ -89,9 +89,9 @@ extension TimerRecord {
         if attempt.state == .returned { returned += 1 }
         if let next { return beginRound(next, at: now) }
         guard !completion.state.wentWell else { return enter(.done, at: now) }
-        guard !isStopped, attempt.kill == nil else { return enter(.cancelled, at: now) }
+        guard !isStopped else { return enter(.cancelled, at: now) }
         let lineage = Lineage(retries: retries, losses: losses)
-        guard let gate, !completion.isFinal,
+        guard let gate, !completion.isFinal, attempt.kill == nil,
             let further = lineage.next(
                 after: attempt.state,
                 of: attempt.run,
@@ -104,10 +104,12 @@ extension TimerRecord {
         enter(.waiting, at: now.advanced(by: max(.zero, completion.retryDelay)))
     }
 
-    mutating func kill(_ order: KillOrder) {
+    mutating func kill(_ order: KillOrder, cancelling: Bool) {
         guard run?.run == order.run else { return }
-        if state == .waiting { enter(.cancelled, at: order.requestedAt) }
-        guard state == .running, run?.kill == nil else { return }
+        if cancelling, state == .waiting { enter(.cancelled, at: order.requestedAt) }
+        guard state == .running else { return }
+        if cancelling { isStopped = true }
+        guard run?.kill == nil else { return }
         attempts[attempts.count - 1].kill = order
     }
 

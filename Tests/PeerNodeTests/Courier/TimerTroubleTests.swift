@@ -21,11 +21,12 @@ import Vocabulary
     }
 
     @Test(arguments: [
-        ([TimerState.waiting: 59, .running: 900, .expired: 900], nil),
+        ([TimerState.waiting: 59, .running: 900, .cancelled: 900], nil),
+        ([.expired: 1], "timers-expired"),
         ([.waiting: 60], "timers-late"), ([.failed: 1, .done: 0], "timers-failed"),
         ([.failed: 1, .waiting: 60], "with-note"),
     ])
-    func `is a failure, or a minute's wait`(ages: [TimerState: Int], expected: String?) {
+    func `is a failure, an expiry or a minute's wait`(ages: [TimerState: Int], expected: String?) {
         #expect(code(ages, of: job) == expected)
     }
 

@@ -30,7 +30,7 @@ enum Timers {
         "state",
         "STATE",
         "All in this state",
-        from: .choices([TimerState.waiting, .failed].map(\.word))
+        from: .choices([TimerState.waiting, .failed, .expired].map(\.word))
     )
     static let retried = Option.text(
         "state",

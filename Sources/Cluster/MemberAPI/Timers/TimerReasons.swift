@@ -8,10 +8,13 @@ extension Reasons {
 
 /// The verdicts of timers.
 package final class TimerReasons: Catalogue {
-    package let timerWaits = Sentence<Instant>("timer-waits", "it waits until {until}")
-    package let timerAwaitsRetry = Sentence<Instant, Int>(
+    package let timerWaits = Sentence<Instant, Reason?>(
+        "timer-waits",
+        "it waits until {until}[[, and then {wait}]]"
+    )
+    package let timerAwaitsRetry = Sentence<Instant, Int, Reason?>(
         "timer-awaits-retry",
-        "it waits until {until} for attempt {attempt}"
+        "it waits until {until} for attempt {attempt}[[, and then {wait}]]"
     )
     package let timerDue = Sentence<Instant, Reason?>(
         "timer-due",

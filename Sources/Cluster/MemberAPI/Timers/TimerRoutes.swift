@@ -12,13 +12,14 @@ package import Vocabulary
 package struct TimerRoutes: Sendable {
     private let operations: Operations
     private let member: NodeName
-    private let wait: @Sendable (ObjectKey) async -> Reason?
+    private let wait: @Sendable (ObjectKey, Instant?) async -> Reason?
 
-    /// `wait`: What keeps all nodes from the timers of a job, as far as `member` can tell.
+    /// `wait`: What keeps all nodes from the timers of a job, as far as `member` can tell; or
+    /// what is known to do so at a time to come.
     package init(
         _ operations: Operations,
         at member: NodeName,
-        wait: @escaping @Sendable (ObjectKey) async -> Reason? = { _ in nil }
+        wait: @escaping @Sendable (ObjectKey, Instant?) async -> Reason? = { _, _ in nil }
     ) {
         self.operations = operations
         self.member = member
@@ -113,7 +114,7 @@ package struct TimerRoutes: Sendable {
         let timer = try await operations.timer(path.key, of: path.job, as: caller)
         let now = SystemClock.wall
         let key = ObjectKey(tenant: caller.tenant, kind: .job, name: path.job)
-        let wait = timer.state == .waiting && timer.at <= now ? await wait(key) : nil
+        let wait = timer.state == .waiting ? await wait(key, timer.at > now ? timer.at : nil) : nil
         var view = TimerView(timer, of: path.job, at: now, wait: wait)
         view.runs = timer.attempts.map { RunView(timer.record(of: $0)) }
         return view

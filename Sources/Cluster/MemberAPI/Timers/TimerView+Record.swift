@@ -6,7 +6,7 @@ internal import LockLease
 internal import Vocabulary
 
 extension TimerView {
-    /// `wait`: What keeps all nodes from it, if it is due.
+    /// `wait`: What keeps all nodes from it now, or will when it is due.
     init(_ timer: TimerRecord, of job: String, at now: Instant, wait: Reason? = nil) {
         self.init()
         self.job = job
@@ -45,8 +45,8 @@ extension TimerRecord {
         let rest: [Reason?] =
             switch state {
             case .waiting where at <= now: [words.timerDue(at, wait)]
-            case .waiting:
-                [started > 0 ? words.timerAwaitsRetry(at, started + 1) : words.timerWaits(at)]
+            case .waiting where started > 0: [words.timerAwaitsRetry(at, started + 1, wait)]
+            case .waiting: [words.timerWaits(at, wait)]
             case .running:
                 [isStopped ? words.timerStopped() : nil, next.map { words.timerFollowed($0.due) }]
             case .cancelled where hasStarted: [run?.kill == nil ? words.timerStopped() : nil]

@@ -18,9 +18,9 @@ enum MasterAPI {
             StartRoutes(master: master).routes,
             PauseRoutes(master: master).routes,
             TriggerRoutes(master: master).routes,
-            TimerRoutes(master.operations, at: master.settings.name) { job in
+            TimerRoutes(master.operations, at: master.settings.name) { job, later in
                 var sight = HindranceSight(master)
-                return await sight.wait(ofTimersOf: job)
+                return await sight.wait(ofTimersOf: job, at: later)
             }.routes,
             RunRoutes(master: master).routes,
             LogRoutes(master.logs).routes,

@@ -31,9 +31,11 @@ struct HindranceSight {
     }
 
     /// What the timers of a job wait for that are due.
-    mutating func wait(ofTimersOf key: ObjectKey) async -> Reason? {
+    mutating func wait(ofTimersOf key: ObjectKey, at later: Instant?) async -> Reason? {
         guard let job = await job(key)?.job else { return nil }
-        if job.isPaused(at: master.clock.now) { return Reasons.waits.awaitsResume() }
+        if job.isPaused(at: later ?? master.clock.now) { return Reasons.waits.awaitsResume() }
+        // Of a time to come only the pauses are known.
+        guard later == nil else { return nil }
         if let hindrance = try? await hindrance(of: key) { return hindrance.wait }
         guard let name = job.spec.flow.pool,
             let pool = try? await master.replica.record(

@@ -99,6 +99,10 @@ package final class IncidentReasons: Catalogue {
         "{member} cannot write to it, and starts no run: {error}"
     )
     package let timersFailed = Sentence<Int>("timers-failed", "timers that have failed: {count}")
+    package let timersExpired = Sentence<Int>(
+        "timers-expired",
+        "timers that have expired without a start: {count}"
+    )
     package let timersLate = Sentence<Instant>(
         "timers-late",
         "timers are due since {since}, and have not started"
