@@ -337,6 +337,21 @@ private struct TimerDesk {
         }
     }
 
+    @Test func `lead from a job to its timers' runs, and tell each run's own end`() async throws {
+        try await TimerDesk.with { timers async throws in
+            let desk = timers.desk
+            for state in [RunState.succeeded, .failed] {
+                await desk.done("timer set order \(state) --at 2020-01-01T00:00:00Z")
+                let run = try #require(try await timers.run(as: state).first).run
+                let tree = try await timers.yard.ask("GET", "/v1/runs/\(run)/tree").document
+                #expect(tree.each("state") == [.string(state.rawValue)])
+            }
+            for line in ["run logs order", "kill order --yes"] {
+                #expect(await desk.rota(line).errors.contains("rota timer list order"))
+            }
+        }
+    }
+
     @Test func `call no job new whose timers have run`() async throws {
         try await TimerDesk.with { timers async throws in
             await timers.desk.done("timer set order a --in 0s")

@@ -24,6 +24,13 @@ package enum RunChoice: CaseIterable, Sendable {
             runs = try await Self.newest.candidates(of: word, session)
         }
         guard let run = runs.first else {
+            if (try? await session.job(word))?.spec.read().timers != nil {
+                throw Failure(
+                    .notFound,
+                    "The runs of job/\(word.plain) belong to its timers. Give the id of one",
+                    next: "rota timer list \(word.plain), then rota timer show \(word.plain) KEY"
+                )
+            }
             let run = self == .waiting ? "waiting run" : "run"
             throw Failure(
                 .notFound,

@@ -17,6 +17,7 @@ struct FlowRoutes: Sendable {
             },
             Route(Endpoints.tree, .role(.reader)) { request async throws(Problem) in
                 let run = try await master.logs.run(of: request.call)
+                guard run.cause.timer == nil else { return GraphView(alone: run) }
                 return try await graph(run.name.name, at: run.key.instant, request.call)
             },
             Route(Endpoints.retryChain, .to(.retryRun), retry),

@@ -110,3 +110,19 @@ struct GraphViewer {
         return item
     }
 }
+
+extension GraphView {
+    /// A run that belongs to no step, as that of a timer: others may share its job and its instant.
+    init(alone run: RunRecord) {
+        self.init()
+        let item = Step { item in
+            item.name = run.name.name
+            item.first = run.name.name
+            item.state = Word(.run(run.state))
+            item.run = .some(RunView(run))
+        }
+        instant = run.key.instant
+        items = [Written(item)]
+        isOver = !run.state.isOpen
+    }
+}
