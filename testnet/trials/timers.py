@@ -108,7 +108,8 @@ def drain() -> None:
         check("and for its tenant, which cannot be removed", "runs under way" in removal.text)
         cluster.rota("node", "drain", "n1", "--deadline", "1s", "--yes")
         check("a drain's deadline kills it", eventually(lambda: cluster.ask("GET", f"runs/{run}", tenant="shop")["state"] == "killed"))
-        check("which is a failure that people hear of", "timers that have failed" in cluster.rota("status", "--tenant", "shop", codes=(0, 1)))
+        troubles = cluster.rota("status", "--tenant", "shop", codes=(0, 1))
+        check("which is a failure that people hear of", "timers that have failed" in troubles)
 
 
 def hooks() -> None:
