@@ -165,7 +165,7 @@ package struct TimerItem: Payload {
     package static let table = FieldTable<Self>(
         [
             .always("key", \.key, "The timer's.", as: "4711").demanded,
-            .always("op", \.operation, "What is done to it; the other fields are for `set`."),
+            .standard("op", \.operation, "What is done to it; the other fields are for `set`."),
         ],
         .fields(of: \.request)
     )
