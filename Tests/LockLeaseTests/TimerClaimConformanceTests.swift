@@ -93,20 +93,81 @@ import Vocabulary
         #expect(first.grants.count == 1 && first.obstacle == .rate && first.next == Bench.at(89))
         #expect(try await timers.flow.tick("b") + timers.flow.take() == [])
         timers.bench.advance(to: 89)
+        #expect(try await timers.take().isEmpty)
         #expect(try await timers.flow.take().count == 1)
         #expect(try await timers.claim().next == Bench.at(119))
     }
 
     @Test(arguments: BackEnd.allCases)
+    func `keeps a place for two seconds for a run that no node takes, however busy the pool is`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let timers = try await TimerBench(backEnd, ["pool": "db"], besides: ["b": ["pool": "db"]])
+        try await timers.bench.store.post([PoolLimit.write(2, for: .pool)])
+        try await timers.change(.set(timers.setting(0)), (0..<20).map { "k\($0)" })
+        try await timers.flow.tick("b")
+        var started: [Int] = []
+        for second: Int64 in [60, 61, 62, 91, 92] {
+            timers.bench.advance(to: second)
+            let grants = try await timers.take()
+            started.append(grants.count)
+            try await timers.end(grants)
+        }
+        #expect(started == [1, 1, 2, 2, 1])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `gives the last start of a rate to a run only for two seconds, and asks again later`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let timers = try await TimerBench(backEnd, ["pool": "db"], besides: ["b": ["pool": "db"]])
+        let rate = PoolLimit.write(rate: StartRate("2/m"), for: .pool)
+        try await timers.bench.store.post([PoolLimit.write(9, for: .pool), rate])
+        try await timers.set()
+        try await timers.flow.tick("b")
+        let held = try await timers.claim()
+        #expect(held.grants.isEmpty && held.next.map { $0 > Bench.at(60) } == true)
+        timers.bench.advance(to: 62)
+        #expect(try await timers.take().count == 1)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `keeps nothing for a run of lower priority`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(
+            backEnd,
+            ["pool": "db", "priority": 1],
+            besides: ["b": ["pool": "db"]]
+        )
+        try await timers.bench.store.post([PoolLimit.write(1, for: .pool)])
+        try await timers.set()
+        try await timers.flow.tick("b")
+        #expect(try await timers.take().count == 1)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `leaves a quarter of the quota running to other runs`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd, besides: ["b": [:]])
+        let quota = RunQuota(running: 8, starts: nil)
+        try await timers.bench.store.post([quota.write(for: "default")])
+        try await timers.change(.set(timers.setting(0)), (0..<9).map { "k\($0)" })
+        #expect(try await timers.take().count == 6)
+        #expect(try await timers.claim().obstacle == .quota)
+        #expect(try await timers.flow.tick("b").count == 1)
+    }
+
+    @Test(arguments: BackEnd.allCases)
     func `counts in the quotas of its tenant`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerBench(backEnd, besides: ["b": [:]])
-        try await timers.bench.store.post([RunQuota(running: 2, starts: 3).write(for: "default")])
-        try await timers.change(.set(timers.setting(0)), ["w", "x", "y", "z"])
+        try await timers.bench.store.post([RunQuota(running: 1, starts: 2).write(for: "default")])
+        try await timers.change(.set(timers.setting(0)), ["x", "y", "z"])
         let first = try await timers.claim()
-        #expect(first.grants.count == 2 && first.obstacle == .quota)
+        #expect(first.grants.count == 1 && first.obstacle == .quota)
         #expect(try await timers.flow.tick("b") == [])
         try await timers.end(first.grants)
-        #expect(try await timers.take().count == 1)
+        let second = try await timers.take()
+        try await timers.end(second)
+        #expect(second.count == 1)
+        #expect(try await timers.take().isEmpty)
     }
 }
 

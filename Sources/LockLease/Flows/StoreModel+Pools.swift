@@ -44,6 +44,8 @@ private struct PoolUse {
     var freedAt = Instant.epoch
     /// When each job has last let a place go by, by the text of its uid.
     var lapsed: [String: Instant] = [:]
+    /// Since when timers have left a start to others, which none has taken.
+    var offeredAt: Instant?
 
     init(_ bytes: [UInt8]?) {
         var reader = CompactReader(bytes ?? [])
@@ -51,6 +53,7 @@ private struct PoolUse {
         freedAt = (try? reader.instant()) ?? .epoch
         let times = try? reader.named { reader throws(UnreadableValue) in try reader.instant() }
         lapsed = times ?? [:]
+        offeredAt = try? reader.instant()
     }
 
     var bytes: [UInt8] {
@@ -58,7 +61,24 @@ private struct PoolUse {
         writer.put(each: jobs) { $0.put($1.text) }
         writer.put(freedAt)
         writer.put(named: lapsed) { $0.put($1) }
+        if let offeredAt { writer.put(offeredAt) }
         return writer.bytes
+    }
+
+    /// Of the starts `ahead`, those that have not been on offer for too long.
+    ///
+    /// The others lose their turn if they take up all that is `free`.
+    mutating func honour(
+        _ ahead: [Trigger],
+        offeredSince time: Instant,
+        among free: Int,
+        at now: Instant
+    ) -> Int {
+        let late = ahead.filter { max($0.notBefore, time).duration(to: now) >= Self.precedence }
+        if ahead.count >= free {
+            for rival in late { lapsed[rival.key.job.text] = now }
+        }
+        return ahead.count - late.count
     }
 }
 
@@ -89,13 +109,15 @@ extension StoreModel {
         at now: Instant
     ) -> ClaimOutcome? {
         guard let pool = job.pool else { return nil }
-        let (free, room, use) = places(in: pool, for: job, at: now) { rival, priority in
+        var (free, ahead, use) = places(in: pool, for: job, at: now) { rival, priority in
             guard rival.key.job != job.uid else { return false }
             guard priority == job.flow.priority else { return priority > job.flow.priority }
             return (rival.notBefore, rival.id) < (trigger.notBefore, trigger.id)
         }
         guard free > 0 else { return .taken(cursor: job.at) }
-        guard room > 0 else { return .early(clock: now) }
+        guard free > use.honour(ahead, offeredSince: use.freedAt, among: free, at: now) else {
+            return .early(clock: now)
+        }
         if var pace = pace(of: pool, at: now) {
             guard pace.room > 0 else {
                 // The claimant comes back when this clock would have reached the trigger's time.
@@ -105,15 +127,36 @@ extension StoreModel {
             pace.take(1)
             save(pace, of: pool)
         }
+        use.offeredAt = nil
         ledger[pool.useKey] = use.bytes
         return nil
     }
 
-    /// How many timers of `job` have a place; other starts of the same priority go first.
-    mutating func poolRoom(forTimersOf job: JobCursor, in pool: PoolName, at now: Instant) -> Int {
-        let (_, room, use) = places(in: pool, for: job, at: now) { $1 >= job.flow.priority }
-        if room > 0, ledger[pool.useKey] != nil { ledger[pool.useKey] = use.bytes }
-        return room
+    /// The free places of `pool`, and how many places and starts the timers of `job` leave to
+    /// others: those that are due, and of the same priority or a higher one.
+    ///
+    /// `starts`: How many its rate allows now.
+    mutating func poolRoom(
+        forTimersOf job: JobCursor,
+        in pool: PoolName,
+        starts: Int,
+        _ call: inout TimerCall
+    ) -> (free: Int, kept: Int) {
+        let now = call.now
+        var (free, ahead, use) = places(in: pool, for: job, at: now) { $1 >= job.flow.priority }
+        var kept = ahead.count
+        // Timers free places all the time, so the last of those says nothing of the offer's age.
+        if ahead.isEmpty || starts == 0 {
+            use.offeredAt = nil
+        } else {
+            kept = use.honour(ahead, offeredSince: use.offeredAt ?? now, among: 0, at: now)
+            use.offeredAt = kept == 0 ? nil : use.offeredAt ?? now
+        }
+        if let old = ledger[pool.useKey], old != use.bytes {
+            ledger[pool.useKey] = use.bytes
+            call.hasChanged = true
+        }
+        return (free, kept)
     }
 
     /// `nil`: the pool has no rate.
@@ -124,8 +167,8 @@ extension StoreModel {
 
     mutating func save(_ pace: StartPace, of pool: PoolName) { ledger[pool.paceKey] = pace.bytes }
 
-    /// The free places, those of them that `job` may have, and the use to write down if it takes
-    /// any.
+    /// The free places, the starts that have them before `job`, and the use to write down if it
+    /// takes any.
     ///
     /// `goesFirst`: Whether a start that is due, of a job with that priority, has precedence.
     private mutating func places(
@@ -133,7 +176,7 @@ extension StoreModel {
         for job: JobCursor,
         at now: Instant,
         goesFirst: (Trigger, _ priority: Int) -> Bool
-    ) -> (free: Int, room: Int, use: PoolUse) {
+    ) -> (free: Int, ahead: [Trigger], use: PoolUse) {
         var use = PoolUse(value(pool.useKey))
         let whole = value(pool.limitKey).flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? 0
         let limit = whole - TimerUse.count(value(TimerUse.key(pool)))
@@ -142,22 +185,16 @@ extension StoreModel {
         for uid in use.jobs { has(.work(uid)) }
         let members = Set(use.jobs + [job.uid]).filter { jobs[$0]?.cursor.pool?.text == pool.text }
         let free = members.reduce(limit) { $0 - (jobs[$1]?.cursor.open ?? 0) }
-        guard free > 0 else { return (free, 0, use) }
+        guard free > 0 else { return (free, [], use) }
         use.lapsed = use.lapsed.filter { $1.duration(to: now) < PoolUse.lapse }
         let ahead = dueTriggers(limit: .max, at: now).filter { rival in
             members.contains(rival.key.job) && use.lapsed[rival.key.job.text] == nil
                 && goesFirst(rival, jobs[rival.key.job]?.cursor.flow.priority ?? 0)
         }
-        let lapsed = ahead.filter {
-            max($0.notBefore, use.freedAt).duration(to: now) >= PoolUse.precedence
-        }
         use.lapsed[job.uid.text] = nil
-        if ahead.count >= free {
-            for rival in lapsed { use.lapsed[rival.key.job.text] = now }
-        }
         let waiting = Set(pending.values.map(\.trigger.key.job))
         use.jobs = members.filter { waiting.contains($0) || jobs[$0]?.cursor.open != 0 }.sorted()
-        return (free, free - (ahead.count - lapsed.count), use)
+        return (free, ahead, use)
     }
 }
 

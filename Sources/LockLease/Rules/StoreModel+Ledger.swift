@@ -46,11 +46,13 @@ extension StoreModel {
         return true
     }
 
+    func runQuota(of tenant: String) -> RunQuota? {
+        ledger.isEmpty ? nil : ledger[RunQuota.key(tenant)].flatMap { try? RunQuota($0) }
+    }
+
     /// How many more runs `tenant` may start; `nil`: it has no quota.
     mutating func quotaRoom(of tenant: String, at now: Instant) -> Int? {
-        guard !ledger.isEmpty, let bytes = ledger[RunQuota.key(tenant)],
-            let quota = try? RunQuota(bytes)
-        else { return nil }
+        guard let quota = runQuota(of: tenant) else { return nil }
         let others =
             runningByTenant[tenant] ?? openRuns.count { runs[$0]?.record.name.tenant == tenant }
         let running = others + TimerUse.count(ledger[TimerUse.key(tenant: tenant)])

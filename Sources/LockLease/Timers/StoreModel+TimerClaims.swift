@@ -16,7 +16,7 @@ extension StoreModel {
         let waiting = timers(of: job.uid, .waiting).filter { $0.at >= claim.floor }
         let due = waiting.filter { claim.turn(at: $0.place) <= now }.prefix(max(0, claim.limit))
         let candidates = sift(due, by: claim.deadline, &call)
-        let admission = admit(timers: candidates.count, of: job, at: now)
+        let admission = admit(timers: candidates.count, of: job, &call)
         let first = StoreHistory.firstNumber(ofEpoch: call.acceptance.epoch)
         let fence = Fence(first + (timerFacts.number ?? counters.writes) + 1)
         for var timer in candidates.prefix(admission.count) {
@@ -82,10 +82,7 @@ extension Grant {
             fence: attempt.fence,
             digest: digest
         )
-        for (name, value) in timer.plan.data.parameters {
-            inputs[InputName.parameter(name)] = value
-        }
-        if !timer.plan.data.payload.isEmpty { inputs[InputName.payload] = timer.plan.data.payload }
+        inputs = timer.plan.data.inputs
         if timer.round > 1 { inputs[InputName.round] = "\(timer.round)" }
     }
 }

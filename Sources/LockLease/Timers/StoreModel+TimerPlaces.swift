@@ -14,6 +14,11 @@ package enum TimerUse {
 
     package static func key(pool: ObjectKey) -> String { key(PoolName(pool)) }
 
+    /// How many runs of timers a tenant may have under the quota `running`.
+    ///
+    /// Timers can wait, and a scheduled start that finds no room is skipped in the end.
+    package static func share(of running: Int) -> Int { max(1, running - (running - 1) / 4 - 1) }
+
     /// What such a key says.
     package static func count(_ bytes: [UInt8]?) -> Int {
         bytes.flatMap { Int(String(decoding: $0, as: UTF8.self)) } ?? 0
@@ -51,24 +56,38 @@ extension StoreModel {
     private static let quotaLook = Duration.seconds(1)
 
     /// Takes places and starts for as many of `wanted` timers as pool and quota allow.
-    mutating func admit(timers wanted: Int, of job: JobCursor, at now: Instant) -> TimerAdmission {
+    mutating func admit(
+        timers wanted: Int,
+        of job: JobCursor,
+        _ call: inout TimerCall
+    ) -> TimerAdmission {
+        let now = call.now
         var admission = TimerAdmission(count: wanted)
         guard wanted > 0 else { return admission }
         let tenant = job.name.tenant
         if let room = quotaRoom(of: tenant, at: now) {
             let key = TimerUse.key(tenant: tenant)
-            has(.ledger(key))
+            let share = runQuota(of: tenant)?.running.map(TimerUse.share) ?? .max
+            let own = share - TimerUse.count(value(key))
             admission.places.append(key)
-            admission.limit(to: room, by: .quota, until: now.advanced(by: Self.quotaLook))
+            admission.limit(to: min(room, own), by: .quota, until: now.advanced(by: Self.quotaLook))
         }
         if let pool = job.pool {
             admission.places.append(TimerUse.key(pool))
-            let room = poolRoom(forTimersOf: job, in: pool, at: now)
-            admission.limit(to: room, by: .pool, until: now.advanced(by: Self.poolLook))
-            if var pace = pace(of: pool, at: now) {
-                let room = pace.room
+            let pace = pace(of: pool, at: now)
+            let (free, kept) = poolRoom(
+                forTimersOf: job,
+                in: pool,
+                starts: pace?.room ?? .max,
+                &call
+            )
+            let look = now.advanced(by: Self.poolLook)
+            admission.limit(to: free - kept, by: .pool, until: look)
+            if var pace {
+                let room = max(0, pace.room - kept)
                 pace.take(min(room, admission.count))
-                admission.limit(to: room, by: .rate, until: pace.refill)
+                // The bucket may be full of what is kept for others.
+                admission.limit(to: room, by: .rate, until: pace.refill > now ? pace.refill : look)
                 if admission.count > 0 { save(pace, of: pool) }
             }
         }

@@ -36,6 +36,13 @@ package struct TimerData: Equatable, Sendable {
     }
 
     package var byteCount: Int { payload.utf8.count + parameters.byteCount }
+
+    /// As its run gets them, by ``InputName``.
+    package var inputs: [String: String] {
+        var inputs = payload.isEmpty ? [:] : [InputName.payload: payload]
+        for (name, value) in parameters { inputs[InputName.parameter(name)] = value }
+        return inputs
+    }
 }
 
 /// What one setting of a timer asks for.
