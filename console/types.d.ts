@@ -1231,8 +1231,10 @@ declare namespace API {
   interface PoolStatus {
     /** How many runs of its jobs are under way. */
     running: number;
-    /** How many starts of its jobs wait. */
+    /** How many starts of its jobs wait, timers aside. */
     waiting: number;
+    /** Of the timer of its jobs that has waited longest to start. */
+    timers_due_since?: string;
   }
   interface Problem {
     /** The kind of refusal; programs go by this. */
@@ -2003,7 +2005,7 @@ declare namespace API {
   }
   interface VerdictLine {
     /** What it is about; `more` goes on with the line before. */
-    topic: 'due' | 'era' | 'calendar' | 'paused' | 'attempt' | 'ran' | 'approval' | 'turn' | 'skipped' | 'missed' | 'not-run' | 'deleted' | 'pending' | 'pruned' | 'waiting' | 'chain' | 'pool' | 'quota' | 'place' | 'next' | 'more';
+    topic: 'due' | 'era' | 'calendar' | 'paused' | 'attempt' | 'ran' | 'approval' | 'turn' | 'skipped' | 'missed' | 'not-run' | 'deleted' | 'pending' | 'pruned' | 'waiting' | 'chain' | 'pool' | 'quota' | 'timers' | 'place' | 'next' | 'more';
     /** What it says. */
     reason: Reason;
   }

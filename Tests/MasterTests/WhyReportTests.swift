@@ -360,6 +360,30 @@ import Vocabulary
         }
     }
 
+    @Test(arguments: [true, false])
+    func `a start that has waited for its pool was not under way`(hasStarted: Bool) {
+        let report = WhyReport(
+            facts { facts in
+                facts.job.spec.flow.pool = "shop"
+                facts.at = at(11)
+                facts.skip = SkipRange(from: at(10), through: at(11), count: 1, reason: .overlap)
+                let earlier = run(.succeeded, after: 90_000)
+                facts.rival = hasStarted ? earlier : nil
+                let start = Trigger(
+                    id: TriggerID(1),
+                    key: earlier.key,
+                    name: earlier.name,
+                    cause: .schedule,
+                    notBefore: at(10)
+                )
+                facts.waiting = hasStarted ? [] : [start]
+            }
+        )
+        let words = "the start that was due 2026-01-01T00:10:00Z still waited for the pool shop"
+        #expect(report.lines.contains { $0.contains(words) }, "\(report.lines)")
+        #expect(report.remedies.first?.command == "rota pool list")
+    }
+
     @Test func `on time is less than it takes the second to try`() {
         let punctual = facts { $0.runs = [run(.succeeded, after: 200)] }
         #expect(WhyReport(punctual).verdict == .ran)

@@ -338,6 +338,7 @@ export default {
   pruned: '已清理',
   'Put days in': '加入日历',
   quota: '配额',
+  timers: '定时器',
   'Ran out of time after {0}': '运行 {0}后超时',
   Read: '读取',
   Reader: '查看者',

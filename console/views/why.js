@@ -92,6 +92,7 @@ const topicText = topic =>
     chain: t`chain`,
     pool: t`pool`,
     quota: t`quota`,
+    timers: t`timers`,
     place: t`place`,
     next: t`next`,
     more: '',

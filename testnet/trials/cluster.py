@@ -104,10 +104,11 @@ class Cluster:
         return self.ask("POST", "tokens", {"name": app, "role": "worker", "app": app})["token"]
 
     def rota(self, *words, text=None, codes=(0,)):
-        """What the command line prints."""
+        """What the command line prints; what it says on standard error is in `notes`."""
         environment = os.environ | {"ROTA_URL": self.url, "ROTA_TOKEN": self.token}
         done = subprocess.run([self.programs / "rota", *words], env=environment, input=text, text=True, capture_output=True)
         assert done.returncode in codes, f"rota {words}: {done.stdout}{done.stderr}"
+        self.notes = done.stderr
         return done.stdout
 
     def ask(self, method, path, body=None, **query):

@@ -163,6 +163,7 @@ def backup() -> None:
         old.ask("PUT", "jobs/call/timers/due", {"in": "0s"})
         old.rota("cluster", "backup", old.folder / "backup")
         new.rota("cluster", "restore", old.folder / "backup")
+        check("a restore says what becomes of timers that came due", "count as failed" in new.notes)
         check("a restore keeps what waits, and fails what came due", counts(new, "call") == {"waiting": 500, "cancelled": 1, "failed": 1})
 
 

@@ -20,6 +20,8 @@ package final class RemedyReasons: Catalogue {
     package let makeUpForMore = PlainSentence("make-up-for-more", "make up for more")
     package let startLate = PlainSentence("start-late", "start late instead, under misfire")
     package let seeQuotas = PlainSentence("see-quotas", "see the quotas and their use")
+    package let seePools = PlainSentence("see-pools", "see the pools and their use")
+    package let seeTimers = PlainSentence("see-timers", "see its timers")
     package let seeChain = PlainSentence("see-chain", "see its chain")
     package let seeWhy = PlainSentence("see-why", "see why")
     package let goOnAsEdited = PlainSentence(

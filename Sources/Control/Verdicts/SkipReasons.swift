@@ -77,6 +77,10 @@ package final class SkipReasons: Catalogue {
         "rival-under-way",
         "run {run} (due {due}, on {node}) was under way"
     )
+    package let rivalAwaitedPool = Sentence<Instant, String>(
+        "rival-awaited-pool",
+        "the start that was due {due} still waited for the pool {pool}"
+    )
     package let chainUnderWay = PlainSentence(
         "chain-under-way",
         "its serial chain was busy with another instant"

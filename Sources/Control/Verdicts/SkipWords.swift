@@ -43,12 +43,15 @@ struct SkipWords: Equatable, Sendable {
 
     private static func overlap(_ facts: WhyFacts) -> Self {
         let policy = facts.job.spec.overlap
+        let pooled = poolWait(facts)
         let rival =
-            facts.rival.map { Reasons.skips.rivalUnderWay($0.id, $0.key.instant, $0.node) }
+            pooled ?? facts.rival.map {
+                Reasons.skips.rivalUnderWay($0.id, $0.key.instant, $0.node)
+            }
             ?? (facts.job.spec.flow.isSerial
                 ? Reasons.skips.chainUnderWay() : Reasons.skips.otherUnderWay())
         let reason: Reason
-        let remedy: VerdictView.Remedy
+        var remedy: VerdictView.Remedy
         switch policy {
         case .forbid, .replace:
             reason = Reasons.skips.overlapOne(rival, policy.text)
@@ -60,8 +63,21 @@ struct SkipWords: Equatable, Sendable {
             reason = Reasons.skips.overlapLimit(limit, policy.text)
             remedy = facts.setting("overlap=allow", Reasons.remedies.allowAnyNumber())
         }
+        if pooled != nil { remedy = .init(.look, "rota pool list", Reasons.remedies.seePools()) }
         let setting = "overlap=\(policy.text)"
         return Self(verdict: .skipped, reason: reason, setting: setting, remedy: remedy)
+    }
+
+    /// That what stood in the instant's way had not begun, for want of a place in its pool.
+    private static func poolWait(_ facts: WhyFacts) -> Reason? {
+        guard let pool = facts.job.spec.flow.pool, !facts.job.spec.flow.isSerial else { return nil }
+        let due =
+            if let rival = facts.rival {
+                rival.claimedAt > facts.at ? rival.key.instant : nil
+            } else {
+                facts.waiting.filter { $0.notBefore < facts.at }.map(\.key.instant).min()
+            }
+        return due.map { Reasons.skips.rivalAwaitedPool($0, pool) }
     }
 
     private static func paused(_ facts: WhyFacts) -> Self {

@@ -62,6 +62,10 @@ package final class WaitReasons: Catalogue {
         "awaits-quota",
         "for room in the tenant's quota {quota}={limit}"
     )
+    package let awaitsTimerShare = Sentence<Int, Int>(
+        "awaits-timer-share",
+        "for another run to end: timers may use {share} of the tenant's quota running={limit}"
+    )
     package let awaitsJobs = Sentence<[Reason], Instant?>(
         "awaits-jobs",
         "for {after}[[ until {until}||, however long that takes]]"

@@ -83,6 +83,10 @@ package struct WhyFacts: Sendable {
     package var pool: Reason?
     /// What keeps all nodes from a start of it that is due.
     package var hindrance: Hindrance?
+    /// Its timers, if it takes any and the question names no time.
+    package var timers: TimerCensus.Job?
+    /// What those of them wait for that are due.
+    package var timerWait: Reason?
     package var placement = Placement([])
 }
 

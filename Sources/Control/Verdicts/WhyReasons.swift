@@ -37,6 +37,14 @@ package final class WhyReasons: Catalogue {
         "paused-since",
         "since {since}[[ until {until}]][[: {note}]]"
     )
+    package let noTimers = PlainSentence("no-timers", "it has no timers")
+    package let timersCounted = Sentence<[Reason]>("timers-counted", "{counts}")
+    package let timersInState = Sentence<Int, String>("timers-in-state", "{count} {state}")
+    package let nextTimerDue = Sentence<Instant>("next-timer-due", "the next is due {due}")
+    package let oldestTimerDue = Sentence<Instant, Reason?>(
+        "oldest-timer-due",
+        "the oldest is due since {since}[[, and waits {wait}]]"
+    )
     package let poolUse = Sentence<String, Int, Int>(
         "pool-use",
         "{pool} has {running} of {limit} places taken"

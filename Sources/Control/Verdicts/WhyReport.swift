@@ -29,6 +29,7 @@ package struct WhyReport: Equatable, Sendable {
             say(.paused, Reasons.why.pausedSince(pause.since, pause.until, PauseParts(pause).words))
         }
         decide(facts)
+        if let timers = facts.timers { tell(of: timers, facts) }
         for reason in facts.step?.reasons(under: facts.job.spec.flow) ?? [] { say(.chain, reason) }
         if verdict == .waiting || !facts.waiting.isEmpty, let pool = facts.pool { say(.pool, pool) }
         for quota in facts.quotas where verdict != .ran { say(.quota, quota) }
@@ -70,6 +71,23 @@ package struct WhyReport: Equatable, Sendable {
         let jitter = facts.job.spec.rules.jitter
         let clock = facts.clock
         return sentence(facts.at, schedule, clock.zone, jitter == .zero ? nil : jitter, clock.words)
+    }
+
+    private mutating func tell(of timers: TimerCensus.Job, _ facts: WhyFacts) {
+        let counts = TimerState.allCases.compactMap { state in
+            timers.counts[state].map { Reasons.why.timersInState($0, state.rawValue) }
+        }
+        guard !counts.isEmpty else { return say(.timers, Reasons.why.noTimers()) }
+        say(.timers, Reasons.why.timersCounted(counts))
+        if let first = timers.oldest[.waiting] {
+            let words = Reasons.why
+            say(
+                .more,
+                first > facts.now
+                    ? words.nextTimerDue(first) : words.oldestTimerDue(first, facts.timerWait)
+            )
+        }
+        remedies.append(.init(.look, "rota timer list \(facts.name)", Reasons.remedies.seeTimers()))
     }
 
     // MARK: The verdict
@@ -145,6 +163,7 @@ package struct WhyReport: Equatable, Sendable {
             say(.deleted, Reasons.why.jobDeleted(facts.updatedAt, facts.author))
             return
         }
+        if facts.timers != nil, facts.calling == .noSchedule { return }
         if facts.at <= facts.createdAt { return unborn(facts) }
         say(.notRun, Reasons.why.nothingDue(facts.before, facts.after))
     }

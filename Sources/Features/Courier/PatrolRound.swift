@@ -142,6 +142,7 @@ struct PatrolRound: Sendable {
         let members = host.members
         var sights: [JobSight] = []
         var census: TimerCensus?
+        var quotas = TimerQuotas(host.store)
         for record in records {
             guard let job = try? JobDocument.decodeBody(record.body) else {
                 sights.append(JobSight(unreadable: record))
@@ -163,8 +164,9 @@ struct PatrolRound: Sendable {
                 at: now
             )
             if job.spec.timers != nil, census == nil { census = try await host.store.timerCensus() }
-            sight.timers = census.flatMap {
-                TimerTrouble($0.jobs[record.uid], of: job, at: $0.clock)
+            if let census, census.jobs[record.uid] != nil {
+                let quota = try await quotas.limit(of: record.key.tenant)
+                sight.timers = TimerTrouble(of: job, record.uid, in: census, quota: quota)
             }
             if sight.due != nil || watched.contains(record.key) { sight.place(among: members) }
             sights.append(sight)

@@ -171,3 +171,22 @@ extension String {
             .contains { InputName.isOne(TaskTemplate.bare(String($0))) }
     }
 }
+
+extension JobSpec {
+    /// Why a run cannot begin with `inputs`; `nil` if it can.
+    ///
+    /// A value that a chain was started with has not been held to this job's rules, and the job may
+    /// have been edited since a timer was set.
+    package func misfit(of inputs: [String: String], areOfTimer: Bool) -> String? {
+        for (name, parameter) in flow.parameters.sorted(by: { $0.key < $1.key }) {
+            guard let value = inputs[InputName.parameter(name)] else {
+                guard areOfTimer, parameter.standard == nil else { continue }
+                return "the timer has no parameter \(name), and the job no default for it"
+            }
+            guard let advice = parameter.advice(on: value) else { continue }
+            return "the parameter \(name) is \(value.quoted), and this job takes \(advice)"
+        }
+        return areOfTimer && inputs[InputName.payload] != nil && !takesPayload
+            ? "the job's task does not take the timer's payload" : nil
+    }
+}

@@ -17,7 +17,9 @@ import Vocabulary
         var timers = TimerCensus.Job()
         timers.counts = ages.mapValues { _ in 2 }
         timers.oldest = ages.mapValues(ago)
-        return TimerTrouble(timers, of: job, at: Self.now)?.reason.code
+        var census = TimerCensus(at: Self.now)
+        census.jobs[UID("a")] = timers
+        return TimerTrouble(of: job, UID("a"), in: census, quota: nil)?.reason.code
     }
 
     @Test(arguments: [

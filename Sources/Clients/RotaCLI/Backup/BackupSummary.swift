@@ -51,6 +51,14 @@ struct BackupSummary {
             + more
     }
 
+    /// What becomes of timers; `nil` if it has none.
+    var noteOnTimers: String? {
+        guard counts["timers", default: 0] > 0 else { return nil }
+        return
+            "Timers that are due by now may have run since, and count as failed. "
+            + "Retry or cancel them: rota timer list JOB --state failed"
+    }
+
     /// What becomes of sealed values; `nil` if it has no object that may have some.
     var noteOnSealedValues: String? {
         let kinds = ManifestKind.allCases.filter {

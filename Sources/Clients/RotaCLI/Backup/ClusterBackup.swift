@@ -81,6 +81,7 @@ enum ClusterBackup {
             as: ["backup/\(summary.id)"]
         )
         session.note("What was due since \(summary.made) is skipped. Next: rota status")
+        if let note = summary.noteOnTimers { session.note(note) }
         if let note = summary.noteOnSealedValues { session.note(note) }
         if let warning = summary.warning { session.warn(warning) }
         for name in taken {

@@ -13,6 +13,9 @@ extension PoolSpec: CommandedSpec {
         noun.columns = [
             .field(Self.self, \.limit), use("RUNNING", \.running), use("WAITING", \.waiting),
             .field(Self.self, \.rate),
+            ListColumn(.fixed("TIMERS DUE")) { pool in
+                PoolView(lenient: pool.value).status?.timersDueSince.map { "since \($0)" }
+            },
         ]
         let command = noun.setCommand(
             more: "A number alone is the limit, and adds the pool if there is none.",

@@ -115,6 +115,8 @@ struct LogFinding {
         switch error {
         case .noSuchLog where run.cause.timer != nil && (run.state.wentWell || run.state.isOpen):
             Refusals.logs.logOfSilentTimer(run.id)
+        case .noSuchLog where run.cause.timer != nil && run.exit == nil:
+            Refusals.logs.logOfUnfinishedTimer(run.id, run.node)
         case .noSuchLog:
             Refusals.logs.logRemoved(run.id, run.node)
         case .full, .unavailable, .closed, .gap, .misconfigured:

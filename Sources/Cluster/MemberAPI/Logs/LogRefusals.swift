@@ -59,6 +59,15 @@ package final class LogRefusals: Catalogue {
         .badRequest,
         "q is to say what to look for, in 1 to {limit} bytes."
     )
+    package let logOfUnfinishedTimer = Refusal<RunID, NodeName>(
+        "log-of-unfinished-timer",
+        .notFound,
+        """
+        Run {run} has no log on {node}: its task never began or printed nothing, or the log is \
+        no longer kept.
+        """,
+        hint: "rota run show {run}"
+    )
     package let logOfSilentTimer = Refusal<RunID>(
         "log-of-silent-timer",
         .notFound,

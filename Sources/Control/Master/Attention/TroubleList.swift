@@ -83,11 +83,17 @@ struct TroubleList {
     ) async throws(Problem) -> [Entry] {
         let census = try await master.editor.timerCensus()
         var entries: [Entry] = []
-        for timers in census.jobs.values {
+        var quotas = TimerQuotas(master.store)
+        for (uid, timers) in census.jobs {
             guard let key = timers.name, key.tenant == tenant ?? key.tenant,
                 let record = try? await master.replica.record(key),
                 let job = try? Editor.decode(record),
-                let trouble = TimerTrouble(timers, of: job, at: census.clock)
+                let trouble = TimerTrouble(
+                    of: job,
+                    uid,
+                    in: census,
+                    quota: try await quotas.limit(of: key.tenant)
+                )
             else { continue }
             let view = AttentionView(
                 .timers,

@@ -5,6 +5,7 @@ internal import JobIndex
 internal import LockLease
 internal import Manifests
 internal import MemberAPI
+internal import Operations
 internal import Vocabulary
 
 extension MasterParts {
@@ -24,6 +25,14 @@ extension MasterParts {
         let timers = try await ask { store async throws(StoreError) in
             try await store.ledger(keys: keys)
         }
+        let census = try await editor.timerCensus()
+        var due: [String: Instant] = [:]
+        for found in census.jobs.values where found.name?.tenant == tenant {
+            guard let since = found.oldest[.waiting], since <= census.clock,
+                let pool = found.name.flatMap({ jobs?[$0.name]?.pool })
+            else { continue }
+            due[pool] = min(since, due[pool] ?? since)
+        }
         return pools.map { pool in
             var view = PoolView(pool)
             view.status = PoolStatus { status in
@@ -31,6 +40,7 @@ extension MasterParts {
                     (running[pool.key.name]?.count ?? 0)
                     + TimerUse.count(timers[TimerUse.key(pool: pool.key)])
                 status.waiting = waiting[pool.key.name]?.count ?? 0
+                status.timersDueSince = due[pool.key.name]
             }
             return view
         }

@@ -36,6 +36,7 @@ struct HindranceSight {
         if job.isPaused(at: later ?? master.clock.now) { return Reasons.waits.awaitsResume() }
         // Of a time to come only the pauses are known.
         guard later == nil else { return nil }
+        if let full = try? await timerShare(of: key.tenant) { return full }
         if let hindrance = try? await hindrance(of: key) { return hindrance.wait }
         guard let name = job.spec.flow.pool,
             let pool = try? await master.replica.record(
@@ -73,6 +74,17 @@ struct HindranceSight {
         }
         if lacksWorker, let app = spec.task.app { return .noWorker(app: app) }
         return .noNode(placement.whoNot)
+    }
+
+    private func timerShare(of tenant: String) async throws(Problem) -> Reason? {
+        guard let limit = try await master.editor.tenant(tenant).quotas[.running] else {
+            return nil
+        }
+        let use = try await master.ask { store async throws(StoreError) in
+            try await store.ledger(TimerUse.key(tenant: tenant))
+        }
+        let share = TimerUse.share(of: limit)
+        return TimerUse.count(use) < share ? nil : Reasons.waits.awaitsTimerShare(share, limit)
     }
 
     private func chain(of job: UID, _ spec: JobSpec) async throws(Problem) -> Hindrance? {

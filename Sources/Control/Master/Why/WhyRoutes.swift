@@ -67,6 +67,9 @@ struct WhyRoutes: Sendable {
         }
         try await addFlow(of: record, to: &facts)
         try await addQuotas(call, to: &facts)
+        if job.spec.timers != nil, request.query.at == nil {
+            try await addTimers(of: record, to: &facts)
+        }
         if !waiting.isEmpty {
             var sight = HindranceSight(master)
             facts.hindrance = try await sight.hindrance(of: record.key)
@@ -121,6 +124,15 @@ struct WhyRoutes: Sendable {
         }
     }
 
+    private func addTimers(of record: ObjectRecord, to facts: inout WhyFacts) async throws(Problem)
+    {
+        let timers = try await master.editor.timerCensus().jobs[record.uid] ?? TimerCensus.Job()
+        var sight = HindranceSight(master)
+        let isDue = timers.oldest[.waiting].map { $0 <= facts.now } == true
+        facts.timers = timers
+        facts.timerWait = isDue ? await sight.wait(ofTimersOf: record.key, at: nil) : nil
+    }
+
     private func addQuotas(_ call: Call, to facts: inout WhyFacts) async throws(Problem) {
         let limits = try await master.editor.tenant(call.tenant).quotas
         for quota in Hindrance.quotas {
@@ -157,7 +169,7 @@ struct WhyRoutes: Sendable {
             .sorted { ($0.key.attempt, $0.id) < ($1.key.attempt, $1.id) }
         facts.skip = try await skip(record.uid, at)
         if facts.skip?.reason == .overlap {
-            facts.rival = try await rival(record.uid, at)
+            facts.rival = try await rival(record.uid, at, isPooled: facts.job.spec.flow.pool != nil)
         }
         facts.cursor = try await cursor(record.uid)
         if facts.runs.isEmpty, facts.skip == nil, facts.cursor.map({ at <= $0 }) ?? false {
@@ -202,13 +214,22 @@ struct WhyRoutes: Sendable {
         return count < filter.limit || filter.limit == kept ? count : nil
     }
 
-    /// A run that was under way at `instant`, if its record is still kept.
-    private func rival(_ job: UID, _ instant: Instant) async throws(Problem) -> RunRecord? {
+    /// A run that was under way at `instant`, or else one that had yet to begin, if its record is
+    /// still kept.
+    private func rival(
+        _ job: UID,
+        _ instant: Instant,
+        isPooled: Bool
+    ) async throws(Problem) -> RunRecord? {
         let day = instant.advanced(by: .seconds(-86_400))
-        return try await runs(job, in: day...instant).first { run in
-            run.key.instant < instant && run.claimedAt <= instant.advanced(by: .seconds(60))
-                && run.finishedAt.map { $0 > instant } ?? true
+        let unfinished = try await runs(job, in: day...instant).filter { run in
+            run.key.instant < instant && run.finishedAt.map { $0 > instant } ?? true
         }
+        return unfinished.first { $0.claimedAt <= instant }
+            ?? unfinished.first {
+                $0.claimedAt <= instant.advanced(by: .seconds(60))
+                    || isPooled && $0.cause.isOfSchedule
+            }
     }
 
     private func skip(_ job: UID, _ instant: Instant) async throws(Problem) -> SkipRange? {

@@ -8,6 +8,9 @@ package import Manifests
 package import Vocabulary
 
 extension Editor {
+    /// An edit is tried on so many timers; a job may have millions.
+    private static let checkedTimers = 200
+
     /// Refuses a job after one with timers, whose runs belong to no chain.
     static func checkFollowersOfTimers(_ linked: [Replacement]) throws(Problem) {
         for (edit, _) in linked {
@@ -20,9 +23,11 @@ extension Editor {
 
     /// Refuses to leave timers with a job that would not start them.
     ///
-    /// - Complexity: One read of the store, if a job loses its timers.
+    /// - Complexity: One read of the store if a job loses its timers, and one for each job that
+    ///   wants other things of them than before.
     func checkTimers(_ steps: [Replacement]) async throws(Problem) {
         try holdBackRates(in: steps)
+        for (edit, former) in steps { try await checkWaitingTimers(of: former, against: edit) }
         let losing = steps.compactMap { edit, former in
             former?.jobSpec?.timers != nil && edit.job.map { $0.spec.timers == nil } == true
                 ? former : nil
@@ -32,6 +37,29 @@ extension Editor {
         for record in losing {
             let open = census.jobs[record.uid]?.unsettled ?? 0
             guard open == 0 else { throw Refusals.timers.timersLeft(record.key.name, open) }
+        }
+    }
+
+    /// Refuses an edit under which one of the next timers would fail, and would not without it.
+    private func checkWaitingTimers(
+        of record: ObjectRecord?,
+        against edit: ObjectEdit
+    ) async throws(Problem) {
+        guard let new = edit.job?.spec, new.timers != nil, let record, let old = record.jobSpec,
+            old.timers != nil,
+            old.flow.parameters != new.flow.parameters || old.takesPayload != new.takesPayload
+        else { return }
+        let query = TimerQuery.page(record.uid, .waiting, after: nil, limit: Self.checkedTimers)
+        let next: [TimerRecord]
+        do throws(StoreError) { next = try await store.timers(query) } catch {
+            throw Problem(error)
+        }
+        for timer in next {
+            let inputs = timer.plan.data.inputs
+            guard let why = new.misfit(of: inputs, areOfTimer: true),
+                old.misfit(of: inputs, areOfTimer: true) == nil
+            else { continue }
+            throw Refusals.timers.timerWouldFail(timer.id.key.text, record.key.name, why)
         }
     }
 

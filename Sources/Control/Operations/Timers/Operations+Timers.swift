@@ -16,7 +16,7 @@ extension Operations {
     /// - Parameters:
     ///   - name: The job.
     ///   - items: What is wanted of each timer, in order.
-    ///   - caller: Who wants it; retries are in the audit log.
+    ///   - caller: Who wants it; retries and several cancels at once are in the audit log.
     ///   - stamp: Names the request, where a replacement that is sent again is to change nothing.
     /// - Returns: One answer for each item.
     /// - Throws: That there is no such job or that it takes no timers; a fault below `#/items/N`.
@@ -31,10 +31,11 @@ extension Operations {
         guard (1...TimerBatchRequest.limit).contains(items.count) else {
             throw .field("items", Refusals.timers.timerBatchSize(TimerBatchRequest.limit))
         }
-        let retried = items.filter { $0.operation.known == .retry }.map { "timer: \($0.key.plain)" }
-        let diff = retried.prefix(10) + (retried.count > 10 ? ["count: \(retried.count)"] : [])
-        let writes =
-            retried.isEmpty ? [] : audit("timer.retry", name, by: caller, diff: Array(diff))
+        var writes = audit(.retry, among: items, from: 1, of: name, by: caller)
+        // Applications cancel all day long; what people cancel by the batch is rare, and grave.
+        if caller.app == nil {
+            writes += audit(.cancel, among: items, from: 2, of: name, by: caller)
+        }
         let now = clock.now
         return try await changeTimers(of: caller.job(name), as: caller, posting: writes) {
             spec throws(Problem) in
@@ -44,6 +45,21 @@ extension Operations {
                 } catch { throw error.moved(from: "#", to: "#/items/\(index)") }
             }
         }
+    }
+
+    /// One entry for the `items` that want `operation`, if there are `least` of them.
+    private func audit(
+        _ operation: TimerItem.Operation,
+        among items: [TimerItem],
+        from least: Int,
+        of job: String,
+        by caller: Caller
+    ) -> [LedgerWrite] {
+        let keys = items.filter { $0.operation.known == operation }.map(\.key)
+        guard keys.count >= least else { return [] }
+        let named = keys.prefix(10).map { "timer: \($0.plain)" }
+        let diff = named + (keys.count > named.count ? ["count: \(keys.count)"] : [])
+        return audit("timer.\(operation.word)", job, by: caller, diff: diff)
     }
 
     /// - Throws: That there is no such job, or that it is beyond the token of an app.

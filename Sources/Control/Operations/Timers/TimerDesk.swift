@@ -136,7 +136,8 @@ final class TimerDesk: Sendable {
         let now = SystemClock.monotonic
         if let known = rooms.withLock({ $0[tenant] }), now < known.until { return known.count }
         var count = Int.max
-        if let limit = try await editor.tenant(tenant).quotas[.timers] ?? editor.store.timerLimit {
+        var quotas = TimerQuotas(editor.store)
+        if let limit = try await quotas.limit(of: tenant) {
             count = limit - (try await editor.use(of: .timers, in: tenant))
         }
         rooms.withLock { rooms in

@@ -35,6 +35,15 @@ package final class TimerRefusals: Catalogue {
             --state waiting
             """
     )
+    package let timerWouldFail = Refusal<String, String, String>(
+        "timer-would-fail",
+        .conflict,
+        "The timer {key} of {job} waits, and would fail after this edit: {why}.",
+        hint: """
+            Let the job take what its timers have, as with a default for a new parameter. Or \
+            cancel them: rota timer cancel {job} --state waiting
+            """
+    )
     package let noSuchTimer = Refusal<String, String>(
         "no-such-timer",
         .notFound,

@@ -103,6 +103,13 @@ package final class IncidentReasons: Catalogue {
         "timers-expired",
         "timers that have expired without a start: {count}"
     )
+    package let timersFull = Sentence<Int, Int>(
+        "timers-full",
+        """
+        new timers and webhooks are refused: the tenant's quota timers={limit} is used up, {count} \
+        of it by this job
+        """
+    )
     package let timersLate = Sentence<Instant>(
         "timers-late",
         "timers are due since {since}, and have not started"

@@ -53,12 +53,18 @@ package typealias PoolView = ObjectView<PoolSpec, PoolStatus>
 package struct PoolStatus: Payload {
     package var running = 0
     package var waiting = 0
+    package var timersDueSince: Instant?
 
     package init() {}
 
     package static let table = FieldTable<Self>([
         .always("running", \.running, "How many runs of its jobs are under way."),
-        .always("waiting", \.waiting, "How many starts of its jobs wait."),
+        .always("waiting", \.waiting, "How many starts of its jobs wait, timers aside."),
+        .optional(
+            "timers_due_since",
+            \.timersDueSince,
+            "Of the timer of its jobs that has waited longest to start."
+        ),
     ])
 }
 

@@ -1,0 +1,61 @@
+// A master with one job that has timers.
+
+import HTTPClient
+import LockLease
+import Platform
+import Testing
+import Vocabulary
+
+/// A desk before the job `order`, whose timers the test runs itself.
+struct TimerDesk {
+    static let path = "/v1/jobs/order/timers"
+
+    let desk: Desk
+    let runs: TestRuns
+    var yard: ClusterYard { desk.yard }
+
+    static func with(_ work: (Self) async throws -> Void) async throws {
+        try await Desk.with { desk in
+            try await desk.yard.put("order", ["shell": "true", "timers": [:]])
+            try await work(
+                Self(desk: desk, runs: try await TestRuns(desk.yard, boot: BootIdentity.current))
+            )
+        }
+    }
+
+    /// Claims all that is due, and ends it as `state`.
+    @discardableResult
+    func run(as state: RunState?) async throws -> [Grant] {
+        let job = try #require(
+            try await yard.store.object(ObjectKey(tenant: "default", kind: .job, name: "order"))
+        )
+        let claim = TimerClaim(
+            by: runs.session,
+            revision: job.revision,
+            nonce: ClaimNonce(1),
+            limit: 250
+        )
+        let grants = try await yard.store.timers(
+            TimerOrder(.claim(claim), of: job.uid),
+            posting: []
+        ).grants
+        guard let state else { return grants }
+        let ends = try grants.map { grant in
+            let end = Completion(
+                run: grant.run,
+                fence: grant.fence,
+                state: state,
+                exit: nil,
+                reason: "shop is down",
+                retryDelay: .zero
+            )
+            return TimerEnd(end, of: try #require(grant.cause.timer))
+        }
+        _ = try await yard.store.timers(TimerOrder(.finish(ends), of: job.uid), posting: [])
+        return grants
+    }
+
+    func batch(_ items: [Value]) async throws -> (status: Int, document: Value) {
+        try await yard.ask("POST", Self.path + ":batch", ["items": .array(items)])
+    }
+}

@@ -1,0 +1,109 @@
+// What people learn of timers where they do not ask for one.
+
+import LockLease
+import RotaCLI
+import Testing
+import Vocabulary
+
+@Suite struct `Timers among the rest` {
+    @Test func `are counted when somebody asks why their job has not run`() async throws {
+        try await TimerDesk.with { timers async throws in
+            let desk = timers.desk
+            #expect(await desk.done("why order").output.contains("it has no timers"))
+            await desk.done("timer set order a --in 0s")
+            try await timers.run(as: .failed)
+            await desk.done("timer set order b --in 1h")
+            var verdict = await desk.done("why order").output
+            #expect(verdict.contains("1 waiting, 1 failed") && verdict.contains("the next is due"))
+            #expect(!verdict.contains("nothing was due"))
+            await desk.done("job pause order")
+            await desk.done("timer set order c --in 0s")
+            verdict = await desk.done("why order").output
+            #expect(verdict.contains("and waits for its job's pause to end"))
+        }
+    }
+
+    @Test func `show in their pool once they are due`() async throws {
+        try await TimerDesk.with { timers async throws in
+            let desk = timers.desk
+            func since() async throws -> Value? {
+                try await timers.yard.ask("GET", "/v1/pools/shop").document["status"]?[
+                    "timers_due_since"
+                ]
+            }
+            await desk.done("pool set shop 1")
+            await desk.done("job set order pool=shop")
+            await desk.done("timer set order later --in 1h")
+            #expect(try await since() == nil)
+            await desk.done("timer set order a --in 0s")
+            let timer = try await timers.yard.ask("GET", TimerDesk.path + "/a").document
+            #expect(try await since() == timer["at"])
+            #expect(await desk.done("pool list").output.contains("TIMERS DUE"))
+        }
+    }
+
+    @Test func `say that they wait for their share of a quota`() async throws {
+        try await TimerDesk.with { timers async throws in
+            await timers.desk.done("tenant set default running=2")
+            for key in ["a", "b"] { await timers.desk.done("timer set order \(key) --in 0s") }
+            let running = try await timers.run(as: nil).map(\.cause.timer?.text)
+            let verdict = await timers.desk.done(
+                "why order --timer \(running == ["a"] ? "b" : "a")"
+            )
+            #expect(verdict.output.contains("timers may use 1 of the tenant's quota running=2"))
+        }
+    }
+
+    @Test func `are a trouble of the job with the most when their quota is full`() async throws {
+        try await TimerDesk.with { timers async throws in
+            let desk = timers.desk
+            try await timers.yard.put("other", ["shell": "true", "timers": [:]])
+            await desk.done("tenant set default timers=3")
+            for line in ["other a", "order a"] { await desk.done("timer set \(line) --in 1h") }
+            #expect(await desk.rota("status").output.contains("timers=3") == false)
+            await desk.done("timer set order b --in 1h")
+            let lines = await desk.rota("status").output.split(separator: "\n")
+                .filter { $0.contains("timers=3") }
+            #expect(lines.count == 1 && lines.allSatisfy { $0.contains("order") })
+        }
+    }
+
+    @Test(
+        arguments: [
+            (["parameters": ["n": ["type": "text"], "day": ["type": "text"]]], "parameter day"),
+            (["parameters": ["n": ["type": "integer"]]], "parameter n"),
+            (["shell": ["command": "cat", "input": "x"]], "payload"),
+            (["parameters": ["n": ["type": "text"], "day": ["default": "today"]]], nil),
+            (["parameters": [:]], nil), (["shell": "date"], nil),
+        ] as [(Value, String?)]
+    )
+    func `keep an edit away that would fail them`(edit: Value, fault: String?) async throws {
+        try await TimerDesk.with { timers async throws in
+            let spec: Value = [
+                "shell": "cat", "timers": [:], "parameters": ["n": ["type": "text"]],
+            ]
+            try await timers.yard.put("order", spec)
+            await timers.desk.done("timer set order a --in 1h --payload 1 -p n=x")
+            let items: Value = [
+                "items": [["name": "order", "spec": spec.with(edit.object ?? [:])]]
+            ]
+            let answer = try await timers.yard.ask("POST", "/v1/apply", items)
+            guard let fault else { return #expect(answer.status == 200, "\(answer.document)") }
+            #expect(answer.document["code"] == "timer-would-fail")
+            #expect(answer.document.text("detail").contains(fault))
+            await timers.desk.done("timer cancel order a")
+            #expect(try await timers.yard.ask("POST", "/v1/apply", items).status == 200)
+        }
+    }
+
+    @Test func `are in the audit log when many are cancelled at once`() async throws {
+        try await TimerDesk.with { timers async throws in
+            let desk = timers.desk
+            for key in ["a", "b", "c"] { await desk.done("timer set order \(key) --in 1h") }
+            await desk.done("timer cancel order a")
+            #expect(await desk.done("audit list").output.contains("timer.cancel") == false)
+            await desk.done("timer cancel order --state waiting --yes")
+            #expect(await desk.done("audit list").output.contains("timer.cancel"))
+        }
+    }
+}
