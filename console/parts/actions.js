@@ -1,13 +1,13 @@
 // What people do to one job or to many, and how it is undone.
 
-import { get, path, problemOf, send } from '../core/api.js';
+import { Problem, get, path, problemOf, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { refresh } from '../core/feed.js';
 import { go, may, tenant } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { fromWall } from '../core/time.js';
 import { listOf } from '../editor/typing.js';
-import { button, input, link, sentence, time } from './elements.js';
+import { button, checkbox, field, input, link, select, sentence, time } from './elements.js';
 import { ask, notify } from './overlays.js';
 
 /**
@@ -21,13 +21,28 @@ export const jobsText = count => (count === 1 ? t`1 job` : t`${count} jobs`);
 /** @param {Job[]} jobs */
 const subject = jobs => (jobs.length === 1 ? jobs[0].name : jobsText(jobs.length));
 
+const NAMES_SHOWN = 20;
+/** @param {Job[]} jobs */
+function namesText(jobs) {
+  const names = jobs
+    .slice(0, NAMES_SHOWN)
+    .map(job => job.name)
+    .join(', ');
+  return jobs.length > NAMES_SHOWN ? t`${names}, and ${jobs.length - NAMES_SHOWN} more` : names;
+}
+/**
+ * Names what a question is about, unless its title does: a selection may be out of sight.
+ * @param {Job[]} jobs
+ */
+const named = jobs => jobs.length > 1 && h('p.quiet', namesText(jobs));
+
 /**
  * Takes steps, three at a time; a refusal stops none of the others.
  * @param {Step[]} steps
  * @param {(jobs: string) => string} done
  */
 async function perform(steps, done) {
-  /** @type {import('../core/api.js').Problem[]} */
+  /** @type {Problem[]} */
   const problems = [];
   const [outcomes, rest] = [/** @type {any[]} */ ([]), steps.values()];
   await Promise.all(
@@ -86,16 +101,31 @@ const edit = (jobs, fields) =>
   );
 
 /**
+ * The control that fits a parameter's type.
+ * @param {string} name
+ * @param {Mapping} parameter
+ */
+function parameterControl(name, { type, description, choices, min, max, default: standard }) {
+  const label = description ? `${name}: ${description}` : name;
+  const props = { value: String(standard ?? ''), required: standard === undefined };
+  const words = choices ?? (type === 'boolean' && ['true', 'false']);
+  if (words) {
+    const options = [...(props.required ? [''] : []), ...words].map(word => [String(word)]);
+    return field(label, select({ name, ...props }, options));
+  }
+  if (type === 'date') return input(label, name, { ...props, type });
+  if (type !== 'integer' && type !== 'number') return input(label, name, props);
+  return input(label, name, { ...props, type: 'number', min, max, step: type === 'number' && 'any' });
+}
+
+/**
  * Starts a job, after asking for its parameters.
  * @param {Job} job
  */
 export function start({ name, spec }) {
   const route = path`jobs/${name}/runs`;
   if (!spec.parameters) return begin(route);
-  const inputs = () =>
-    Object.entries(spec.parameters).map(([name, { default: value, description }]) =>
-      input(description || name, name, { value, required: value === undefined }),
-    );
+  const inputs = () => Object.entries(spec.parameters).map(([name, parameter]) => parameterControl(name, parameter));
   return ask(t`Start ${name}`, inputs, t`Start`, parameters => begin(route, { parameters }));
 }
 
@@ -133,7 +163,7 @@ async function begin(route, body = {}, query = {}) {
 const startAll = jobs =>
   ask(
     t`Start ${subject(jobs)}`,
-    () => h('p', t`A start cannot be undone.`),
+    () => [named(jobs), h('p', t`A start cannot be undone.`)],
     t`Start`,
     () =>
       forEach(
@@ -147,7 +177,7 @@ const startAll = jobs =>
 const pause = jobs =>
   ask(
     t`Pause ${subject(jobs)}`,
-    () => [input(t`Reason`, 'reason'), input(t`Until (optional)`, 'until', { type: 'datetime-local' })],
+    () => [named(jobs), input(t`Reason`, 'reason'), input(t`Until (optional)`, 'until', { type: 'datetime-local' })],
     t`Pause`,
     ({ reason, until }) =>
       forEach(
@@ -155,29 +185,79 @@ const pause = jobs =>
         count => t`Paused ${count}`,
         async call => {
           await call('POST', ':pause', { reason, until: until ? fromWall(until) : undefined });
-          return () => call('POST', ':resume', reason ? { reason } : {});
+          return () => call('POST', ':resume', { reason });
         },
       ),
   );
 
-/** @param {Job[]} jobs */
-const resume = jobs =>
+/**
+ * The pause of a job that cannot be read has no parts.
+ * @param {Job} job
+ */
+const pausesOf = ({ status: { paused } }) =>
+  paused ? (paused.parts ?? [{ reason: paused.reason ?? '', until: paused.until ?? null }]) : [];
+/**
+ * @param {Job} job
+ * @param {string[]} reasons
+ */
+const pausesFor = (job, reasons) => pausesOf(job).filter(part => reasons.includes(part.reason));
+
+/**
+ * Ends the pauses that have one of `reasons`, and so none that somebody has added since the page was drawn.
+ * @param {Job[]} jobs
+ * @param {string[]} reasons
+ * @param {(jobs: string) => string} done
+ */
+const endPauses = (jobs, reasons, done) =>
   forEach(
-    jobs,
-    count => t`Resumed ${count}`,
+    jobs.filter(job => pausesFor(job, reasons).length),
+    done,
     async (call, job) => {
-      await call('POST', ':resume');
+      const parts = pausesFor(job, reasons);
+      for (const { reason } of parts) await call('POST', ':resume', { reason });
       return async () => {
-        for (const part of job.status.paused?.parts ?? []) await call('POST', ':pause', part);
+        for (const part of parts) await call('POST', ':pause', part);
       };
     },
   );
+
+/**
+ * Where pauses have several reasons, it asks which are over.
+ * @param {Job[]} jobs
+ */
+function resume(jobs) {
+  const reasons = [...new Set(jobs.flatMap(pausesOf).map(part => part.reason))];
+  if (reasons.length < 2) return endPauses(jobs, reasons, count => t`Resumed ${count}`);
+  const choice = (/** @type {string} */ reason, /** @type {number} */ index) =>
+    checkbox(
+      h(
+        'div',
+        reason || t`No reason given`,
+        jobs.length > 1 && h('div.quiet', namesText(jobs.filter(job => pausesFor(job, [reason]).length))),
+      ),
+      { name: String(index) },
+    );
+  return ask(
+    t`Resume ${subject(jobs)}`,
+    () => [h('p', t`Which pauses are over? A job starts again when it has none left.`), reasons.map(choice)],
+    t`Resume`,
+    ticked => {
+      const over = reasons.filter((_, index) => index in ticked);
+      if (!over.length) throw new Problem({ detail: t`Tick the pauses that are over.` });
+      return endPauses(jobs, over, count => t`Ended pauses of ${count}`);
+    },
+  );
+}
 
 /** @param {Job[]} jobs */
 const label = jobs =>
   ask(
     t`Label ${subject(jobs)}`,
-    () => [input(t`Add labels`, 'add', { placeholder: 'billing, nightly' }), input(t`Remove labels`, 'remove')],
+    () => [
+      named(jobs),
+      input(t`Add labels`, 'add', { placeholder: 'billing, nightly' }),
+      input(t`Remove labels`, 'remove'),
+    ],
     t`Save`,
     ({ add, remove }) =>
       edit(jobs, ({ labels = [] }) => ({
@@ -201,7 +281,7 @@ export function whereOf(text) {
 const move = jobs =>
   ask(
     t`Move ${subject(jobs)}`,
-    () => input(t`Nodes or tags; empty for any node`, 'where', { placeholder: 'web1, zone=eu' }),
+    () => [named(jobs), input(t`Nodes or tags; empty for any node`, 'where', { placeholder: 'web1, zone=eu' })],
     t`Move`,
     ({ where }) => edit(jobs, () => ({ where: whereOf(where) })),
   );
@@ -211,6 +291,7 @@ export const remove = (jobs, then = () => {}) =>
   ask(
     t`Delete ${subject(jobs)}`,
     () => [
+      named(jobs),
       h('p', t`Runs under way go on. Undo brings a job back, with an empty list of runs.`),
       jobs.some(job => job.spec.timers) && h('p', t`A job's timers are deleted with it, and Undo brings none back.`),
     ],

@@ -4,6 +4,7 @@ import { deepEqual, equal, match, notEqual } from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import chinese from '../chinese/texts.js';
+import { stateTerm, withStateTerm } from '../core/filter.js';
 import { itemsUntil } from '../core/pages.js';
 import { clock, fromWall } from '../core/time.js';
 import { cronOf } from '../editor/sentence.js';
@@ -87,4 +88,11 @@ test('short pages are followed until there is enough, or no more', async () => {
   };
   deepEqual(await itemsUntil(read, items => items.includes(1)), [0, 1]);
   deepEqual(await itemsUntil(read, () => false), [0, 1, 2]);
+});
+
+test('a state narrows a filter, and leaves its other terms as they are', () => {
+  const filter = 'label:"a state:b"  state:running -state:new';
+  equal(stateTerm(filter), 'state:running');
+  equal(withStateTerm(filter, 'state:paused'), 'label:"a state:b" -state:new state:paused');
+  equal(withStateTerm('state:running', ''), '');
 });

@@ -55,9 +55,18 @@ function form(draft, change, check) {
   const aside = { approval: {}, ping: { uuid: draft.uuid } };
   const { tasks, timing, sections } = jobForm();
   let kind = 'shell';
+  let hasRows = false;
   const pick = (/** @type {string} */ other) => {
-    aside[kind] = draft.spec[kind];
-    change({ spec: withValue(withValue(draft.spec, [kind], undefined), [other], draft.spec[other] ?? aside[other]) });
+    let { spec } = draft;
+    // A message may take its rows from `sql`, which is a kind of task too.
+    if (kind === 'message') hasRows = 'sql' in spec;
+    for (const name of Object.keys(tasks).filter(name => name === kind || name in spec)) {
+      aside[name] = spec[name];
+      spec = withValue(spec, [name], undefined);
+    }
+    for (const name of other === 'message' && hasRows ? [other, 'sql'] : [other])
+      spec = withValue(spec, [name], aside[name]);
+    change({ spec });
     kind = other;
   };
   /** @param {import('../editor/fields.js').Field[]} fields */
@@ -68,7 +77,9 @@ function form(draft, change, check) {
     return fields.length > 0 && h('details', h('summary', title, count > 0 && h('span.chip', count)), show(fields));
   };
   return () => {
-    kind = Object.keys(tasks).find(name => name in draft.spec) ?? kind;
+    const written = Object.keys(tasks).find(name => name in draft.spec) ?? kind;
+    // The query of a message may be typed before the message.
+    if (kind !== 'message' || written !== 'sql') kind = written;
     const { fields, main } = tasks[kind];
     return [
       !draft.base &&
@@ -85,7 +96,12 @@ function form(draft, change, check) {
       ),
       show(fields.slice(0, main)),
       show(timing),
-      h('div', fold([t`More about the task`, fields.slice(main)]), sections.map(fold)),
+      h(
+        'div',
+        kind === 'message' && fold([t`Rows from SQL`, tasks.sql.fields]),
+        fold([t`More about the task`, fields.slice(main)]),
+        sections.map(fold),
+      ),
     ];
   };
 }

@@ -3,6 +3,7 @@
 import { get, getAll } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { listen } from '../core/feed.js';
+import { stateTerm, withStateTerm } from '../core/filter.js';
 import { Live } from '../core/live.js';
 import { address, choice, may } from '../core/place.js';
 import { language, t } from '../core/texts.js';
@@ -103,10 +104,16 @@ export function jobs() {
   const chooseAll = async () => {
     for (const job of await getAll('jobs', { filter: choice('filter') })) chosen.set(job.name, job);
   };
-  const selection = (/** @type {number} */ total) =>
+  const unseen = (/** @type {Job[]} */ shown) => {
+    const count = chosen.size - shown.filter(job => chosen.has(job.name)).length;
+    if (count === 1) return h('span', t`1 of them is not on this page`);
+    return count > 0 && h('span', t`${count} of them are not on this page`);
+  };
+  const selection = (/** @type {Job[]} */ shown, /** @type {number} */ total) =>
     h(
       '.row.selection',
       h('b', t`${chosen.size} selected`),
+      unseen(shown),
       bulkButtons([...chosen.values()], () => chosen.clear()),
       chosen.size < total && button(t`Select all ${total}`, chooseAll, '.plain'),
       button(t`Select none`, () => chosen.clear(), '.plain'),
@@ -123,8 +130,8 @@ export function jobs() {
           ['state:running', t`Running`],
           ['state:paused', t`Paused`],
         ],
-        choice('filter'),
-        filterBy,
+        stateTerm(choice('filter')),
+        term => filterBy(withStateTerm(choice('filter'), term)),
       ),
       select(
         {
@@ -156,7 +163,7 @@ export function jobs() {
               ),
             )
           : firstSteps(),
-      chosen.size > 0 && selection(total),
+      chosen.size > 0 && selection(items, total),
     ]),
   ];
 }

@@ -178,6 +178,93 @@ def change_many_and_undo(tab, cluster):
 
 
 @journey
+def resume_many_and_leave_a_legal_hold(tab: Tab, cluster: Cluster) -> None:
+    def reasons() -> list[str | None]:
+        return [(job["status"]["paused"] or {}).get("reason") for job in cluster.all("jobs", filter="name:held/")]
+
+    cluster.add({f"held/{name}": {"shell": "true"} for name in "abc"})
+    cluster.ask("POST", "jobs/held%2Fa:pause", {"reason": "legal hold"})
+    for name in "ab":
+        cluster.ask("POST", f"jobs/held%2F{name}:pause", {"reason": "disk"})
+    cluster.ask("POST", "jobs/held%2Fc:pause", {})
+    before = reasons()
+    tab.open("jobs")
+    tab.type("Filter", "name:held/")
+    tab.sees("3 jobs", "main [role=status]")
+    tab.press("Select this page", "checkbox")
+    tab.press("Resume")
+    tab.press(re.compile("^disk"), "checkbox")
+    tab.press(re.compile("^No reason"), "checkbox")
+    tab.examine("jobs-resume")
+    tab.press("Resume")
+    tab.sees("Ended pauses of 3 jobs", ".notices")
+    assert reasons() == ["legal hold", None, None]
+    tab.press("Undo")
+    tab.sees("Undone for 3 jobs")
+    assert reasons() == before
+
+
+@journey
+def see_what_is_selected_behind_another_filter(tab: Tab, cluster: Cluster) -> None:
+    cluster.add({f"{group}/{n}": {"shell": "true"} for group in ("hidden", "shown") for n in range(2)})
+    cluster.ask("POST", "jobs/shown%2F1:pause", {})
+    tab.open("jobs")
+    tab.type("Filter", "name:hidden/")
+    tab.sees("2 jobs", "main [role=status]")
+    tab.press("Select this page", "checkbox")
+    tab.type("Filter", "name:shown/")
+    tab.sees("2 of them are not on this page", ".selection")
+    tab.press("Paused")
+    expect(tab.page.get_by_role("searchbox", name="Filter")).to_have_value("name:shown/ state:paused")
+    tab.sees("1 job", "main [role=status]")
+    tab.press("Delete")
+    tab.sees("hidden/0, hidden/1", "dialog")
+
+
+@journey
+def start_with_parameters_of_each_type(tab: Tab, cluster: Cluster) -> None:
+    parameters = {
+        "region": {"choices": ["eu", "cn"], "description": "Where to load"},
+        "days": {"type": "integer", "min": 1, "max": 40, "default": 7},
+        "full": {"type": "boolean", "default": False},
+        "day": {"type": "date"},
+    }
+    cluster.add({"typed": {"shell": "echo got $region $days $full $day", "parameters": parameters}})
+    tab.open("job/typed")
+    tab.press("Start now")
+    dialog = tab.front()
+    expect(dialog.locator("[name=days]")).to_have_attribute("max", "40")
+    expect(dialog.locator("[name=day]")).to_have_attribute("type", "date")
+    dialog.locator("[name=day]").fill("2026-12-01")
+    dialog.locator("select[name=region]").select_option("cn")
+    tab.examine("job-start")
+    tab.press("Start")
+    tab.sees("got cn 7 false 2026-12-01", ".log")
+
+
+@journey
+def edit_the_query_of_a_message(tab: Tab, cluster: Cluster) -> None:
+    channel = {"kind": "channel", "name": "rows", "spec": {"type": "slack", "url": f"http://127.0.0.1:{free_port()}/"}}
+    cluster.ask("POST", "apply", {"items": [channel]})
+    message = {"channel": "rows", "template": {"title": "Hello {{row.name}}"}}
+    cluster.add({"greet": {"sql": {"connection": "DSN=shop", "statement": "SELECT name FROM people"}, "message": message}})
+    before = spec_of(cluster, "greet")
+    tab.open("edit/greet")
+    for kind in "Command", "SQL", "Message":
+        tab.press(kind)
+    tab.page.locator("summary", has_text="Rows from SQL").click()
+    tab.type("Statement", "SELECT name FROM guests")
+    tab.examine("editor-rows")
+    tab.press("Save")
+    tab.sees("sql.statement", "dialog")
+    tab.press("Save")
+    tab.sees("History")
+    tab.sees("SELECT name FROM guests")
+    before["sql"]["statement"] = "SELECT name FROM guests"
+    assert spec_of(cluster, "greet") == before
+
+
+@journey
 def follow_and_kill(tab, cluster):
     cluster.add({"endless": {"shell": "seq 20000; for n in $(seq 999); do echo tick $n; sleep 0.2; done"}})
     tab.page.keyboard.press("Control+k")

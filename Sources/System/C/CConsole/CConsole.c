@@ -25,6 +25,9 @@ static const struct {
     {"core/feed.js", (text){
 #embed "../../../../console/core/feed.js" suffix(, 0)
     }},
+    {"core/filter.js", (text){
+#embed "../../../../console/core/filter.js" suffix(, 0)
+    }},
     {"core/live.js", (text){
 #embed "../../../../console/core/live.js" suffix(, 0)
     }},
