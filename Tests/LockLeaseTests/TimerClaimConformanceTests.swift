@@ -132,6 +132,37 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
+    func `overtakes a run that no node takes, whatever else starts meanwhile`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let others: [String: Value] = ["stuck": ["pool": "db"], "busy": ["pool": "db"]]
+        let timers = try await TimerBench(backEnd, ["pool": "db"], besides: others)
+        let rate = PoolLimit.write(rate: StartRate("30/s"), for: .pool)
+        try await timers.bench.store.post([PoolLimit.write(9, for: .pool), rate])
+        try await timers.set()
+        for job in others.keys { try await timers.flow.tick(job) }
+        #expect(try await timers.take().isEmpty)
+        timers.bench.advance(to: 61)
+        #expect(try await timers.flow.take("busy").count == 1)
+        #expect(try await timers.take().isEmpty)
+        timers.bench.advance(to: 62)
+        #expect(try await timers.take().count == 1)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `keeps one place for a job, however many of its starts wait`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let other: Value = ["pool": "db", "shards": 8]
+        let timers = try await TimerBench(backEnd, ["pool": "db"], besides: ["b": other])
+        try await timers.bench.store.post([PoolLimit.write(4, for: .pool)])
+        try await timers.change(.set(timers.setting(0)), (0..<9).map { "k\($0)" })
+        try await timers.flow.tick("b")
+        #expect(try await timers.flow.due().count == 8)
+        #expect(try await timers.take().count == 3)
+    }
+
+    @Test(arguments: BackEnd.allCases)
     func `keeps nothing for a run of lower priority`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerBench(
             backEnd,
@@ -204,6 +235,19 @@ import Vocabulary
         let census = try #require(try await timers.bench.store.timerCensus().jobs[timers.uid])
         #expect(census.counts == [.waiting: 989, .cancelled: 1] && census.name == Bench.key("a"))
         #expect(census.oldest == [.waiting: Bench.at(5), .cancelled: Bench.at(0)])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `post their writes also if only the last of many changes`(_ backEnd: BackEnd) async throws
+    {
+        let timers = try await TimerBench(backEnd)
+        let keys = (0..<200).map { "k\($0)" }
+        try await timers.change(.cancel, Array(keys.dropLast()))
+        let changes = keys.map { TimerChange(.cancel, TimerKey($0)) }
+        let order = TimerOrder(.change(changes, revision: timers.revision, room: 1), of: timers.uid)
+        let writes: [LedgerWrite] = [.expect("note", nil), .put("note", [1])]
+        _ = try await timers.bench.store.timers(order, posting: writes)
+        #expect(try await timers.bench.store.ledger("note") == [1])
     }
 
     @Test(arguments: BackEnd.allCases)

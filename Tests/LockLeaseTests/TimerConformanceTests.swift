@@ -161,6 +161,18 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
+    func `that is done despite a cancel is not set again by the same setting`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let timers = try await TimerBench(backEnd)
+        try await timers.set()
+        let running = try await timers.take()
+        #expect(try await timers.change(.cancel) == .started)
+        try await timers.end(running)
+        #expect(try await timers.change(.set(timers.setting(0, replacing: true))) == .kept)
+    }
+
+    @Test(arguments: BackEnd.allCases)
     func `is set again by a replacement that is just as the cancelled one`(
         _ backEnd: BackEnd
     ) async throws {

@@ -25,16 +25,17 @@ struct TimerDesk {
 
     /// Claims all that is due, and ends it as `state`.
     @discardableResult
-    func run(as state: RunState?) async throws -> [Grant] {
+    func run(as state: RunState?, within deadline: Duration? = nil) async throws -> [Grant] {
         let job = try #require(
             try await yard.store.object(ObjectKey(tenant: "default", kind: .job, name: "order"))
         )
-        let claim = TimerClaim(
+        var claim = TimerClaim(
             by: runs.session,
             revision: job.revision,
             nonce: ClaimNonce(1),
             limit: 250
         )
+        claim.deadline = deadline
         let grants = try await yard.store.timers(
             TimerOrder(.claim(claim), of: job.uid),
             posting: []

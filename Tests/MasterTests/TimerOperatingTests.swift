@@ -5,6 +5,8 @@ import RotaCLI
 import Testing
 import Vocabulary
 
+@testable import Operations
+
 @Suite struct `Timers among the rest` {
     @Test func `are counted when somebody asks why their job has not run`() async throws {
         try await TimerDesk.with { timers async throws in
@@ -68,6 +70,20 @@ import Vocabulary
         }
     }
 
+    @Test func `hide no other trouble if their tenant cannot be read`() async throws {
+        try await TimerDesk.with { timers async throws in
+            let store = timers.yard.store
+            await timers.desk.done("tenant set default timers=1")
+            await timers.desk.done("timer set order a --in 1h")
+            let census = try await store.timerCensus()
+            #expect(try await store.fullTimerQuotas(in: census).count == 1)
+            let later = Array(#"{"of_a_later_release": 1}"#.utf8)
+            try await store.post(StoredTenant.keys(of: "default").map { .put($0, later) })
+            await #expect(throws: Problem.self) { try await store.timerQuota(of: "default") }
+            #expect(try await store.fullTimerQuotas(in: census).isEmpty)
+        }
+    }
+
     @Test(
         arguments: [
             (["parameters": ["n": ["type": "text"], "day": ["type": "text"]]], "parameter day"),
@@ -104,6 +120,17 @@ import Vocabulary
             #expect(await desk.done("audit list").output.contains("timer.cancel") == false)
             await desk.done("timer cancel order --state waiting --yes")
             #expect(await desk.done("audit list").output.contains("timer.cancel"))
+        }
+    }
+
+    @Test func `are no trouble once they have expired and their job takes none`() async throws {
+        try await TimerDesk.with { timers async throws in
+            await timers.desk.done("timer set order a --in 0s")
+            try await timers.run(as: nil, within: .seconds(-1))
+            #expect(await timers.desk.rota("status").output.contains("expired"))
+            let plain: Value = ["items": [["name": "order", "spec": ["shell": "true"]]]]
+            #expect(try await timers.yard.ask("POST", "/v1/apply", plain).status == 200)
+            #expect(await timers.desk.rota("status").output.contains("expired") == false)
         }
     }
 }

@@ -1,3 +1,4 @@
+import API
 import LockLease
 import Manifests
 import Testing
@@ -52,6 +53,29 @@ import Vocabulary
     func `do so in a numbered build while one is down`(other: String, build: Int) async throws {
         try await run(("as", build), (other, build))
         #expect(try await run((other, build), minutes: 10) == "")
+    }
+
+    @Test func `declare their jobs although a timer that waits will fail by it`() async throws {
+        func declare(_ spec: Value, build: Int) async throws {
+            _ = try await shop.operations.declare(
+                [["name": "a", "spec": spec]],
+                of: "billing",
+                build: build,
+                greatestLiving: build,
+                as: worker
+            )
+        }
+        try await declare(["timers": [:]], build: 1)
+        var request = TimerRequest()
+        request.delay = .seconds(3_600)
+        _ = try await shop.operations.changeTimers(
+            of: "a",
+            [TimerItem(.set, "k", request)],
+            as: worker
+        )
+        try await declare(["timers": [:], "parameters": ["day": [:]]], build: 2)
+        let jobs = try await shop.operations.jobs(in: "acme") { _ in true }
+        #expect(jobs.flatMap(\.job.spec.flow.parameters.keys) == ["day"])
     }
 
     @Test func `do so while a new build starts them one after the other`() async throws {

@@ -141,8 +141,9 @@ struct PatrolRound: Sendable {
         let starts = try await starts(of: records, watching: watched)
         let members = host.members
         var sights: [JobSight] = []
-        var census: TimerCensus?
-        var quotas = TimerQuotas(host.store)
+        let census = try await host.store.timerCensus()
+        let hasTimers = records.contains { census.jobs[$0.uid] != nil }
+        let full = hasTimers ? try await host.store.fullTimerQuotas(in: census) : [:]
         for record in records {
             guard let job = try? JobDocument.decodeBody(record.body) else {
                 sights.append(JobSight(unreadable: record))
@@ -163,11 +164,12 @@ struct PatrolRound: Sendable {
                 starts: starts[record.uid] ?? [],
                 at: now
             )
-            if job.spec.timers != nil, census == nil { census = try await host.store.timerCensus() }
-            if let census, census.jobs[record.uid] != nil {
-                let quota = try await quotas.limit(of: record.key.tenant)
-                sight.timers = TimerTrouble(of: job, record.uid, in: census, quota: quota)
-            }
+            sight.timers = TimerTrouble(
+                census.jobs[record.uid],
+                of: job,
+                full: full[record.uid],
+                at: census.clock
+            )
             if sight.due != nil || watched.contains(record.key) { sight.place(among: members) }
             sights.append(sight)
         }

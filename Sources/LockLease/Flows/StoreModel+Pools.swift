@@ -44,8 +44,8 @@ private struct PoolUse {
     var freedAt = Instant.epoch
     /// When each job has last let a place go by, by the text of its uid.
     var lapsed: [String: Instant] = [:]
-    /// Since when timers have left a start to others, which none has taken.
-    var offeredAt: Instant?
+    /// Since when timers have left a start to each job that has not taken it, likewise.
+    var offered: [String: Instant] = [:]
 
     init(_ bytes: [UInt8]?) {
         var reader = CompactReader(bytes ?? [])
@@ -53,7 +53,8 @@ private struct PoolUse {
         freedAt = (try? reader.instant()) ?? .epoch
         let times = try? reader.named { reader throws(UnreadableValue) in try reader.instant() }
         lapsed = times ?? [:]
-        offeredAt = try? reader.instant()
+        let offers = try? reader.named { reader throws(UnreadableValue) in try reader.instant() }
+        offered = offers ?? [:]
     }
 
     var bytes: [UInt8] {
@@ -61,24 +62,39 @@ private struct PoolUse {
         writer.put(each: jobs) { $0.put($1.text) }
         writer.put(freedAt)
         writer.put(named: lapsed) { $0.put($1) }
-        if let offeredAt { writer.put(offeredAt) }
+        if !offered.isEmpty { writer.put(named: offered) { $0.put($1) } }
         return writer.bytes
     }
 
-    /// Of the starts `ahead`, those that have not been on offer for too long.
+    /// How many of the starts `ahead` have not had a free place for too long.
     ///
     /// The others lose their turn if they take up all that is `free`.
-    mutating func honour(
-        _ ahead: [Trigger],
-        offeredSince time: Instant,
-        among free: Int,
-        at now: Instant
-    ) -> Int {
-        let late = ahead.filter { max($0.notBefore, time).duration(to: now) >= Self.precedence }
+    mutating func honour(_ ahead: [Trigger], among free: Int, at now: Instant) -> Int {
+        let late = ahead.filter { max($0.notBefore, freedAt).duration(to: now) >= Self.precedence }
         if ahead.count >= free {
             for rival in late { lapsed[rival.key.job.text] = now }
         }
         return ahead.count - late.count
+    }
+
+    /// Offers one start to each job of those `ahead`, which are oldest first; answers to how many.
+    ///
+    /// A job that has not taken it in time loses its turn. Timers free places all the time, so
+    /// `freedAt` says nothing of that.
+    mutating func offer(to ahead: [Trigger], at now: Instant) -> Int {
+        let due = Dictionary(ahead.map { ($0.key.job.text, $0.notBefore) }) { first, _ in first }
+        var kept = 0
+        for (job, time) in due {
+            let since = max(offered[job] ?? now, time)
+            if since.duration(to: now) < Self.precedence {
+                offered[job] = since
+                kept += 1
+            } else {
+                offered[job] = nil
+                lapsed[job] = now
+            }
+        }
+        return kept
     }
 }
 
@@ -115,7 +131,7 @@ extension StoreModel {
             return (rival.notBefore, rival.id) < (trigger.notBefore, trigger.id)
         }
         guard free > 0 else { return .taken(cursor: job.at) }
-        guard free > use.honour(ahead, offeredSince: use.freedAt, among: free, at: now) else {
+        guard free > use.honour(ahead, among: free, at: now) else {
             return .early(clock: now)
         }
         if var pace = pace(of: pool, at: now) {
@@ -127,34 +143,29 @@ extension StoreModel {
             pace.take(1)
             save(pace, of: pool)
         }
-        use.offeredAt = nil
+        use.lapsed[job.uid.text] = nil
+        use.offered[job.uid.text] = nil
         ledger[pool.useKey] = use.bytes
         return nil
     }
 
     /// The free places of `pool`, and how many places and starts the timers of `job` leave to
-    /// others: those that are due, and of the same priority or a higher one.
+    /// others: one to each job with a start that is due, of the same priority or a higher one.
     ///
-    /// `starts`: How many its rate allows now.
+    /// `hasStarts`: Whether its rate allows any now.
     mutating func poolRoom(
         forTimersOf job: JobCursor,
         in pool: PoolName,
-        starts: Int,
+        hasStarts: Bool,
         _ call: inout TimerCall
     ) -> (free: Int, kept: Int) {
         let now = call.now
         var (free, ahead, use) = places(in: pool, for: job, at: now) { $1 >= job.flow.priority }
-        var kept = ahead.count
-        // Timers free places all the time, so the last of those says nothing of the offer's age.
-        if ahead.isEmpty || starts == 0 {
-            use.offeredAt = nil
-        } else {
-            kept = use.honour(ahead, offeredSince: use.offeredAt ?? now, among: 0, at: now)
-            use.offeredAt = kept == 0 ? nil : use.offeredAt ?? now
-        }
+        if free <= 0 { use.offered = [:] }
+        let kept = hasStarts ? use.offer(to: ahead, at: now) : 0
         if let old = ledger[pool.useKey], old != use.bytes {
             ledger[pool.useKey] = use.bytes
-            call.hasChanged = true
+            call.outcome.hasChanged = true
         }
         return (free, kept)
     }
@@ -191,9 +202,9 @@ extension StoreModel {
             members.contains(rival.key.job) && use.lapsed[rival.key.job.text] == nil
                 && goesFirst(rival, jobs[rival.key.job]?.cursor.flow.priority ?? 0)
         }
-        use.lapsed[job.uid.text] = nil
         let waiting = Set(pending.values.map(\.trigger.key.job))
         use.jobs = members.filter { waiting.contains($0) || jobs[$0]?.cursor.open != 0 }.sorted()
+        use.offered = use.offered.filter { waiting.contains(UID($0.key)) }
         return (free, ahead, use)
     }
 }

@@ -14,10 +14,11 @@ package enum TimerUse {
 
     package static func key(pool: ObjectKey) -> String { key(PoolName(pool)) }
 
-    /// How many runs of timers a tenant may have under the quota `running`.
+    /// How many runs of timers a tenant may have under the quota `running`, or a node in its
+    /// slots: three quarters, and at least one.
     ///
     /// Timers can wait, and a scheduled start that finds no room is skipped in the end.
-    package static func share(of running: Int) -> Int { max(1, running - (running - 1) / 4 - 1) }
+    package static func share(of whole: Int) -> Int { max(1, whole - (whole - 1) / 4 - 1) }
 
     /// What such a key says.
     package static func count(_ bytes: [UInt8]?) -> Int {
@@ -78,7 +79,7 @@ extension StoreModel {
             let (free, kept) = poolRoom(
                 forTimersOf: job,
                 in: pool,
-                starts: pace?.room ?? .max,
+                hasStarts: pace?.room != 0,
                 &call
             )
             let look = now.advanced(by: Self.poolLook)

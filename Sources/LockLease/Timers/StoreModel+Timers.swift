@@ -73,7 +73,7 @@ extension StoreModel {
         }
         // Nodes ask for triggers only if one may have waited for the places that are free now.
         isInFlow = false
-        if call.hasChanged || call.outcome.removed > 0 { count(triggers: call.freesPool) }
+        if call.outcome.hasChanged || call.outcome.removed > 0 { count(triggers: call.freesPool) }
         return call.outcome
     }
 
@@ -97,7 +97,7 @@ extension StoreModel {
         // A run from before an acceptance is known as such until it is closed.
         if timer.state != .running || old?.state != .running { timer.epoch = call.acceptance.epoch }
         timers[timer.id] = timer
-        call.hasChanged = true
+        call.outcome.hasChanged = true
         if old == nil { call.outcome.added += 1 }
     }
 
@@ -172,7 +172,6 @@ extension StoreModel {
 struct TimerCall {
     let acceptance: Acceptance
     var outcome: TimerOutcome
-    var hasChanged = false
     /// Whether it has freed places of a pool that other jobs use.
     var freesPool = false
 

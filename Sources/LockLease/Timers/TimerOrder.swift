@@ -205,6 +205,8 @@ package struct TimerOutcome: Equatable, Sendable {
     /// How many timers it has made, and removed.
     package var added = 0
     package var removed = 0
+    /// Whether it has written anything but removals.
+    package var hasChanged = false
     /// Those that it has left waiting for a time within ``TimerClaim/horizon``.
     package var soon: [TimerPlace] = []
     /// When the same claim may win more; `nil`: not within the horizon.
@@ -223,6 +225,7 @@ package struct TimerOutcome: Equatable, Sendable {
         answers += other.answers
         ends += other.ends
         added += other.added
+        hasChanged = hasChanged || other.hasChanged
         soon += other.soon
         clock = other.clock
     }

@@ -26,7 +26,8 @@ extension TimerRecord {
         let pending = next ?? (state == .waiting && !hasStarted ? plan : nil)
         let wanted = TimerPlan(setting, at: now, latest: pending?.latest)
         let current = next ?? plan
-        let isInForce = next != nil || [.waiting, .running, .done].contains(state) && !isStopped
+        let isInForce =
+            next != nil || state == .done || [.waiting, .running].contains(state) && !isStopped
         if isInForce, wanted.due == current.due, wanted.data == current.data,
             wanted.latest == current.latest
         {

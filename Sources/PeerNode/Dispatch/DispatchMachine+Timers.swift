@@ -118,8 +118,7 @@ extension DispatchMachine {
         at now: Moment
     ) -> [Action] {
         guard !jobs.isEmpty else { return [] }
-        // A quarter of the slots stays free for other runs, however many timers are due.
-        let share = slots - slots / 4 - timers.runs.count - timers.queues.reserved
+        let share = TimerUse.share(of: slots) - timers.runs.count - timers.queues.reserved
         var room = min(share, scheduler.spareSlots)
         var actions: [Action] = []
         for (index, job) in jobs.enumerated() where room > 0 {

@@ -8,7 +8,9 @@ import Vocabulary
 
 @Suite struct `The trouble of timers` {
     private static let now = Instant(unixSeconds: 1_800_000_000)
-    private let job = Job(spec: JobSpec(task: .shell(ShellTask(command: "true"))))
+    private var job = Job(spec: JobSpec(task: .shell(ShellTask(command: "true"))))
+
+    init() { job.spec.timers = TimerSpec() }
 
     private func ago(_ seconds: Int) -> Instant { Self.now.advanced(by: .seconds(-seconds)) }
 
@@ -17,9 +19,7 @@ import Vocabulary
         var timers = TimerCensus.Job()
         timers.counts = ages.mapValues { _ in 2 }
         timers.oldest = ages.mapValues(ago)
-        var census = TimerCensus(at: Self.now)
-        census.jobs[UID("a")] = timers
-        return TimerTrouble(of: job, UID("a"), in: census, quota: nil)?.reason.code
+        return TimerTrouble(timers, of: job, full: nil, at: Self.now)?.reason.code
     }
 
     @Test(arguments: [

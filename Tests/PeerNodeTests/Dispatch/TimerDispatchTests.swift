@@ -42,6 +42,13 @@ import Vocabulary
         #expect(node.timers(.done).count == 20)
     }
 
+    @Test(arguments: [(1, 1), (2, 1), (3, 2), (7, 5)])
+    func `leaves a slot free unless it has only one`(slots: Int, taken: Int) throws {
+        var node = try TimerNode(slots: slots)
+        try node.set(20, in: .zero)
+        #expect(node.started.count == taken)
+    }
+
     @Test func `leaves other lanes to their nodes for a moment`() throws {
         var node = try TimerNode(slots: 100, beside: ["n2", "n3"])
         try node.set(60, in: .seconds(1))

@@ -83,17 +83,12 @@ struct TroubleList {
     ) async throws(Problem) -> [Entry] {
         let census = try await master.editor.timerCensus()
         var entries: [Entry] = []
-        var quotas = TimerQuotas(master.store)
+        let full = try await master.store.fullTimerQuotas(in: census, of: tenant)
         for (uid, timers) in census.jobs {
             guard let key = timers.name, key.tenant == tenant ?? key.tenant,
                 let record = try? await master.replica.record(key),
                 let job = try? Editor.decode(record),
-                let trouble = TimerTrouble(
-                    of: job,
-                    uid,
-                    in: census,
-                    quota: try await quotas.limit(of: key.tenant)
-                )
+                let trouble = TimerTrouble(timers, of: job, full: full[uid], at: census.clock)
             else { continue }
             let view = AttentionView(
                 .timers,

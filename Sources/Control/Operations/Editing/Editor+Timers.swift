@@ -25,9 +25,12 @@ extension Editor {
     ///
     /// - Complexity: One read of the store if a job loses its timers, and one for each job that
     ///   wants other things of them than before.
-    func checkTimers(_ steps: [Replacement]) async throws(Problem) {
+    func checkTimers(_ steps: [Replacement], by caller: Caller) async throws(Problem) {
         try holdBackRates(in: steps)
-        for (edit, former) in steps { try await checkWaitingTimers(of: former, against: edit) }
+        // Code that is deployed runs anyway, and a refusal would keep all its jobs as they were.
+        for (edit, former) in steps where caller.role != .worker {
+            try await checkWaitingTimers(of: former, against: edit)
+        }
         let losing = steps.compactMap { edit, former in
             former?.jobSpec?.timers != nil && edit.job.map { $0.spec.timers == nil } == true
                 ? former : nil

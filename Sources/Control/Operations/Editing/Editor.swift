@@ -41,7 +41,7 @@ package struct Editor: Sendable {
         try Self.check(edits, knowing: known)
         try await checkApp(Array(zip(edits, former)), of: caller)
         try await checkReleases(Array(zip(edits, former)))
-        try await checkTimers(Array(zip(edits, former)))
+        try await checkTimers(Array(zip(edits, former)), by: caller)
         try await checkReferences(Array(zip(edits, former)))
         for (edit, old) in zip(edits, former) {
             try Self.checkCredentials(of: edit, replacing: old)

@@ -136,8 +136,7 @@ final class TimerDesk: Sendable {
         let now = SystemClock.monotonic
         if let known = rooms.withLock({ $0[tenant] }), now < known.until { return known.count }
         var count = Int.max
-        var quotas = TimerQuotas(editor.store)
-        if let limit = try await quotas.limit(of: tenant) {
+        if let limit = try await editor.store.timerQuota(of: tenant) {
             count = limit - (try await editor.use(of: .timers, in: tenant))
         }
         rooms.withLock { rooms in

@@ -1,21 +1,39 @@
-// How many timers each tenant may have.
+// How many timers each tenant may have, and who has used them up.
 
 package import LockLease
 internal import Manifests
 package import Vocabulary
 
-/// Reads each tenant's quota `timers` once.
-package struct TimerQuotas {
-    private let store: any LeaseStore
-    private var known: [String: Int?] = [:]
+extension LeaseStore {
+    /// The tenant's own quota `timers`, or else the store's; `nil`: any number.
+    func timerQuota(of tenant: String) async throws(Problem) -> Int? {
+        try await Ledger(self).tenant(tenant).spec.quotas[.timers] ?? timerLimit
+    }
 
-    package init(_ store: any LeaseStore) { self.store = store }
-
-    /// Its own quota, or else the store's; `nil`: any number.
-    package mutating func limit(of tenant: String) async throws(Problem) -> Int? {
-        if let limit = known[tenant] { return limit }
-        let limit = try await Ledger(store).tenant(tenant).spec.quotas[.timers] ?? store.timerLimit
-        known[tenant] = .some(limit)
-        return limit
+    /// For each tenant that has used up its quota, the job with the most timers, and that quota.
+    ///
+    /// - Complexity: One read of the store for each tenant that has timers; `tenant` names the only
+    ///   one to look at.
+    package func fullTimerQuotas(
+        in census: TimerCensus,
+        of tenant: String? = nil
+    ) async throws(Problem) -> [UID: Int] {
+        var full: [UID: Int] = [:]
+        for case (let name?, let jobs) in Dictionary(
+            grouping: census.jobs,
+            by: \.value.name?.tenant
+        )
+        where name == tenant ?? name {
+            let totals = jobs.map { ($1.total, $0) }
+            do throws(Problem) {
+                guard let quota = try await timerQuota(of: name),
+                    totals.reduce(0, { $0 + $1.0 }) >= quota, let (_, job) = totals.max(by: <)
+                else { continue }
+                full[job] = quota
+            } catch  where error.kind != .unavailable {
+                // A tenant that cannot be read must not hide the troubles of all the others.
+            }
+        }
+        return full
     }
 }

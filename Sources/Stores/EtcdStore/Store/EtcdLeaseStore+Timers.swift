@@ -26,8 +26,10 @@ extension EtcdLeaseStore {
         guard let (first, second) = halves else { preconditionFailure("one item is never split") }
         var outcome = try await timers(first, posting: writes)
         guard outcome.obstacle == nil else { return outcome }
+        // They go with the first change, and only with one.
+        let unposted = outcome.hasChanged ? [] : writes
         do throws(StoreError) {
-            outcome.append(try await timers(second.following(outcome), posting: []))
+            outcome.append(try await timers(second.following(outcome), posting: unposted))
         } catch {
             throw error.partlyApplied
         }
