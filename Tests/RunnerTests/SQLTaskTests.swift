@@ -262,6 +262,28 @@ extension SQLTaskTests {
         #expect(try await answer("SELECT count(*) FROM effects", database, world) == "out 2")
     }
 
+    @Test(arguments: kinds) func `with once, timers of one due time have an effect each`(
+        kind: Kind
+    ) async throws {
+        let database = try TestDatabase(kind)
+        let world = try RunFixture()
+        try await prepare(database, world)
+        let long = String(repeating: "k", count: 199)
+        for (key, round) in [("a", nil), ("b", nil), ("a", "2"), ("b", nil)] {
+            var order = RunOrder.sql(once(database))
+            order.grant = Grant(
+                run: order.grant.run,
+                key: order.grant.key,
+                cause: .timer(TimerKey(long + key)),
+                fence: order.grant.fence,
+                digest: order.grant.digest
+            )
+            order.grant.inputs[InputName.round] = round
+            #expect(try await world.run(order).state == .succeeded)
+        }
+        #expect(try await answer("SELECT count(*) FROM effects", database, world) == "out 3")
+    }
+
     @Test(arguments: kinds) func `with once, an attempt with an older fence is refused`(
         kind: Kind
     ) async throws {

@@ -3,6 +3,7 @@
 internal import Documents
 internal import LockLease
 internal import ODBC
+internal import Sealing
 internal import Vocabulary
 
 /// What one attempt writes into the target's table `rota_guard`, and what it makes of another's.
@@ -21,15 +22,20 @@ struct GuardRow: Equatable {
         """
 
     let job: String
-    /// With the shard behind it, where the run is one of several for the instant.
+    /// With the shard or the timer behind it, where the run is one of several for the instant.
     let instant: String
     let fence: Int64
     let run: String
 
-    init(_ grant: Grant) {
+    init(_ order: RunOrder) {
+        let grant = order.grant
         job = grant.key.job.description
         let part = grant.key.shard == .whole ? "" : "/\(grant.key.shard)"
-        instant = "\(grant.key.instant)\(part)"
+        // A timer's key is too long for the column.
+        let timer = grant.cause.timer.map { _ in
+            "/" + Hashing.digest(Array(order.idempotencyKey.utf8)).description.prefix(32)
+        }
+        instant = "\(grant.key.instant)\(timer ?? part)"
         fence = grant.fence.rawValue
         run = grant.run.text
     }

@@ -43,7 +43,7 @@ struct SQLRequest: Equatable, Sendable {
         task.parameters = try spec.parameters.map { text throws(SpawnError) in try text.map(filled)
         }
         self.task = task
-        guardRow = spec.once ? GuardRow(order.grant) : nil
+        guardRow = spec.once ? GuardRow(order) : nil
     }
 
     /// What ``value`` was made of; both ends are the same program.
