@@ -92,6 +92,16 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
+    func `lets no mark of its first job do so either`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(backEnd, ["a": ["serial": true], "b": ["after": "a"]])
+        try await flow.end(flow.tick("a") + flow.take(), as: .failed)
+        try await flow.end(flow.tick("a", minute: 2) + flow.take())
+        try await flow.end(flow.take())
+        #expect(try await flow.mark("a").obstacle == .overtaken(Bench.at(120)))
+        #expect(try await flow.rerun("a").jobs == ["a"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
     func `keeps the retry of a first job's part out of another instant`(
         _ backEnd: BackEnd
     ) async throws {

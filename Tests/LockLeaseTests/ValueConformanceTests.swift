@@ -85,6 +85,22 @@ import Vocabulary
         #expect(grant.inputs.isEmpty && grant.withheld == ["after.a.parts.rows": .parts])
     }
 
+    @Test(arguments: BackEnd.allCases, [16, 120])
+    func `of all parts is withheld where its copies would not fit into one commit`(
+        _ backEnd: BackEnd,
+        readers: Int
+    ) async throws {
+        var jobs: [String: Value] = ["a": ["shards": 16]]
+        for number in 1...readers { jobs["b\(number)"] = reading("parts.rows") }
+        var flow = try await FlowBench(backEnd, jobs)
+        flow.sight.needsInputs = true
+        try await flow.tick("a")
+        try await flow.end(flow.take(), ["rows": String(repeating: "x", count: 1_000)])
+        let grant = try #require(try await flow.take("b1").first)
+        #expect(grant.withheld == (readers == 16 ? [:] : ["after.a.parts.rows": .parts]))
+        #expect(grant.inputs.count + grant.withheld.count == 1)
+    }
+
     @Test(arguments: BackEnd.allCases, [true, false])
     func `of a failed part gives way to its retry, or to a person's`(
         _ backEnd: BackEnd,

@@ -150,7 +150,7 @@ export default {
   'result-no-text': '已丢弃：其值不是 UTF-8',
   'results-too-many': '已丢弃：此次运行已设置了 64 个其他返回值',
   'results-too-large': '未传递：返回值合计超过 4 KiB',
-  'part-results-too-large': '未传递：所有分片的返回值合计超过 16 KiB',
+  'part-results-too-large': '未传递：所有分片的返回值合计超过 16 KiB，或按后续任务数累计超过 256 KiB',
   'result-forgotten': '不在该次运行仍保留的内容之中',
   'handler-failed': '处理函数失败',
   'handler-stopped': '处理函数已停止',

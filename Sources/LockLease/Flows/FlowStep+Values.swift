@@ -5,6 +5,8 @@ internal import Vocabulary
 extension FlowStep {
     /// The most bytes that the values of all parts may have together.
     private static let partResultBytes = 16_384
+    /// And counted once for each follower: one commit writes all copies, and must fit every store.
+    static let copiedListBytes = 262_144
     /// Room for all dropped results that one run can report; parts may report more.
     private static let namedLimit = 128
 

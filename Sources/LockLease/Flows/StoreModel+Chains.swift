@@ -219,6 +219,14 @@ extension StoreModel {
             step.inputs[name] = value
             step.withheld[name] = loss
         }
+        let lists = step.inputs.filter { $0.key.hasPrefix(prefix + ResultName.partsPrefix) }
+        guard !lists.isEmpty, let copies = self.job(need.job)?.flow.followers.count,
+            lists.values.reduce(0, { $0 + $1.utf8.count }) * copies > FlowStep.copiedListBytes
+        else { return }
+        for name in lists.keys {
+            step.inputs[name] = nil
+            step.withheld[name] = .parts
+        }
     }
 
     private mutating func isBacklogged(_ job: JobCursor) -> Bool {

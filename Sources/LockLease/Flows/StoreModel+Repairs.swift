@@ -100,7 +100,9 @@ extension StoreModel {
         {
             return FlowOutcome(.chainBusy(busy))
         }
-        if !order.isForced, leadsChain(job), let later = overtaker(of: step, job, instant) {
+        if !order.isForced, leadsChain(job),
+            let later = overtaker(of: step, job, instant, isMark: true)
+        {
             return FlowOutcome(.overtaken(later))
         }
         // One that was passed over may not have heard what its chain was started with.

@@ -116,9 +116,15 @@ extension StoreModel {
 
     /// The last instant that has been in the serial chain of `step` after this one, if any has.
     ///
-    /// A first job brings its data anew, unless some of its parts have gone well and stay.
-    mutating func overtaker(of step: FlowStep, _ job: JobCursor, _ instant: Instant) -> Instant? {
-        guard job.flow.isFollower || step.parts.ended > step.parts.failed.count,
+    /// A first job brings its data anew, unless some of its parts have gone well and stay, or it
+    /// is only marked.
+    mutating func overtaker(
+        of step: FlowStep,
+        _ job: JobCursor,
+        _ instant: Instant,
+        isMark: Bool = false
+    ) -> Instant? {
+        guard isMark || job.flow.isFollower || step.parts.ended > step.parts.failed.count,
             let first = path(to: job, at: instant)?.last, first.flow.isSerial
         else { return nil }
         let later = (index(of: first.uid)?.over ?? []).reversed().prefix { $0 != instant }

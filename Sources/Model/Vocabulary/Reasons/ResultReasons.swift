@@ -31,7 +31,10 @@ package final class ResultReasons: Catalogue {
     )
     package let partResultsTooLarge = PlainSentence(
         "part-results-too-large",
-        "is not passed on, since the results of all parts have more than 16 KiB together"
+        """
+        is not passed on, since the results of all parts have more than 16 KiB together, or \
+        256 KiB for all jobs after them
+        """
     )
     package let resultForgotten = PlainSentence(
         "result-forgotten",
