@@ -103,6 +103,8 @@ soak-runner: packages ; ROTA_NODE_KILLS=$${ROTA_NODE_KILLS:-1000} ./testnet/test
 soak-store: packages ; ./Benchmarks/store/race soak sqlite postgres etcd
 # Ten minutes of a graph of twelve jobs on each store, while members and the store are killed.
 soak-chains: packages ; ./testnet/trials/run chains_soak
+# Ten minutes of sets, replacements and cancels of timers on each store, with kills and partitions.
+soak-timers: packages ; ROTA_TIMER_SECONDS=$${ROTA_TIMER_SECONDS:-600} ./testnet/trials/run timers torment
 # A hundred kills of the runner under a worker's job that forbids overlap.
 soak-overlap: packages ; ./testnet/trials/run runner_kills
 # Two thousand retries with back-offs of milliseconds, on a busy machine.

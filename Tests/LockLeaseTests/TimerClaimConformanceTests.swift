@@ -162,6 +162,26 @@ import Vocabulary
         #expect(try await timers.take().count == 3)
     }
 
+    @Test(arguments: BackEnd.allCases, [0, 1])
+    func `takes turns at a low rate with the parts of a job of its own priority`(
+        _ backEnd: BackEnd,
+        priority: Int64
+    ) async throws {
+        let other: Value = ["pool": "db", "shards": 8, "priority": .integer(priority)]
+        let timers = try await TimerBench(backEnd, ["pool": "db"], besides: ["b": other])
+        let rate = PoolLimit.write(rate: StartRate("1/s"), for: .pool)
+        try await timers.bench.store.post([PoolLimit.write(20, for: .pool), rate])
+        try await timers.change(.set(timers.setting(0)), (0..<9).map { "k\($0)" })
+        try await timers.flow.tick("b")
+        var order = ""
+        for second: Int64 in 60..<66 {
+            timers.bench.advance(to: second)
+            order += try await timers.take().map { _ in "t" }.joined()
+            order += try await timers.flow.take().map { _ in "b" }.joined()
+        }
+        #expect(order == (priority == 0 ? "btbtbt" : "bbbbbb"))
+    }
+
     @Test(arguments: BackEnd.allCases)
     func `keeps nothing for a run of lower priority`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerBench(

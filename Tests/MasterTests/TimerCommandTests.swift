@@ -213,6 +213,7 @@ import Vocabulary
             #expect(
                 metrics.contains(#"rota_timers{tenant="default",job="order",state="failed"} 3"#)
             )
+            #expect(metrics.contains(#"rota_timer_delay_seconds{tenant="default",job="order"} 0"#))
             #expect(await desk.rota("timer cancel order a").code == .conflict)
             #expect(await desk.rota("timer retry order good").code == .conflict)
             #expect(await desk.done("timer retry order --state failed").output.contains("2 timers"))

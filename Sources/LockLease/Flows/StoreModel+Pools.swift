@@ -46,6 +46,8 @@ private struct PoolUse {
     var lapsed: [String: Instant] = [:]
     /// Since when timers have left a start to each job that has not taken it, likewise.
     var offered: [String: Instant] = [:]
+    /// The jobs that have taken such a start since a timer last had one, likewise.
+    var served: Set<String> = []
 
     init(_ bytes: [UInt8]?) {
         var reader = CompactReader(bytes ?? [])
@@ -55,6 +57,7 @@ private struct PoolUse {
         lapsed = times ?? [:]
         let offers = try? reader.named { reader throws(UnreadableValue) in try reader.instant() }
         offered = offers ?? [:]
+        served = Set((try? reader.texts()) ?? [])
     }
 
     var bytes: [UInt8] {
@@ -62,7 +65,9 @@ private struct PoolUse {
         writer.put(each: jobs) { $0.put($1.text) }
         writer.put(freedAt)
         writer.put(named: lapsed) { $0.put($1) }
-        if !offered.isEmpty { writer.put(named: offered) { $0.put($1) } }
+        guard !offered.isEmpty || !served.isEmpty else { return writer.bytes }
+        writer.put(named: offered) { $0.put($1) }
+        writer.put(each: served.sorted()) { $0.put($1) }
         return writer.bytes
     }
 
@@ -144,7 +149,7 @@ extension StoreModel {
             save(pace, of: pool)
         }
         use.lapsed[job.uid.text] = nil
-        use.offered[job.uid.text] = nil
+        if use.offered.removeValue(forKey: job.uid.text) != nil { use.served.insert(job.uid.text) }
         ledger[pool.useKey] = use.bytes
         return nil
     }
@@ -152,17 +157,27 @@ extension StoreModel {
     /// The free places of `pool`, and how many places and starts the timers of `job` leave to
     /// others: one to each job with a start that is due, of the same priority or a higher one.
     ///
-    /// `hasStarts`: Whether its rate allows any now.
+    /// With jobs of the same priority they take turns, where there is not enough for both.
+    ///
+    /// `starts`: How many its rate allows now.
     mutating func poolRoom(
         forTimersOf job: JobCursor,
         in pool: PoolName,
-        hasStarts: Bool,
+        starts: Int,
         _ call: inout TimerCall
     ) -> (free: Int, kept: Int) {
         let now = call.now
         var (free, ahead, use) = places(in: pool, for: job, at: now) { $1 >= job.flow.priority }
         if free <= 0 { use.offered = [:] }
-        let kept = hasStarts ? use.offer(to: ahead, at: now) : 0
+        let room = min(free, starts)
+        if Set(ahead.map(\.key.job)).count >= room {
+            ahead.removeAll { rival in
+                use.served.contains(rival.key.job.text)
+                    && jobs[rival.key.job]?.cursor.flow.priority == job.flow.priority
+            }
+        }
+        let kept = starts > 0 ? use.offer(to: ahead, at: now) : 0
+        if room > kept { use.served = [] }
         if let old = ledger[pool.useKey], old != use.bytes {
             ledger[pool.useKey] = use.bytes
             call.outcome.hasChanged = true
@@ -205,6 +220,7 @@ extension StoreModel {
         let waiting = Set(pending.values.map(\.trigger.key.job))
         use.jobs = members.filter { waiting.contains($0) || jobs[$0]?.cursor.open != 0 }.sorted()
         use.offered = use.offered.filter { waiting.contains(UID($0.key)) }
+        use.served = use.served.filter { waiting.contains(UID($0)) }
         return (free, ahead, use)
     }
 }

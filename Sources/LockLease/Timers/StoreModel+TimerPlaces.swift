@@ -79,7 +79,7 @@ extension StoreModel {
             let (free, kept) = poolRoom(
                 forTimersOf: job,
                 in: pool,
-                hasStarts: pace?.room != 0,
+                starts: pace?.room ?? .max,
                 &call
             )
             let look = now.advanced(by: Self.poolLook)

@@ -204,7 +204,11 @@ extension DispatchMachine {
         at now: Moment
     ) -> [Action] {
         guard let claim = timers.queues.claim(of: job) else { return [] }
-        timers.queues.conclude(job, outcome)
+        let places = TimerQueues.Places(
+            tenant: definition.name.tenant,
+            pool: definition.spec.flow.pool
+        )
+        timers.queues.conclude(job, outcome, in: places)
         scheduler.count(timerRuns: outcome.grants.count, of: job)
         var actions: [Action] = outcome.obstacle == .stale ? [.refresh([job])] : []
         for grant in outcome.grants {

@@ -8,6 +8,12 @@ internal import Vocabulary
 ///
 /// Nothing here grows with the timers. Times are those of the store's clock.
 struct TimerQueues: Sendable {
+    /// Whose places a job's timers take: those of a tenant's quota, and of one of its pools.
+    struct Places: Equatable {
+        let tenant: String
+        let pool: String?
+    }
+
     private struct Queue {
         /// When a claim may win something.
         var next: Instant?
@@ -17,7 +23,9 @@ struct TimerQueues: Sendable {
         /// Under a pool or a quota, most of a full claim would be read in vain.
         var limit = batchLimit
         var sent: (claim: TimerClaim, at: MonotonicInstant)?
+        /// The turn in which it has last won anything.
         var served = 0
+        var places: Places?
 
         var wake: Instant? {
             guard sent == nil, let next else { return nil }
@@ -67,13 +75,15 @@ struct TimerQueues: Sendable {
         expect(hint.job, at: isOthers ? hint.at.advanced(by: Self.patience) : hint.at)
     }
 
-    /// This node has freed places of the job's pool or quota.
+    /// This node has freed places of the job's pool or quota, for all jobs that wait for those.
     mutating func release(_ job: UID) {
-        guard let obstacle = queues[job]?.hold?.obstacle, [.pool, .quota].contains(obstacle) else {
-            return
+        guard let freed = queues[job]?.places else { return }
+        for (other, queue) in queues where queue.places?.tenant == freed.tenant {
+            let obstacle = queue.hold?.obstacle
+            guard obstacle == .quota || obstacle == .pool && queue.places == freed else { continue }
+            queues[other]?.hold = nil
+            queues[other]?.next = .epoch
         }
-        queues[job]?.hold = nil
-        queues[job]?.next = .epoch
     }
 
     /// The jobs to ask for now; those that have waited longest come first.
@@ -94,17 +104,18 @@ struct TimerQueues: Sendable {
         claim.limit = min(claim.limit, queue.limit)
         claim.patience = claim.lanes.isEmpty ? Self.longPatience : Self.patience
         claim.floor = queue.floor ?? clock(at: now).advanced(by: .zero - Self.censusInterval * 2)
-        turn += 1
-        queue.served = turn
         queue.next = nil
         queue.sent = (claim, now.monotonic)
         queues[job] = queue
         return claim
     }
 
-    mutating func conclude(_ job: UID, _ outcome: TimerOutcome) {
+    mutating func conclude(_ job: UID, _ outcome: TimerOutcome, in places: Places) {
         guard var queue = queues[job], let sent = queue.sent else { return }
         read(outcome.clock, askedAt: sent.at)
+        turn += 1
+        if !outcome.grants.isEmpty { queue.served = turn }
+        queue.places = places
         queue.sent = nil
         queue.hold = nil
         queue.limit = Self.batchLimit

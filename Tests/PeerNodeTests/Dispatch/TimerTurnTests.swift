@@ -1,0 +1,58 @@
+// Several jobs whose timers wait for the same places.
+
+import LockLease
+import Scheduler
+import Testing
+import Vocabulary
+
+@testable import PeerNode
+
+@Suite struct `Jobs with a backlog of timers` {
+    private var queues = TimerQueues()
+    private let now = Moment(wall: TimerNode.start, monotonic: MonotonicInstant(sinceBoot: .zero))
+    private let later = TimerNode.start.advanced(by: .seconds(1))
+
+    /// Sends a claim, which `obstacle` holds back until `later`, perhaps after one start.
+    private mutating func claim(
+        _ job: UID,
+        wins: Bool = false,
+        heldBy obstacle: TimerOutcome.Obstacle,
+        in places: TimerQueues.Places = .init(tenant: "shop", pool: "db")
+    ) {
+        let draft = TimerClaim(
+            by: SessionID(1),
+            revision: Position.start.revision,
+            nonce: ClaimNonce(1),
+            limit: 9
+        )
+        _ = queues.send(draft, of: job, at: now)
+        let key = RunKey(job: job, instant: now.wall)
+        let grant = Grant(run: RunID("R"), key: key, cause: .after, fence: Fence(1), digest: .zero)
+        var outcome = TimerOutcome(obstacle, at: now.wall)
+        outcome.next = later
+        outcome.grants = wins ? [grant] : []
+        queues.conclude(job, outcome, in: places)
+    }
+
+    @Test mutating func `take turns at asking first for the one start of a rate`() {
+        for name in ["a", "b", "c"] { claim(UID(name), heldBy: .rate) }
+        var winners = ""
+        for _ in 1...6 {
+            let order = queues.due(at: later)
+            for job in order { claim(job, wins: job == order[0], heldBy: .rate) }
+            winners += order[0].text
+        }
+        #expect(winners == "abcabc")
+    }
+
+    @Test mutating func `ask for a place before the job that has freed it, if it is theirs too`() {
+        claim(UID("a"), wins: true, heldBy: .pool)
+        claim(UID("same-pool"), heldBy: .pool)
+        claim(UID("same-quota"), heldBy: .quota, in: .init(tenant: "shop", pool: nil))
+        claim(UID("other-pool"), heldBy: .pool, in: .init(tenant: "shop", pool: "mail"))
+        claim(UID("other-tenant"), heldBy: .quota, in: .init(tenant: "bank", pool: "db"))
+        claim(UID("by-rate"), heldBy: .rate)
+        queues.release(UID("a"))
+        #expect(queues.due(at: now.wall).map(\.text) == ["same-pool", "same-quota", "a"])
+    }
+}
