@@ -7,6 +7,19 @@ import Vocabulary
 
 @Suite struct `A timer` {
     @Test(arguments: BackEnd.allCases)
+    func `is not revived by the repetition of an earlier replacement`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let timers = try await TimerBench(backEnd)
+        let settings = [60, 120, 120, 180].map { timers.setting($0, replacing: true) }
+        for setting in settings.dropLast() { try await timers.change(.set(setting)) }
+        try await timers.change(.cancel)
+        #expect(try await timers.change(.set(settings[3])) == .replaced)
+        #expect(try await timers.change(.cancel) == .cancelled)
+        for setting in settings { #expect(try await timers.change(.set(setting)) == .kept) }
+    }
+
+    @Test(arguments: BackEnd.allCases)
     func `starts once, not before its time, with its data`(_ backEnd: BackEnd) async throws {
         let timers = try await TimerBench(backEnd)
         var setting = TimerSetting(.after(.seconds(5)), stamp: 1)

@@ -35,6 +35,7 @@ extension TimerRecord {
         writer.put(isInDoubt)
         writer.put(stamp)
         writer.put(UInt64(epoch))
+        if !formerStamps.isEmpty { writer.put(each: formerStamps) { $0.put($1) } }
         return writer.bytes
     }
 
@@ -57,6 +58,10 @@ extension TimerRecord {
         isInDoubt = try reader.flag()
         stamp = try reader.unsigned()
         epoch = UInt32(clamping: try reader.unsigned())
+        if !reader.isAtEnd {
+            formerStamps = try reader.list { reader throws(UnreadableValue) in try reader.unsigned()
+            }
+        }
         guard started >= 0, state != .running || run?.state == .open else {
             throw UnreadableValue()
         }

@@ -5,6 +5,8 @@ internal import Vocabulary
 extension TimerRecord {
     /// The most bytes of a reason that are kept.
     private static let reasonBytes = 500
+    /// So many requests are remembered besides the last.
+    private static let formerStampLimit = 31
 
     /// A new one.
     init(_ id: TimerID, _ setting: TimerSetting, at now: Instant) {
@@ -21,7 +23,12 @@ extension TimerRecord {
 
     /// Takes `setting` for a key that is there.
     mutating func set(_ setting: TimerSetting, at now: Instant) -> TimerAnswer.Result {
-        guard setting.replaces, setting.stamp != stamp else { return .kept }
+        guard setting.replaces, setting.stamp != stamp, !formerStamps.contains(setting.stamp) else {
+            return .kept
+        }
+        // Also if it changes nothing now: after a cancel, its repetition would.
+        formerStamps = (formerStamps + [stamp]).suffix(Self.formerStampLimit)
+        stamp = setting.stamp
         // Only a round that has not begun hands its latest time on.
         let pending = next ?? (state == .waiting && !hasStarted ? plan : nil)
         let wanted = TimerPlan(setting, at: now, latest: pending?.latest)
@@ -33,7 +40,6 @@ extension TimerRecord {
         {
             return .kept
         }
-        stamp = setting.stamp
         if state == .running {
             next = wanted
         } else if pending != nil {
@@ -130,6 +136,7 @@ extension TimerRecord {
         fresh.round = round + 1
         fresh.attempts = attempts
         fresh.stamp = stamp
+        fresh.formerStamps = formerStamps
         fresh.epoch = epoch
         self = fresh
     }

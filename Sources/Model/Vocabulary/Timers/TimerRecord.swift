@@ -134,6 +134,8 @@ package struct TimerRecord: Equatable, Sendable {
     package var isInDoubt = false
     /// Names the request that has set it, so that a repetition changes nothing.
     package var stamp: UInt64 = 0
+    /// Those of the requests before that one, oldest first.
+    package var formerStamps: [UInt64] = []
     /// Of the store's history, when it was last written.
     package var epoch: UInt32 = 0
 
