@@ -128,6 +128,14 @@ import Vocabulary
         }
     }
 
+    @Test func `keeps the numbers within a parameter that is an object`() throws {
+        var hook = hook(.github)
+        var spec = spec
+        spec.flow.parameters = ["all": JobParameter()]
+        hook.parameters = ["all": try #require(HookPart("/commits/0"))]
+        #expect(try setting(hook, spec)?.data.parameters == ["all": #"{"a/b":7}"#])
+    }
+
     @Test func `is refused if its body is too large for a payload, unless it is to be none`() throws
     {
         var hook = hook(.github)

@@ -25,6 +25,32 @@ import Vocabulary
         #expect(log.last?.hasPrefix("note HTTP 200, 11 bytes, ") == true)
     }
 
+    @Test(arguments: [
+        (#"{"a":1}"#, "application/json"), ("a=1&b=x+%7B", "application/x-www-form-urlencoded"),
+        ("<a b='1'/>", "text/plain; charset=utf-8"),
+    ])
+    func `a timer's payload is labelled as what it is`(
+        _ payload: String,
+        _ type: String
+    ) async throws {
+        let http = ScriptedHTTP(status: 200)
+        let world = try RunFixture(http: http)
+        var task = HTTPTask(url: "http://a/b")
+        task.method = "POST"
+        var order = RunOrder.http(task)
+        let plain = order.grant
+        order.grant = Grant(
+            run: plain.run,
+            key: plain.key,
+            cause: .timer(TimerKey("k")),
+            fence: plain.fence,
+            digest: plain.digest
+        )
+        order.grant.inputs[InputName.payload] = payload
+        _ = try await world.run(order)
+        #expect(http.calls.first?.headers.first { $0.name == "Content-Type" }?.value == type)
+    }
+
     @Test func `the request says which run it is, whatever the job's own headers say`() async throws
     {
         let http = ScriptedHTTP(status: 200)

@@ -116,14 +116,21 @@ package struct HookDelivery: Sendable {
 
     private func text(of part: HookPart, _ document: Value) -> String? {
         guard let path = part.path else { return headers[part.text.lowercased()] }
+        guard let value = self.value(at: path, in: document), value != .null else { return nil }
+        if let text = value.string { return text }
+        // Skimming has made texts of the numbers within it.
+        let exact = (try? JSON.parse(body)).flatMap { self.value(at: path, in: $0) }
+        return String(decoding: JSON.bytes(exact ?? value), as: UTF8.self)
+    }
+
+    private func value(at path: [String], in document: Value) -> Value? {
         var value: Value? = document
         for step in path {
             let items = value?.array ?? []
             value =
                 value?[step] ?? Int(step).flatMap { items.indices.contains($0) ? items[$0] : nil }
         }
-        guard let value, value != .null else { return nil }
-        return value.string ?? String(decoding: JSON.bytes(value), as: UTF8.self)
+        return value
     }
 }
 

@@ -1,5 +1,6 @@
 // Which requests an HTTP task makes: the first, and where redirects lead.
 
+internal import Documents
 internal import HTTPClient
 internal import Sealing
 internal import Vocabulary
@@ -36,8 +37,8 @@ struct HTTPPlan {
         var headers = TaskVariables.headers(for: order, task: task)
         harmless = headers.filter { task.headers[$0.name] == nil }
         let payload = task.takesPayload ? order.payload : nil
-        if payload != nil, !headers.contains(where: { $0.name.lowercased() == "content-type" }) {
-            headers.append(("Content-Type", "application/json"))
+        if let payload, !headers.contains(where: { $0.name.lowercased() == "content-type" }) {
+            headers.append(("Content-Type", mediaType(of: payload)))
         }
         switch task.credentials {
         case .basic(let user, let password)?:
@@ -139,4 +140,13 @@ struct HTTPPlan {
         }
         return ending
     }
+}
+
+/// What a timer's payload looks like; a webhook's body is kept without its headers.
+private func mediaType(of payload: String) -> String {
+    guard JSON.skim(Array(payload.utf8)) == nil, !payload.isEmpty else { return "application/json" }
+    let isForm =
+        payload.contains("=")
+        && payload.allSatisfy { $0.isASCII && !$0.isWhitespace && !"<>{}\"".contains($0) }
+    return isForm ? "application/x-www-form-urlencoded" : "text/plain; charset=utf-8"
 }
