@@ -71,6 +71,8 @@ private struct Furnisher {
                 greatestLiving: 1,
                 as: admin
             )
+        // The same backfill writes both.
+        case .backfilled: break
         case .backfill:
             try await apply(.job, "daily", ["shell": "true", "schedule": "@daily"])
             let wish = BackfillWish(from: .epoch, to: .epoch, isAgain: true)

@@ -163,6 +163,7 @@ export default {
   'step-paused': '当时任务已暂停',
   'step-backlogged': '等待中的计划时间过多',
   'step-without-parts': '没有任何分片',
+  'precondition-unknown': '{job} 在该时刻的结果未知：它没有运行过，或其记录已不再保留',
   'chain-killed': '{author} 终止了其任务链',
 
   // Why a text is no schedule.
@@ -749,6 +750,7 @@ export default {
   'chain-not-begun': '没有 {first} 在此计划时间的启动记录',
   'job-deleted': '{author} 于 {at} 删除；此计划时间的运行和跳过记录均未保留',
   'nothing-due': '当时没有计划[[；上一次是 {before}，下一次是 {after}||；上一次是 {before}||；下一次是 {after}]]',
+  'backfill-forgotten': '曾有补跑包含该时刻，但是否运行过已无记录',
   'job-made-later': '任务在此之后才创建，时间为 {made_at}',
   'unless-resumed': '除非在此之前恢复任务',
   'paused-for-good': '当时任务已暂停；恢复后也不会追补',

@@ -33,6 +33,13 @@ package struct Backfill: Equatable, Sendable {
 }
 
 extension Operations {
+    /// The job of a backfill.
+    private struct Subject {
+        let record: ObjectRecord
+        let keep: Retention
+        let timeline: JobTimeline
+    }
+
     /// Starts a job for instants of the past that surely never ran.
     ///
     /// Instants are those of the schedules that were in force then, pauses included; before the job
@@ -47,7 +54,7 @@ extension Operations {
     /// - Returns: What became of each instant, or would.
     /// - Throws: What is wrong with the wish, that there are too many instants, that there is no
     ///   such job, or that it has never had a schedule.
-    /// - Complexity: Two reads of the store, and one write for each 500 instants.
+    /// - Complexity: Four reads of the store, and one write for each 500 instants.
     package func backfill(
         _ name: String,
         _ wish: BackfillWish,
@@ -63,17 +70,24 @@ extension Operations {
         guard !wish.isParallel || !job.spec.flow.isSerial else {
             throw .field("parallel", Refusals.starts.parallelOfSerial(name))
         }
-        let (instants, next) = try await instants(of: record, job, wish)
+        let timeline = JobTimeline(
+            record: record,
+            job: job,
+            calendars: await calendars.all(of: job, in: record.key.tenant),
+            zones: editor.zones
+        )
+        let (instants, next) = try instants(of: record, timeline, wish)
+        let subject = Subject(record: record, keep: job.spec.keep, timeline: timeline)
         var wish = wish
         // A node of an earlier release would start the next instant all the same.
         wish.isParallel = wish.isParallel || !fleet.lacking(.serialChains).isEmpty
         let id = try await id(of: wish, record, intent)
         try await demandRoomToWait(of: record, for: instants.count) { () throws(Problem) in
-            try await write(instants, of: record.key, wish, nil, caller, .trial).count(
+            try await write(instants, of: subject, wish, nil, caller, .trial).count(
                 where: \.isStart
             )
         }
-        let verdicts = try await write(instants, of: record.key, wish, id, caller, intent)
+        let verdicts = try await write(instants, of: subject, wish, id, caller, intent)
         let hasStarts = intent != .trial && verdicts.contains(where: \.isStart)
         if hasStarts { await fleet.tellOfStarts() }
         let followers = try await chain(of: record).dropFirst()
@@ -89,6 +103,33 @@ extension Operations {
             ),
             preconditions: job.spec.flow.after.keys.sorted()
         )
+    }
+
+    /// The stretches in `reach` where a backfill may have had runs that are no longer found.
+    ///
+    /// - Complexity: O(the job's backfills), and O(its kept runs) if one of them is in `reach`.
+    package func forgottenBackfills(
+        of job: ObjectRecord,
+        in reach: ClosedRange<Instant>,
+        keeping keep: Retention,
+        along timeline: JobTimeline
+    ) async throws(Problem) -> [ClosedRange<Instant>] {
+        let entries = try await ask { store async throws(StoreError) in
+            try await store.ledger(under: BackfilledStretch.prefix(of: job))
+        }
+        let all = entries.compactMap { try? BackfilledStretch($0.value) }
+        let moved = all.compactMap { $0.moved(to: timeline.unbornDelay, before: job.createdAt) }
+            .filter { $0.overlaps(reach) }
+        let near = all.filter { $0.instants.overlaps(reach) }
+        guard let count = near.map({ $0.keptRuns(under: keep) }).max() else { return moved }
+        let claims: [Instant] = try await ask { store async throws(StoreError) in
+            var filter = RunFilter()
+            filter.job = job.uid
+            filter.limit = max(1, count)
+            return try await store.runs(filter).map(\.claimedAt)
+        }
+        let pruned = near.filter { $0.mayBePruned(under: keep, claims: claims, at: clock.now) }
+        return moved + pruned.map(\.instants)
     }
 
     /// The same for a repetition of the request.
@@ -114,15 +155,9 @@ extension Operations {
     /// What was due, as much of it as is wanted, and the first instant beyond that.
     private func instants(
         of record: ObjectRecord,
-        _ job: Job,
+        _ timeline: JobTimeline,
         _ wish: BackfillWish
-    ) async throws(Problem) -> (wanted: [Instant], next: Instant?) {
-        let timeline = JobTimeline(
-            record: record,
-            job: job,
-            calendars: await calendars.all(of: job, in: record.key.tenant),
-            zones: editor.zones
-        )
+    ) throws(Problem) -> (wanted: [Instant], next: Instant?) {
         guard timeline.spans.contains(where: { $0.stretch.schedule != nil }) else {
             throw Refusals.starts.noScheduleToBackfill(record.key.name)
         }
@@ -135,29 +170,47 @@ extension Operations {
 
     private func write(
         _ instants: [Instant],
-        of job: ObjectKey,
+        of job: Subject,
         _ wish: BackfillWish,
         _ backfill: String?,
         _ caller: Caller,
         _ intent: Intent
     ) async throws(Problem) -> [BackfillVerdict] {
+        let doubted = try await forgottenBackfills(
+            of: job.record,
+            in: wish.from...wish.to,
+            keeping: job.keep,
+            along: job.timeline
+        )
         var verdicts: [BackfillVerdict] = []
         for start in stride(from: 0, to: instants.count, by: BackfillOrder.limit) {
             var order = BackfillOrder(
-                job: job,
+                job: job.record.key,
                 instants: Array(instants[start..<min(start + BackfillOrder.limit, instants.count)]),
                 isAgain: wish.isAgain,
                 isPlan: intent == .trial
             )
             order.isParallel = wish.isParallel
             order.id = backfill
+            order.doubted = doubted
+            let stretch = BackfilledStretch(
+                instants: instants[start]...instants[start + order.instants.count - 1],
+                orderedAt: clock.now,
+                keep: job.keep,
+                delay: job.timeline.unbornDelay
+            )
             // Each order of one request is remembered by itself.
             let id =
                 switch intent {
                 case .change(let request): RequestID("\(request.text)+\(start)")
                 case .trial: RequestID.random
                 }
-            verdicts += try await write(order, id: id, as: caller)
+            verdicts += try await write(
+                order,
+                id: id,
+                posting: stretch.writes(for: job.record),
+                as: caller
+            )
         }
         return verdicts
     }
@@ -166,6 +219,7 @@ extension Operations {
     private func write(
         _ order: BackfillOrder,
         id: RequestID,
+        posting writes: [LedgerWrite],
         as caller: Caller
     ) async throws(Problem) -> [BackfillVerdict] {
         let span = (order.instants.prefix(1) + order.instants.suffix(1)).map(\.description)
@@ -178,7 +232,12 @@ extension Operations {
         var attempt = 0
         while true {
             do throws(StoreError) {
-                return try await store.backfill(order, id: id, author: caller.name, posting: entry)
+                return try await store.backfill(
+                    order,
+                    id: id,
+                    author: caller.name,
+                    posting: entry + writes
+                )
             } catch {
                 attempt += 1
                 guard case .unknown = error, attempt < 5 else { throw Problem(error) }

@@ -70,6 +70,8 @@ package struct WhyFacts: Sendable {
     package var cursor: Instant?
     /// How many records of later runs there are, where nothing is known of this instant.
     package var newerRuns: Int?
+    /// Whether it has no run, but may have had one in a backfill.
+    package var mayBeBackfilled = false
     /// Triggers that wait for this job.
     package var waiting: [Trigger] = []
     /// Sessions that are alive; an open run of any other is lost.

@@ -74,6 +74,10 @@ package final class WhyReasons: Catalogue {
         "job-made-later",
         "the job was made at {made_at}, after that"
     )
+    package let backfillForgotten = PlainSentence(
+        "backfill-forgotten",
+        "a backfill has asked for it, and no record is kept of whether it ran"
+    )
     package let unlessResumed = PlainSentence(
         "unless-resumed",
         "unless the job is resumed before it"

@@ -169,9 +169,18 @@ package struct WhyReport: Equatable, Sendable {
     }
 
     private mutating func unborn(_ facts: WhyFacts) {
+        if facts.mayBeBackfilled, facts.calling == .due {
+            verdict = .pruned
+            return forgotten(facts)
+        }
         verdict = .unborn
         say(.notRun, Reasons.why.jobMadeLater(facts.createdAt))
         if facts.calling == .due { remedies.append(facts.backfill) }
+    }
+
+    private mutating func forgotten(_ facts: WhyFacts) {
+        say(.pruned, Reasons.why.backfillForgotten())
+        remedies.append(facts.backfillAgain)
     }
 
     private mutating func undecided(_ facts: WhyFacts) {
@@ -249,6 +258,7 @@ package struct WhyReport: Equatable, Sendable {
         guard !facts.isDeleted else { return }
         if let remedy = words.remedy { remedies.append(remedy) }
         guard facts.runs.isEmpty, facts.first == nil else { return }
+        guard !facts.mayBeBackfilled else { return forgotten(facts) }
         remedies.append(skip.reason == .history ? facts.backfillAgain : facts.backfill)
     }
 

@@ -15,6 +15,10 @@ package final class StepReasons: Catalogue {
         "too many of its instants were waiting"
     )
     package let stepWithoutParts = PlainSentence("step-without-parts", "it has no parts")
+    package let endUnknown = Sentence<String>(
+        "precondition-unknown",
+        "no end of {job} is known for that time: it has not run, or its record is no longer kept"
+    )
     package let chainKilled = Sentence<String>("chain-killed", "{author} has killed its chain")
 }
 

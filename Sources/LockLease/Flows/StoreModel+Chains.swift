@@ -38,6 +38,7 @@ extension StoreModel {
         at now: Instant
     ) {
         step.phase = .waiting
+        step.reason = ""
         step.heard = [:]
         step.awaited = [:]
         step.parts = StepParts()

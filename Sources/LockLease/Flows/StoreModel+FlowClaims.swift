@@ -88,6 +88,9 @@ extension StoreModel {
         // What a person starts does not wait.
         guard step.meets(job.flow) || !cause.isOfSchedule && !cause.isBackfill else {
             if cause.isBackfill, !mayYetBeMet(step, of: job, key.instant, at: now) {
+                if let need = job.flow.needs.first(where: { step.heard[$0.name] == nil }) {
+                    step.reason = Reasons.steps.endUnknown(need.name).text
+                }
                 pass(step, of: job, key.instant, because: .after, at: now)
             } else {
                 wait(step, of: job, key, at: now)

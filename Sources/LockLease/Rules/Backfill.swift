@@ -18,6 +18,8 @@ package struct BackfillOrder: Equatable, Sendable {
     package var isParallel = false
     /// The backfill that it is a piece of; `nil`: it is listed nowhere.
     package var id: String?
+    /// Where an earlier backfill may have had runs that are no longer found.
+    package var doubted: [ClosedRange<Instant>] = []
 
     package init(job: ObjectKey, instants: [Instant], isAgain: Bool = false, isPlan: Bool = false) {
         self.job = job
@@ -67,7 +69,7 @@ struct BackfillPlan: Equatable {
 
     /// Decides by records that hold at least all there is about the order's instants.
     ///
-    /// `skips` come oldest first. Nothing can have run for what was before `createdAt`.
+    /// `skips` come oldest first. Only a backfill can have run what was before `createdAt`.
     /// `inChain`: The instants that the jobs after it are still busy with.
     init(
         _ order: BackfillOrder,
@@ -100,7 +102,9 @@ struct BackfillPlan: Equatable {
                 )
             } else if instant > cursor {
                 verdicts.append(.isToCome)
-            } else if isSkipped || instant <= createdAt {
+            } else if isSkipped || instant <= createdAt,
+                !order.doubted.contains(where: { $0.contains(instant) })
+            {
                 verdicts.append(.starts)
             } else {
                 verdicts.append(order.isAgain ? .startsAgain : .isUnknown)

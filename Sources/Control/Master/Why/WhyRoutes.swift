@@ -62,6 +62,15 @@ struct WhyRoutes: Sendable {
             facts.calendars = CalendarWords.lines(on: question.at, in: span, zones: master.zones)
         }
         try await addRecords(of: record, to: &facts)
+        if facts.runs.isEmpty, facts.skip != nil || facts.at <= record.createdAt {
+            let forgotten = try await master.operations.forgottenBackfills(
+                of: record,
+                in: facts.at...facts.at,
+                keeping: job.spec.keep,
+                along: timeline
+            )
+            facts.mayBeBackfilled = !forgotten.isEmpty
+        }
         if job.spec.isFollower {
             facts.first = (first.record.key.name, steps.contains(question.at))
         }

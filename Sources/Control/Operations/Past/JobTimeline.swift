@@ -21,6 +21,14 @@ package struct JobTimeline: Sendable {
 
     /// Oldest first; the last one has no end.
     package let spans: [Span]
+    /// What names the instants before the job: its present schedule, with its oldest jitter.
+    ///
+    /// So an edit of the jitter renames none of them, and nodes take the right delay off again
+    /// when they look for the instant of a precondition.
+    private let unbornSchedule: Schedule?
+
+    /// What jitter adds to the instants before the job.
+    var unbornDelay: Duration { unbornSchedule?.delay ?? .zero }
 
     /// `calendars` are those there are, by name.
     package init(
@@ -31,6 +39,9 @@ package struct JobTimeline: Sendable {
     ) {
         var spans: [Span] = []
         var start = record.createdAt
+        var unborn: Schedule?
+        let oldestJitter: Duration =
+            job.stretches.first.flatMap { $0.schedule == nil ? nil : $0.rules.jitter } ?? .zero
         for stretch in job.stretches where stretch.through > start {
             let use = stretch.rules.calendar
             let named = use?.names.map { calendars[$0] } ?? []
@@ -42,14 +53,16 @@ package struct JobTimeline: Sendable {
                 } ?? [CalendarPiece(places: use == nil ? [] : nil, through: stretch.through)]
             for piece in pieces {
                 let states = piece.places.map { zip(known, $0).map { $0[$1] } }
-                func compile(_ rule: CalendarRule?) -> Schedule? {
-                    stretch.schedule.flatMap {
+                func compile(_ rule: CalendarRule?, jitter: Duration? = nil) -> Schedule? {
+                    var rules = stretch.rules
+                    rules.jitter = jitter ?? rules.jitter
+                    return stretch.schedule.flatMap {
                         try? Schedule(
                             parsing: $0,
                             zone: stretch.timeZone,
                             in: zones,
                             seed: record.uid.text,
-                            rules: stretch.rules,
+                            rules: rules,
                             calendar: rule
                         )
                     }
@@ -66,10 +79,15 @@ package struct JobTimeline: Sendable {
                         calendars: states.map { Array(zip(use?.names ?? [], $0)) }
                     )
                 )
+                unborn = spans.last?.schedule
+                if unborn != nil, stretch.rules.jitter != oldestJitter {
+                    unborn = compile(states.flatMap { use?.rule($0) }, jitter: oldestJitter)
+                }
                 start = piece.through
             }
         }
         self.spans = spans
+        unbornSchedule = unborn
     }
 
     /// The newest instant that is due at or before `instant`, under whatever was in force then.
@@ -120,7 +138,7 @@ package struct JobTimeline: Sendable {
             }
         }
         if let born = spans.first?.after, position < born {
-            collect(spans.last?.schedule, through: born)
+            collect(unbornSchedule, through: born)
         }
         for span in spans where span.through > start && span.after < end {
             position = max(position, span.after)
@@ -133,7 +151,7 @@ package struct JobTimeline: Sendable {
     package func unborn(in reach: ClosedRange<Instant>) -> Instant? {
         guard let born = spans.first?.after, reach.lowerBound <= born else { return nil }
         let before = reach.lowerBound.advanced(by: .milliseconds(-1))
-        guard let due = spans.last?.schedule?.next(after: before) else { return nil }
+        guard let due = unbornSchedule?.next(after: before) else { return nil }
         return due <= min(reach.upperBound, born) ? due : nil
     }
 

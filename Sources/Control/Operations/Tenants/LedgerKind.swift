@@ -16,6 +16,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case version = "version/"
     case flowStep = "local/flow/"
     case backfill = "local/backfill/"
+    case backfilled = "backfilled/"
     case ping = "ping/"
     case pingUUID = "ping-uuid/"
     case origin = "origin/"
@@ -98,7 +99,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case .totals: .dayAndTenant
         case .poolLimit, .poolRate, .poolUse, .poolPace, .poolTimers: .tenantAnd(":")
         case .messageLog, .origin, .workerCode, .workerSets, .workerDrain, .executor,
-            .quotaReceipt, .backfill:
+            .quotaReceipt, .backfill, .backfilled:
             .tenantAnd(" ")
         case .executorGroups, .settings, .addition, .runQuota, .starts, .editTurn, .graphTurn,
             .laterQuotas, .postedMessages, .runningTimers:
