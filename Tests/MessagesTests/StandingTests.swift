@@ -72,6 +72,13 @@ import Vocabulary
         #expect(story.open == [.lost])
     }
 
+    @Test func `is not troubled by the kill of its chain`() {
+        var story = Story()
+        story.job.flow.after = ["slow": .succeeded]
+        story.skip(.after, step: FlowStep(.passed, .killed))
+        #expect(story.open == [])
+    }
+
     @Test func `is not mended by a run that began before the failure, nor by a kill`() {
         var story = Story()
         story.end(.failed, fence: 2)

@@ -279,10 +279,14 @@ extension AlertMachine {
     private func troubleOfChain(in skip: SkippedInstants, _ job: JobSpec) -> Incident? {
         guard let step = skip.step, step.isOver else { return nil }
         if step.state == .failed { return skip.incident(.failed, step.reason) }
-        guard step.phase == .passed,
+        guard step.phase == .passed, step.state != .killed,
             let slow = job.flow.after.keys.sorted().first(where: { step.heard[$0] == nil })
         else { return nil }
-        let reason = Reasons.incidents.chainStarved(skip.range.through, slow)
+        let instant = skip.range.through
+        let reason =
+            step.reason.isEmpty
+            ? Reasons.incidents.chainStarved(instant, slow)
+            : Reasons.incidents.instantSkipped(instant, skip.range.reason.rawValue, skip.name.name)
         var incident = skip.incident(.notStarted, reason.text)
         incident.cause = Incident.Kind.allCases.lazy.filter(\.isOfJob)
             .map { Incident.Topic($0, slow, in: skip.name.tenant) }.first { open[$0] != nil }
