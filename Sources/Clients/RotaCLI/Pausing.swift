@@ -79,7 +79,13 @@ enum Pausing {
             session.invocation.has(continuing)
             || session.canAsk && (try? session.confirm("Go on with them")) != nil
         guard isWanted else {
-            return session.note("  To go on with them: rota job resume \(job.plain) --continue")
+            var overtaken = 0
+            for instant in cut where await adviseIfOvertaken(instant, at: job, session) {
+                overtaken += 1
+            }
+            guard overtaken < cut.count else { return }
+            let rest = overtaken == 0 ? "them" : "the rest"
+            return session.note("  To go on with \(rest): rota job resume \(job.plain) --continue")
         }
         var obstacle: Failure?
         var done = 0
@@ -89,11 +95,36 @@ enum Pausing {
                 done += 1
             } catch  where error.code == .conflict {
                 session.warn("\(session.times.iso(instant)) stays cut. \(error.why)".plain)
+                _ = await adviseIfOvertaken(instant, at: job, session)
                 obstacle = error
             }
         }
         session.note("job/\(job.plain) goes on with \(done.counted("instant"))")
         if let obstacle { throw obstacle }
+    }
+
+    /// Says how to begin `instant` anew if its serial chain cannot go on; answers whether it did.
+    private static func adviseIfOvertaken(
+        _ instant: Instant,
+        at job: String,
+        _ session: Session
+    ) async -> Bool {
+        let graph = try? await session.api.get(Endpoints.graph(job, query: GraphQuery(at: instant)))
+        let steps = graph?.content.items.map(\.content) ?? []
+        guard let run = steps.compactMap({ $0.run ?? nil }).first else { return false }
+        var query = RetryPlanQuery()
+        query.isOfChain = true
+        do throws(Failure) {
+            _ = try await session.api.get(Endpoints.planRetry(run.id, query: query))
+            return false
+        } catch {
+            guard error.answer?["code"]?.string == "instant-overtaken" else { return false }
+            session.note(
+                "  \(session.times.iso(instant)) is overtaken in its serial chain. "
+                    + "To begin it anew: rota run retry \(run.id) --again"
+            )
+            return true
+        }
     }
 
     /// Waits for the turn of `instant`, where its chain has one at a time.

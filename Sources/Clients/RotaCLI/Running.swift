@@ -119,6 +119,11 @@ enum Running {
                 throw error
             }
             let job = order.job ?? start.job
+            if order.job == nil, let instant = start.content.instant,
+                session.settings.format.isForPeople
+            {
+                session.note("Retrying the run due \(session.times.withWeekday(instant))")
+            }
             if isWaiting {
                 starts.append((start.content, job))
             } else {

@@ -13,6 +13,7 @@ extension Operations {
         let (run, first) = try await chain(of: id, caller)
         try await demandApprover(toRetry: run.key.instant, from: first.name, caller)
         let order = FlowOrder.retry(first.uid, run.key.instant, by: caller.name)
+        try await demandOwnData(for: order, from: run.name.name, at: run.key.instant, caller)
         return try await steer(order, "chain.retry", run, caller).jobs
     }
 
@@ -27,11 +28,9 @@ extension Operations {
         _ = try await graph(around: name, as: caller)
         try await demandApprover(toRetry: instant, from: name, caller)
         let entry = audit("chain.retry", name, by: caller, diff: ["instant: \(instant)"])
-        return try await steer(
-            .retry(record.uid, instant, by: caller.name),
-            of: name,
-            posting: entry
-        ).jobs
+        let order = FlowOrder.retry(record.uid, instant, by: caller.name)
+        try await demandOwnData(for: order, from: name, at: instant, caller)
+        return try await steer(order, of: name, posting: entry).jobs
     }
 
     /// Kills what runs in the chain of a run, and lets nothing more of its instant start.

@@ -70,6 +70,7 @@ extension Operations {
             let first = try await chain(of: id, caller).first
             try await demandApprover(toRetry: run.key.instant, from: first.name, caller)
             let order = FlowOrder.retry(first.uid, run.key.instant, by: caller.name)
+            try await demandOwnData(for: order, from: run.name.name, at: run.key.instant, caller)
             outcome = try await steer(.plan(order), of: run.name.name, run: id)
         } else {
             outcome = try await planRerun(of: run, isAgain: isAgain, caller).plan
@@ -109,6 +110,11 @@ extension Operations {
         let instant = run.key.instant
         try await demandApprover(before: [record], caller)
         try await demandApprover(toRepeatBehind: [name], in: graph, at: instant, caller)
+        if !wish.isForced, !job.links.followers.isEmpty,
+            let later = try await restoredOvertaker(of: name, at: instant, caller)
+        {
+            throw Refusals.starts.instantOvertaken(later, name)
+        }
         var chance = SystemRandomNumberGenerator()
         let made = RunID.make(at: clock.now, using: &chance)
         var mark = FlowOrder.Mark(record.uid, instant, as: wish.state, made, by: caller.name)
@@ -163,7 +169,52 @@ extension Operations {
                 : try await editor.graph(around: name, tenant: caller.tenant)
             try await demandApprover(toRepeatBehind: [name], in: graph, at: instant, caller)
         }
-        return (order, record, try await steer(.plan(.rerun(order)), of: name, run: run.id))
+        let plan = try await steer(.plan(.rerun(order)), of: name, run: run.id)
+        let job = try? Editor.decode(record)
+        if !isAgain, job?.spec.isFollower == true || plan.parts != nil,
+            let later = try await restoredOvertaker(of: name, at: instant, caller)
+        {
+            throw Refusals.starts.instantOvertaken(later, name)
+        }
+        return (order, record, plan)
+    }
+
+    /// Refuses the retry of a chain that would go on in its middle with another instant's data.
+    func demandOwnData(
+        for order: FlowOrder,
+        from name: String,
+        at instant: Instant,
+        _ caller: Caller
+    ) async throws(Problem) {
+        guard let later = try await restoredOvertaker(of: name, at: instant, caller),
+            let next = try await steer(.plan(order), of: name).jobs.first
+        else { return }
+        let spec = try await editor.job(next, tenant: caller.tenant).job.spec
+        guard spec.isFollower || spec.flow.shards != nil else { return }
+        throw Refusals.starts.instantOvertaken(later, next)
+    }
+
+    /// The instant that has been in the serial chain of `name` last, if that is another.
+    ///
+    /// The store tells by its steps, but a backup has none. This goes by the runs where they lack.
+    private func restoredOvertaker(
+        of name: String,
+        at instant: Instant,
+        _ caller: Caller
+    ) async throws(Problem) -> Instant? {
+        let graph = try await editor.graph(around: name, tenant: caller.tenant)
+        guard let head = graph.firsts[name], let first = graph.members[head],
+            first.job.spec.flow.isSerial
+        else { return nil }
+        let steps = try await steps(in: graph, at: instant)
+        guard steps[head] == nil, steps[name]?.isAlone != true else { return nil }
+        let runs: [RunRecord] = try await ask { store async throws(StoreError) in
+            var filter = RunFilter()
+            filter.job = first.uid
+            return try await store.runs(filter)
+        }
+        let last = runs.max { $0.fence < $1.fence }?.key.instant
+        return last == instant ? nil : last
     }
 
     /// A name is not the job: another one may have it now.

@@ -6,10 +6,15 @@ internal import Vocabulary
 /// The run that a command takes where it is given a job.
 package enum RunChoice: CaseIterable, Sendable {
     case newest
+    /// The newest one; but if that has gone well, the failure of a later instant that stands.
+    case retried
     /// The newest one that is under way, if there is any: those after it may have been skipped.
     case underWay
     /// The only one that is open; nobody is to answer for a run that they did not mean.
     case waiting
+
+    /// So many runs are searched for a failure that a backfill has covered.
+    private static let searched = 1_000
 
     /// The id of the run that `given` stands for; an id stands for itself.
     ///
@@ -22,6 +27,11 @@ package enum RunChoice: CaseIterable, Sendable {
         var runs = try await candidates(of: word, session)
         if runs.isEmpty, self == .underWay {
             runs = try await Self.newest.candidates(of: word, session)
+        }
+        if self == .retried, let newest = runs.first,
+            let failure = try await failure(behind: newest.content, session)
+        {
+            runs = [failure]
         }
         guard let run = runs.first else {
             if (try? await session.job(word))?.spec.read().timers != nil {
@@ -55,20 +65,38 @@ package enum RunChoice: CaseIterable, Sendable {
     }
 
     private var filter: RunFilterQuery {
-        RunFilterQuery { $0.states = self == .newest ? [] : [Word(.open)] }
+        RunFilterQuery { $0.states = self == .newest || self == .retried ? [] : [Word(.open)] }
     }
 
     private func candidates(
         of job: String,
+        limit: Int? = nil,
         _ session: Session
     ) async throws(Failure) -> [Written<RunView>] {
-        let limit = self == .waiting ? 5 : 1
+        let limit = limit ?? (self == .waiting ? 5 : 1)
         do throws(Failure) { return try await session.api.list(runs(of: job), limit: limit) } catch
         {
             // A token for one app may ask only below its jobs, where deleted ones are not found.
             guard error.code == .notAllowed else { throw error }
             return try await session.api.list(Endpoints.runsOfJob(job, query: filter), limit: limit)
         }
+    }
+
+    /// The last run of the job's latest instant, if that has failed and `newest` has not.
+    private func failure(
+        behind newest: RunView,
+        _ session: Session
+    ) async throws(Failure) -> Written<RunView>? {
+        // With these, a success may well be what is meant.
+        guard ![Repairs.again, Running.graph].contains(where: session.invocation.has),
+            newest.wentWell, newest.parts?.failedRun == nil
+        else { return nil }
+        let runs = try await candidates(of: newest.job, limit: Self.searched, session)
+        let latest = runs.map(\.content.instant).max()
+        guard latest != newest.instant,
+            let last = runs.first(where: { $0.content.instant == latest })
+        else { return nil }
+        return last.content.wentWell && last.content.parts?.failedRun == nil ? nil : last
     }
 
     private func isID(_ word: String) -> Bool {

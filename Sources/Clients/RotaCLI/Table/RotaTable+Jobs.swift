@@ -216,7 +216,7 @@ extension RotaTable {
                     runID.name,
                     "The runs' ids, or jobs' names for their newest runs",
                     count: .several,
-                    from: runID.source
+                    from: Noun.runOrJob(.retried).source
                 )
             ],
             options: waiting + [

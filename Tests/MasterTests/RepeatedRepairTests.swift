@@ -1,0 +1,134 @@
+// Backfills and retries after records were pruned, jobs edited or stores restored.
+
+import LockLease
+import RotaCLI
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Master
+
+extension ChainDesk {
+    fileprivate static let days = "--from 2020-01-01 --to 2020-01-04 --yes -o json"
+
+    /// Makes the daily job `sync`, and runs it for three days before it was made.
+    fileprivate func backfillSync(_ settings: String) async throws {
+        await desk.done("job add sync --schedule '0 6 * * *' --shell true")
+        await desk.done("job set sync \(settings)")
+        await desk.done("job backfill sync \(Self.days)")
+        try await pass(.succeeded, .succeeded, .succeeded)
+    }
+}
+
+@Suite struct `A backfill that is repeated` {
+    private let line = "job backfill sync \(ChainDesk.days)"
+
+    @Test func `leaves out the days whose runs are pruned`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            try await chain.backfillSync("keep.runs=1")
+            _ = try await desk.yard.store.prune(StoreRetention())
+            await desk.done("job set sync keep.runs=50")
+            let why = await desk.done("why sync --at 2020-01-01T06:00:00Z -o json")
+            #expect(why.document["verdict"] == "pruned" && why.output.contains("--again"))
+            await desk.done(line)
+            #expect(await chain.waiting() == [])
+            await desk.done(line + " --again")
+            #expect(await chain.waiting().count == 3)
+        }
+    }
+
+    @Test func `starts the days that were cancelled`() async throws {
+        try await ChainDesk.with { chain in
+            await chain.desk.done("job add sync --schedule '0 6 * * *' --shell true")
+            let id = await chain.desk.done(line).document.text("id")
+            try await chain.pass(.succeeded)
+            await chain.desk.done("backfill cancel \(id) --yes")
+            await chain.desk.done(line)
+            #expect(await chain.waiting().count == 2)
+        }
+    }
+
+    @Test(arguments: [1, JobSpec.eraLimit + 2])
+    func `runs no day again after edits of the jitter`(_ edits: Int) async throws {
+        try await ChainDesk.with { chain in
+            try await chain.backfillSync("jitter=30m")
+            for edit in 1...edits { await chain.desk.done("job set sync jitter=\(edit + 40)m") }
+            await chain.desk.done(line)
+            #expect(await chain.waiting() == [])
+        }
+    }
+
+    /// Nodes take that jitter off again, to find the day of a precondition.
+    @Test func `gives days before the job the jitter that it was made with`() async throws {
+        try await ChainDesk.with { chain in
+            try await chain.backfillSync("jitter=30m")
+            let run = await chain.desk.done("run show sync -o json").document
+            #expect(run["instant"] == "2020-01-03T06:00:00Z")
+        }
+    }
+
+    @Test func `says that the end of a precondition is not known`() async throws {
+        try await ChainDesk.with { chain in
+            let spec: Value = ["schedule": "0 9 * * *", "after": "extract", "shell": "true"]
+            try await chain.desk.yard.put("pay", spec)
+            await chain.desk.done("job backfill pay \(ChainDesk.days)")
+            #expect(try await chain.runs.take() == [])
+            let why = await chain.desk.done("why pay --at 2020-01-01T09:00:00Z").output
+            #expect(why.contains("no end of extract is known"), "\(why)")
+        }
+    }
+}
+
+@Suite struct `A repair after a backfill` {
+    @Test func `takes the failure of the latest instant, and names it`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            await desk.done("job add sync --schedule '0 6 * * *' --shell true")
+            await desk.done("job backfill sync --from 2021-05-05 --to 2021-05-06 --yes")
+            try await chain.pass(.failed)
+            await desk.done("job backfill sync --from 2020-01-01 --to 2020-01-02 --yes")
+            try await chain.pass(.succeeded)
+            let retry = await desk.done("run retry sync --utc")
+            #expect((retry.output + retry.errors).contains("2021-05-05"))
+            let starts = await desk.done("run list --state waiting -o json").document
+            #expect(starts.each("instant") == ["2021-05-05T06:00:00Z"])
+        }
+    }
+
+    @Test func `is refused for an overtaken instant, also after a restore`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            await desk.done("job set extract serial=true")
+            await desk.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
+            let runs = try await chain.pass(.succeeded, .failed, .succeeded, .failed)
+            // A backup has the runs, and no steps.
+            let steps = try await desk.yard.store.ledger(under: "local/flow/")
+            try await desk.yard.store.post(steps.map { .remove($0.key) })
+            let old = runs[1]
+            for line in [
+                "retry \(old) --graph --plan", "retry \(old)", "retry \(old) --graph",
+                "mark \(old) succeeded",
+            ] {
+                let refusal = await desk.rota("run \(line)").errors
+                try #require(refusal.contains("has been in the serial chain"), "\(line)")
+            }
+            await desk.done("run retry \(runs[3])")
+        }
+    }
+
+    @Test func `is advised from the first job where a cut instant is overtaken`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            await desk.done("job set extract serial=true")
+            await desk.done("job pause report")
+            await desk.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
+            let runs = try await chain.pass(.succeeded, .succeeded, .succeeded, .succeeded)
+            #expect(await desk.rota("job resume report --continue").code == .conflict)
+            try await chain.pass(.succeeded)
+            let advice = await desk.done("job resume report").errors
+            #expect(advice.contains("rota run retry \(runs[0]) --again"), "\(advice)")
+            #expect(!advice.contains("--continue"))
+        }
+    }
+}
