@@ -25,9 +25,9 @@ struct `Starts that wait` {
         #expect(item["job"] == "a" && item["cause"] == "manual" && item["state"] == "waiting")
         #expect(item["cause_detail"]?.string?.isEmpty == false)
         #expect(item["waits"] == "for a node that may run it")
-        // There is room for one at a time.
+        // There is room for one at a time, but none is under way.
         let rest = try await yard.ask("GET", "/v1/triggers?job=a").document["items"]?.array
-        #expect(rest?.last?["waits"] == "for the run under way to end")
+        #expect(rest?.last?["waits"] == "for a node that may run it")
         #expect(try await listed() == ids)
         #expect(try await listed("/v1/triggers?job=b") == [ids[3]])
 

@@ -11,6 +11,8 @@ package enum Hindrance: Equatable, Sendable {
     /// Its chain has one instant at a time, and has this one now.
     case busyChain(Instant)
     case fullPool(String, limit: Int)
+    /// Nothing else is in its way, and its pool has a rate.
+    case pacedPool(String, rate: String)
     case usedUp(Quota, limit: Int)
 
     /// The quotas for which starts wait.
@@ -23,6 +25,7 @@ package enum Hindrance: Equatable, Sendable {
         case .noWorker(let app): Reasons.waits.awaitsWorker(app)
         case .busyChain(let instant): Reasons.waits.awaitsChain(instant)
         case .fullPool(let name, let limit): Reasons.waits.awaitsPool(name, limit)
+        case .pacedPool(let name, let rate): Reasons.waits.awaitsRate(name, rate)
         case .usedUp(let quota, let limit): Reasons.waits.awaitsQuota(quota.rawValue, limit)
         }
     }

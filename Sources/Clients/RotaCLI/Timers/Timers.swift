@@ -198,7 +198,7 @@ enum Timers {
                     as: key
                 )
             } catch  where error.code == .conflict {
-                if let refusal { session.warn(refusal.what) }
+                if let refusal { session.warn(refusal.why.plain) }
                 refusal = error
             }
         }

@@ -45,7 +45,8 @@ struct TriggerRoutes: Sendable {
         var page = ListPage<Written<TriggerView>>(limit: limit)
         var sight = HindranceSight(master)
         for trigger in found {
-            let isDue = due.contains(trigger.id)
+            var isDue = due.contains(trigger.id)
+            if !isDue { isDue = try await sight.isNextInLine(trigger) }
             let hindrance = isDue ? try await sight.hindrance(of: trigger.name) : nil
             let isPaused = await sight.job(trigger.name)?.job.isPaused(at: now) == true
             let wait = trigger.wait(at: now, isDue: isDue, isPaused: isPaused, hindrance: hindrance)

@@ -16,6 +16,7 @@ struct HindranceSight {
     private var jobs: [ObjectKey: (uid: UID, job: Job)] = [:]
     private var ofJobs: [ObjectKey: Hindrance?] = [:]
     private var ofPools: [ObjectKey: Hindrance?] = [:]
+    private var idle: [UID: Bool] = [:]
     private var ofTenants: [String: Hindrance?] = [:]
 
     init(_ master: MasterParts) {
@@ -38,13 +39,35 @@ struct HindranceSight {
         guard later == nil else { return nil }
         if let full = try? await timerShare(of: key.tenant) { return full }
         if let hindrance = try? await hindrance(of: key) { return hindrance.wait }
-        guard let name = job.spec.flow.pool,
+        return await rate(of: job.spec, in: key.tenant)?.wait ?? Reasons.waits.awaitsNode()
+    }
+
+    /// Whether a start that the store does not offer yet has only other starts before it.
+    mutating func isNextInLine(_ trigger: Trigger) async throws(Problem) -> Bool {
+        if case .backfill = trigger.cause { return false }
+        guard trigger.notBefore <= master.clock.now else { return false }
+        return try await isIdle(trigger.key.job)
+    }
+
+    private mutating func isIdle(_ job: UID) async throws(Problem) -> Bool {
+        if let known = idle[job] { return known }
+        var filter = RunFilter()
+        filter.job = job
+        filter.states = [.open]
+        filter.limit = 1
+        let found = try await master.runs(filter).isEmpty
+        idle[job] = found
+        return found
+    }
+
+    private func rate(of spec: JobSpec, in tenant: String) async -> Hindrance? {
+        guard let name = spec.flow.pool,
             let pool = try? await master.replica.record(
-                ObjectKey(tenant: key.tenant, kind: .pool, name: name)
+                ObjectKey(tenant: tenant, kind: .pool, name: name)
             ),
             let rate = PoolSpec(body: pool.body)?.rate
-        else { return Reasons.waits.awaitsNode() }
-        return Reasons.waits.awaitsRate(name, rate.description)
+        else { return nil }
+        return .pacedPool(name, rate: rate.description)
     }
 
     /// `nil` for one that is gone or cannot be read.
@@ -68,7 +91,12 @@ struct HindranceSight {
         if let usedUp = try await quota(of: key.tenant) { return usedUp }
         let members = master.gossip.members
         let placement = Placement(of: uid, spec, tenant: key.tenant, among: members)
-        guard placement.able.isEmpty else { return try await chain(of: uid, spec) }
+        guard placement.able.isEmpty else {
+            if let busy = try await chain(of: uid, spec) { return busy }
+            guard let paced = await rate(of: spec, in: key.tenant) else { return nil }
+            if case .allow = spec.overlap { return paced }
+            return try await isIdle(uid) || spec.flow.shards != nil ? paced : nil
+        }
         let lacksWorker = placement.places.contains {
             $0.obstacle?.code == Reasons.obstacles.nodeHasNoWorker.code
         }

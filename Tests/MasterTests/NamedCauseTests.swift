@@ -1,0 +1,32 @@
+// Answers that have to name what they are about.
+
+import RotaCLI
+import TestSupport
+import Testing
+import Vocabulary
+
+@Suite struct `An answer about several things` {
+    @Test func `blames no run for a second start while none is under way`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            await desk.done("job set extract overlap=queue")
+            for _ in 1...2 { await desk.done("job run extract") }
+            let starts = await desk.done("run list --state waiting -o json").document
+            #expect(
+                starts.each("waits") == Array(repeating: "for a node that may run it", count: 2)
+            )
+            _ = try await chain.runs.take()
+            let rest = await desk.done("run list --state waiting -o json").document
+            #expect(rest.each("waits") == ["for the run under way to end"])
+        }
+    }
+
+    @Test func `names each timer that has started before its cancel`() async throws {
+        try await TimerDesk.with { timers in
+            for key in ["k1", "k2"] { await timers.desk.done("timer set order \(key) --in 0s") }
+            try await timers.run(as: .succeeded)
+            let errors = await timers.desk.rota("timer cancel order k1 k2").errors
+            #expect(errors.contains("k1") && errors.contains("k2"), "\(errors)")
+        }
+    }
+}
