@@ -77,7 +77,7 @@ extension RotaTable {
             "Make a tenant, or change its quotas and defaults",
             details: """
                 The quotas are jobs, running (runs at once), starts and messages (in an hour), \
-                log_bytes, \(objectQuotas) and users. \
+                log_bytes, \(objectQuotas), users and timers. \
                 Other keys are description, and defaults for jobs: time_zone, owner, \
                 keep.runs, timeout and the policies. KEY= without a value removes one.
                 """,
