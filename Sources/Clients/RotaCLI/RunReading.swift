@@ -69,16 +69,24 @@ enum RunReading {
     /// One for each job and node that is named, since the API takes one of each.
     private static func queries(_ session: Session) throws(Failure) -> [RunsQuery] {
         let given = session.invocation
-        let troubles = given.has(failed) ? RunState.troubles.map(\.word).sorted() : []
         var query = RunsQuery()
-        query.filter.states = (given.texts(states) + troubles).map { word in
-            word == RunView.approvalWord ? Word(.open) : Word(text: word)
-        }
-        query.filter.from = try beginning(session)
-        query.filter.to = try session.time(end, from: query.filter.from)
+        query.filter = try statesAndTimes(session)
         return [query]
             .varying(\.job, over: given.texts(jobs))
             .varying(\.filter.node, over: given.texts(nodes).map(NodeName.init))
+    }
+
+    /// What `--state`, `--failed` and the options of time ask for.
+    static func statesAndTimes(_ session: Session) throws(Failure) -> RunFilterQuery {
+        let given = session.invocation
+        let troubles = given.has(failed) ? RunState.troubles.map(\.word).sorted() : []
+        var query = RunFilterQuery()
+        query.states = (given.texts(states) + troubles).map { word in
+            word == RunView.approvalWord ? Word(.open) : Word(text: word)
+        }
+        query.from = try beginning(session)
+        query.to = try session.time(end, from: query.from)
+        return query
     }
 
     /// The earliest time at which the runs were due.

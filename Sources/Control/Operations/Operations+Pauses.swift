@@ -89,10 +89,13 @@ extension Operations {
 
     /// Takes back the pauses of a job that have not begun, or only those for `reason`.
     ///
+    /// `start`: Only those that begin then.
+    ///
     /// - Throws: That there is no such job, or that it is not as expected.
     package func cancelPlannedPauses(
         of name: String,
         for reason: String? = nil,
+        from start: Instant? = nil,
         expecting expectation: ObjectExpectation = .anything,
         as caller: Caller,
         _ intent: Intent = .once
@@ -101,7 +104,7 @@ extension Operations {
         return try await rebased(expectation) { () async throws(Problem) in
             let moment = await clock.moment()
             return try await editPause(of: name, expectation, caller, intent) { job in
-                let rest = job.withoutPlannedPauses(for: reason, at: moment)
+                let rest = job.withoutPlannedPauses(for: reason, from: start, at: moment)
                 let toCome = job.plannedPauses.count { $0.since > moment }
                 return rest.plannedPauses.count == toCome ? nil : rest
             }

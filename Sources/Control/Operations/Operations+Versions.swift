@@ -60,6 +60,50 @@ extension Operations {
         try caller.demandWork(of: version?["spec"]?["executor"]?["app"]?.string ?? "")
     }
 
+    /// The kept versions of a job whose spec differs from that before, oldest first.
+    package func specEdits(of record: ObjectRecord) async throws(Problem) -> [ObjectHead] {
+        var edits: [ObjectHead] = []
+        var last: Value?
+        func visit(_ version: Value) {
+            guard let spec = version["spec"] else { return }
+            if let last, last != spec { edits.append(ObjectHead(lenient: version)) }
+            last = spec
+        }
+        try await formerVersions(of: record.uid).forEach(visit)
+        visit(ObjectDocument.value(of: record))
+        return edits
+    }
+
+    /// The versions that two runs were claimed under, if kept, and how the specs differ.
+    ///
+    /// - Returns: `nil` if both are known to have run the same spec.
+    package func edits(
+        from old: RunRecord,
+        to new: RunRecord
+    ) async throws(Problem) -> (before: Int64?, after: Int64?, lines: [String])? {
+        guard old.revision != new.revision else { return nil }
+        let before = try await version(of: old)
+        let after = try await version(of: new)
+        var lines: [String] = []
+        if let former = before?.spec, let latter = after?.spec {
+            guard former != latter else { return nil }
+            lines = SpecDiff.lines(from: former.value, to: latter.value)
+        }
+        return (before?.head.version, after?.head.version, lines)
+    }
+
+    /// Nothing is hidden in it.
+    private func version(of run: RunRecord) async throws(Problem) -> JobVersionView? {
+        if let record = try await editor.current(run.name), record.revision == run.revision {
+            return JobVersionView(lenient: ObjectDocument.value(of: record))
+        }
+        var found: Value?
+        try await formerVersions(of: run.key.job).forEach { version in
+            if version.text("rev") == run.revision.description { found = version }
+        }
+        return found.map(JobVersionView.init(lenient:))
+    }
+
     private func formerVersions(of job: UID) -> FormerVersions {
         FormerVersions(of: job) { range, limit async throws(Problem) in
             try await ask { store async throws(StoreError) in

@@ -34,6 +34,19 @@ package struct MessageRules: Sendable {
         channels[ObjectKey(tenant: tenant, kind: .channel, name: name)]
     }
 
+    /// The same with the policy `draft`, and only those others of its tenant that are `kept`.
+    package func with(
+        _ draft: PolicySpec,
+        in tenant: String,
+        keeping kept: (String) -> Bool
+    ) -> Self {
+        var rules = self
+        // No saved policy has an empty name.
+        rules.policies[tenant] =
+            (policies[tenant] ?? []).filter { kept($0.name) } + [Policy("", draft, created: .epoch)]
+        return rules
+    }
+
     /// The same as if its policies had always been there.
     var sinceEver: Self {
         var rules = self

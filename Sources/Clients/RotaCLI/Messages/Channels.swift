@@ -108,7 +108,7 @@ enum Channels {
         _ name: String,
         _ session: Session
     ) async throws(Failure) -> Value? {
-        if channel.recipients.isEmpty, [.telegram, .twilioSMS, .twilioCall].contains(channel.type) {
+        guard PolicySpec.offer(for: channel, called: name) != nil else {
             session.note("Without --to, no policy is made for it.")
             return nil
         }
@@ -118,16 +118,11 @@ enum Channels {
             session.note("No policy sends alerts there. For one: the same with --yes")
             return nil
         }
-        var policy = WrittenFields<PolicySpec>()
         let kinds = try await PolicyOffer.kinds(session)
-        policy[\.kinds] = .of(kinds.map(\.rawValue))
-        policy[\.lateBy] = .string(DurationText.format(Incident.lateness))
-        policy[\.channel] = .string(name)
         if channel.type?.medium == .mail, channel.recipients.isEmpty {
-            policy[\.recipients] = "{{owner}}"
             session.note("Without --to, alerts go to each job's owner.")
         }
-        return policy.value
+        return PolicySpec.offer(for: channel, called: name, kinds: kinds)
     }
 
     /// The ping is a job, so it stops whenever jobs do, for whatever reason.

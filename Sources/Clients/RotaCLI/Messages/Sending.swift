@@ -45,6 +45,15 @@ enum Sending {
         return try await attend(sending.answer.items, isWaiting: given.has(wait), session)
     }
 
+    static func resend(_ session: Session) async throws(Failure) -> ExitCode {
+        let given = session.invocation
+        let sending = try await session.api.change(
+            Endpoints.resendMessage(given.word(id)),
+            key: session.world.clock.uniqueKey()
+        )
+        return try await attend(sending.answer.items, isWaiting: given.has(wait), session)
+    }
+
     static func test(_ session: Session) async throws(Failure) -> ExitCode {
         let name = session.invocation.argument("NAME") ?? ""
         let body = ChannelTestRequest {

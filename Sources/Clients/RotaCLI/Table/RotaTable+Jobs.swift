@@ -12,6 +12,14 @@ extension RotaTable {
             examples: [Example("rota job history etl/orders", "The last 50 are kept.")]
         ),
         Command(
+            "job stats",
+            "Show how long a job takes, how often it fails, and who is told",
+            details: "The picture has one column for each day in UTC.",
+            arguments: [jobName],
+            options: [JobStats.days],
+            examples: [Example("rota job stats etl/orders --days 90", "Has it become slower?")]
+        ),
+        Command(
             "job rollback",
             "Make a job what it was in a former version",
             details: "That is a new version. A deleted job can be brought back for seven days.",
@@ -204,6 +212,31 @@ extension RotaTable {
                 Example("rota run logs 01JD8ZQ4V0000000000000000A -n 20", "The end of a log."),
                 Example("rota run logs etl/orders --grep ERROR", "What went wrong."),
             ]
+        ),
+        Command(
+            "run search",
+            "Find a text in the logs of many runs",
+            details:
+                "Searches the newest runs first, and shows up to three lines of each. It stops "
+                + "after 20 runs with the text, and says how far it got.",
+            arguments: [RunSearching.text],
+            options: [
+                RunSearching.job, RunSearching.terms, RunSearching.states, RunReading.failed,
+                RunSearching.node, RunReading.since.option, RunReading.start.option,
+                RunReading.end.option, RunSearching.anyCase, limit,
+            ],
+            examples: [
+                Example("rota run search 'disk full' --since 7d", ""),
+                Example("rota run search timeout -i --filter label:etl --failed", ""),
+            ]
+        ),
+        Command(
+            "run diff",
+            "Show what differs from the last good run",
+            details: "Compares version, node, parameters and results, and shows the lines that the "
+                + "other log lacks. Lines that differ only in numbers or times count as equal.",
+            arguments: [runID, RunComparing.other],
+            examples: [Example("rota run diff etl/orders", "Why has it failed this time?")]
         ),
         killCommand("run kill"),
         Command(

@@ -31,6 +31,13 @@ extension RotaTable {
                 arguments: [Sending.id],
                 examples: [Example("rota message show 3f9c0a7be1d24c5580aa", "")]
             ),
+            Command(
+                "message resend",
+                "Send a message's text again, as a new message",
+                arguments: [Sending.id],
+                options: [Sending.wait, patience],
+                examples: [Example("rota message resend 3f9c0a7be1d24c5580aa --wait", "")]
+            ),
             .list("incident", "List what is wrong now", options: [Incidents.start.option]),
             Command(
                 "incident show",

@@ -38,6 +38,14 @@ struct LogFinding {
         return copy
     }
 
+    /// Where the log of `run` may be, without waiting for a node that is not known to be alive.
+    func nearest(_ run: RunRecord) async -> RemoteLog? {
+        guard let node = origin.members().aliveNodes.first(where: { $0.name == run.node }) else {
+            return await copy(of: run)?.log
+        }
+        return remoteLog(of: run, at: node.httpAddress)
+    }
+
     /// The node that ran `run`, by gossip, or by the sessions in the store.
     private func holder(of run: RunRecord) async throws(Problem) -> RemoteLog {
         let known = origin.members().first { $0.name == run.node }

@@ -1,9 +1,9 @@
 // Which part of a log a request asks for, and in which form.
 
-internal import API
+package import API
 internal import LogSink
 internal import HTTPService
-internal import Vocabulary
+package import Vocabulary
 
 /// What `GET /v1/runs/{id}/log` was asked for.
 struct LogWish {
@@ -39,7 +39,7 @@ struct LogWish {
 
 extension LogQuestion {
     /// - Throws: That there is no text to look for, or too much of it.
-    init(_ query: LogSearchQuery) throws(Problem) {
+    package init(_ query: LogSearchQuery) throws(Problem) {
         guard (1...Self.textLimit).contains(query.text.utf8.count) else {
             throw Refusals.logs.logSearchInvalid(Self.textLimit)
         }

@@ -47,6 +47,8 @@ enum MasterAPI {
             FlowRoutes(master: master).routes, objectRoutes(master),
             MessageRoutes(master: master).routes, MessageRuleRoutes(master: master).routes,
             IncidentRoutes(master: master).routes, WorkerRoutes(master: master).routes,
+            RunSearchRoutes(master: master).routes, RunDiffRoutes(master: master).routes,
+            AgendaRoutes(master: master).routes, AudienceRoutes(master: master).routes,
             ConsoleRoutes(sessions: master.sessions).routes,
             [MemberRoute.route(master.settings.name, master.keys.keys, master.gossip)],
         ]

@@ -139,6 +139,21 @@ package final class RouteRefusals: Catalogue {
         .notFound,
         "No message has this address for its receipt."
     )
+    package let runsOfTwoJobs = Refusal<String, String>(
+        "runs-of-two-jobs",
+        .badRequest,
+        "One run is of {job} and one of {other}; compare two runs of the same job.",
+        hint: "rota run list --job {job}"
+    )
+    package let agendaTooLong = Refusal<Int>(
+        "agenda-too-long",
+        .badRequest,
+        "from and to are more than {days} days apart; ask for a shorter time."
+    )
+    package let fromNeedsPlanned = PlainSentence(
+        "from-needs-planned",
+        "it names a planned pause; send planned: true with it"
+    )
     package let textOrURL = PlainSentence("text-or-url", "send either text or url")
     package let noWholeDayEvent = PlainSentence("no-whole-day-event", "no event lasts a whole day")
     package let downloadFailed = Sentence<String>(

@@ -23,10 +23,13 @@ struct RunRoutes: Sendable {
     var routes: [Route] {
         [
             Route(Endpoints.runs, .role(.reader)) { request async throws(Problem) in
-                try await list(request.query.filter, of: request.query.job, request.call)
+                try await list(request.query, request.call)
             },
             Route(Endpoints.runsOfJob, .role(.reader)) { request async throws(Problem) in
-                try await list(request.query, of: request.path, request.call)
+                var query = RunsQuery()
+                query.filter = request.query
+                query.job = request.path
+                return try await list(query, request.call)
             },
             Route(Endpoints.run, .role(.reader), show),
             Route(Endpoints.killRun, .to(.killRun), kill),
@@ -38,35 +41,16 @@ struct RunRoutes: Sendable {
 
     // MARK: Reading
 
-    private func list(
-        _ query: RunFilterQuery,
-        of job: String?,
-        _ call: Call
-    ) async throws(Problem) -> RunListing {
-        var filter = try RunFilter(query, in: call.listedTenant)
-        var record: ObjectRecord?
-        if let job {
-            record = try await known(ObjectKey(tenant: call.tenant, kind: .job, name: job))
-            filter.job = record?.uid
-        }
-        let limit = query.page.limit ?? 50
-        filter.limit = limit + 1
-        let runs = try await master.runs(filter)
-        let shown = Array(runs.prefix(limit))
-        let live = shown.contains { $0.state.isOpen } ? try await master.liveSessions() : []
-        let next = runs.count > limit ? shown.last?.id.text : nil
-        let views = try await RunViewer(master: master).views(of: shown) { Self.isLost($0, live) }
-        var page: RunListing = ListSlice(shown, next: next, cursor: \.id.text).listing(of: views)
+    private func list(_ query: RunsQuery, _ call: Call) async throws(Problem) -> RunListing {
+        let finder = try await RunFinder(query, call, master)
+        let (runs, next) = try await finder.runs(limit: query.filter.page.limit ?? 50)
+        let views = try await finder.views(of: runs)
+        var page: RunListing = ListSlice(runs, next: next?.text, cursor: \.id.text).listing(
+            of: views
+        )
         // Who sees the end of a list is to know whether it is the beginning of the story.
-        if page.next == nil, let record { page.more.setting = try await trimming(record) }
+        if page.next == nil, let job = finder.job { page.more.setting = try await trimming(job) }
         return page
-    }
-
-    /// The job called `key`, or what is left of a deleted one: its runs are kept for longer.
-    private func known(_ key: ObjectKey) async throws(Problem) -> ObjectRecord {
-        let record = try await master.operations.tenancy.objectOrTombstone(key)
-        guard let record else { return try await master.editor.record(key) }
-        return record
     }
 
     /// The setting by which older runs of the job are gone, as in `keep.runs=100`; `nil`: none are.
@@ -86,10 +70,6 @@ struct RunRoutes: Sendable {
         return oldest.fence.rawValue > 1 || span > runs.count ? "keep.runs=\(keep.runs)" : nil
     }
 
-    private static func isLost(_ run: RunRecord, _ live: Set<SessionID>) -> Bool {
-        run.state == .lost || (run.state.isOpen && !live.contains(run.session))
-    }
-
     /// The run, with what it has said of itself if whoever holds its log answers soon.
     private func show(
         _ request: APIRequest<RunID, Nothing, Nothing>
@@ -106,9 +86,8 @@ struct RunRoutes: Sendable {
 
     /// One run by itself, with whether its end is in doubt: to tell that may take a call.
     private func view(of run: RunRecord) async throws(Problem) -> RunView {
-        let isLost = Self.isLost(run, run.state.isOpen ? try await master.liveSessions() : [])
-        let doubt = try await master.logs.unconfirmedEnd(of: run, isLost: isLost)
-        var view = try await RunViewer(master: master).views(of: [run]) { _ in isLost }[0]
+        var view = try await RunViewer(master: master).views(of: [run])[0]
+        let doubt = try await master.logs.unconfirmedEnd(of: run, isLost: view.isLost)
         view.doubt = .some(doubt.map { RunView.Doubt($0, on: run.node) })
         return view
     }

@@ -8,11 +8,16 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// `GET /v1/stats`; it reads sums, and no run.
+/// `GET /v1/stats`, which reads sums and no run, and `GET /v1/jobs/{name}/stats`.
 struct StatsRoutes: Sendable {
     let master: MasterParts
 
-    var routes: [Route] { [Route(Endpoints.stats, .role(.reader), list)] }
+    var routes: [Route] {
+        [
+            Route(Endpoints.stats, .role(.reader), list),
+            Route(Endpoints.jobStats, .role(.reader), ofJob),
+        ]
+    }
 
     private func list(
         _ request: APIRequest<Nothing, StatsQuery, Nothing>
@@ -25,16 +30,58 @@ struct StatsRoutes: Sendable {
         }
         try await master.ask { store async throws(StoreError) in try await store.addUpRuns() }
         if let day = query.day { return try await jobs(on: day, of: tenant, query.page) }
-        let days = (0..<(query.days ?? 7)).map {
-            RunTotals.day(of: master.clock.now.advanced(by: .seconds(-86_400 * $0)))
+        return Listing(all: try await totals(ofLast: query.days ?? 7, of: query.job, in: tenant))
+    }
+
+    private func ofJob(
+        _ request: APIRequest<String, JobStatsQuery, Nothing>
+    ) async throws(Problem) -> JobStatsView {
+        let tenant = request.call.tenant
+        let record = try await master.jobOrTombstone(request.path, in: tenant)
+        try await master.ask { store async throws(StoreError) in try await store.addUpRuns() }
+        var view = JobStatsView()
+        view.days = try await totals(ofLast: request.query.days, of: request.path, in: tenant)
+            .reversed()
+        let start = Instant(unixSeconds: view.days[0].day.daysSinceEpoch * 86_400)
+        view.edits = try await master.operations.specEdits(of: record).filter {
+            $0.updated >= start
+        }.map { head in
+            JobStatsView.Edit { edit in
+                edit.version = head.version
+                edit.at = head.updated
+                edit.author = head.author
+            }
         }
-        let keys = days.map { RunTotals.key(on: $0, tenant: tenant, job: query.job) }
+        var filter = RunFilter()
+        filter.job = record.uid
+        filter.states = [.succeeded]
+        filter.limit = 100
+        // Sums go by the name, which an earlier job may have had.
+        let born = RunTotals.day(of: record.createdAt).daysSinceEpoch
+        let history = DurationHistory(
+            runs: try await master.runs(filter),
+            days: view.days.filter { $0.day.daysSinceEpoch >= born }
+        )
+        view.usualMilliseconds = history.usual
+        view.trend = history.trend(over: view.edits, from: start, at: master.clock.now)
+        return view
+    }
+
+    /// One for each day, newest first.
+    private func totals(
+        ofLast count: Int,
+        of job: String?,
+        in tenant: String
+    ) async throws(Problem) -> [TotalsView] {
+        let now = master.clock.now
+        let days = (0..<count).map {
+            RunTotals.day(of: now.advanced(by: .seconds(-86_400 * $0)))
+        }
+        let keys = days.map { RunTotals.key(on: $0, tenant: tenant, job: job) }
         let sums = try await master.ask { store async throws(StoreError) in
             try await store.ledger(keys: keys)
         }
-        return Listing(
-            all: zip(days, keys).map { TotalsView(RunTotals(sums[$1]), on: $0, of: query.job) }
-        )
+        return zip(days, keys).map { TotalsView(RunTotals(sums[$1]), on: $0, of: job) }
     }
 
     private func jobs(

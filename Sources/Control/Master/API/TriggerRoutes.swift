@@ -45,12 +45,7 @@ struct TriggerRoutes: Sendable {
         var page = ListPage<Written<TriggerView>>(limit: limit)
         var sight = HindranceSight(master)
         for trigger in found {
-            var isDue = due.contains(trigger.id)
-            if !isDue { isDue = try await sight.isNextInLine(trigger) }
-            let hindrance = isDue ? try await sight.hindrance(of: trigger.name) : nil
-            let isPaused = await sight.job(trigger.name)?.job.isPaused(at: now) == true
-            let wait = trigger.wait(at: now, isDue: isDue, isPaused: isPaused, hindrance: hindrance)
-            let view = TriggerView(trigger, waiting: wait)
+            let view = try await sight.view(of: trigger, isDue: due.contains(trigger.id), at: now)
             guard page.add(view, cursor: "") else { break }
         }
         // The stores read starts from the first on only, so there is no cursor.
@@ -92,6 +87,22 @@ struct TriggerRoutes: Sendable {
         try await master.ask { store async throws(StoreError) in
             try await store.waitingTriggers(of: job)
         }
+    }
+}
+
+extension HindranceSight {
+    /// `trigger` with what it waits for; `isDue`: whether the store would let a node claim it.
+    mutating func view(
+        of trigger: Trigger,
+        isDue: Bool,
+        at now: Instant
+    ) async throws(Problem) -> TriggerView {
+        var isDue = isDue
+        if !isDue { isDue = try await isNextInLine(trigger) }
+        let hindrance = isDue ? try await hindrance(of: trigger.name) : nil
+        let isPaused = await job(trigger.name)?.job.isPaused(at: now) == true
+        let wait = trigger.wait(at: now, isDue: isDue, isPaused: isPaused, hindrance: hindrance)
+        return TriggerView(trigger, waiting: wait)
     }
 }
 

@@ -18,10 +18,12 @@ struct AttentionRoutes: Sendable {
         _ request: APIRequest<Nothing, AttentionQuery, Nothing>
     ) async throws(Problem) -> AttentionListView {
         let call = request.call
+        var story = TroubleStory(master, of: call.listedTenant)
         let troubles = try await TroubleList(master, of: call.listedTenant)
-        let items = troubles.items
+        let items = request.query.incident.map(troubles.items(of:)) ?? troubles.items
         var list = AttentionListView()
         list.items = try await detailing(Array(items.prefix(request.query.limit ?? 50)))
+        try await story.add(to: &list.items, from: troubles)
         list.total = items.count
         if call.principal.clusterRole != nil { list.elsewhere = troubles.elsewhere }
         return list

@@ -283,6 +283,15 @@ extension TroubleList {
         }
     }
 
+    /// The incident `id`, also where ``items`` has another for its job; none if it is over.
+    func items(of id: String) -> [AttentionView] {
+        entries.filter { $0.incident.id == id && !$0.incident.isOverButForCalm }.map { entry in
+            let topic = entry.incident.topic
+            let kinds = (topic.job.flatMap { byJob[$0] } ?? []).map(\.incident.topic.kind)
+            return entry.view(with: [topic.kind] + kinds.filter { $0 != topic.kind })
+        }
+    }
+
     /// The list for people: a job stands in it once, with the trouble that says most.
     var items: [AttentionView] {
         let entries = entries.filter { !$0.incident.isOverButForCalm }

@@ -6,7 +6,7 @@ internal import MemberAPI
 internal import Operations
 internal import Vocabulary
 
-/// `/v1/jobs/{name}/graph`, `/v1/runs/{id}/tree`, `:approve` and `:refuse`.
+/// The graph, grid and tree of a chain, the use of a pool, `:approve` and `:refuse`.
 struct FlowRoutes: Sendable {
     let master: MasterParts
 
@@ -19,6 +19,10 @@ struct FlowRoutes: Sendable {
                 let run = try await master.logs.run(of: request.call)
                 guard run.cause.timer == nil else { return GraphView(alone: run) }
                 return try await graph(run.name.name, at: run.key.instant, request.call)
+            },
+            Route(Endpoints.grid, .role(.reader), grid),
+            Route(Endpoints.poolUse, .role(.reader)) { request async throws(Problem) in
+                try await master.use(ofPool: request.path, in: request.call.tenant)
             },
             Route(Endpoints.retryChain, .to(.retryRun), retry),
             Route(Endpoints.continueChain, .to(.retryRun)) { request async throws(Problem) in
@@ -45,6 +49,17 @@ struct FlowRoutes: Sendable {
     ) async throws(Problem) -> GraphView {
         let graph = try await master.operations.graph(around: name, as: master.caller(call))
         return try await GraphViewer(master: master, graph: graph).view(around: name, at: instant)
+    }
+
+    private func grid(
+        _ request: APIRequest<String, GridQuery, Nothing>
+    ) async throws(Problem) -> GridView {
+        let name = request.path
+        let graph = try await master.operations.graph(around: name, as: master.caller(request.call))
+        return try await GraphViewer(master: master, graph: graph).grid(
+            around: name,
+            count: request.query.count
+        )
     }
 
     private func retry(

@@ -1,6 +1,7 @@
 // Finds out what became of one instant in a graph of jobs.
 
 internal import API
+internal import Platform
 internal import Verdicts
 internal import LockLease
 internal import Manifests
@@ -9,25 +10,21 @@ internal import Vocabulary
 
 /// Adds to a graph what the store knows of the steps of its jobs.
 struct GraphViewer {
+    /// After that a grid leaves its older instants blank.
+    private static let patience = Duration.seconds(3)
+
     let master: MasterParts
     let graph: JobGraph
 
     /// `asked`: An instant of the chain that `name` is in; `nil`: its newest.
     func view(around name: String, at asked: Instant?) async throws(Problem) -> GraphView {
-        let chain = graph.order.filter { graph.firsts[$0] == graph.firsts[name] }
-        let jobs = chain.compactMap { graph.members[$0]?.uid }
-        let instants = try await master.ask { store async throws(StoreError) in
-            try await store.stepInstants(of: jobs[0])
-        }
+        let (chain, jobs, instants) = try await chain(of: name)
         var view = GraphView()
         view.instant = asked ?? instants.last
         view.instants = instants.suffix(100)
         var items = places()
         if let instant = view.instant {
-            let steps = try await master.ask { store async throws(StoreError) in
-                try await store.steps(of: jobs.map { RunKey(job: $0, instant: instant) })
-            }
-            let goesOn = steps.contains { $0?.isOver == false && $0?.isAlone == false }
+            let (steps, goesOn) = try await steps(of: jobs, at: instant)
             for (name, step) in zip(chain, steps) {
                 guard let item = items[name] else { continue }
                 items[name] = try await adding(step, at: instant, isToCome: goesOn, to: item)
@@ -36,6 +33,74 @@ struct GraphViewer {
         view.items = graph.order.compactMap { items[$0] }.map(Written.init)
         view.isOver = !items.values.contains(where: \.goesOn)
         return view
+    }
+
+    /// The states that ``view(around:at:)`` has at each of the last `count` instants.
+    func grid(around name: String, count: Int) async throws(Problem) -> GridView {
+        let (chain, jobs, instants) = try await chain(of: name)
+        var grid = GridView()
+        grid.instants = instants.suffix(count)
+        grid.items = chain.map { name in
+            GridView.Row { row in
+                row.name = name
+                row.states = grid.instants.map { _ in nil }
+            }
+        }
+        let deadline = SystemClock.monotonic.advanced(by: Self.patience)
+        for (column, instant) in grid.instants.enumerated().reversed()
+        where SystemClock.monotonic < deadline {
+            let (steps, goesOn) = try await steps(of: jobs, at: instant)
+            for (row, step) in steps.enumerated() {
+                // Most are over, and need no further read.
+                grid.items[row].states[column] =
+                    if let step, step.phase != .begun {
+                        Word(StepState(step, run: nil))
+                    } else {
+                        try await adding(
+                            step,
+                            at: instant,
+                            isToCome: goesOn,
+                            to: GraphView.Step { $0.name = chain[row] }
+                        ).state
+                    }
+            }
+        }
+        return grid
+    }
+
+    /// How many jobs after that of the failed `run` would have run, and were passed over.
+    func countNotRun(after run: RunRecord) async throws(Problem) -> Int {
+        let name = run.name.name
+        let meant = graph.followers(onSuccessOf: graph.firsts[name] ?? name)
+        let jobs = graph.followers(of: name).filter(meant.contains).compactMap {
+            graph.members[$0]?.uid
+        }
+        return try await steps(of: jobs, at: run.key.instant).steps.count {
+            $0?.phase == .passed && $0?.isCut == false
+        }
+    }
+
+    /// The jobs that have the instants of `name`, in order, and those instants.
+    private func chain(
+        of name: String
+    ) async throws(Problem) -> (names: [String], jobs: [UID], instants: [Instant]) {
+        let chain = graph.order.filter { graph.firsts[$0] == graph.firsts[name] }
+        let jobs = chain.compactMap { graph.members[$0]?.uid }
+        let instants = try await master.ask { store async throws(StoreError) in
+            try await store.stepInstants(of: jobs[0])
+        }
+        return (chain, jobs, instants)
+    }
+
+    private func steps(
+        of jobs: [UID],
+        at instant: Instant
+    ) async throws(Problem) -> (steps: [FlowStep?], goesOn: Bool) {
+        let steps = try await master.ask { store async throws(StoreError) in
+            try await store.steps(of: jobs.map { RunKey(job: $0, instant: instant) })
+        }
+        let goesOn = steps.contains { $0?.isOver == false && $0?.isAlone == false }
+        return (steps, goesOn)
     }
 
     /// Each job without a state, by its name.
@@ -89,14 +154,7 @@ struct GraphViewer {
             item.state = Word(run.map { .run($0.state) } ?? (isToCome ? .waiting : .notRun))
             return item
         }
-        let state: StepState =
-            switch step.phase {
-            case .waiting: .waiting
-            case .begun: run?.state == .open || step.parts.ended > 0 ? .run(.open) : .waiting
-            case .ended: .run(step.state)
-            case .passed: .notRun
-            }
-        item.state = Word(state)
+        item.state = Word(StepState(step, run: run))
         item.reasons =
             run?.approvalWait(job.spec).map { [$0] } ?? step.reasons(under: job.spec.flow)
         if let run, step.phase == .passed {
@@ -124,5 +182,18 @@ extension GraphView {
         instant = run.key.instant
         items = [Written(item)]
         isOver = !run.state.isOpen
+    }
+}
+
+extension StepState {
+    /// `run`: Its newest; that counts only while the step is under way.
+    fileprivate init(_ step: FlowStep, run: RunRecord?) {
+        self =
+            switch step.phase {
+            case .waiting: .waiting
+            case .begun: run?.state == .open || step.parts.ended > 0 ? .run(.open) : .waiting
+            case .ended: .run(step.state)
+            case .passed: .notRun
+            }
     }
 }

@@ -9,6 +9,54 @@ internal import Operations
 internal import Vocabulary
 
 extension MasterParts {
+    /// Of a pool so many runs are named, and so many starts.
+    private static let poolUseLimit = 100
+
+    /// Who has the places of a pool, and who gets them next.
+    func use(ofPool name: String, in tenant: String) async throws(Problem) -> PoolUseView {
+        _ = try await editor.record(ObjectKey(tenant: tenant, kind: .pool, name: name))
+        let members = try await jobs(in: tenant).filter { $0.pool == name }
+        let priorities = Dictionary(members.map { ($0.uid, $0.priority) }) { $1 }
+        var open = RunFilter()
+        open.tenant = tenant
+        var runs = try await openRuns(open).filter { priorities[$0.key.job] != nil }
+        for (job, timers) in try await editor.timerCensus().jobs
+        where priorities[job] != nil && timers.counts[.running] != nil
+            && runs.count < Self.poolUseLimit
+        {
+            runs += try await ask { store async throws(StoreError) in
+                try await store.timers(.page(job, .running, after: nil, limit: Self.poolUseLimit))
+                    .flatMap { $0.attempts.filter(\.state.isOpen).map($0.record) }
+            }
+        }
+        let (starts, due) = try await ask { store async throws(StoreError) in
+            (
+                try await store.waitingTriggers(in: tenant, limit: .max),
+                Set(try await store.dueTriggers(limit: .max).map(\.id))
+            )
+        }
+        // As a claim decides it: among those that are due, by priority and then by age.
+        func turn(_ start: Trigger) -> (Int, Int, Instant, TriggerID) {
+            (
+                due.contains(start.id) ? 0 : 1, -(priorities[start.key.job] ?? 0), start.notBefore,
+                start.id
+            )
+        }
+        var view = PoolUseView()
+        runs.sort { $0.id < $1.id }
+        view.running = try await RunViewer(master: self).views(
+            of: Array(runs.prefix(Self.poolUseLimit))
+        )
+        var sight = HindranceSight(self)
+        let waiting = starts.filter { priorities[$0.key.job] != nil }.sorted { turn($0) < turn($1) }
+        for start in waiting.prefix(Self.poolUseLimit) {
+            view.waiting.append(
+                try await sight.view(of: start, isDue: due.contains(start.id), at: clock.now)
+            )
+        }
+        return view
+    }
+
     /// Pools of one tenant, each with how many runs it has and how many starts wait.
     func views(ofPools pools: [ObjectRecord]) async throws(Problem) -> [PoolView] {
         guard let tenant = pools.first?.key.tenant else { return [] }

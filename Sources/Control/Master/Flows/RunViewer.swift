@@ -10,16 +10,17 @@ internal import Vocabulary
 struct RunViewer {
     let master: MasterParts
 
-    /// `runs` for a list; `isLost` says of each whether its session is gone.
+    /// `runs` for a list.
     ///
     /// - Complexity: With parts, one read of the store, and one for each instant that has failed.
-    func views(of runs: [RunRecord], isLost: (RunRecord) -> Bool) async throws(Problem) -> [RunView]
-    {
+    func views(of runs: [RunRecord]) async throws(Problem) -> [RunView] {
+        let live = runs.contains(where: \.state.isOpen) ? try await master.liveSessions() : []
         let parts = try await parts(of: runs)
         var specs: [UID: JobSpec?] = [:]
         var views: [RunView] = []
         for run in runs {
-            var view = RunView(run, isLost: isLost(run))
+            let isLost = run.state == .lost || (run.state.isOpen && !live.contains(run.session))
+            var view = RunView(run, isLost: isLost)
             if run.cause.isPart { view.parts = parts[run.key.whole] }
             if view.state == .open {
                 if specs[run.key.job] == nil {

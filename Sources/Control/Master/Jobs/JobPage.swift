@@ -96,26 +96,8 @@ struct JobPage {
             cursor: query.page.cursor,
             limit: limit
         )
-        let jobs = try await master.upcoming.summaries(
-            of: call.listedTenant,
-            withNext: terms.needsNext || selection.order == .next,
-            at: now
-        )
-        let last =
-            terms.needsRuns || selection.order == .last ? try await master.lastRuns(of: jobs) : [:]
-        var open = RunFilter()
-        open.tenant = call.listedTenant
-        let running = Dictionary(
-            grouping: terms.needsRuns ? try await master.openRuns(open) : [],
-            by: \.key.job
-        )
-        for job in jobs.lazy.flatMap(\.values) {
-            let facts = JobFacts(
-                job: job,
-                last: last[job.uid] ?? nil,
-                running: running[job.uid]?.map(\.node) ?? []
-            )
-            if terms.wants(facts) { selection.add(facts) }
+        try await master.forEachJob(matching: terms, in: call.listedTenant, for: selection.order) {
+            selection.add($0)
         }
         var page = ListPage<ObjectRecord>(next: selection.next)
         for (key, cursor) in zip(selection.keys, selection.cursors) {

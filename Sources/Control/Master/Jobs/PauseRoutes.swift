@@ -44,14 +44,31 @@ struct PauseRoutes: Sendable {
     ) async throws(Problem) -> Reply<JobView> {
         let call = request.call
         let operations = master.operations
-        let end = request.body.isOfPlanned ? operations.cancelPlannedPauses : operations.resume
-        let record = try await end(
-            request.path,
-            request.body.reason,
-            try Conditions(call.request).expectation,
-            master.caller(call),
-            try call.intent(request.query)
-        )
+        let body = request.body
+        guard body.isOfPlanned || body.start == nil else {
+            throw .field("from", Refusals.routes.fromNeedsPlanned())
+        }
+        let expectation = try Conditions(call.request).expectation
+        let intent = try call.intent(request.query)
+        let record =
+            if body.isOfPlanned {
+                try await operations.cancelPlannedPauses(
+                    of: request.path,
+                    for: body.reason,
+                    from: body.start,
+                    expecting: expectation,
+                    as: master.caller(call),
+                    intent
+                )
+            } else {
+                try await operations.resume(
+                    request.path,
+                    from: body.reason,
+                    expecting: expectation,
+                    as: master.caller(call),
+                    intent
+                )
+            }
         return try await master.reply(withJob: record, to: request) { job in
             guard job.status.pause == nil, !request.body.isOfPlanned else { return }
             job.status.cut = (try? await operations.cutInstants(of: record)) ?? []

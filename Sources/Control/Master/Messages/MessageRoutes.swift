@@ -22,6 +22,7 @@ struct MessageRoutes: Sendable {
             Route(Endpoints.messages, .role(.reader), list),
             Route(Endpoints.sendMessage, .to(.sendMessage), replying: send),
             Route(Endpoints.message, .role(.reader), show),
+            Route(Endpoints.resendMessage, .to(.sendMessage), replying: resend),
             Route(Endpoints.receipt, .open, receive),
             Route(Endpoints.testChannel, .to(.sendMessage), replying: test),
         ]
@@ -31,11 +32,19 @@ struct MessageRoutes: Sendable {
         _ request: APIRequest<Nothing, MessagesQuery, Nothing>
     ) async throws(Problem) -> MessageListing {
         let query = request.query
+        let id = query.run.map { RunID($0.text.uppercased()) }
+        var start: Instant?
+        if let id, let run = try await master.operations.tenancy.run(id, of: request.call.tenant) {
+            // An earlier attempt may have written its message, and clocks differ.
+            start = min(run.key.instant, run.claimedAt).advanced(by: .seconds(-3_600))
+        }
         return Listing(
             try await log.page(
                 of: request.call.tenant,
                 after: query.page.cursor,
                 limit: query.page.limit ?? 50,
+                since: start,
+                among: id.map { id in { $0.run == id.text } },
                 where: query.admits
             )
         )
@@ -60,6 +69,18 @@ struct MessageRoutes: Sendable {
             as: master.caller(call)
         )
         return try await answer(ids, within: request.query.wait, call)
+    }
+
+    private func resend(
+        _ request: APIRequest<String, SendingQuery, Nothing>
+    ) async throws(Problem) -> Reply<SendingView> {
+        let call = request.call
+        let id = try await master.operations.resend(
+            request.path,
+            key: call.request.header("idempotency-key"),
+            as: master.caller(call)
+        )
+        return try await answer([id], within: request.query.wait, call)
     }
 
     private func test(

@@ -1,20 +1,29 @@
 // Templates and policies, tried out.
 
 internal import API
+internal import Courier
+internal import Fields
 internal import HTTPService
+internal import JobIndex
+internal import Manifests
 internal import MemberAPI
+internal import Membership
 internal import Messages
 internal import Operations
 internal import Vocabulary
 
 /// The routes that tell what templates and policies would make of runs.
 struct MessageRuleRoutes: Sendable {
+    private static let week = Duration.seconds(7 * 86_400)
+
     let master: MasterParts
 
     var routes: [Route] {
         [
             Route(Endpoints.previewTemplate, .role(.reader), preview),
             Route(Endpoints.simulatePolicies, .role(.reader), simulate),
+            Route(Endpoints.previewDraft, .role(.reader), previewDraft),
+            Route(Endpoints.simulateDraft, .role(.reader), simulateDraft),
         ]
     }
 
@@ -34,12 +43,76 @@ struct MessageRuleRoutes: Sendable {
     private func simulate(
         _ request: APIRequest<Nothing, SimulationQuery, Nothing>
     ) async throws(Problem) -> SimulationView {
-        let age = request.query.age ?? .seconds(7 * 86_400)
-        return SimulationView(
-            try await master.operations.simulatePolicies(
-                since: master.clock.now.advanced(by: .zero - age),
-                as: master.caller(request.call)
-            )
+        let caller = master.caller(request.call)
+        let rules = try await master.operations.messageRules(caller)
+        return try await simulation(
+            of: rules,
+            within: rules,
+            over: request.query.age ?? Self.week,
+            caller
         )
+    }
+
+    private func previewDraft(
+        _ request: APIRequest<Nothing, Nothing, FillingRequest>
+    ) async throws(Problem) -> FilledView {
+        let body = request.body
+        let caller = master.caller(request.call)
+        let spec = try TemplateSpec(checking: body.spec.value, zones: master.zones, at: "#/spec")
+        var incident = Incident.example(in: caller.tenant, at: master.clock.now)
+        if let run = body.run {
+            incident = try await master.operations.incident(
+                about: RunID(run.text.uppercased()),
+                caller
+            )
+        }
+        let language: MessageLanguage? = body.language.map(MessageLanguage.init) ?? .english
+        let words = AlertWords(
+            language: language,
+            origin: AlertOrigin(master.gossip.members) ?? AlertOrigin()
+        )
+        return FilledView(
+            words.document(of: incident, by: MessageTemplate(spec, language: language))
+        )
+    }
+
+    private func simulateDraft(
+        _ request: APIRequest<Nothing, Nothing, SimulationRequest>
+    ) async throws(Problem) -> SimulationView {
+        let body = request.body
+        let caller = master.caller(request.call)
+        let draft = try PolicySpec(checking: body.spec.value, zones: master.zones, at: "#/spec")
+        let rules = try await master.operations.messageRules(caller)
+        for (level, name) in ([draft.channel] + draft.escalations.map(\.channel)).enumerated() {
+            guard let name, rules.channel(name, in: caller.tenant) == nil else { continue }
+            let place = level == 0 ? "#/spec/channel" : "#/spec/escalate/\(level - 1)/channel"
+            throw .fault(Problem.noSuch("channel", name.plain).reason, at: place)
+        }
+        return try await simulation(
+            of: rules.with(draft, in: caller.tenant) { _ in false },
+            within: rules.with(draft, in: caller.tenant) { $0 != body.name },
+            over: Self.week,
+            caller
+        )
+    }
+
+    /// What the `tried` rules would have sent, and of which jobs none of `all` would tell.
+    private func simulation(
+        of tried: MessageRules,
+        within all: MessageRules,
+        over age: Duration,
+        _ caller: Caller
+    ) async throws(Problem) -> SimulationView {
+        let start = master.clock.now.advanced(by: .zero - age)
+        var view = SimulationView(
+            try await master.operations.simulatePolicies(of: tried, since: start, as: caller)
+        )
+        var coverage = AlertCoverage(all)
+        let unheard = try await master.jobs(in: caller.tenant).filter {
+            !coverage.covers($0.key, owner: $0.writtenOwner, labels: $0.writtenLabels)
+        }
+        view.unheard = unheard.firstNames
+        view.unheardCount = unheard.count
+        return view
     }
 }

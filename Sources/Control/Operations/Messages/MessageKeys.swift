@@ -35,11 +35,14 @@ package enum MessageKeys {
     static func receipt(_ id: String) -> String { prefix(id) + "receipt" }
     static func log(of tenant: String) -> String { LedgerKind.messageLog.key(tenant + " ") }
 
+    /// Before the lines of that time, and behind all later ones.
+    static func log(of tenant: String, at time: Instant) -> String {
+        log(of: tenant) + (Int64.max - time.unixMilliseconds).ledgerKey
+    }
+
     /// A new message, and its line in the log, which has the newest first.
     package static func writes(adding message: Message, keep: Duration?) -> [LedgerWrite] {
-        let line =
-            log(of: message.tenant) + (Int64.max - message.created.unixMilliseconds).ledgerKey
-            + "-\(message.id)"
+        let line = log(of: message.tenant, at: message.created) + "-\(message.id)"
         let end = message.created.advanced(by: keep ?? Channel.sendmail.keep)
         return [
             .put(state(message.id), JSON.bytes(message.value)),

@@ -20,10 +20,15 @@ package struct MessageLog: Sendable {
     /// Stores those of `messages` that are not there yet; after a failure, call it again with the
     /// same.
     ///
-    /// One that an earlier run has certainly not got sent begins anew.
+    /// One that an earlier run has certainly not got sent begins anew. `audit` is written with
+    /// the first message, unless that is there already.
     ///
     /// - Throws: That they are more than their tenant's quota allows; then none is stored.
-    package func post(_ messages: [Message], keep: Duration) async throws(Problem) {
+    package func post(
+        _ messages: [Message],
+        keep: Duration,
+        noting audit: [LedgerWrite] = []
+    ) async throws(Problem) {
         let receipt = try await admit(messages)
         // A commit has at most ten expectations, and room for one large document.
         let step = messages.contains { JSON.bytes($0.document.value).count > 100_000 } ? 1 : 10
@@ -47,6 +52,7 @@ package struct MessageLog: Sendable {
                             old == nil ? .max : 2
                         ) + [MessageKeys.write(posting: message)]
                 }
+                if start == 0, !writes.isEmpty { writes += audit }
                 if let receipt, part.endIndex == messages.count { writes.append(.remove(receipt)) }
                 if !writes.isEmpty { try await ledger.post(writes) }
             }
@@ -119,15 +125,19 @@ package struct MessageLog: Sendable {
     /// The entries of `tenant` that are wanted, newest first.
     ///
     /// A page looks at no more than a thousand, and those that are not wanted count for its bytes.
+    /// It looks at none from before `start`, and reads text and tries only of those that `fit`.
     package func page(
         of tenant: String,
         after cursor: String?,
         limit: Int,
+        since start: Instant? = nil,
+        among fit: ((Message) -> Bool)? = nil,
         where isWanted: (MessageView) -> Bool
     ) async throws(Problem) -> ListPage<Written<MessageView>> {
         let prefix = MessageKeys.log(of: tenant)
         var range = LedgerRange(under: prefix)
         range.after += cursor ?? ""
+        if let start, start > .epoch { range.before = MessageKeys.log(of: tenant, at: start) }
         let lines: [LedgerEntry]
         do throws(StoreError) {
             lines = try await store.ledger(in: range, limit: PageLimits.items + 1)
@@ -138,8 +148,10 @@ package struct MessageLog: Sendable {
             limit: limit,
             next: lines.count > looked.count ? looked.last.map(place) : nil
         )
-        for line in looked {
-            let id = String(decoding: line.value, as: UTF8.self)
+        let ids = looked.map { String(decoding: $0.value, as: UTF8.self) }
+        var fitting = Set(ids)
+        if let fit { fitting = Set(try await messages(ids).filter(fit).map(\.id)) }
+        for (line, id) in zip(looked, ids) where fitting.contains(id) {
             guard let entry = try await entry(id, in: tenant) else { continue }
             let goesOn =
                 isWanted(entry)

@@ -20,6 +20,23 @@ package final class MessageRefusals: Catalogue {
         .fieldInvalid,
         "Nothing was sent: {why}."
     )
+    package let messageOnItsWay = Refusal<String>(
+        "message-on-its-way",
+        .conflict,
+        "Message {id} is still on its way.",
+        hint: "rota message show {id}"
+    )
+    package let messageTextNotKept = Refusal<String>(
+        "message-text-not-kept",
+        .conflict,
+        "The text of message {id} is not kept, so it cannot be sent again."
+    )
+    package let alertNotRepeatable = Refusal<String>(
+        "alert-not-repeatable",
+        .conflict,
+        "Sent again, this alert would open an incident at {channel} that nothing closes.",
+        hint: "rota channel test {channel}"
+    )
     package let noOpenIncident = Refusal<String>(
         "no-open-incident",
         .notFound,

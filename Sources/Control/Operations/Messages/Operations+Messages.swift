@@ -13,7 +13,7 @@ extension Operations {
     package var messages: MessageLog { MessageLog(store) }
 
     /// With all that is committed by now.
-    func messageRules(_ caller: Caller) async throws(Problem) -> MessageRules {
+    package func messageRules(_ caller: Caller) async throws(Problem) -> MessageRules {
         try await editor.catchUp()
         return try await editor.replica.messageRules(of: caller.tenant)
     }
@@ -53,6 +53,57 @@ extension Operations {
         return made.map(\.id)
     }
 
+    /// Has the text of the message `id` sent to its recipient again; answers the new one's id.
+    ///
+    /// - Throws: That it is still on its way, that its text or its channel is gone, or that it is
+    ///   an alert to a tool which keeps incidents.
+    package func resend(
+        _ id: String,
+        key: String?,
+        as caller: Caller
+    ) async throws(Problem) -> String {
+        try caller.demand(.sendMessage)
+        guard id.allSatisfy(\.isHexDigit),
+            let former = try await messages.messages([id], withDocuments: true).first,
+            former.tenant == caller.tenant
+        else { throw .noSuch("message", id.cut(to: 40).plain) }
+        guard former.state.isFinal else { throw Refusals.messages.messageOnItsWay(id) }
+        guard !former.isPrivate, former.document != MessageDocument() else {
+            throw Refusals.messages.messageTextNotKept(id)
+        }
+        let name = former.address.channel
+        guard let channel = try await messageRules(caller).channel(name, in: caller.tenant) else {
+            throw .noSuch("channel", name)
+        }
+        if former.alert != nil, [.pagerduty, .alertmanager].contains(channel.type) {
+            throw Refusals.messages.alertNotRepeatable(name)
+        }
+        if let flaw = channel.flaw(ofRecipient: former.address.recipient) {
+            throw Refusals.messages.nothingSent(flaw)
+        }
+        let copy = former.repeated(
+            by: caller.name,
+            key: key ?? RequestID.random.text,
+            at: clock.now
+        )
+        let entry = audit("message.resend", id, by: caller, diff: ["message: \(copy.id)"])
+        try await messages.post([copy], keep: channel.keep, noting: entry)
+        await fleet.tellOfPost()
+        return copy.id
+    }
+
+    /// The incident that the run `id` would open if it were a failure.
+    package func incident(about id: RunID, _ caller: Caller) async throws(Problem) -> Incident {
+        let run = try await run(id, of: caller)
+        return Incident(
+            run.topic(run.state == .lost ? .lost : .failed),
+            since: run.finishedAt ?? run.claimedAt,
+            reason: run.reason,
+            run: run,
+            job: await editor.replica.spec(of: run.key.job)
+        )
+    }
+
     /// What the template `name` would have said of a run.
     package func preview(
         _ name: String,
@@ -61,14 +112,7 @@ extension Operations {
         as caller: Caller
     ) async throws(Problem) -> MessageDocument {
         _ = try await editor.record(ObjectKey(tenant: caller.tenant, kind: .template, name: name))
-        let run = try await run(id, of: caller)
-        let incident = Incident(
-            run.topic(run.state == .lost ? .lost : .failed),
-            since: run.finishedAt ?? run.claimedAt,
-            reason: run.reason,
-            run: run,
-            job: await editor.replica.spec(of: run.key.job)
-        )
+        let incident = try await incident(about: id, caller)
         return AlertWords(language: language).document(
             of: incident,
             by: try await messageRules(caller).template(
@@ -186,8 +230,9 @@ extension Operations {
         return silence
     }
 
-    /// What today's policies would have sent about the newest 20,000 runs since `start`.
+    /// What the policies of `rules` would have sent about the newest 20,000 runs since `start`.
     package func simulatePolicies(
+        of rules: MessageRules,
         since start: Instant,
         as caller: Caller
     ) async throws(Problem) -> PolicySimulation {
@@ -199,7 +244,6 @@ extension Operations {
             runs += page
             filter.before = page.last?.id
         } while filter.before != nil && runs.count < 20_000
-        let rules = try await messageRules(caller)
         let wantsEnds = rules.wantsEnds(of: caller.tenant)
         for job in Set(runs.filter { wantsEnds || !$0.state.wentWell }.map(\.key.job)) {
             jobs[job] = await editor.replica.spec(of: job)

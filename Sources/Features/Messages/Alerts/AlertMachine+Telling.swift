@@ -109,7 +109,7 @@ extension AlertMachine {
             var bytes = used[tenant] ?? 0
             guard bytes < Self.tenantShare else { continue }
             var incident = former
-            if !due.isEmpty { incident.beginRound(due, at: now) { addresses($0, former) } }
+            if !due.isEmpty { incident.beginRound(due, at: now) { rules.addresses($0, former) } }
             while bytes < Self.tenantShare, let (listener, isEnd) = incident.takeListener() {
                 // Good news rings no telephone.
                 if isEnd, channel(of: listener, incident)?.type.medium == .call { continue }
@@ -145,14 +145,15 @@ extension AlertMachine {
             return (rules.policies[notice.topic.tenant] ?? [])
                 .filter { $0.wantsNotice(notice, at: now, offset: offset) }
                 .flatMap { policy in
-                    addresses(policy.levels[0], notice).filter { seen.insert($0).inserted }.map {
-                        let listener = Incident.Listener(
-                            address: $0,
-                            policy: policy.name,
-                            since: now
-                        )
-                        return message(.notice, of: notice, for: listener, at: now)
-                    }
+                    rules.addresses(policy.levels[0], notice).filter { seen.insert($0).inserted }
+                        .map {
+                            let listener = Incident.Listener(
+                                address: $0,
+                                policy: policy.name,
+                                since: now
+                            )
+                            return message(.notice, of: notice, for: listener, at: now)
+                        }
                 }
         }
     }
@@ -231,20 +232,6 @@ extension AlertMachine {
 
     private func listeners(of incident: Incident, at type: ChannelType) -> [Incident.Listener] {
         incident.listeners.filter { channel(of: $0, incident)?.type == type }
-    }
-
-    private func addresses(_ level: Policy.Level, _ incident: Incident) -> [MessageAddress] {
-        let topic = incident.topic
-        // A channel is not told that it cannot be told.
-        if topic.kind == .channelTrouble, topic.subject == level.channel { return [] }
-        let channel = rules.channel(level.channel, in: topic.tenant)
-        let owners = (incident[.owner] ?? "").split(separator: ",").map { String($0.trimmed) }
-            .filter { channel?.flaw(ofRecipient: $0) == nil }
-            // Only the host's own mailer knows names without a domain.
-            .filter { channel?.type != .mail || $0.contains("@") }
-        let wanted = level.recipients.flatMap { $0 == "{{owner}}" ? owners : [$0] }
-        return (channel?.recipients(wanted) ?? [""])
-            .map { MessageAddress(channel: level.channel, recipient: $0) }
     }
 
     /// What a message says of its incident.

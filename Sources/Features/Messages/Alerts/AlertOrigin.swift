@@ -38,7 +38,14 @@ package struct AlertOrigin: Equatable, Sendable {
         [Tag.cluster.rawValue: cluster, Tag.console.rawValue: console].compactMapValues(\.self)
     }
 
-    /// The page of the console that says most about `incident`.
+    /// The page of the console for an open `incident`; job and run are for when it is over.
+    func link(toOpen incident: Incident) -> String? {
+        let job = incident.topic.job.map { "&job=\($0.name)" } ?? ""
+        let run = incident[.run].map { "&run=\($0)" } ?? ""
+        return link(to: "incident/\(incident.id)", of: incident.topic.tenant).map { $0 + job + run }
+    }
+
+    /// The page that says most about an `incident` which is over, or is only a run's end.
     func link(to incident: Incident) -> String? {
         let topic = incident.topic
         let page =

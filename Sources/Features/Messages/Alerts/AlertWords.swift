@@ -94,7 +94,11 @@ package struct AlertWords {
         }
         let document =
             template.flatMap(filled) ?? filled(standardTemplate(for: incident, isNotice: isNotice))
-        return placing(document ?? MessageDocument(title: incident.topic.subject), incident)
+        return placing(
+            document ?? MessageDocument(title: incident.topic.subject),
+            incident,
+            isOpen: !isNotice && incident.closed == nil
+        )
     }
 
     private func standardTemplate(for incident: Incident, isNotice: Bool) -> MessageTemplate {
@@ -137,13 +141,17 @@ package struct AlertWords {
     private var places: [String] { [say("Cluster", "集群"), say("Tenant", "租户")] }
 
     /// `document` with the cluster, the tenant and the page of `incident`.
-    private func placing(_ document: MessageDocument, _ incident: Incident) -> MessageDocument {
+    private func placing(
+        _ document: MessageDocument,
+        _ incident: Incident,
+        isOpen: Bool
+    ) -> MessageDocument {
         var document = document
         for (name, value) in zip(places, [origin.cluster, incident.topic.tenant])
         where !value.isEmpty && !document.fields.contains(where: { $0.name == name }) {
             document.fields.append(.init(name, value))
         }
-        if let link = origin.link(to: incident) {
+        if let link = isOpen ? origin.link(toOpen: incident) : origin.link(to: incident) {
             document.links.append(.init(console, link))
         }
         return document
@@ -173,7 +181,7 @@ package struct AlertWords {
         let title =
             "\(state(ending, remaining: remaining)) \(topic.subject)"
             + ended(topic.kind, remaining: remaining)
-        return placing(MessageDocument(title: title, text: text), incident)
+        return placing(MessageDocument(title: title, text: text), incident, isOpen: false)
     }
 
     private func deletion(of subject: Incident.Kind.Subject) -> String {
@@ -213,6 +221,9 @@ package struct AlertWords {
                 text: text.joined(separator: "\n")
             )
             merged.document.fields = messages[0].document.fields.filter { places.contains($0.name) }
+            if let overview = alerts.last?.overview, !overview.isEmpty {
+                merged.document.links.append(.init(console, overview))
+            }
             if messages.count <= Self.detailLimit {
                 addDetails(of: messages, to: &merged.document)
             } else if let last = messages.last(where: \.isBadNews) {
@@ -236,8 +247,6 @@ package struct AlertWords {
         digest.fields.append(
             .init(acknowledging, Self.acknowledgement(of: "NAME", in: message.tenant))
         )
-        guard let overview = message.alert?.overview, !overview.isEmpty else { return }
-        digest.links.append(.init(console, overview))
     }
 
     private func addDetails(of messages: [Message], to digest: inout MessageDocument) {

@@ -20,6 +20,13 @@ extension Incident {
 
     private static func size(of policy: String) -> Int { policy.utf8.count + 50 }
 
+    /// The ids that alerts to `address` have, if any, in the last `count` rounds; newest first.
+    package func alertIDs(to address: MessageAddress, count: Int) -> [String] {
+        stride(from: rounds, to: 0, by: -1).prefix(count).map { round in
+            Message(key: [id, "\(round)"], tenant: topic.tenant, to: address, .blank, at: since).id
+        }
+    }
+
     /// Notes who is to hear of it now by the levels that are `due`, each recipient once.
     mutating func beginRound(
         _ due: [(Policy, Range<Int>)],

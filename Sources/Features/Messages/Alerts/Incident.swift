@@ -128,6 +128,18 @@ package struct Incident: Equatable, Sendable {
         isStored = false
     }
 
+    /// A failure that never was, with every fact, to fill templates from.
+    package static func example(in tenant: String, at now: Instant) -> Self {
+        var incident = Self(Topic(.failed, "report", in: tenant), since: now, reason: "exit 1")
+        incident[.owner] = "ada"
+        incident[.run] = "01JD8ZQ4V0R6T3N5K7M9P2XWYB"
+        incident[.node] = "web1"
+        incident[.instant] = Instant(unixSeconds: now.unixSeconds).description
+        incident[.attempt] = "1"
+        incident[.shard] = Shard.whole.description
+        return incident
+    }
+
     /// The id that it has had while only masters saw it.
     var seenID: String { Self.id(of: topic, [""]) }
 

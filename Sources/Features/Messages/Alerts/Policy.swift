@@ -41,9 +41,13 @@ package struct Policy: Sendable {
         guard topic.kind.isOfJob else { return true }
         let patience = [.tooLong: spec.longerThan, .late: spec.lateBy][topic.kind]
         if let patience, now < incident.since.advanced(by: patience) { return false }
-        if let owner = spec.owner, owner != incident[.owner] { return false }
-        return spec.labels.allSatisfy(incident.labels.contains)
-            && spec.jobs?.contains(where: topic.subject.fits) != false
+        return covers(job: topic.subject, owner: incident[.owner], labels: incident.labels)
+    }
+
+    /// Whether such a job is among those that it is for.
+    func covers(job name: String, owner: String?, labels: [String]) -> Bool {
+        (spec.owner == nil || spec.owner == owner) && spec.labels.allSatisfy(labels.contains)
+            && spec.jobs?.contains(where: name.fits) != false
     }
 
     /// Whether it asks for every end of the run of `notice`.
@@ -67,6 +71,28 @@ package struct Policy: Sendable {
             due = 0..<1
         }
         return wants(incident, at: now) && !isQuiet(at: now, offset) ? due : nil
+    }
+
+    /// The levels that have not heard of `incident`, and when they will if it stays as it is.
+    func levelsAhead(
+        for incident: Incident,
+        at now: Instant,
+        offset: ZoneOffset
+    ) -> [(level: Level, at: Instant)] {
+        let progress = incident.progress[name]
+        // A first alert that is due and not written is spared, because another explains it.
+        guard incident.wellSince == nil, !incident.isPaused, tells(of: incident, at: now),
+            progress != nil || isQuiet(at: now, offset)
+        else { return [] }
+        var last = progress.flatMap { $0.isHurried ? nil : $0.toldAt }
+        return levels.dropFirst(max(0, progress?.levels ?? 0)).map { level in
+            var due = max(now, last?.advanced(by: level.wait) ?? now)
+            while isQuiet(at: due, offset) {
+                due = Instant(unixSeconds: (due.unixSeconds / 60 + 1) * 60)
+            }
+            last = due
+            return (level, due)
+        }
     }
 
     /// Whether it has told of `incident`, or will once quiet hours and silences are over.

@@ -222,6 +222,26 @@ extension Format<String> {
 }
 
 extension PolicySpec {
+    /// The spec of the policy that a tenant's first channel is offered, as one would write it.
+    ///
+    /// - Returns: `nil` if the channel has nobody to write to.
+    package static func offer(
+        for channel: ChannelSpec,
+        called channelName: String,
+        kinds: [Incident.Kind] = Incident.Kind.standard
+    ) -> Value? {
+        var fields: [String: Value] = [
+            name(of: \.kinds): .of(kinds.map(\.rawValue)),
+            name(of: \.lateBy): .string(DurationText.format(Incident.lateness)),
+            name(of: \.channel): .string(channelName),
+        ]
+        if channel.recipients.isEmpty, let type = channel.type, type.needsRecipient {
+            guard type.medium == .mail else { return nil }
+            fields[name(of: \.recipients)] = "{{owner}}"
+        }
+        return .object(fields)
+    }
+
     /// The place of a policy as the first channel got it in 0.2.0, if none tells of the store.
     package static func outdated(among policies: [Self]) -> Int? {
         guard !policies.contains(where: { $0.kinds.contains(.storeTrouble) }) else { return nil }

@@ -132,6 +132,19 @@ package struct Message: Equatable, Sendable {
         return message
     }
 
+    /// A new message with the same text for the same recipient; one for each `key`.
+    ///
+    /// It is no alert: the incident goes its own way, and may be over.
+    package func repeated(by author: String, key: String, at now: Instant) -> Self {
+        var copy = Self(key: [id, author, key], tenant: tenant, to: address, document, at: now)
+        copy.source = author
+        copy.job = job
+        copy.run = run
+        copy.showsOutput = showsOutput
+        copy.isTest = isTest
+        return copy
+    }
+
     /// Whether an earlier run than `run` has certainly not got it sent.
     package func beginsAnew(in run: String) -> Bool {
         self.run != run && !mayBeSent && [.refused, .expired, .withdrawn].contains(state)

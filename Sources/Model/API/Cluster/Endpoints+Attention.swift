@@ -107,6 +107,10 @@ package struct AttentionView: Payload {
     package var isUnstable = false
     package var isPaused = false
     package var wellSince: Instant?
+    package var since: Instant?
+    package var notices: [Notice] = []
+    package var notRun = 0
+    package var approval: RunView.Approval?
 
     package init() {}
 
@@ -153,6 +157,12 @@ package struct AttentionView: Payload {
             .standard("unstable", \.isUnstable, "Whether it comes and goes.", as: true),
             .standard("paused", \.isPaused, "Whether its job is paused.", as: true),
             .optional("well_since", \.wellSince, "If it has been well for too short a time."),
+        ],
+        [
+            .optional("since", \.since, "In `/v1/attention`, as the rest: when it began."),
+            .standard("notices", \.notices, "Who was told, and who is next."),
+            .standard("not_run", \.notRun, "How many jobs after it have not run for it.", as: 4),
+            .optional("approval", \.approval, "What it waits for, if that is a person."),
         ]
     )
 }
@@ -160,11 +170,19 @@ package struct AttentionView: Payload {
 /// How much of what needs somebody is asked for.
 package struct AttentionQuery: Payload {
     package var limit: Int?
+    package var incident: String?
 
     package init() {}
 
-    package static let table = FieldTable<Self>([.limit(\.limit, "At most so many; 50 by default.")]
-    )
+    package static let table = FieldTable<Self>([
+        .limit(\.limit, "At most so many; 50 by default."),
+        .optional(
+            "incident",
+            \.incident,
+            "Only this one; nothing if it is over.",
+            as: IncidentView.exampleID
+        ),
+    ])
 }
 
 /// The first of the things that need somebody.

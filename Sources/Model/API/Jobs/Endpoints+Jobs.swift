@@ -178,6 +178,7 @@ package struct PauseRequest: Payload {
 package struct ResumeRequest: Payload {
     package var reason: String?
     package var isOfPlanned = false
+    package var start: Instant?
 
     package init() {}
 
@@ -190,5 +191,6 @@ package struct ResumeRequest: Payload {
                 "Take back pauses that are still to begin, and end none."
             )
         ),
+        .refusingNull(.optional("from", \.start, "With `planned`: only what begins then.")),
     ])
 }

@@ -21,6 +21,12 @@ extension Endpoints {
         "/v1/messages/{id}",
         "Shows a message with every try"
     )
+    package static let resendMessage = Endpoint<String, SendingQuery, Nothing, SendingView>(
+        .post,
+        "/v1/messages/{id}:resend",
+        "Sends a message's text again, as a new message",
+        statuses: [200, 202]
+    )
     package static let receipt = Endpoint<ReceiptPath, Nothing, Nothing, EmptyView>(
         .post,
         "/v1/messages/{id}/receipts/{token}",
@@ -41,6 +47,18 @@ extension Endpoints {
     package static let simulatePolicies = Endpoint<
         Nothing, SimulationQuery, Nothing, SimulationView
     >(.get, "/v1/policies:simulate", "Counts what the policies would have sent about past runs")
+    package static let previewDraft = Endpoint<Nothing, Nothing, FillingRequest, FilledView>(
+        .post,
+        "/v1/templates:preview",
+        "Fills a template that is not saved"
+    )
+    package static let simulateDraft = Endpoint<
+        Nothing, Nothing, SimulationRequest, SimulationView
+    >(
+        .post,
+        "/v1/policies:simulate",
+        "Counts what a policy that is not saved would have sent in the last week"
+    )
 }
 
 /// A page of messages.
@@ -51,12 +69,13 @@ package struct MessagesQuery: Payload {
     package var page = PageQuery()
     package var channel: String?
     package var job: String?
+    package var run: RunID?
     package var state: Word<Message.State>?
     package var words = ""
 
     package init() {}
 
-    /// Whether the list has `message`.
+    /// Whether the list has `message`, of whichever run that is.
     package func admits(_ message: MessageView) -> Bool {
         guard [nil, message.channel].contains(channel), [nil, message.job].contains(job),
             [nil, message.state].contains(state)
@@ -70,6 +89,7 @@ package struct MessagesQuery: Payload {
         [
             .optional("channel", \.channel, "Only those of this channel.", as: "ops"),
             .onlyJob(\.job),
+            .optional("run", \.run, "Only those from this run, or about it."),
             .optional("state", \.state, "Only those in this state."),
             .standard("q", \.words, "Only those with this text anywhere.", as: "report"),
         ]
@@ -165,6 +185,21 @@ package struct FillingQuery: Payload {
     ])
 }
 
+/// A template that is not saved, and what it is filled from.
+package struct FillingRequest: Payload {
+    package var spec = SpecTree<TemplateSpec>()
+    package var run: RunID?
+    package var language: String?
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("spec", \.spec, "The template.", as: ["title": "News of {{job}}"]),
+        .optional("run", \.run, "A run's id; without it, the values are examples."),
+        .optional("language", \.language, "`en` or `zh`; by default `en`.", as: "zh"),
+    ])
+}
+
 /// A filled template.
 package struct FilledView: Payload {
     package var text = ""
@@ -201,6 +236,19 @@ package struct SimulationQuery: Payload {
     ])
 }
 
+/// A policy that is not saved.
+package struct SimulationRequest: Payload {
+    package var name: String?
+    package var spec = SpecTree<PolicySpec>()
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .optional("name", \.name, "The saved policy that it would replace.", as: "nightly"),
+        .always("spec", \.spec, "The policy."),
+    ])
+}
+
 /// What the policies would have sent.
 package struct SimulationView: Payload {
     /// What one channel would have got.
@@ -220,6 +268,8 @@ package struct SimulationView: Payload {
 
     package var runs = 0
     package var items: [Written<Line>] = []
+    package var unheard: [String] = []
+    package var unheardCount = 0
 
     package init() {}
 
@@ -237,5 +287,12 @@ package struct SimulationView: Payload {
     package static let table = FieldTable<Self>([
         .always("runs", \.runs, "How many runs were looked at.", as: 840),
         .always("items", \.items, "One for each channel, by name."),
+        .always(
+            "unheard",
+            \.unheard,
+            "The first 20 jobs of whose failure nobody would be told.",
+            as: ["report"]
+        ),
+        .always("unheard_count", \.unheardCount, "How many such jobs there are."),
     ])
 }

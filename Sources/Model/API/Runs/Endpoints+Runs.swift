@@ -92,10 +92,18 @@ package struct RunFilterQuery: Payload {
 package struct RunsQuery: Payload {
     package var filter = RunFilterQuery()
     package var job: String?
+    package var terms = ""
+    package var wantsLastLines = false
 
     package init() {}
 
-    package static let table = FieldTable<Self>([.onlyJob(\.job)], .fields(of: \.filter))
+    package static let table = FieldTable<Self>(
+        [
+            .onlyJob(\.job), .jobTerms(\.terms),
+            .standard("said", \.wantsLastLines, "Add the last line of the first 50 failures."),
+        ],
+        .fields(of: \.filter)
+    )
 }
 
 /// How a run is to be ended.
@@ -110,6 +118,11 @@ package struct KillRequest: Payload {
 }
 
 extension Field where Owner: Payload {
+    /// The parameter `filter` of what is about many jobs.
+    static func jobTerms(_ path: Path<String>) -> Self {
+        .standard("filter", path, "Only of jobs that match, as in `/v1/jobs`.", as: "label:etl")
+    }
+
     /// The parameter `job` of a list.
     package static func onlyJob(_ path: Path<String?>) -> Self {
         .optional("job", path, "Only this job's.", as: "report")

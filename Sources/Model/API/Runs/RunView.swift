@@ -47,6 +47,7 @@ package struct RunView: Payload {
     package var parts: Parts?
     package var approval: Approval?
     package var mark: Mark?
+    package var lastLine: String?
 
     package init() {}
 
@@ -135,6 +136,7 @@ package struct RunView: Payload {
                 "Of a single run: what its chain was started with.",
                 as: ["day": "2026-12-01"]
             ),
+            .optional("said", \.lastLine, "If asked for: its last line.", as: "no such file"),
             .optional("parts", \.parts, "Of a part: how all parts of its instant stand."),
             .optional("approval", \.approval, "What it waits for, while it waits for a person."),
             .optional(

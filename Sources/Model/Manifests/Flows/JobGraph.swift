@@ -92,6 +92,21 @@ package struct JobGraph: Sendable {
         return Flaw(job: job, problem: problem)
     }
 
+    /// The jobs that run after `first` in its chain if every run succeeds, in order.
+    ///
+    /// `instant`: A job that is paused then is passed over; `nil`: pauses do not count.
+    package func followers(onSuccessOf first: String, at instant: Instant? = nil) -> [String] {
+        var run: Set = [first]
+        return order.filter { name in
+            guard name != first, firsts[name] == first, let job = members[name]?.job,
+                instant.map(job.isPaused) != true
+            else { return false }
+            return job.spec.flow.after.allSatisfy { other, wanted in
+                wanted.isMet(by: run.contains(other) ? .succeeded : .skipped)
+            } && run.insert(name).inserted
+        }
+    }
+
     /// The jobs that come after `name`, however far, in order.
     package func followers(of name: String) -> [String] {
         var reached: Set = [name]

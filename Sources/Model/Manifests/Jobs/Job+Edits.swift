@@ -48,10 +48,18 @@ extension Job {
     }
 
     /// The job without the pauses that have not begun by `instant`, or without those for `reason`.
-    package func withoutPlannedPauses(for reason: String?, at instant: Instant) -> Job {
+    ///
+    /// `start`: Only those that begin then.
+    package func withoutPlannedPauses(
+        for reason: String?,
+        from start: Instant? = nil,
+        at instant: Instant
+    ) -> Job {
         var job = self
         job.advance(to: instant)
-        job.plannedPauses.removeAll { $0.reason == reason ?? $0.reason }
+        job.plannedPauses.removeAll {
+            $0.reason == reason ?? $0.reason && $0.since == start ?? $0.since
+        }
         return job
     }
 

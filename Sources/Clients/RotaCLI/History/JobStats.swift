@@ -1,0 +1,91 @@
+// One job over weeks, with a small picture.
+
+internal import API
+internal import CommandTable
+internal import Manifests
+internal import Vocabulary
+
+/// The command `job stats`.
+enum JobStats {
+    static let days = Option.number(
+        "days",
+        "N",
+        "So many days up to today (30)",
+        in: 1...Limits.daysOfTotals
+    )
+
+    static func show(_ session: Session) async throws(Failure) -> ExitCode {
+        let name = session.invocation.word(RotaTable.jobName)
+        let query = JobStatsQuery { $0.days = session.invocation.number(days) ?? $0.days }
+        let stats = try await session.api.get(Endpoints.jobStats(name, query: query))
+        var facts = facts(stats.content)
+        // A deleted job has no audience, and the token of an app is not told it.
+        if session.settings.format.isForPeople,
+            let audience = try? await session.api.get(Endpoints.audience(name))
+        {
+            facts.add("if it fails", words(for: audience.items))
+        }
+        session.print(stats.value, as: "job/\(name)", facts: facts)
+        return .done
+    }
+
+    private static func facts(_ stats: JobStatsView) -> FactSheet {
+        let days = stats.days
+        func sum(_ number: (TotalsView) -> Int64) -> Int64 { days.map(number).reduce(0, &+) }
+        var facts = FactSheet()
+        if let first = days.first, let last = days.last {
+            facts.add("days", "\(first.day) to \(last.day)")
+        }
+        facts.add("runs", "\(sum(\.runs)), of which \(sum(\.failures)) failed")
+        if sum(\.skipped) > 0 { facts.add("skipped", "\(sum(\.skipped))") }
+        facts.add("usually", stats.usualMilliseconds.map(TimeText.took))
+        let longest = days.filter { $0.runs > 0 }.max { $0.duration.longest < $1.duration.longest }
+        facts.add(
+            "longest",
+            longest.map { "\(TimeText.took(milliseconds: $0.duration.longest)) on \($0.day)" }
+        )
+        facts.add("trend", stats.trend.map(words))
+        facts.add("mean", bars(days.map { $0.runs > 0 ? $0.duration.mean : nil }, TimeText.took))
+        facts.add("failures", bars(days.map { $0.failures > 0 ? $0.failures : nil }) { "\($0)" })
+        if let last = stats.edits.last {
+            let edited = Set(stats.edits.map { $0.at.unixSeconds.floorDivided(by: 86_400) })
+            let ticks = days.map { edited.contains($0.day.daysSinceEpoch) ? "^" : "·" }.joined()
+            facts.add("edits", "\(ticks)  last: version \(last.version) by \(last.author)")
+        }
+        return facts
+    }
+
+    /// One bar for each of `values`, and what the highest stands for; `nil` if there is none.
+    private static func bars(_ values: [Int64?], _ text: (Int64) -> String) -> String? {
+        guard let top = values.compactMap(\.self).max() else { return nil }
+        let heights = Array("▁▂▃▄▅▆▇█")
+        let bars = values.map { value -> Character in
+            guard let value else { return "·" }
+            let share = Double(max(0, value)) / Double(max(1, top))
+            return heights[Int((share * Double(heights.count - 1)).rounded())]
+        }
+        return String(bars) + "  up to \(text(top))"
+    }
+
+    private static func words(for trend: JobStatsView.Trend) -> String {
+        let since = trend.version.map { "since version \($0)" } ?? "in the last week"
+        return
+            "takes \(trend.percent.magnitude) % \(trend.percent > 0 ? "longer" : "less") \(since)"
+    }
+
+    private static func words(for audience: [AudienceView.Item]) -> String {
+        guard !audience.isEmpty else { return "nobody is told" }
+        return audience.map { item in
+            var words = [item.channel]
+            if !item.recipients.isEmpty {
+                words.append("(\(item.recipients.joined(separator: ", ")))")
+            }
+            let wait = DurationText.format(.milliseconds(item.waitMilliseconds))
+            let terms =
+                (item.failures > 1 ? ["\(item.failures) failures"] : [])
+                + (item.waitMilliseconds > 0 ? [wait] : [])
+            words.append(terms.isEmpty ? "at once" : "after " + terms.joined(separator: " and "))
+            return words.joined(separator: " ")
+        }.joined(separator: ", ")
+    }
+}

@@ -1,0 +1,47 @@
+// A run beside the last good one.
+
+internal import API
+internal import CommandTable
+internal import Vocabulary
+
+/// The command `run diff`.
+enum RunComparing {
+    static let other = Argument(
+        "OTHER",
+        "A run of the same job; its last good one before, if not given",
+        count: .optional,
+        from: Noun.run.source
+    )
+
+    static func diff(_ session: Session) async throws(Failure) -> ExitCode {
+        let id = session.invocation.run
+        let query = RunDiffQuery {
+            $0.other = session.invocation.words(other).first.map { RunID($0) }
+        }
+        let diff = try await session.api.get(Endpoints.runDiff(RunID(id), query: query))
+        session.print(diff.value, as: "run/\(id)") { page(diff.content, session) }
+        if diff.other == nil {
+            session.note(
+                "No good run before it is kept. Name another: rota run diff \(id.plain) OTHER"
+            )
+        } else if !diff.hasAllLines {
+            session.note("The logs were not compared in full. See: rota run logs \(id.plain)")
+        } else if diff.changes.isEmpty, diff.lines.isEmpty {
+            session.note("Version, node and values are the same, and the log has no new line.")
+        }
+        return .done
+    }
+
+    private static func page(_ diff: RunDiffView, _ session: Session) -> String {
+        guard let other = diff.other else { return "" }
+        var facts = FactSheet(["against": other.headline(session.times)])
+        for change in diff.changes {
+            let none = change.kind == .version ? "(not kept)" : "(none)"
+            let name = change.name.isEmpty ? "" : change.name + ": "
+            facts.add(change.kind.text, "\(name)\(change.before ?? none) → \(change.after ?? none)")
+        }
+        for edit in diff.edits { facts.add("edit", edit) }
+        let lines = diff.lines.map { "+ \($0.text.plain)\n" }.joined()
+        return facts.text(paint: session.settings.paint) + (lines.isEmpty ? "" : "\n" + lines)
+    }
+}

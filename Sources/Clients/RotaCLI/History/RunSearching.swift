@@ -1,0 +1,93 @@
+// A text in the logs of many runs.
+
+internal import API
+internal import CommandTable
+internal import Vocabulary
+
+/// The command `run search`.
+enum RunSearching {
+    static let text = Argument("TEXT", "What to look for")
+    static let job = Option.text("job", "JOB", "Only this job's runs", from: Noun.job.source)
+    static let terms = Option.text(
+        "filter",
+        "TERMS",
+        "Only jobs that job list shows for this filter"
+    )
+    static let node = Option.text("node", "NODE", "Only runs on this node", from: Noun.node.source)
+    static let states = Option.repeated(
+        "state",
+        "STATE",
+        "Only runs in this state",
+        from: .choices(RunState.words)
+    )
+    static let anyCase = Option.flag("ignore-case", short: "i", "Capitals make no difference")
+
+    static func search(_ session: Session) async throws(Failure) -> ExitCode {
+        let limit = session.invocation.number(RotaTable.limit) ?? 20
+        let question = Endpoints.searchRuns(query: try query(session))
+        let format = session.settings.format
+        var all = RunSearchView()
+        repeat {
+            defer { session.showProgress("") }
+            session.showProgress(extent(of: all, session) + " …")
+            let wanted = PageQuery(
+                limit: min(PageLimits.items, limit - all.items.count),
+                cursor: all.next
+            )
+            let page = try await session.api.get(question.adding(wanted)).content
+            session.showProgress("")
+            if format.isForPeople {
+                session.print(page.items.map { lines(of: $0.content, session) }.joined())
+            }
+            all.items += page.items
+            all.searched &+= page.searched
+            all.unread &+= page.unread
+            all.reached = page.reached ?? all.reached
+            // A cursor that does not move would be asked for ever.
+            all.next = page.next == all.next ? nil : page.next
+        } while all.next != nil && all.items.count < limit
+        if let text = format.text(ofAll: all.items, as: { $0.run.title }) { session.print(text) }
+        let rest = all.next == nil ? "" : " For older ones, raise --limit."
+        session.note("\(extent(of: all, session)): found in \(all.items.count).\(rest)")
+        if all.unread > 0 {
+            session.warn(
+                "\(all.unread.counted("log")) could not be read: removed, or the node is away."
+            )
+        }
+        return .done
+    }
+
+    private static func query(_ session: Session) throws(Failure) -> RunSearchQuery {
+        let given = session.invocation
+        var query = RunSearchQuery()
+        query.text = given.word(text)
+        if given.has(anyCase) { query.letters = Word(.any) }
+        query.runs.filter = try RunReading.statesAndTimes(session)
+        query.runs.filter.node = given.text(node).map { NodeName($0) }
+        query.runs.job = given.text(job)
+        query.runs.terms = given.text(terms) ?? ""
+        return query
+    }
+
+    private static func extent(of search: RunSearchView, _ session: Session) -> String {
+        "Searched \(search.searched.counted("run"))"
+            + (search.reached.map { ", back to \(session.times.inFull($0))" } ?? "")
+    }
+
+    private static func lines(of item: RunSearchView.Item, _ session: Session) -> String {
+        let paint = session.settings.paint
+        var lines = [paint.apply(.bold, item.run.headline(session.times))]
+        lines += item.hits.map { "  " + $0.text.plain }
+        if item.count > item.hits.count {
+            lines.append(paint.apply(.dim, "  and \(item.count - item.hits.count) more"))
+        }
+        return lines.map { $0 + "\n" }.joined()
+    }
+}
+
+extension RunView {
+    /// Its id, job, state and start, fit for a terminal.
+    func headline(_ times: TimeText) -> String {
+        [id.text, job, stateWord, times.near(claimed)].joined(separator: " · ").plain
+    }
+}

@@ -1,0 +1,78 @@
+// Looks into logs for answers about several runs, which no single node may hold up.
+
+package import API
+internal import Fields
+package import LogSink
+package import Vocabulary
+
+/// The last lines of a log.
+package struct LogTail: Sendable {
+    package var lines: [(offset: Int64, line: LogLine)] = []
+    /// Whether they are all that the run has printed.
+    package var isWhole = true
+}
+
+extension LogOrigin {
+    private static let patience = Duration.seconds(5)
+
+    /// What the log of `run` answers to `question`; `nil` if it cannot be read within 5 s.
+    package func hits(of question: LogQuestion, in run: RunRecord) async -> LogHitsView? {
+        guard !run.values.isMark else { return LogHitsView() }
+        return await Self.inTime {
+            try? await LogFinding(origin: self).nearest(run)?.search(run.id, question)
+        }
+    }
+
+    /// The lines in about the last `bytes` of a log; `nil` if they cannot be read within 5 s.
+    package func tail(of run: RunRecord, bytes: Int) async -> LogTail? {
+        guard !run.values.isMark else { return LogTail() }
+        return await Self.inTime {
+            try? await LogFinding(origin: self).nearest(run)?.tail(of: run.id, bytes: bytes)
+        }
+    }
+
+    /// The last line of each of `runs` that has one, and whose node tells it within 5 s.
+    package func lastLines(of runs: some Sequence<RunRecord>) async -> [RunID: String] {
+        await withTaskGroup(of: (RunID, String?).self) { group in
+            for run in runs {
+                group.addTask { (run.id, await Self.inTime { await lastLine(of: run) }) }
+            }
+            var lines: [RunID: String] = [:]
+            for await (id, line) in group { lines[id] = line }
+            return lines
+        }
+    }
+
+    private static func inTime<Answer: Sendable>(
+        _ read: @escaping @Sendable () async -> Answer?
+    ) async -> Answer? {
+        await withTaskGroup(of: Answer?.self) { group in
+            group.addTask { await read() }
+            group.addTask {
+                try? await Task.sleep(for: patience)
+                return nil
+            }
+            defer { group.cancelAll() }
+            return await group.next() ?? nil
+        }
+    }
+}
+
+extension RemoteLog {
+    fileprivate func tail(of run: RunID, bytes: Int) async throws(LogError) -> LogTail {
+        let first = try await stored(run, from: 0, limit: 1, patience: .seconds(5))
+        let start = max(0, first.end - Int64(bytes))
+        var tail = LogTail()
+        tail.isWhole = start == 0 && first.missing.isEmpty && (first.isComplete || place == .own)
+        var offset = start
+        while offset < first.end {
+            let page = try await stored(run, from: offset, limit: bytes, patience: .seconds(5))
+            guard page.next > offset else { break }
+            tail.lines += page.lines
+            offset = page.next
+        }
+        // The first may be the rest of a line.
+        if start > 0 { tail.lines = Array(tail.lines.dropFirst()) }
+        return tail
+    }
+}

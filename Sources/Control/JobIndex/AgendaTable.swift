@@ -1,0 +1,129 @@
+// What jobs will start in a stretch of time, and what pauses take out of it; pure.
+
+package import API
+package import CronEval
+internal import Manifests
+package import Vocabulary
+
+/// Keeps the jobs that start first in a stretch of time, while any number are handed to it.
+package struct AgendaTable {
+    private static let instantLimit = 50
+    private static let tick = Duration.milliseconds(1)
+
+    private let span: Range<Instant>
+    private let limit: Int
+    private var found: [AgendaView.Job] = []
+    /// Once jobs were left out: one that starts no earlier has no chance.
+    package private(set) var cutoff: Instant?
+
+    package init(_ span: Range<Instant>, limit: Int = PageLimits.items) {
+        self.span = span
+        self.limit = limit
+    }
+
+    /// By their first start; those that pauses leave none come last.
+    package var items: [AgendaView.Job] {
+        Array(found.sorted { ($0.first, $0.job) < ($1.first, $1.job) }.prefix(limit))
+    }
+
+    /// Whether ``items`` has every job that was handed to it and is due.
+    package var isComplete: Bool { cutoff == nil && found.count <= limit }
+
+    /// Those of `jobs` that are worth reading, by when they start next.
+    package func candidates(among jobs: [JobSummary]) -> [JobSummary] {
+        jobs.filter {
+            $0.next ?? .endOfTime < span.upperBound || $0.pause != nil || !$0.plannedPauses.isEmpty
+        }
+        .sorted { ($0.next ?? .endOfTime, $0.key.name) < ($1.next ?? .endOfTime, $1.key.name) }
+    }
+
+    /// - Complexity: O(its pauses), however often it is due.
+    package mutating func add(_ name: String, _ job: Job, _ schedule: Schedule) {
+        var item = AgendaView.Job()
+        item.job = name
+        item.timeZone = schedule.zoneName
+        var start = span.lowerBound
+        for stretch in job.stretches where start <= stretch.through && start < span.upperBound {
+            let end =
+                stretch.through < span.upperBound
+                ? stretch.through.advanced(by: Self.tick) : span.upperBound
+            defer { start = end }
+            let count = schedule.count(in: start..<end)
+            guard !stretch.isPaused else {
+                item.takenOut += count
+                continue
+            }
+            item.starts += count
+            var last = start.advanced(by: .zero - Self.tick)
+            while item.instants.count < Self.instantLimit, let due = schedule.next(after: last),
+                due < end
+            {
+                item.instants.append(due)
+                last = due
+            }
+        }
+        guard item.starts + item.takenOut > 0 else { return }
+        found.append(item)
+        guard found.count > 2 * limit else { return }
+        found = items
+        cutoff = found.last?.first
+    }
+}
+
+extension AgendaView.Job {
+    fileprivate var first: Instant { instants.first ?? .endOfTime }
+}
+
+/// The pauses with an end that jobs have or will have, each with all jobs that share it.
+package struct PauseWindows {
+    private struct Key: Hashable {
+        /// `nil`: it has begun; jobs are paused one by one, so those beginnings differ.
+        let from: Instant?
+        let until: Instant
+        let reason: String
+    }
+
+    /// The earliest first.
+    package private(set) var items: [AgendaView.Window] = []
+    /// Whether all windows and all their jobs are named.
+    package private(set) var isComplete = true
+
+    /// `nameLimit`: For all windows together.
+    package init(of jobs: [JobSummary], at now: Instant, nameLimit: Int = 10_000) {
+        var shared: [Key: [(name: String, since: Instant)]] = [:]
+        for job in jobs {
+            let present = job.pause.map { pause in
+                PauseParts(pause).all.map {
+                    Pause(reason: $0.reason, since: min(now, pause.since), until: $0.until)
+                }
+            }
+            for pause in (present ?? []) + job.plannedPauses {
+                guard let until = pause.until, until > now else { continue }
+                let key = Key(
+                    from: pause.since > now ? pause.since : nil,
+                    until: until,
+                    reason: pause.reason
+                )
+                shared[key, default: []].append((job.key.name, pause.since))
+            }
+        }
+        let all = shared.map { key, members in
+            AgendaView.Window { window in
+                window.from = members.map(\.since).min() ?? now
+                window.until = key.until
+                window.reason = key.reason
+                window.jobs = Set(members.map(\.name)).sorted()
+            }
+        }
+        var room = nameLimit
+        for var window in all.sorted(by: {
+            ($0.from, $0.until, $0.reason) < ($1.from, $1.until, $1.reason)
+        }) {
+            isComplete = window.jobs.count <= room && items.count < PageLimits.items
+            guard room > 0, items.count < PageLimits.items else { break }
+            window.jobs = Array(window.jobs.prefix(room))
+            room -= window.jobs.count
+            items.append(window)
+        }
+    }
+}

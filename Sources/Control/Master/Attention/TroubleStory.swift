@@ -1,0 +1,122 @@
+// Since when a trouble lasts, who was told, and what it holds up.
+
+internal import API
+internal import CronEval
+internal import JobList
+internal import LockLease
+internal import MemberAPI
+internal import Messages
+internal import Operations
+internal import Platform
+internal import Vocabulary
+
+/// Adds to the items of `/v1/attention` what takes further reads of the store.
+struct TroubleStory {
+    /// After that the remaining items go without.
+    private static let patience = Duration.seconds(2)
+    /// So many recipients are named who were told, and so many who will be.
+    private static let noticeLimit = 10
+    /// The rounds in which an alert is looked for: more than a policy has levels.
+    private static let roundLimit = 10
+
+    private let master: MasterParts
+    private let tenant: String?
+    /// Before the troubles were looked for.
+    private let began: Instant
+    private var rules: [String: MessageRules] = [:]
+
+    /// `tenant`: `nil` for all of them.
+    init(_ master: MasterParts, of tenant: String?) {
+        self.master = master
+        self.tenant = tenant
+        began = master.clock.now
+    }
+
+    mutating func add(
+        to items: inout [AttentionView],
+        from troubles: TroubleList
+    ) async throws(Problem) {
+        let entries = Dictionary(troubles.entries.map { ($0.incident.id, $0) }) { $1 }
+        let deadline = SystemClock.monotonic.advanced(by: Self.patience)
+        for index in items.indices {
+            guard let entry = items[index].incident.flatMap({ entries[$0] }) else { continue }
+            let incident = entry.incident
+            // What only a master sees may have no other beginning than this look at it.
+            if incident.isStored || incident.since < began { items[index].since = incident.since }
+            guard SystemClock.monotonic < deadline else { continue }
+            try await addRun(of: incident, to: &items[index])
+            if incident.isStored, incident.topic.tenant == tenant ?? incident.topic.tenant {
+                items[index].notices = try await notices(of: entry)
+            }
+        }
+    }
+
+    private func addRun(of incident: Incident, to item: inout AttentionView) async throws(Problem) {
+        guard let key = incident.topic.job, let id = item.run,
+            let record = try? await master.replica.record(key),
+            let job = try? Editor.decode(record),
+            item.kind == .approval || item.kind == .failing && !job.links.followers.isEmpty
+        else { return }
+        let run = try await master.ask { store async throws(StoreError) in try await store.run(id) }
+        guard let run else { return }
+        if item.kind == .approval {
+            item.approval = RunView.Approval(run, of: job.spec)
+        } else if let graph = try? await master.editor.graph(around: key.name, tenant: key.tenant) {
+            item.notRun = try await GraphViewer(master: master, graph: graph).countNotRun(
+                after: run
+            )
+        }
+    }
+
+    private mutating func notices(
+        of entry: TroubleList.Entry
+    ) async throws(Problem) -> [AttentionView.Notice] {
+        let incident = entry.incident
+        let tenant = incident.topic.tenant
+        let known =
+            if let known = rules[tenant] { known } else {
+                try await master.replica.messageRules(of: tenant)
+            }
+        rules[tenant] = known
+        let addresses = known.addressees(of: incident).prefix(Self.noticeLimit)
+        let alerts = try await master.operations.messages.messages(
+            addresses.flatMap { incident.alertIDs(to: $0, count: Self.roundLimit) }
+        )
+        let told = addresses.compactMap {
+            AttentionView.Notice(of: incident, to: $0, among: alerts)
+        }.sorted { $0.at < $1.at }
+        guard entry.silence == nil else { return told }
+        let planned = known.plannedAlerts(
+            of: incident,
+            at: master.clock.now,
+            offset: master.zones.offset
+        )
+        return told
+            + planned.prefix(Self.noticeLimit).map { .init(.planned, to: $0.address, at: $0.at) }
+    }
+}
+
+extension AttentionView.Notice {
+    fileprivate init(_ state: NoticeState, to address: MessageAddress, at time: Instant) {
+        self.init()
+        channel = address.channel
+        recipient = address.recipient
+        at = time
+        self.state = Word(state)
+    }
+
+    /// By the first of `alerts` to `address`; `nil` if nothing was ever meant for that.
+    fileprivate init?(of incident: Incident, to address: MessageAddress, among alerts: [Message]) {
+        if let alert = alerts.first(where: { $0.address == address }) {
+            let state = alert.wasRefused && !alert.state.isFinal ? .refused : alert.state
+            self.init(.message(state), to: address, at: alert.created)
+            message = alert.id
+        } else if let listener = incident.untold.first(where: { $0.address == address }) {
+            self.init(.message(.waiting), to: address, at: listener.since)
+        } else if let listener = incident.listeners.first(where: { $0.address == address }) {
+            self.init(.message(.unknown), to: address, at: listener.since)
+        } else {
+            return nil
+        }
+    }
+}

@@ -1,0 +1,61 @@
+// The jobs that a filter stands for.
+
+internal import API
+internal import JobIndex
+internal import LockLease
+internal import MemberAPI
+internal import Operations
+internal import Vocabulary
+
+extension MasterParts {
+    /// Shows `visit` the jobs of `tenant`, or everybody's, that match; with what `order` goes by.
+    ///
+    /// - Complexity: O(jobs), in memory.
+    func forEachJob(
+        matching terms: JobQuery,
+        in tenant: String?,
+        for order: JobOrder = .name,
+        _ visit: (JobFacts) -> Void
+    ) async throws(Problem) {
+        let jobs = try await upcoming.summaries(
+            of: tenant,
+            withNext: terms.needsNext || order == .next,
+            at: clock.now
+        )
+        let needsLast = terms.needsRuns || order == .last
+        let last = needsLast ? try await lastRuns(of: jobs) : [:]
+        var open = RunFilter()
+        open.tenant = tenant
+        let running = Dictionary(
+            grouping: terms.needsRuns ? try await openRuns(open) : [],
+            by: \.key.job
+        )
+        for table in jobs {
+            for job in table.values {
+                var facts = JobFacts(job: job)
+                if needsLast { facts.last = last[job.uid] ?? nil }
+                if !running.isEmpty { facts.running = running[job.uid]?.map(\.node) ?? [] }
+                if terms.wants(facts) { visit(facts) }
+            }
+        }
+    }
+
+    /// The jobs that match the text of a `filter`, in no order.
+    func jobs(
+        matching filter: String = "",
+        in tenant: String?
+    ) async throws(Problem) -> [JobSummary] {
+        var found: [JobSummary] = []
+        try await forEachJob(matching: try JobQuery(filter, at: clock.now), in: tenant) {
+            found.append($0.job)
+        }
+        return found
+    }
+
+    /// The job called `name`, or what is left of a deleted one: its runs are kept for longer.
+    func jobOrTombstone(_ name: String, in tenant: String) async throws(Problem) -> ObjectRecord {
+        let key = ObjectKey(tenant: tenant, kind: .job, name: name)
+        if let record = try await operations.tenancy.objectOrTombstone(key) { return record }
+        return try await editor.record(key)
+    }
+}

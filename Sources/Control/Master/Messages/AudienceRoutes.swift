@@ -1,0 +1,73 @@
+// Who is told of a job, and who uses a channel.
+
+internal import API
+internal import Fields
+internal import JobIndex
+internal import Manifests
+internal import MemberAPI
+internal import Messages
+internal import Operations
+internal import Vocabulary
+
+/// `GET /v1/jobs/{name}/audience` and `GET /v1/channels/{name}/use`.
+struct AudienceRoutes: Sendable {
+    let master: MasterParts
+
+    var routes: [Route] {
+        [
+            Route(Endpoints.audience, .role(.reader), audience),
+            Route(Endpoints.channelUse, .role(.reader), use),
+        ]
+    }
+
+    private func audience(
+        _ request: APIRequest<String, Nothing, Nothing>
+    ) async throws(Problem) -> AudienceView {
+        let caller = master.caller(request.call)
+        // It may read its jobs, but neither policies nor the addresses in them.
+        if let app = caller.app { throw Refusals.callers.tokenForApp(app) }
+        let (record, job) = try await master.editor.job(request.path, tenant: caller.tenant)
+        let rules = try await master.operations.messageRules(caller)
+        var view = AudienceView()
+        view.items = rules.audience(of: record.key, owner: job.spec.owner, labels: job.spec.labels)
+            .map { level in
+                AudienceView.Item { item in
+                    item.policy = level.policy
+                    item.channel = level.channel
+                    item.recipients = level.recipients
+                    item.waitMilliseconds = level.wait.milliseconds
+                    item.failures = level.failuresInARow
+                }
+            }
+        return view
+    }
+
+    private func use(
+        _ request: APIRequest<String, Nothing, Nothing>
+    ) async throws(Problem) -> ChannelUseView {
+        let key = ObjectKey(tenant: request.call.tenant, kind: .channel, name: request.path)
+        let record = try await master.editor.record(key)
+        let rules = try await master.operations.messageRules(master.caller(request.call))
+        var view = ChannelUseView()
+        view.policies = rules.policies(naming: key)
+        view.jobs = try await master.jobs(in: key.tenant).filter { $0.channel == key.name }
+            .firstNames
+        view.last = try await master.operations.messages.page(
+            of: key.tenant,
+            after: nil,
+            limit: 1,
+            among: { $0.channelKey == key },
+            where: { _ in true }
+        ).items.first?.content
+        if rules.policies[key.tenant] == nil {
+            let channel = ChannelSpec(lenient: ObjectDocument.spec(of: record) ?? .null)
+            view.offer = PolicySpec.offer(for: channel, called: key.name).map { SpecTree($0) }
+        }
+        return view
+    }
+}
+
+extension [JobSummary] {
+    /// The first twenty of their names.
+    var firstNames: [String] { [String](map(\.key.name).sorted().prefix(20)) }
+}

@@ -1,0 +1,110 @@
+// What will start in a stretch of time.
+
+internal import API
+internal import JobIndex
+internal import JobList
+internal import LockLease
+internal import Manifests
+internal import MemberAPI
+internal import Operations
+internal import Platform
+internal import Vocabulary
+
+/// `GET /v1/agenda`.
+struct AgendaRoutes: Sendable {
+    private static let dayLimit = 31
+    /// For each of its three steps; after that the answer says that it is not complete.
+    private static let patience = Duration.seconds(2)
+
+    let master: MasterParts
+
+    var routes: [Route] { [Route(Endpoints.agenda, .role(.reader), agenda)] }
+
+    private static var deadline: MonotonicInstant { SystemClock.monotonic.advanced(by: patience) }
+
+    private func agenda(
+        _ request: APIRequest<Nothing, AgendaQuery, Nothing>
+    ) async throws(Problem) -> AgendaView {
+        let tenant = request.call.tenant
+        try await ReadYourWrites.wait(for: request.call, feed: master.feed)
+        let now = master.clock.now
+        var table = AgendaTable(try Self.span(of: request.query, at: now))
+        var view = AgendaView()
+        // This renews when jobs are due next, by which they are chosen.
+        view.isComplete = await master.upcoming.order(of: tenant, after: now, until: Self.deadline)
+            .isComplete
+        let jobs = try await master.jobs(matching: request.query.terms, in: tenant)
+        var read: [String: (uid: UID, hasFollowers: Bool)] = [:]
+        let deadline = Self.deadline
+        for summary in table.candidates(among: jobs) {
+            let isBeyond = table.cutoff.map { $0 <= summary.next ?? $0 } == true
+            guard !isBeyond, SystemClock.monotonic < deadline else {
+                view.isComplete = false
+                break
+            }
+            guard let record = try? await master.replica.record(summary.key),
+                let job = try? Editor.decode(record),
+                let schedule = await master.schedule(of: record, job)
+            else { continue }
+            table.add(record.key.name, job, schedule)
+            read[record.key.name] = (record.uid, !job.links.followers.isEmpty)
+        }
+        let windows = PauseWindows(of: jobs, at: now)
+        view.items = table.items
+        view.windows = windows.items
+        view.isComplete = view.isComplete && table.isComplete && windows.isComplete
+        try await addDetails(to: &view, of: read, in: tenant)
+        return view
+    }
+
+    /// What is still to come of the time that is asked for.
+    private static func span(
+        of query: AgendaQuery,
+        at now: Instant
+    ) throws(Problem) -> Range<Instant> {
+        let start = query.from ?? now
+        let end = query.to ?? start.advanced(by: .seconds(86_400))
+        guard start <= end else {
+            throw Problem(
+                .badRequest,
+                Reasons.faults.oneFault(Refusals.starts.toBeforeFrom(end, start))
+            )
+        }
+        // A month in which the clocks go back has an hour more.
+        guard start.duration(to: end) <= .seconds(dayLimit * 86_400 + 3_600) else {
+            throw Refusals.routes.agendaTooLong(dayLimit)
+        }
+        return max(start, now)..<max(end, now)
+    }
+
+    /// Adds the usual durations and the followers, which the store is asked for.
+    private func addDetails(
+        to view: inout AgendaView,
+        of jobs: [String: (uid: UID, hasFollowers: Bool)],
+        in tenant: String
+    ) async throws(Problem) {
+        let deadline = Self.deadline
+        let step = 100
+        var recent: [UID: [RunRecord]] = [:]
+        for (index, item) in view.items.enumerated() {
+            guard SystemClock.monotonic < deadline, let job = jobs[item.job] else {
+                view.isComplete = false
+                return
+            }
+            if index.isMultiple(of: step) {
+                let part = view.items[index...].prefix(step).compactMap { jobs[$0.job]?.uid }
+                recent = try await master.ask { store async throws(StoreError) in
+                    try await store.recentRuns(of: part, count: DurationHistory.usualCount).runs
+                }
+            }
+            view.items[index].usualMilliseconds = DurationHistory(runs: recent[job.uid] ?? []).usual
+            guard job.hasFollowers,
+                let graph = try? await master.editor.graph(around: item.job, tenant: tenant)
+            else { continue }
+            view.items[index].followers = graph.followers(
+                onSuccessOf: item.job,
+                at: item.instants.first
+            )
+        }
+    }
+}

@@ -1,0 +1,94 @@
+// A run beside the last good one.
+
+internal import API
+internal import LockLease
+internal import LogSink
+internal import MemberAPI
+internal import Operations
+internal import Vocabulary
+
+/// `GET /v1/runs/{id}/diff`.
+struct RunDiffRoutes: Sendable {
+    private static let lineLimit = 50
+    /// So much of the end of the run's log is read; of the other, which went further, four times.
+    private static let logBytes = 256 << 10
+
+    let master: MasterParts
+
+    var routes: [Route] { [Route(Endpoints.runDiff, .role(.reader), diff)] }
+
+    private func diff(
+        _ request: APIRequest<RunID, RunDiffQuery, Nothing>
+    ) async throws(Problem) -> RunDiffView {
+        let run = try await master.logs.run(of: request.call)
+        let other: RunRecord? =
+            if let id = request.query.other {
+                try await master.operations.run(
+                    RunID(id.text.uppercased()),
+                    of: master.caller(request.call)
+                )
+            } else { try await lastGood(before: run) }
+        var view = RunDiffView()
+        guard let other else { return view }
+        guard other.name == run.name else {
+            throw Refusals.routes.runsOfTwoJobs(run.name.name, other.name.name)
+        }
+        async let ours = master.logs.tail(of: run, bytes: Self.logBytes)
+        async let theirs = master.logs.tail(of: other, bytes: 4 * Self.logBytes)
+        if let edits = try await master.operations.edits(from: other, to: run) {
+            view.changes = [
+                .init(.version, from: edits.before?.description, to: edits.after?.description)
+            ]
+            view.edits = edits.lines
+        }
+        let (old, new) = try await views(of: other, run)
+        view.other = old
+        view.changes += RunDifference.changes(from: old, to: new)
+        view.hasAllLines = false
+        guard let ours = await ours, let theirs = await theirs else { return view }
+        let places = RunDifference.newLines(
+            ours.lines.map(\.line.text),
+            beside: theirs.lines.map(\.line.text)
+        )
+        view.lines = places.suffix(Self.lineLimit).map { ours.lines[$0] }.map {
+            Written(reading: $0.line.value(at: $0.offset))
+        }
+        view.hasAllLines = ours.isWhole && theirs.isWhole && places.count <= Self.lineLimit
+        return view
+    }
+
+    /// The last run of the same part that has really run and succeeded; a timer has none.
+    private func lastGood(before run: RunRecord) async throws(Problem) -> RunRecord? {
+        guard run.cause.timer == nil else { return nil }
+        var filter = RunFilter()
+        filter.job = run.key.job
+        filter.states = [.succeeded]
+        filter.before = run.id
+        for limit in [20, 1_000, 1_000] {
+            filter.limit = limit
+            let runs = try await master.runs(filter)
+            let found = runs.first { $0.key.shard == run.key.shard && !$0.values.isMark }
+            guard found == nil, runs.count == limit else { return found }
+            filter.before = runs.last?.id
+        }
+        return nil
+    }
+
+    private func views(
+        of old: RunRecord,
+        _ new: RunRecord
+    ) async throws(Problem) -> (RunView, RunView) {
+        async let before = master.logs.facts(of: old)
+        async let after = master.logs.facts(of: new)
+        let viewer = RunViewer(master: master)
+        var views = try await viewer.views(of: [old, new])
+        // Where one node does not answer, all that the other run has set would look like a change.
+        if let before = await before, let after = await after {
+            views[0].results = before.results
+            views[1].results = after.results
+        }
+        try await viewer.addValues(of: old, to: &views[0])
+        try await viewer.addValues(of: new, to: &views[1])
+        return (views[0], views[1])
+    }
+}

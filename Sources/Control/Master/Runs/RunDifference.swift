@@ -1,0 +1,87 @@
+// What differs between two runs; pure.
+
+internal import API
+internal import Vocabulary
+
+/// Compares the values and the logs of two runs.
+enum RunDifference {
+    /// The names of days and months in the times that `date` and syslog print.
+    private static let dateWords = Set(
+        "Mon Tue Wed Thu Fri Sat Sun Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec AM PM"
+            .split(separator: " ").map { Array($0.utf8) }
+    )
+
+    /// The node, parameters, given results and results that differ, in this order and by name.
+    static func changes(from old: RunView, to new: RunView) -> [RunDiffView.Change] {
+        let values: [(RunDiffView.Change.Kind, (RunView) -> [String: String])] = [
+            (.node, { ["": $0.node.text] }), (.parameter, \.parameters), (.given, \.givenResults),
+            (.result, \.results),
+        ]
+        return values.flatMap { kind, read in
+            let before = read(old)
+            let after = read(new)
+            return Set(before.keys).union(after.keys).sorted().filter { before[$0] != after[$0] }
+                .map { RunDiffView.Change(kind, $0, from: before[$0], to: after[$0]) }
+        }
+    }
+
+    /// The places of those `lines` that are like none of `others`.
+    static func newLines(_ lines: [[UInt8]], beside others: [[UInt8]]) -> [Int] {
+        let known = Set(others.map(outline))
+        return lines.indices.filter { index in
+            let outline = outline(of: lines[index])
+            return !outline.isEmpty && !known.contains(outline)
+        }
+    }
+
+    /// A line without its blanks, in which one `0` stands for each number, time or id.
+    private static func outline(of line: [UInt8]) -> [UInt8] {
+        let zero = UInt8(ascii: "0")
+        var outline: [UInt8] = []
+        func addNumber() {
+            // So 9, 10.5 and 06:30:00 are alike.
+            if outline.dropLast().last == zero, outline.last.map(".,:-/".utf8.contains) == true {
+                outline.removeLast()
+            }
+            if outline.last != zero { outline.append(zero) }
+        }
+        var rest = line[...]
+        while let first = rest.first {
+            let word = rest.prefix { $0.isDigit || $0.isLetter }
+            rest = rest.dropFirst(max(1, word.count))
+            if word.isEmpty {
+                if first > 0x20 { outline.append(first) }
+            } else if isFleeting(word) {
+                addNumber()
+            } else {
+                for byte in word {
+                    if byte.isDigit { addNumber() } else { outline.append(byte) }
+                }
+            }
+        }
+        return outline
+    }
+
+    /// Whether it is a word of a date, a hexadecimal number, or as long as the id of a run.
+    private static func isFleeting(_ word: ArraySlice<UInt8>) -> Bool {
+        guard word.contains(where: \.isDigit) else {
+            return word.count <= 3 && dateWords.contains(Array(word))
+        }
+        return word.count == 26 || word.allSatisfy { $0 | 0x20 <= UInt8(ascii: "f") }
+    }
+}
+
+extension UInt8 {
+    fileprivate var isDigit: Bool { self >= 0x30 && self <= 0x39 }
+    fileprivate var isLetter: Bool { self | 0x20 >= 0x61 && self | 0x20 <= 0x7A }
+}
+
+extension RunDiffView.Change {
+    init(_ kind: Kind, _ name: String = "", from before: String?, to after: String?) {
+        self.init()
+        self.kind = Word(kind)
+        self.name = name
+        self.before = before
+        self.after = after
+    }
+}

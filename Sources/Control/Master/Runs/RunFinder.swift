@@ -1,0 +1,73 @@
+// The runs that a list or a search is about.
+
+internal import API
+internal import JobIndex
+internal import LockLease
+internal import MemberAPI
+internal import Vocabulary
+
+/// Reads the runs of a ``RunsQuery`` from its cursor on, newest first.
+struct RunFinder {
+    /// Up to so many jobs the store is asked about each, which finds runs of any age.
+    private static let fewJobs = 20
+    /// For more jobs, so many runs are looked at for one page.
+    private static let lookLimit = 5_000
+    /// Of so many failures the last line is fetched.
+    private static let lastLineLimit = 50
+
+    /// The job that the query names.
+    private(set) var job: ObjectRecord?
+    private let master: MasterParts
+    private let wantsLastLines: Bool
+    private var filter: RunFilter
+    /// `nil`: the query has no terms.
+    private var matching: Set<UID>?
+
+    init(_ query: RunsQuery, _ call: Call, _ master: MasterParts) async throws(Problem) {
+        self.master = master
+        wantsLastLines = query.wantsLastLines
+        filter = try RunFilter(query.filter, in: call.listedTenant)
+        if let name = query.job {
+            job = try await master.jobOrTombstone(name, in: call.tenant)
+            filter.job = job?.uid
+        }
+        guard !query.terms.allSatisfy(\.isWhitespace) else { return }
+        let found = try await master.jobs(matching: query.terms, in: call.listedTenant)
+        matching = Set(found.map(\.uid).filter { [named = filter.job] in $0 == named ?? $0 })
+    }
+
+    /// At most `limit` runs, and behind which run to go on; there may be a `next` after fewer.
+    func runs(limit: Int) async throws(Problem) -> (runs: [RunRecord], next: RunID?) {
+        var filter = filter
+        var found: [RunRecord] = []
+        var reached: RunID?
+        if let matching, matching.count > Self.fewJobs {
+            filter.limit = 500
+            for _ in 0..<Self.lookLimit / filter.limit {
+                let page = try await master.runs(filter)
+                found += page.filter { matching.contains($0.key.job) }
+                reached = page.count == filter.limit ? page.last?.id : nil
+                guard reached != nil, found.count <= limit else { break }
+                filter.before = reached
+            }
+        } else {
+            filter.limit = limit + 1
+            for job in matching?.map(Optional.some) ?? [filter.job] {
+                filter.job = job
+                found += try await master.runs(filter)
+            }
+            found.sort { $0.id > $1.id }
+        }
+        return (Array(found.prefix(limit)), found.count > limit ? found[limit - 1].id : reached)
+    }
+
+    /// `runs` as the query wants them shown.
+    func views(of runs: [RunRecord]) async throws(Problem) -> [RunView] {
+        var views = try await RunViewer(master: master).views(of: runs)
+        guard wantsLastLines else { return views }
+        let failures = zip(runs, views).filter { RunState.troubles.contains($0.state) || $1.isLost }
+        let lines = await master.logs.lastLines(of: failures.prefix(Self.lastLineLimit).map(\.0))
+        for index in views.indices { views[index].lastLine = lines[views[index].id] }
+        return views
+    }
+}

@@ -1,0 +1,93 @@
+// A text in the logs of many runs.
+
+internal import API
+internal import Documents
+internal import MemberAPI
+internal import Platform
+internal import Vocabulary
+
+/// `GET /v1/runs:search`; the nodes search the logs that they hold.
+struct RunSearchRoutes: Sendable {
+    /// After so many runs, or so much time, the asker has to go on by the cursor.
+    private static let runLimit = 200
+    private static let patience = Duration.seconds(2)
+    private static let logsAtOnce = 8
+
+    let master: MasterParts
+
+    var routes: [Route] { [Route(Endpoints.searchRuns, .role(.reader), search)] }
+
+    private func search(
+        _ request: APIRequest<Nothing, RunSearchQuery, Nothing>
+    ) async throws(Problem) -> RunSearchView {
+        let query = request.query
+        var words = LogSearchQuery()
+        words.text = query.text
+        words.letters = query.letters
+        words.limit = 3
+        let question = try LogQuestion(words)
+        let finder = try await RunFinder(query.runs, request.call, master)
+        let (runs, next) = try await finder.runs(limit: Self.runLimit)
+        var tally = SearchTally(limit: query.runs.filter.page.limit ?? 50)
+        let deadline = SystemClock.monotonic.advanced(by: Self.patience)
+        repeat {
+            let part = runs.dropFirst(tally.searched).prefix(Self.logsAtOnce)
+            let hits = await hits(of: question, in: part)
+            for run in part { tally.add(run, hits[run.id]) }
+        } while tally.searched < runs.count && !tally.isFull && SystemClock.monotonic < deadline
+
+        var view = RunSearchView()
+        let shown = try await finder.views(of: tally.found.map(\.run))
+        view.items = zip(shown, tally.found).map { run, found in
+            var item = RunSearchView.Item()
+            item.run = run
+            item.hits = found.lines.hits
+            item.count = found.lines.count
+            return Written(item)
+        }
+        view.next = (tally.searched < runs.count ? tally.last?.id : next)?.text
+        view.searched = tally.searched
+        view.reached = tally.last?.claimedAt
+        view.unread = tally.unread
+        return view
+    }
+
+    private func hits(
+        of question: LogQuestion,
+        in runs: ArraySlice<RunRecord>
+    ) async -> [RunID: LogHitsView] {
+        await withTaskGroup(of: (RunID, LogHitsView?).self) { group in
+            for run in runs {
+                group.addTask { (run.id, await master.logs.hits(of: question, in: run)) }
+            }
+            var found: [RunID: LogHitsView] = [:]
+            for await (id, hits) in group { found[id] = hits }
+            return found
+        }
+    }
+}
+
+/// What a search has come to, run by run, until its page is full; pure.
+struct SearchTally {
+    private let limit: Int
+    private var bytes = 0
+    private(set) var found: [(run: RunRecord, lines: LogHitsView)] = []
+    private(set) var searched = 0
+    private(set) var unread = 0
+    private(set) var last: RunRecord?
+
+    init(limit: Int) { self.limit = limit }
+
+    var isFull: Bool { found.count >= limit || bytes >= PageLimits.bytes / 2 }
+
+    /// `lines`: `nil` if the log could not be read; a full page leaves the run to the next.
+    mutating func add(_ run: RunRecord, _ lines: LogHitsView?) {
+        guard !isFull else { return }
+        searched += 1
+        last = run
+        if lines == nil { unread += 1 }
+        guard let lines, lines.count > 0 else { return }
+        found.append((run, lines))
+        bytes += JSON.bytes(lines.value).count
+    }
+}

@@ -1,0 +1,42 @@
+// Who was told of a trouble, and who is next.
+
+package import Fields
+package import Messages
+package import Vocabulary
+
+/// How far the news of an incident has come for one recipient.
+package enum NoticeState: Worded {
+    case message(Message.State)
+    /// No message is written yet.
+    case planned
+
+    package static let allCases = Message.State.allCases.map(Self.message) + [.planned]
+
+    package var word: String {
+        switch self {
+        case .message(let state): state.word
+        case .planned: "planned"
+        }
+    }
+}
+
+extension AttentionView {
+    /// The newest alert to one recipient, or one that is to come.
+    package struct Notice: Payload {
+        package var channel = ""
+        package var recipient = ""
+        package var at = Instant.epoch
+        package var state = Word(NoticeState.planned)
+        package var message: String?
+
+        package init() {}
+
+        package static let table = FieldTable<Self>([
+            .always("channel", \.channel, "By which way.", as: "ops"),
+            .standard("to", \.recipient, "Who there, if the channel needs to know.", as: "ada"),
+            .always("at", \.at, "When it was written, or will be."),
+            .always("state", \.state, "Its message's; `refused` also while that is tried again."),
+            .optional("message", \.message, "The id of its message.", as: "9c41e07a5b3d28f6e1a0"),
+        ])
+    }
+}

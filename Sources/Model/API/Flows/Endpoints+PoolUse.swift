@@ -1,0 +1,25 @@
+// Who has the places of a pool, and who is next.
+
+package import Fields
+internal import Vocabulary
+
+extension Endpoints {
+    package static let poolUse = Endpoint<String, Nothing, Nothing, PoolUseView>(
+        .get,
+        "/v1/pools/{name}/use",
+        "Shows who holds a pool's places, and who waits for one"
+    )
+}
+
+/// The first hundred that run in a pool, and that wait for it.
+package struct PoolUseView: Payload {
+    package var running: [RunView] = []
+    package var waiting: [TriggerView] = []
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("running", \.running, "The runs that hold a place, oldest first."),
+        .always("waiting", \.waiting, "The starts that wait, in the order of their turns."),
+    ])
+}

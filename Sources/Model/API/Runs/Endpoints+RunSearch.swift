@@ -1,0 +1,64 @@
+// A text in the logs of many runs.
+
+package import Fields
+package import Vocabulary
+
+extension Endpoints {
+    package static let searchRuns = Endpoint<Nothing, RunSearchQuery, Nothing, RunSearchView>(
+        .get,
+        "/v1/runs:search",
+        "Finds a text in the logs of runs, newest first",
+        [.listsAllTenants]
+    )
+}
+
+/// What is looked for, and among which runs.
+package struct RunSearchQuery: Payload {
+    package var text = ""
+    package var letters = Word(LogSearchQuery.Letters.exact)
+    package var runs = RunsQuery()
+
+    package init() {}
+
+    package static let table = FieldTable<Self>(
+        [
+            .always("q", \.text, "The text to look for.", as: "error"),
+            .standard("letters", \.letters, "With `any`, capitals make no difference.", as: "any"),
+        ],
+        .fields(of: \.runs)
+    )
+}
+
+/// What one request has found, and how far it got.
+package struct RunSearchView: Payload {
+    /// One run whose log has the text.
+    package struct Item: Payload {
+        package var run = RunView()
+        package var hits: [Written<LogLineView>] = []
+        package var count = 0
+
+        package init() {}
+
+        package static let table = FieldTable<Self>([
+            .always("run", \.run, "The run."),
+            .always("hits", \.hits, "The first three lines with the text."),
+            .always("count", \.count, "How many lines have it."),
+        ])
+    }
+
+    package var items: [Written<Item>] = []
+    package var next: String?
+    package var searched = 0
+    package var reached: Instant?
+    package var unread = 0
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .always("items", \.items, "The runs whose logs have the text, newest first."),
+        .always("next", \.next, "The cursor to go on with, also if nothing was found.", as: .null),
+        .always("searched", \.searched, "How many runs were looked at.", as: 200),
+        .always("reached", \.reached, "When the oldest of them was started."),
+        .always("unread", \.unread, "How many of their logs are gone, or on a node that is away."),
+    ])
+}
