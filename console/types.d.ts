@@ -21,6 +21,40 @@ declare namespace API {
     /** In PEM; null for a node. */
     authority_key: string | null;
   }
+  interface Agenda {
+    /** At most 1,000, by their first start; those with none last. */
+    items: Array<AgendaJob>;
+    /** All pauses with an end to come, also beyond the stretch. */
+    windows: Array<AgendaWindow>;
+    /** False if something is left out for want of time or room. */
+    complete: boolean;
+  }
+  interface AgendaJob {
+    /** Its name. */
+    job: string;
+    /** That of its schedule. */
+    time_zone: string;
+    /** How often it will start. */
+    starts: number;
+    /** The first 50 of those starts. */
+    instants: Array<string>;
+    /** How many more there would be without pauses. */
+    taken_out: number;
+    /** The median of the good ones among its last ten runs. */
+    usual_ms: number | null;
+    /** The jobs that run after it if all succeeds. */
+    followers: Array<string>;
+  }
+  interface AgendaWindow {
+    /** When it begins, or has begun for the first of them. */
+    from: string;
+    /** When it ends. */
+    until: string;
+    /** Why. */
+    reason: string;
+    /** The jobs that have it, by name. */
+    jobs: Array<string>;
+  }
   interface App {
     /** That of the application. */
     name: string;
@@ -92,6 +126,14 @@ declare namespace API {
     paused?: boolean;
     /** If it has been well for too short a time. */
     well_since?: string;
+    /** In `/v1/attention`, as the rest: when it began. */
+    since?: string;
+    /** Who was told, and who is next. */
+    notices?: Array<AttentionNotice>;
+    /** How many jobs after it have not run for it. */
+    not_run?: number;
+    /** What it waits for, if that is a person. */
+    approval?: RunApproval;
   }
   interface AttentionList {
     /** Troubles of members come first, and failures last. */
@@ -100,6 +142,34 @@ declare namespace API {
     total: number;
     /** For a role in the whole cluster: how many things need somebody in other tenants. */
     elsewhere?: Record<string, number>;
+  }
+  interface AttentionNotice {
+    /** By which way. */
+    channel: string;
+    /** Who there, if the channel needs to know. */
+    to?: string;
+    /** When it was written, or will be. */
+    at: string;
+    /** Its message's; `refused` also while that is tried again. */
+    state: 'waiting' | 'sending' | 'sent' | 'refused' | 'expired' | 'unknown' | 'withdrawn' | 'planned';
+    /** The id of its message. */
+    message?: string;
+  }
+  interface Audience {
+    /** The soonest first; none if nobody is told. */
+    items: Array<AudienceItem>;
+  }
+  interface AudienceItem {
+    /** Its name. */
+    policy: string;
+    /** By which way. */
+    channel: string;
+    /** Who there; none where the channel needs none. */
+    to: Array<string>;
+    /** How long after the first alert; 0: at once. */
+    after_ms: number;
+    /** How many runs in a row must have failed. */
+    failures: number;
   }
   interface AuditEntry {
     /** Grows with every entry. */
@@ -405,6 +475,16 @@ declare namespace API {
     next: string | null;
   }
   type ChannelSpec = Record<string, any>;
+  interface ChannelUse {
+    /** The policies that name it. */
+    policies: Array<string>;
+    /** The first 20 jobs that name it. */
+    jobs: Array<string>;
+    /** Its newest message among the tenant's last thousand. */
+    last: Message | null;
+    /** A first policy for it; null if there is one, or none fits. */
+    offer: PolicySpec | null;
+  }
   interface Cluster {
     /** Whose jobs and runs are counted. */
     tenant: string;
@@ -568,6 +648,18 @@ declare namespace API {
     parts?: GraphParts;
     /** When it was passed over because it was paused. */
     cut_at?: string;
+  }
+  interface Grid {
+    /** Oldest first. */
+    instants: Array<string>;
+    /** The jobs, each behind those that it comes after. */
+    items: Array<GridRow>;
+  }
+  interface GridRow {
+    /** That of the job. */
+    name: string;
+    /** One for each instant; null if the store was too slow to tell. */
+    states: Array<'waiting' | 'running' | 'succeeded' | 'failed' | 'timed-out' | 'killed' | 'lost' | 'skipped' | 'returned' | 'not-run' | null>;
   }
   interface Hook {
     /** Only `accepted` starts the job. */
@@ -734,6 +826,30 @@ declare namespace API {
     total?: number;
   }
   type JobSpec = Record<string, any>;
+  interface JobStats {
+    /** One for every day, oldest first. */
+    days: Array<Totals>;
+    /** The changes of its spec in that time, oldest first. */
+    edits: Array<JobStatsEdit>;
+    /** The median of its last ten good runs. */
+    usual_ms: number | null;
+    /** Null if there are too few runs, or little has changed. */
+    trend: JobStatsTrend | null;
+  }
+  interface JobStatsEdit {
+    /** The version that it has made. */
+    version: number;
+    /** When. */
+    at: string;
+    /** Who. */
+    by: string;
+  }
+  interface JobStatsTrend {
+    /** Since which; null: in the last week. */
+    version: number | null;
+    /** How much longer they take; below 0, shorter. */
+    percent: number;
+  }
   interface JobStatus {
     /** When it is due, for people. */
     words: string;
@@ -1236,6 +1352,12 @@ declare namespace API {
     /** Of the timer of its jobs that has waited longest to start. */
     timers_due_since?: string;
   }
+  interface PoolUse {
+    /** The runs that hold a place, oldest first. */
+    running: Array<Run>;
+    /** The starts that wait, in the order of their turns. */
+    waiting: Array<Trigger>;
+  }
   interface Problem {
     /** The kind of refusal; programs go by this. */
     type: '/problems/not-signed-in' | '/problems/not-allowed' | '/problems/not-found' | '/problems/method' | '/problems/bad-request' | '/problems/conflict' | '/problems/rev-expired' | '/problems/changed' | '/problems/too-large' | '/problems/media-type' | '/problems/field-invalid' | '/problems/schedule-invalid' | '/problems/name-taken' | '/problems/precondition-needed' | '/problems/node-down' | '/problems/unavailable' | '/problems/storage-full' | '/problems/range' | '/problems/quota' | '/problems/rate-limited';
@@ -1411,6 +1533,8 @@ declare namespace API {
     given?: Record<string, string>;
     /** Of a single run: what its chain was started with. */
     start_parameters?: Record<string, string>;
+    /** If asked for: its last line. */
+    said?: string;
     /** Of a part: how all parts of its instant stand. */
     parts?: RunParts;
     /** What it waits for, while it waits for a person. */
@@ -1427,6 +1551,28 @@ declare namespace API {
     deadline: string;
     /** What happens then. */
     otherwise: 'refuse' | 'approve' | 'skip';
+  }
+  interface RunDiff {
+    /** What it is compared with; null if there is no such run. */
+    other: Run | null;
+    /** What differs in what they were given, and have set. */
+    changes: Array<RunDiffChange>;
+    /** What differs in their specs. */
+    edits: Array<string>;
+    /** The last 50 lines that the other log lacks, numbers aside. */
+    lines: Array<LogLine>;
+    /** False if there are more, or a log was not read in full. */
+    lines_complete: boolean;
+  }
+  interface RunDiffChange {
+    /** What sort of value it is. */
+    kind: 'version' | 'node' | 'parameter' | 'given' | 'result';
+    /** Empty for the version and the node. */
+    name: string;
+    /** The other run's; null: none, or no longer known. */
+    before: string | null;
+    /** This run's, likewise. */
+    after: string | null;
   }
   interface RunDoubt {
     /** Who has not confirmed the end. */
@@ -1491,6 +1637,26 @@ declare namespace API {
     percent: number;
     /** What it is at. */
     text: string;
+  }
+  interface RunSearch {
+    /** The runs whose logs have the text, newest first. */
+    items: Array<RunSearchItem>;
+    /** The cursor to go on with, also if nothing was found. */
+    next: string | null;
+    /** How many runs were looked at. */
+    searched: number;
+    /** When the oldest of them was started. */
+    reached: string | null;
+    /** How many of their logs are gone, or on a node that is away. */
+    unread: number;
+  }
+  interface RunSearchItem {
+    /** The run. */
+    run: Run;
+    /** The first three lines with the text. */
+    hits: Array<LogLine>;
+    /** How many lines have it. */
+    count: number;
   }
   interface Schedule {
     /** When it is due, for people. */
@@ -1638,6 +1804,10 @@ declare namespace API {
     runs: number;
     /** One for each channel, by name. */
     items: Array<SimulationLine>;
+    /** The first 20 jobs of whose failure nobody would be told. */
+    unheard: Array<string>;
+    /** How many such jobs there are. */
+    unheard_count: number;
   }
   interface SimulationLine {
     /** Its name. */
