@@ -180,6 +180,11 @@ package struct TimerBatchRequest: Payload {
     package init() {}
 
     package static let table = FieldTable<Self>([
-        .always("items", \.items, "Up to \(limit), which are made in their order.").demanded
+        .always(
+            "items",
+            \.items,
+            "Up to \(limit), which are made in their order.",
+            as: [["key": "4711", "in": "30m"]]
+        ).demanded
     ])
 }
