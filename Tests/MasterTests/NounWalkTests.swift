@@ -41,7 +41,7 @@ import Vocabulary
                 words.append(noun.word == "run" ? "hello" : try await first(noun.word, desk))
             } else if argument.name == "STATE" {
                 words.append("skipped")
-            } else if argument.name == "KEY" {
+            } else if ["KEY", "TEXT"].contains(argument.name) {
                 words.append("4711")
             } else if argument.name == "KEY=VALUE" {
                 words.append("description=new")

@@ -27,7 +27,11 @@ struct CommandExit {
         ),
         Self(code: .failed, meaning: "a check has failed", commands: ["doctor"]),
         Self(code: .failed, meaning: "the test was not sent", commands: ["channel test"]),
-        Self(code: .failed, meaning: "with `--wait`, it was not sent", commands: ["message send"]),
+        Self(
+            code: .failed,
+            meaning: "with `--wait`, it was not sent",
+            commands: ["message send", "message resend"]
+        ),
         Self(
             code: .failed,
             meaning: "a job was refused; the others are imported",
@@ -44,6 +48,7 @@ struct CommandExit {
             meaning: ExitCode.timedOut.meaning,
             commands: [
                 "job run", "run retry", "kill", "run kill", "channel test", "message send",
+                "message resend",
                 "job backfill", "backfill show",
             ]
         ),

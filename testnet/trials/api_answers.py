@@ -131,8 +131,9 @@ def jobs(api: API) -> None:
     backfill = api("POST /v1/jobs/{name}:backfill", {"from": "2020-06-01T00:00:00Z", "to": "2021-06-01T00:00:00Z"}, name="a/yearly")["id"]
     api("GET /v1/backfills/{id}", id=backfill)
     api("POST /v1/backfills/{id}:cancel", id=backfill)
-    api("POST /v1/jobs/{name}:pause", {"reason": "wrong sums"}, name="report")
+    api("POST /v1/jobs/{name}:pause", {"reason": "wrong sums", "until": "2099-01-01T00:00:00Z"}, name="report")
     api("GET /v1/jobs/{name}", name="report")
+    assert api("GET /v1/agenda")["windows"]
     api("POST /v1/jobs/{name}:resume", name="report")
     api("POST /v1/jobs/{name}:pause", {"reason": "for the lists"}, name="a/yearly")
 
@@ -150,9 +151,16 @@ def messages(api: API, world: Providers) -> None:
     *_, message, _, token = world.wait("twilio")[0].form["StatusCallback"].split("?")[0].split("/")
     api("POST /v1/messages/{id}/receipts/{token}", {"status": "delivered"}, id=message, token=token)
     api("GET /v1/messages/{id}", id=message)
+    eventually(lambda: api("GET /v1/messages/{id}", id=message)["state"] == "sent")
+    assert api("POST /v1/messages/{id}:resend", id=message, wait="30s")["state"] == "sent"
+    assert api("GET /v1/channels/{name}/use", name="webhook")["last"]
+    assert api("GET /v1/jobs/{name}/audience", name="report")["items"]
+    api("POST /v1/templates:preview", {"spec": template["spec"], "language": "zh"})
     preview = api("GET /v1/templates/{name}/preview", name="short", run=api.ended(api.start("report")))
     assert "in English" in json.dumps(preview), preview
     incident = eventually(lambda: api("GET /v1/incidents")["items"])[0]
+    eventually(lambda: any(item.get("notices") for item in api("GET /v1/attention")["items"]))
+    assert api("POST /v1/policies:simulate", {"name": "all", "spec": policy["spec"]})["items"]
     api("POST /v1/incidents/{id}:acknowledge", {"reason": "seen"}, id=incident["id"])
     api("POST /v1/silences", {"subject": "quiet*", "for": "1h"})
 
@@ -162,10 +170,13 @@ def runs(api: API) -> None:
     api("GET /v1/runs/{id}/log:search", id=run, q="report")
     api("GET /v1/runs/{id}/log", id=run)
     api("GET /v1/runs/{id}/retry-plan", id=run)
+    assert api("GET /v1/runs:search", q="report", filter="label:a", said=1)["items"]
+    other = api("GET /v1/runs", job="report")["items"][-1]["id"]
+    assert api("GET /v1/runs/{id}/diff", id=run, **{"with": other})["other"]
     api("POST /v1/runs/{id}:mark", {"state": "skipped", "reason": "not needed", "results": {"rows": "0"}}, id=run)
     api("POST /v1/runs/{id}:retry", id=run, again="true")
     api("POST /v1/runs", {"spec": {"shell": "true"}})
-    for part in "", "/next", "/runs", "/versions", "/why":
+    for part in "", "/next", "/runs", "/stats", "/versions", "/why":
         api("GET /v1/jobs/{name}" + part, name="report")
     api("GET /v1/jobs/{name}", name="report", runs=5)
     nowhere = {"shell": "true", "where": {"tags": {"gpu": "yes"}}}
@@ -193,6 +204,8 @@ def chains(api: API) -> None:
     api("POST /v1/jobs/{name}/graph:retry", name="ship", at=api("GET /v1/runs/{id}", id=first)["instant"])
     api("POST /v1/runs/{id}:approve", id=api.running("sign-off"))
     api.running("ship")
+    assert api("GET /v1/jobs/{name}/grid", name="ship")["instants"]
+    assert api("GET /v1/pools/{name}/use", name="db")["running"]
     secret = {"kind": "secret", "name": "db", "spec": {"value": "correct horse"}}
     api("POST /v1/apply", {"items": [secret, {"kind": "secret", "name": "empty", "set": "shop", "spec": {}}]})
     assert [item["spec"] for item in api("GET /v1/secrets")["items"]] == [{}, {}]
@@ -294,8 +307,8 @@ def sign_in(api: API, proof: dict[str, str]) -> requests.Session:
 def lists(api: API) -> None:
     """Every read that needs no name. An empty list would agree with any description, so the visits before leave one of each kind."""
     for operation in sorted(api.operations.keys() - NEVER_GRANTED.keys()):
-        # A token has no sessions; `people` lists a user's.
-        if operation.startswith("GET") and "{" not in operation and operation != "GET /v1/sessions":
+        # A token has no sessions; `people` lists a user's. A search needs a text.
+        if operation.startswith("GET") and "{" not in operation and operation not in ("GET /v1/sessions", "GET /v1/runs:search"):
             eventually(lambda: (api(operation) or {}).get("items") != [], what=f"an item in {operation}")
 
 

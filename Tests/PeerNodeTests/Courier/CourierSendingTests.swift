@@ -277,10 +277,13 @@ import Vocabulary
         #expect(digest.fields.prefix(2) == [.init("Cluster", "prod"), .init("Tenant", "default")])
         let commands = office.incidents.map { "rota incident ack \($0.id)" }
         #expect(Set(digest.fields.dropFirst(2).map(\.value)) == Set(commands))
-        #expect(
-            digest.links.map(\.value).sorted()
-                == (0...1).map { "https://rota.example/#/run/R\($0)?tenant=default" }
+        let pages = zip(
+            office.incidents.sorted { $0.topic.subject < $1.topic.subject },
+            ["job=a&run=R0", "job=b&run=R1"]
         )
+        .map { "https://rota.example/#/incident/\($0.id)?tenant=default&\($1)" }
+        #expect(digest.links.first?.value == "https://rota.example/#/?tenant=default")
+        #expect(Set(digest.links.dropFirst().map(\.value)) == Set(pages))
     }
 
     @Test func `leads from a digest of many to the console, and says how to take one on`() throws {

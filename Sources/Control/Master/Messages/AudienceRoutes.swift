@@ -58,7 +58,7 @@ struct AudienceRoutes: Sendable {
             limit: 1,
             among: { $0.channelKey == key },
             where: { _ in true }
-        ).items.first?.content
+        ).items.first
         if rules.policies[key.tenant] == nil {
             let channel = ChannelSpec(lenient: ObjectDocument.spec(of: record) ?? .null)
             view.offer = PolicySpec.offer(for: channel, called: key.name).map { SpecTree($0) }

@@ -61,7 +61,7 @@ package struct AudienceView: Payload {
 package struct ChannelUseView: Payload {
     package var policies: [String] = []
     package var jobs: [String] = []
-    package var last: MessageView?
+    package var last: Written<MessageView>?
     package var offer: SpecTree<PolicySpec>?
 
     package init() {}

@@ -1,0 +1,46 @@
+import Foundation
+import TestSupport
+import Testing
+
+@Suite(.cleansUp, .timeLimit(.minutes(3))) struct `The logs of several runs` {
+    @Test func `are searched and compared`() async throws {
+        let cluster = try await TestCluster(nodes: 1)
+        func run(_ script: String) async throws {
+            try await cluster.output(
+                of: "apply -f -",
+                input: "name: load\nspec: {shell: '\(script)'}"
+            )
+            _ = try await cluster.rota("job", "run", "load", "--wait")
+            // This ends when the log is closed.
+            _ = try await cluster.rota("run", "logs", "load", "--follow")
+        }
+        try await run("date; seq -f row%g 5; echo ::set rows=5")
+        try await run("date; seq -f row%g 7; echo ::set rows=7; echo Disk full; exit 3")
+
+        let found = try await cluster.output(of: "run search row")
+        #expect(found.matches(of: /load · (\w+)/).map(\.1) == ["failed", "succeeded"])
+        #expect(found.contains("  row3\n  and "))
+        #expect(try await cluster.items(of: "run search disk").isEmpty)
+        #expect(try await cluster.items(of: "run search disk -i --job load").count == 1)
+        #expect(
+            try await cluster.rota("run", "search", "row", "-n", "1").err.contains("raise --limit")
+        )
+
+        let diff = try await cluster.output(of: "run diff load")
+        #expect(diff.contains("rows: 5 → 7") && diff.hasSuffix("\n\n+ Disk full\n"))
+        #expect(try await cluster.document(of: "run diff load")["lines_complete"] as? Bool == true)
+        let token = try await cluster.output(of: "token add reader").trimmingCharacters(
+            in: .newlines
+        )
+        try await eventually("the failure has its last line") {
+            let list = try await cluster.ask("GET /v1/runs?said=1", at: "m1", token: token).text
+            return list.matches(of: /"said":"(.*?)"/).map(\.1) == ["Disk full"]
+        }
+
+        try await run("seq -f wrong%g 40000; exit 3")
+        let long = try await cluster.document(of: "run diff load")
+        let lines = (long["lines"] as? [[String: Any]])?.map { $0["l"] as? String }
+        #expect(lines == (39_951...40_000).map { "wrong\($0)" })
+        #expect(long["lines_complete"] as? Bool == false)
+    }
+}

@@ -1,0 +1,137 @@
+import API
+import CronEval
+import JobIndex
+import MemberAPI
+import TestSupport
+import Testing
+import Vocabulary
+@testable import Master
+
+@Suite struct `An agenda's table` {
+    private func hour(_ number: Int) -> Instant {
+        Instant(unixSeconds: 20_000 * 86_400 + Int64(number) * 3_600)
+    }
+
+    private func add(
+        _ name: String,
+        _ schedule: String,
+        to table: inout AgendaTable,
+        change: (inout Job) -> Void = { _ in }
+    ) throws {
+        var job = Job(spec: JobSpec(task: .shell(ShellTask(command: "true")), schedule: schedule))
+        change(&job)
+        table.add(
+            name,
+            job,
+            try Schedule(parsing: schedule, zone: "UTC", in: ZoneCatalog { _ in nil }, seed: name)
+        )
+    }
+
+    @Test func `takes out a window's beginning and not its end, and nothing twice`() throws {
+        var table = AgendaTable(hour(0)..<hour(8))
+        try add("a", "0 * * * *", to: &table) { job in
+            job.plannedPauses = [(2, 5), (3, 4), (4, 6)].map {
+                Pause(reason: "", since: hour($0), until: hour($1))
+            }
+        }
+        #expect(table.items.map(\.instants) == [[0, 1, 6, 7].map(hour)])
+        #expect(table.items.map { [$0.starts, $0.takenOut] } == [[4, 4]])
+    }
+
+    @Test func `counts a month of seconds, and has paused jobs last`() throws {
+        var table = AgendaTable(hour(0)..<hour(31 * 24))
+        try add("paused", "0 0 * * *", to: &table) { $0.pause = Pause(reason: "", since: hour(-1)) }
+        try add("second", "* * * * * *", to: &table)
+        try add("never", "0 0 1 1 *", to: &table)
+        #expect(
+            table.items.map { [$0.starts, $0.instants.count, $0.takenOut] } == [
+                [2_678_400, 50, 0], [0, 0, 31],
+            ]
+        )
+        #expect(table.isComplete)
+    }
+
+    @Test(arguments: [3, 5, 9]) func `keeps the first of too many, and says so`(count: Int) throws {
+        var table = AgendaTable(hour(0)..<hour(24), limit: 2)
+        for number in (1...count).reversed() {
+            try add("j\(number)", "0 \(number) * * *", to: &table)
+        }
+        #expect(table.items.map(\.job) == ["j1", "j2"] && !table.isComplete)
+    }
+}
+
+@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `The agenda` {
+    private let hourly: Value = ["shell": "true", "schedule": "0 * * * *"]
+
+    /// The hours of the day after tomorrow.
+    private func hours(_ desk: Desk) -> (Int64) -> Instant {
+        let day = desk.yard.master.parts.clock.now.unixSeconds / 86_400 + 2
+        return { Instant(unixSeconds: day * 86_400 + $0 * 3_600) }
+    }
+
+    @Test func `has a tenant's jobs with the followers that will run`() async throws {
+        try await Desk.with { desk in
+            let hour = hours(desk)
+            try await desk.save("job", "load", hourly)
+            try await desk.save("job", "theirs", hourly, in: "shop")
+            let followers: [(String, Value)] = [
+                ("sum", "load"), ("rescue", ["load": "failed"]), ("thank", "rescue"),
+                ("tidy", ["rescue": "ended"]), ("held", "sum"),
+            ]
+            for (name, after) in followers {
+                try await desk.save("job", name, ["shell": "true", "after": after])
+            }
+            await desk.done("job pause held")
+            try await desk.runs(1, of: "load", ending: .succeeded)
+            let agenda = try await desk.get("agenda?from=\(hour(0))&to=\(hour(3))")
+            #expect(agenda.column("job") == ["load"] && agenda.column("starts") == [3])
+            #expect(agenda.column("followers") == [["sum", "tidy"]] && agenda["complete"] == true)
+            #expect(agenda.column("usual_ms").first?.integer != nil)
+            for query in ["filter=name:sum", "from=\(hour(-99))&to=\(hour(-90))"] {
+                #expect(try await desk.get("agenda?" + query)["items"] == [])
+            }
+            for query in ["to=\(hour(800))", "to=\(hour(-99))", "filter=state:odd"] {
+                #expect(try await desk.yard.ask("GET", "/v1/agenda?" + query).status == 400)
+            }
+        }
+    }
+
+    @Test func `has windows, of which one can be taken back alone`() async throws {
+        try await Desk.with { desk in
+            let hour = hours(desk)
+            for name in ["a", "b"] { try await desk.save("job", name, hourly) }
+            await desk.done("job pause a b --reason now --for 1h")
+            for (reason, start) in [("disk", Int64(1)), ("net", 1), ("disk", 50)] {
+                await desk.done("job pause a b --reason \(reason) --from \(hour(start)) --for 2h")
+            }
+            func agenda(resuming body: Value? = nil) async throws -> Value {
+                if let body { _ = try await desk.yard.ask("POST", "/v1/jobs/a:resume", body) }
+                try await desk.catchUp()
+                return try await desk.get("agenda?from=\(hour(0))&to=\(hour(5))")
+            }
+            let both: Value = ["a", "b"]
+            let whole = try await agenda()
+            #expect(whole.column("taken_out") == [2, 2] && whole.column("starts") == [3, 3])
+            #expect(whole.column("reason", of: "windows") == ["now", "disk", "net", "disk"])
+            let parts = desk.yard.master.parts
+            let cut = PauseWindows(
+                of: try await parts.jobs(in: "default"),
+                at: parts.clock.now,
+                nameLimit: 3
+            )
+            #expect(cut.items.map(\.jobs) == [["a", "b"], ["a"]] && !cut.isComplete)
+            let steps: [(Value, [Value])] = [
+                (["from": .of(hour(1))], [both, both, both, both]),
+                (["planned": true, "from": .null], [both, both, both, both]),
+                (
+                    ["planned": true, "reason": "disk", "from": .of(hour(1))],
+                    [both, ["b"], both, both]
+                ),
+                (["planned": true, "reason": "disk"], [both, ["b"], both, ["b"]]),
+            ]
+            for (body, jobs) in steps {
+                #expect(try await agenda(resuming: body).column("jobs", of: "windows") == jobs)
+            }
+        }
+    }
+}

@@ -1,0 +1,149 @@
+import LockLease
+import RotaCLI
+import TestSupport
+import Testing
+import Vocabulary
+
+private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
+
+@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `The runs of many jobs` {
+    @Test(arguments: [2, 21]) func `are filtered, page after page`(jobs: Int) async throws {
+        try await Desk.with { desk in
+            for name in (0..<jobs).map({ "etl/\($0)" }) + ["other"] {
+                try await desk.save("job", name, plain)
+            }
+            _ = try await TestRuns(desk.yard).start(desk.yard.make("etl/0", tenant: "shop"))
+            let wanted =
+                try await desk.runs(3, of: "etl/0", ending: .succeeded)
+                + desk.runs(2, of: "etl/1", ending: .failed)
+            for _ in 0..<3 { try await desk.runs(200, of: "other", ending: .succeeded) }
+            var found: [Value] = []
+            var cursor: String? = ""
+            while let place = cursor {
+                let page = try await desk.get("runs?filter=name:etl/&limit=2&cursor=\(place)")
+                found += page.column("id")
+                cursor = page["next"]?.string
+            }
+            #expect(found == wanted.sorted(by: >).map(Value.string))
+            for query in ["state:failed", "etl&state=failed&said=1", "etl&job=etl/1"] {
+                #expect(
+                    try await desk.get("runs?filter=" + query).column("job") == ["etl/1", "etl/1"]
+                )
+            }
+            #expect(try await desk.get("runs?filter=etl&job=other")["items"] == [])
+        }
+    }
+
+    @Test func `are searched some at a time, and logs that are away are counted`() async throws {
+        try await Desk.with { desk in
+            try await desk.save("job", "a", plain)
+            _ = try await TestRuns(desk.yard).start(desk.yard.make("a", tenant: "shop"))
+            let ids = try await desk.runs(205, of: "a", ending: .failed)
+            let page = try await desk.get("runs:search?q=x")
+            #expect(page["searched"] == 200 && page["unread"] == 200)
+            #expect(page["next"] == .string(ids[5]) && page["items"] == [])
+            let told = await desk.done("run search x").errors
+            #expect(told.contains("Searched 205 runs, back to") && told.contains("205 logs could"))
+            #expect(
+                await desk.done("run search x --state lost").errors
+                    == "Searched 0 runs: found in 0.\n"
+            )
+            #expect(try await desk.yard.ask("GET", "/v1/runs:search?q=").status == 400)
+        }
+    }
+}
+
+@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A run's difference` {
+    @Test func `is to the last good one before it, also of a deleted job`() async throws {
+        try await Desk.with { desk in
+            try await desk.save("job", "a", plain)
+            let good = try await desk.runs(2, of: "a", ending: .succeeded)
+            for verb in ["pause", "resume"] { await desk.done("job \(verb) a") }
+            let same = try await desk.runs(1, of: "a", ending: .failed)[0]
+            await desk.done("job set a timeout=20m")
+            let bad = try await desk.runs(1, of: "a", ending: .failed)[0]
+            try await desk.runs(1, of: "a", ending: .succeeded)
+            #expect(try await desk.get("runs/\(good[0])/diff")["other"] == .null)
+            #expect(try await desk.get("runs/\(same)/diff")["changes"] == [])
+            #expect(await desk.done("run diff a \(same)").output.contains("version  3 → 4"))
+            await desk.done("job rm a --yes")
+            let diff = await desk.done("run diff \(bad) -o json").document
+            #expect(diff["other"]?["id"] == .string(good[1]) && diff["lines_complete"] == false)
+            #expect(
+                diff["changes"] == [["kind": "version", "name": "", "before": "1", "after": "4"]]
+            )
+            #expect(diff["edits"] == [#"timeout: (default) → "20m""#])
+        }
+    }
+
+    @Test func `is to the same part`() async throws {
+        try await Desk.with { desk in
+            try await desk.save("job", "a", ["shell": "true", "shards": 3])
+            let node = try await TestRuns(desk.yard)
+            for state in [RunState.succeeded, .failed] {
+                _ = try await desk.yard.ask("POST", "/v1/jobs/a/runs")
+                for _ in 0..<2 { try await node.finish(node.take(), as: state) }
+            }
+            let failed = try await desk.get("runs?state=failed")["items"]?.array ?? []
+            #expect(failed.count == 3)
+            for run in failed {
+                #expect(
+                    try await desk.get("runs/\(run.text("id"))/diff")["other"]?["shard"]
+                        == run["shard"]
+                )
+            }
+        }
+    }
+
+    @Test func `is to no other job or tenant, and shows no ping's address`() async throws {
+        try await Desk.with { desk in
+            let uuid = "5f0c9a7e-3b1d-4c62-a8e0-7d915b34c6f2"
+            try await desk.save(
+                "job",
+                "a",
+                ["ping": ["period": "1d", "uuid": .string(uuid)]]
+            )
+            try await desk.runs(1, of: "a", ending: .succeeded)
+            try await desk.save("job", "a", plain)
+            let bad = try await desk.runs(1, of: "a", ending: .failed)[0]
+            let text = await desk.done("run diff a").output
+            #expect(text.contains("ping") && !text.contains(uuid.prefix(8)))
+            for (name, tenant, status) in [("b", "default", 400), ("a", "shop", 404)] {
+                let other = try await TestRuns(desk.yard).start(
+                    desk.yard.make(name, tenant: tenant)
+                )
+                #expect(
+                    try await desk.yard.ask("GET", "/v1/runs/\(bad)/diff?with=\(other[0].run)")
+                        .status == status
+                )
+            }
+        }
+    }
+}
+
+@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A job's stats` {
+    @Test func `have every day, and the edits that were no pauses`() async throws {
+        try await Desk.with { desk in
+            try await desk.save("job", "a", plain)
+            #expect(try await desk.get("jobs/a/stats")["usual_ms"] == .null)
+            for line in ["pause a", "resume a", "set a timeout=20m"] {
+                await desk.done("job " + line)
+            }
+            try await desk.runs(2, of: "a", ending: .succeeded)
+            try await desk.runs(1, of: "a", ending: .failed)
+            let stats = await desk.done("job stats a --days 90 -o json").document
+            let days = stats.column("day", of: "days").compactMap(\.string)
+            #expect(Set(days).count == 90 && days == days.sorted())
+            #expect(stats.column("version", of: "edits") == [4])
+            #expect(stats["usual_ms"]?.integer != nil && stats["trend"] == .null)
+            let page = await desk.done("job stats a --days 5").output
+            for words in ["3, of which 1 failed", "···█", "last: version 4", "nobody is told"] {
+                #expect(page.contains(words))
+            }
+            await desk.done("job rm a --yes")
+            #expect(await desk.done("job stats a").output.contains("3, of which"))
+            #expect(await desk.rota("job stats b").code == .notFound)
+            #expect(try await desk.yard.ask("GET", "/v1/jobs/a/stats?days=91").status == 400)
+        }
+    }
+}

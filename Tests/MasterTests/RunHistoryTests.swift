@@ -1,0 +1,142 @@
+import API
+import Testing
+import Vocabulary
+@testable import Master
+
+private func day(_ number: Int) -> Instant { Instant(unixSeconds: Int64(20_000 + number) * 86_400) }
+
+private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunRecord {
+    RunRecord(
+        id: RunID("R\(number)"),
+        key: RunKey(job: UID("a"), instant: day(number)),
+        name: ObjectKey(tenant: "acme", kind: .job, name: "a"),
+        cause: .schedule,
+        fence: Fence(1),
+        revision: .zero,
+        node: NodeName("n1"),
+        session: SessionID(1),
+        state: state,
+        claimedAt: day(number),
+        finishedAt: day(number).advanced(by: .seconds(seconds))
+    )
+}
+
+@Suite struct `The durations of a job` {
+    /// One run a day, in `stretches` of so many days and milliseconds; edits make versions from 2.
+    private func trend(_ stretches: [(Int, Int64)], editedOn days: [Int] = []) -> String {
+        let times = stretches.flatMap { repeatElement($1, count: $0) }
+        let history = DurationHistory(
+            times.enumerated().map { .init(time: day($0), milliseconds: $1) }
+        )
+        let edits = days.enumerated().map { index, number in
+            JobStatsView.Edit { edit in
+                edit.version = Int64(index + 2)
+                edit.at = day(number)
+            }
+        }
+        let trend = history.trend(over: edits, from: day(0), at: day(times.count))
+        return trend.map { "\($0.percent) since \($0.version?.description ?? "a week")" } ?? "none"
+    }
+
+    @Test func `blame the edit at which they changed, and no later one`() {
+        #expect(trend([(15, 10_000), (15, 14_000)], editedOn: [6, 15, 18]) == "40 since 3")
+        #expect(trend([(15, 10_000), (7, 5_000)], editedOn: [15]) == "-50 since 2")
+    }
+
+    @Test func `compare the last week where no edit explains a change`() {
+        #expect(trend([(23, 10_000), (7, 20_000)], editedOn: [18]) == "100 since a week")
+    }
+
+    @Test func `have no trend from few runs, a small change, an outlier, or what is over`() {
+        #expect(trend([]) == "none")
+        #expect(trend([(15, 10_000), (4, 20_000)], editedOn: [15]) == "none")
+        #expect(trend([(15, 10_000), (15, 11_000)], editedOn: [15]) == "none")
+        #expect(trend([(15, 10), (15, 40)], editedOn: [15]) == "none")
+        #expect(trend([(29, 10_000), (1, 900_000)], editedOn: [15]) == "none")
+        #expect(trend([(10, 10_000), (15, 20_000), (3, 10_000)], editedOn: [10, 25]) == "none")
+    }
+
+    @Test func `are usually the median of the last good runs`() {
+        var mark = run(.succeeded, on: 50, seconds: 0)
+        mark.values.isMark = true
+        let others = [mark, run(.failed, on: 51)]
+        #expect(DurationHistory(runs: others).usual == nil)
+        let good = (1...30).map { run(.succeeded, on: $0, seconds: $0) }
+        #expect(DurationHistory(runs: others + good.reversed()).usual == 26_000)
+    }
+
+    @Test func `go by the good days of which no run is kept`() {
+        let days = (0..<9).map { number in
+            TotalsView { totals in
+                totals.day = CivilDate(daysSinceEpoch: Int64(20_000 + number))
+                totals.runs = 20
+                totals.failures = number < 2 ? 1 : 9
+                totals.duration.mean = number < 2 ? 7_000 : 50
+            }
+        }
+        #expect(DurationHistory(runs: [], days: days).usual == 7_000)
+        #expect(DurationHistory(runs: [run(.succeeded, on: 0)], days: days).usual == 1_000)
+    }
+}
+
+@Suite struct `Two runs` {
+    @Test(arguments: [
+        ("loaded 9 rows in 3s", "loaded 1,200 rows in 10.25s", false),
+        ("2026-12-01T06:00:00Z start", "2027-01-12T16:30:09.120Z start", false),
+        ("Mon Nov 30 06:00:00 UTC 2026", "Tue Dec  1 06:00:01 UTC 2026", false),
+        ("commit 9f3c1a", "commit ab07de", false),
+        ("01JD8ZQ4V0R6T3N5K7M9P2XWYB", "01JE0000V0R6T3N5K7M9P2XAAA", false),
+        ("done", " ", false), ("9 rows", "9 errors", true), ("bad", "dead", true),
+        ("read orders1.csv", "read users1.csv", true), ("完成 3", "失败 3", true),
+    ])
+    func `differ in a line by more than numbers`(old: String, new: String, differs: Bool) {
+        let places = RunDifference.newLines(
+            [Array(old.utf8), Array(new.utf8)],
+            beside: [Array(old.utf8)]
+        )
+        #expect(places == (differs ? [1] : []))
+    }
+
+    @Test func `differ in the values that one lacks or has otherwise`() {
+        var old = RunView(run(.succeeded, on: 0))
+        old.parameters = ["day": "mon", "same": "1"]
+        var new = old
+        #expect(RunDifference.changes(from: old, to: new).isEmpty)
+        old.results = ["rows": "3"]
+        new.node = NodeName("n2")
+        new.parameters["day"] = "tue"
+        new.givenResults = ["load.file": "a"]
+        #expect(
+            RunDifference.changes(from: old, to: new) == [
+                .init(.node, from: "n1", to: "n2"),
+                .init(.parameter, "day", from: "mon", to: "tue"),
+                .init(.given, "load.file", from: nil, to: "a"),
+                .init(.result, "rows", from: "3", to: nil),
+            ]
+        )
+    }
+}
+
+@Suite struct `A search's tally` {
+    @Test func `leaves the runs behind a full page to the next`() {
+        var tally = SearchTally(limit: 2)
+        for (number, count) in [1, nil, 0, 4, nil, 1].enumerated() {
+            tally.add(
+                run(.failed, on: number),
+                count.map { count in LogHitsView { $0.count = count } }
+            )
+        }
+        #expect(tally.found.map(\.run.id.text) == ["R0", "R3"])
+        #expect(tally.searched == 4 && tally.unread == 1 && tally.last?.id.text == "R3")
+    }
+
+    @Test func `is full of long lines before it is of runs`() {
+        var tally = SearchTally(limit: 50)
+        var lines = LogHitsView { $0.count = 1 }
+        lines.hits = [
+            Written(LogLineView { $0.text = String(repeating: "x", count: PageLimits.bytes / 4) })
+        ]
+        for number in 0..<5 { tally.add(run(.failed, on: number), lines) }
+        #expect(tally.searched == 2)
+    }
+}

@@ -1,0 +1,144 @@
+import Fields
+import Testing
+import Vocabulary
+@testable import Messages
+
+private let noon = Instant(unixSeconds: 20_000 * 86_400 + 43_200)
+private let job = ObjectKey(tenant: "acme", kind: .job, name: "billing/close")
+private let ladder: Value = [
+    ["after": "15m", "channel": "mail", "to": "bo@x.example"],
+    ["after": "30m", "channel": "mail", "to": "{{owner}}"],
+]
+
+private func at(minute: Int) -> Instant { noon.advanced(by: .seconds(60 * minute)) }
+
+private func rules(_ policy: [String: Value], in tenant: String = "acme") -> MessageRules {
+    var rules = MessageRules()
+    for (name, type) in ["ops": "slack", "mail": "mail"] {
+        rules.add(
+            ObjectKey(tenant: tenant, kind: .channel, name: name),
+            body: ["spec": ["type": .string(type)]]
+        )
+    }
+    let spec: Value = ["when": "failed", "channel": "ops"]
+    rules.add(
+        ObjectKey(tenant: tenant, kind: .policy, name: "all"),
+        body: ["spec": spec.with(policy)]
+    )
+    return rules
+}
+
+/// The courier's machine, with a failure of `job` at noon.
+private func machine(_ policy: [String: Value], owner: String = "ada@x.example") -> AlertMachine {
+    var incident = Incident(.init(.failed, of: job), since: noon, reason: "exit 1")
+    incident[.owner] = owner
+    incident.labels = ["Nightly"]
+    var machine = AlertMachine([incident])
+    machine.rules = rules(policy)
+    return machine
+}
+
+extension AlertMachine {
+    fileprivate mutating func told(minute: Int) -> [Message] {
+        tell(at: at(minute: minute), silences: []) { _, _ in 0 }
+    }
+}
+
+@Suite struct `The audience of a job` {
+    @Test(
+        arguments: [
+            ([:], true), (["jobs": "billing/*"], true), (["jobs": "billing"], false),
+            (["owner": "Ada"], true), (["owner": "ada"], false),
+            (["labels": "Nightly"], true), (["labels": ["Nightly", "db"]], false),
+            (["when": "late"], false),
+        ] as [([String: Value], Bool)]
+    )
+    func `is whom the courier tells`(policy: [String: Value], isTold: Bool) {
+        var machine = machine(policy, owner: "Ada")
+        var coverage = AlertCoverage(machine.rules)
+        let audience = machine.rules.audience(of: job, owner: "Ada", labels: ["Nightly"])
+        let isCovered = coverage.covers(job, owner: "Ada", labels: ["Nightly"])
+        #expect(audience.map(\.channel) == machine.told(minute: 0).map(\.address.channel))
+        #expect(audience.isEmpty != isTold && isCovered == isTold)
+    }
+
+    @Test func `adds up the waits of an escalation`() {
+        let audience = rules(["escalate": ladder, "after": 2]).audience(
+            of: job,
+            owner: "ada@x.example",
+            labels: []
+        )
+        #expect(audience.map(\.wait) == [.zero, .seconds(900), .seconds(2_700)])
+        #expect(audience.map(\.recipients) == [[], ["bo@x.example"], ["ada@x.example"]])
+        #expect(audience.map(\.failuresInARow) == [2, 2, 2])
+    }
+
+    @Test func `is nobody where mail goes to an owner without an address`() {
+        var coverage = AlertCoverage(rules(["channel": "mail", "to": "{{owner}}"]))
+        let covered = ["", "ada@x.example", "billing"].map {
+            coverage.covers(job, owner: $0, labels: [])
+        }
+        #expect(covered == [false, true, false])
+    }
+
+    @Test func `has nobody of another tenant`() {
+        #expect(rules([:], in: "shop").audience(of: job, owner: "", labels: []).isEmpty)
+    }
+}
+
+@Suite struct `The alerts of an incident` {
+    @Test(arguments: [
+        ("03:00-04:00", [15, 45]), ("12:10-13:00", [60, 90]), ("11:00-12:05", [5, 20, 50]),
+    ])
+    func `come when they were planned`(quiet: String, minutes: [Int]) throws {
+        var machine = machine(["escalate": ladder, "quiet": .string(quiet)])
+        _ = machine.told(minute: 0)
+        let incident = try #require(machine.incidents.values.first)
+        let planned = machine.rules.plannedAlerts(of: incident, at: at(minute: 1)) { _, _ in 0 }
+        let sent = (1...120).flatMap { machine.told(minute: $0) }
+        #expect(planned.map(\.at) == minutes.map(at))
+        #expect(planned.map(\.at) == sent.map(\.created))
+        #expect(planned.map(\.address) == sent.map(\.address))
+    }
+
+    @Test func `are not planned while its job is paused`() throws {
+        var machine = machine(["escalate": ladder])
+        _ = machine.told(minute: 0)
+        var incident = try #require(machine.incidents.values.first)
+        incident.isPaused = true
+        #expect(machine.rules.plannedAlerts(of: incident, at: noon) { _, _ in 0 }.isEmpty)
+    }
+
+    @Test func `are found again, also one that was given up`() throws {
+        var machine = machine(["escalate": ladder])
+        let sent = (0...20).flatMap { machine.told(minute: $0) }
+        try #require(sent.count == 2)
+        machine.unheard(sent[0], at: at(minute: 20))
+        let incident = try #require(machine.incidents.values.first)
+        #expect(Set(machine.rules.addressees(of: incident)) == Set(sent.map(\.address)))
+        #expect(incident.alertIDs(to: sent[0].address, count: 9).last == sent[0].id)
+        #expect(incident.alertIDs(to: sent[1].address, count: 1) == [sent[1].id])
+    }
+
+    @Test func `link to it while it is open, and else to its run`() throws {
+        let words = AlertWords(
+            language: nil,
+            origin: AlertOrigin(name: nil, console: "https://r.example")
+        )
+        let incident = Incident.example(in: "acme", at: noon)
+        let run = try #require(incident[.run])
+        let page = "https://r.example/#/incident/\(incident.id)?tenant=acme&job=report&run=\(run)"
+        #expect(words.document(of: incident, by: nil).links.map(\.value) == [page])
+        for document in [
+            words.end(of: incident), words.document(of: incident, by: nil, isNotice: true),
+        ] {
+            #expect(document.links.map(\.value) == ["https://r.example/#/run/\(run)?tenant=acme"])
+        }
+        let down = Incident(.init(.nodeDown, "n1", in: "acme"), since: noon, reason: "")
+        #expect(
+            words.document(of: down, by: nil).links.map(\.value) == [
+                "https://r.example/#/incident/\(down.id)?tenant=acme"
+            ]
+        )
+    }
+}
