@@ -118,7 +118,7 @@ enum Pausing {
             _ = try await session.api.get(Endpoints.planRetry(run.id, query: query))
             return false
         } catch {
-            guard error.answer?["code"]?.string == "instant-overtaken" else { return false }
+            guard error.answer?["code"]?.string == SteeredView.overtakenCode else { return false }
             session.note(
                 "  \(session.times.iso(instant)) is overtaken in its serial chain. "
                     + "To begin it anew: rota run retry \(run.id) --again"

@@ -81,4 +81,6 @@ package struct ApprovalRequest: Payload {
 extension SteeredView {
     /// The code of the refusal that is over once another instant has left the chain.
     package static let busyCode = "chain-busy"
+    /// And of the one that lasts, since another instant has been in it.
+    package static let overtakenCode = "instant-overtaken"
 }
