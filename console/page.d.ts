@@ -15,7 +15,7 @@ interface Props {
 /** Sets a view up, and returns what draws it. */
 type View = (name: string) => () => Child;
 
-/** What the master's tables say of a field of a job. */
+/** What the master's tables say of a field of a job, or of another object. */
 interface Described {
   /** The control that `editor/form.js` draws; a `group` has none but those of its fields. */
   form: string;
@@ -24,6 +24,11 @@ interface Described {
   isTask?: boolean;
   isTenantDefault?: boolean;
   words?: string[];
+  /** Whether it takes nothing but its words. */
+  isChoice?: boolean;
+  /** The types of channel that have it, if not all do, and those that need it. */
+  types?: string[];
+  neededBy?: string[];
   /** What leaving it out comes to. */
   standard?: unknown;
   example?: unknown;

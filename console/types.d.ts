@@ -128,7 +128,7 @@ declare namespace API {
     well_since?: string;
     /** In `/v1/attention`, as the rest: when it began. */
     since?: string;
-    /** Who was told, and who is next. */
+    /** Who was told, and who is next, if that is known. */
     notices?: Array<AttentionNotice>;
     /** How many jobs after it have not run for it. */
     not_run?: number;
@@ -592,6 +592,10 @@ declare namespace API {
     detail: string;
     /** What to type on the member's host; empty if all is well. */
     mend: string;
+    /** `detail` with its code and values, if it has any. */
+    detail_coded?: Reason;
+    /** `mend` with its code and values, if it has any. */
+    mend_coded?: Reason;
   }
   interface FindingPage {
     /** Those of this page. */

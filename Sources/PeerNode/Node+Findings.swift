@@ -27,7 +27,7 @@ extension NodeParts {
             ? .ok(.session, "it takes part in the race")
             : .fail(
                 .session,
-                "it has no session, and starts nothing",
+                Reasons.checks.noSession(),
                 mend: "journalctl -u rota-node"
             )
         return [session, await runnerFinding(), cgroupFinding()] + ruleFindings()
@@ -40,18 +40,27 @@ extension NodeParts {
         do throws(HostRuleError) {
             rule = try settings.host.readRule()
         } catch {
-            return [.fail(.settings, "every run fails here: \(error)", mend: "edit \(path)")]
+            return [
+                .fail(
+                    .settings,
+                    Reasons.checks.ruleBroken("\(error)"),
+                    mend: Reasons.checks.editFile(path)
+                )
+            ]
         }
         let users = Set(rule.tenants.values.flatMap(\.users)).sorted()
         let missing = users.filter { (try? HostUser.named($0)) == nil }.map { user in
-            Finding.fail(.settings, "\(path): there is no user \(user)", mend: "useradd \(user)")
+            Finding.fail(.settings, Reasons.checks.noUser(path, user), mend: "useradd \(user)")
         }
-        return missing + rule.gaps.map { .warn(.settings, "\(path): \($0)", mend: "edit \(path)") }
+        return missing
+            + rule.gaps.map {
+                .warn(.settings, "\(path): \($0)", mend: Reasons.checks.editFile(path))
+            }
     }
 
     private func runnerFinding() async -> Finding {
         guard await runner.isReady, !health.doubts.isRunnerSilent else {
-            return .fail(.runner, "its runner does not answer", mend: "journalctl -u rota-runner")
+            return .fail(.runner, Reasons.checks.runnerSilent(), mend: "journalctl -u rota-runner")
         }
         if let lag = await runner.lag {
             return lag.finding(at: settings.member.name, refusesRuns: await runner.refusesRuns)
@@ -61,21 +70,21 @@ extension NodeParts {
         }
         return .warn(
             .runner,
-            "its runner keeps the former program or settings until nothing runs",
-            mend: "rota node drain \(settings.member.name), and undrain it afterwards"
+            Reasons.checks.runnerOutdated(),
+            mend: Reasons.checks.drain(settings.member.name)
         )
     }
 
     private func cgroupFinding() -> Finding {
         func text(at path: String) -> String? { try? SavedText.oneLine(FileStore.read(path)) }
-        let mend = "run it by the units of the package rota-node"
+        let mend = Reasons.checks.useUnits()
         guard let group = text(at: RunnerPlace.cgroupFile(in: settings.member.dataFolder)) else {
-            return .warn(.cgroups, "runs have no cgroups: limits hold for each process", mend: mend)
+            return .warn(.cgroups, Reasons.checks.noCgroups(), mend: mend)
         }
         guard text(at: group + "/cgroup.subtree_control")?.contains("memory") == true else {
             return .warn(
                 .cgroups,
-                "memory is limited for each process, not for a whole run",
+                Reasons.checks.noMemoryController(),
                 mend: mend
             )
         }

@@ -67,6 +67,7 @@ extension NodeSettings {
         var all = plain
         all[ServedTenants.tag] = served.tagValue
         // Or a rule that was taken while the node ran would keep it from starting again.
-        return GossipSettings.canCarry(all) ? all : plain
+        let choices = [all.merging(member.pingTags) { $1 }, all]
+        return choices.first { GossipSettings.canCarry($0) } ?? plain
     }
 }

@@ -21,6 +21,29 @@ import Vocabulary
             """
         try expectGolden(text, named: "../../../console/editor/described.js")
     }
+
+    @Test func `is what the tables of the other objects with a form say`() throws {
+        let kinds = [ManifestKind.channel, .policy, .template, .pool].map { kind in
+            let shape = kind.shape.choices[0]
+            let lines = ConsoleField.all(of: shape.mergedFields).map { field in
+                var field = field
+                if case .variants(key: _, let variants) = shape { field.variants = variants }
+                return "  " + field.line
+            }
+            return "  \(kind.rawValue): {\n\(lines.joined(separator: "\n"))\n  },"
+        }
+        let text = """
+            // Generated from the tables of fields; do not edit. To renew it: make generated
+
+            /** @type {Record<string, Record<string, Described>>} */
+            // prettier-ignore
+            export default {
+            \(kinds.joined(separator: "\n"))
+            };
+
+            """
+        try expectGolden(text, named: "../../../console/editor/described-objects.js")
+    }
 }
 
 /// A field as `Described` in `console/page.d.ts` has it.
@@ -33,6 +56,8 @@ private struct ConsoleField {
     /// With dots, and `*` for any entry of a list or map.
     let path: String
     let field: FieldDescription
+    /// Those of the mapping that it stands in.
+    var variants: [Shape.Variant] = []
 
     /// These fields and all that stand in them, each before those that it holds.
     static func all(of fields: [FieldDescription], below prefix: String = "") -> [Self] {
@@ -47,6 +72,9 @@ private struct ConsoleField {
 
     var line: String {
         let short: String? = if case .field(let name) = field.shortForm { name } else { nil }
+        let types = types { _ in true }
+        let needing = self.types { $0.presence == .required }
+        let isChoice = field.shape.choices.allSatisfy { if case .word = $0 { true } else { false } }
         let members: KeyValuePairs<String, Value?> = [
             "form": .string(
                 short == nil ? Self.form(of: field.shape.withoutFileReferences) : "group"
@@ -55,14 +83,22 @@ private struct ConsoleField {
             "isTask": TaskKind(rawValue: path).map { _ in true },
             "isTenantDefault": field.traits.contains(.tenantDefault) ? true : nil,
             "words": words.isEmpty ? nil : .of(words),
+            "isChoice": isChoice ? true : nil,
+            "types": types.count == variants.count ? nil : .of(types),
+            "neededBy": needing.isEmpty ? nil : .of(needing),
             "standard": field.standard,
             "example": field.example,
-            "help": .string(field.help.filter { $0 != "`" }),
+            "help": .string(field.help),
         ]
         let written = members.compactMap { name, value in
             value.map { "\(name): \(JSON.printable($0))" }
         }
         return "  '\(path)': { \(written.joined(separator: ", ")) },"
+    }
+
+    /// The words of the variants that have it so.
+    private func types(where holds: (FieldDescription) -> Bool) -> [String] {
+        variants.filter { $0.fields.contains { $0.name == path && holds($0) } }.map(\.word)
     }
 
     /// What can be offered as it is: no form such as `allow(N)`, but an example of one.

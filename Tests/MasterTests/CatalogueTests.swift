@@ -28,7 +28,7 @@ import Workers
         Refusals.messages, Refusals.nodes, Refusals.objects, Refusals.people, Refusals.queries,
         Refusals.requests, Refusals.restores, Refusals.routes, Refusals.search, Refusals.signIn,
         Refusals.starts, Refusals.tenants, Refusals.timers, Refusals.workers,
-        Reasons.courier, Reasons.due,
+        Reasons.checks, Reasons.courier, Reasons.due,
         Reasons.endings, Reasons.faults, Reasons.fields, Reasons.general, Reasons.incidents,
         Reasons.jobs,
         Reasons.messages, Reasons.obstacles, Reasons.omissions, Reasons.remedies, Reasons.requests,

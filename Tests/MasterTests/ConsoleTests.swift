@@ -19,6 +19,16 @@ import Vocabulary
         #expect(paths.count == ConsoleFiles.current.contents.count)
     }
 
+    @Test func `its page names what the overview needs, and no other view's scripts`() {
+        let files = ConsoleFiles.current
+        let named = Set(files.firstNeeded)
+        #expect(named.isSubset(of: files.contents.keys))
+        #expect(named.isSuperset(of: ["style/base.css", "views/overview.js", "logic/troubles.js"]))
+        #expect(
+            named.isDisjoint(with: ["views/job.js", "editor/described.js", "chinese/texts.js"])
+        )
+    }
+
     @Test func `its page needs a session, and takes a proxy's path as text`() async throws {
         let yard = try await ClusterYard()
         #expect(try await Browser(yard).send("GET", "/").header("location") == "/sign-in")

@@ -53,6 +53,7 @@ export const toSignIn = () => location.assign(`${prefix}/sign-in${location.hash}
  * @throws {Problem}
  */
 export async function send(method, route, body, { query, version, accept } = {}) {
+  const askedIn = tenant();
   const isText = typeof body === 'string';
   const headers = new Headers({
     Accept: accept ?? 'application/json',
@@ -82,6 +83,9 @@ export async function send(method, route, body, { query, version, accept } = {})
   if (method !== 'GET' && !query?.dry_run) edited = answer.headers.get('Rota-Revision') ?? edited;
   const skew = Date.parse(answer.headers.get('Date') ?? '') - Date.now();
   if (Math.abs(skew - clock.skew) > 3000) clock.skew = skew;
+  // Whoever waits for this answer would take the next step in the other tenant.
+  if (query?.tenant === undefined && tenant() !== askedIn)
+    throw new Problem({ detail: t`The page has left ${askedIn}, so nothing more is done there.` });
   return accept || !text ? text : JSON.parse(text);
 }
 

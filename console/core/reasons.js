@@ -14,7 +14,7 @@ export const PLACE = /\{([a-z_]+)(?::(length|word))?(?:\/([^}]*))?\}/g;
 const UNITS = { d: DAY, h: HOUR, m: MINUTE, s: 1000, ms: 1 };
 
 /** @param {string} duration As in `1h30m`. */
-const milliseconds = duration =>
+export const milliseconds = duration =>
   [...duration.matchAll(/(\d+)([a-z]+)/g)].reduce((sum, [, count, unit]) => sum + Number(count) * UNITS[unit], 0);
 
 /**

@@ -97,11 +97,13 @@ export function lengthText(milliseconds, units = 2) {
 }
 
 /**
- * `in 5 min`, `2 h ago`.
+ * `in 5 min`, `2 h ago`; if `isExact`, `in 1 h 59 min`.
  * @param {string} instant
  */
-export function distanceText(instant) {
+export function distanceText(instant, isExact = false) {
   const ahead = Date.parse(instant) - now();
-  const length = lengthText(Math.abs(ahead), 1);
+  const length = lengthText(Math.abs(ahead), isExact && Math.abs(ahead) >= HOUR ? 2 : 1);
   return Math.abs(ahead) < 1000 ? t`now` : ahead > 0 ? t`in ${length}` : t`${length} ago`;
 }
+
+export const zoneNames = () => ['UTC', ...Intl.supportedValuesOf('timeZone')];

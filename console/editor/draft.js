@@ -14,13 +14,14 @@ export class Draft {
   /**
    * @param {Job | undefined} base The version that is edited.
    * @param {Mapping} spec
+   * @param {string} subject Keeps it apart from other drafts of this tab.
    */
-  constructor(base, spec) {
+  constructor(base, spec, subject = base?.name ?? '') {
     this.base = base;
     this.name = base?.name ?? '';
     this.spec = expanded(spec);
     this.uuid = randomUUID();
-    this.key = `draft ${tenant()} ${this.name}`;
+    this.key = `draft ${tenant()} ${subject}`;
     Object.assign(this, JSON.parse(sessionStorage.getItem(this.key) ?? '{}'));
   }
 

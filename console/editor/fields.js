@@ -1,6 +1,6 @@
 // The fields of a job as the console shows them: what their tables say, in the places that the layout gives.
 
-import { t } from '../core/texts.js';
+import { language, t } from '../core/texts.js';
 import described from './described.js';
 import * as layout from './layout.js';
 import { valueText } from './typing.js';
@@ -8,7 +8,8 @@ import { valueText } from './typing.js';
 /**
  * @typedef {[path: string, label: string, form?: string | string[], hint?: string, more?: More]} Field A list as form
  *   offers its words.
- * @typedef {{ help?: string, inner?: Field[], isAlsoGroup?: boolean }} More `inner`: the fields of its entries.
+ * @typedef {Partial<Described> & import('./layout.js').Own & { inner?: Field[], isAlsoGroup?: boolean }} More `inner`:
+ *   the fields of its entries.
  * @typedef {import('./layout.js').Placed} Placed
  */
 
@@ -30,21 +31,27 @@ export const editablePaths = fields =>
  * @param {string} [entry] Where those stand that are wanted, if they are the fields of an entry.
  * @returns {Field[]}
  */
-const completed = (placed, fields, entry) =>
+export const completed = (placed, fields, entry) =>
   placed
     .filter(([path]) => (entry ? path.startsWith(entry) : !isOfEntry(path)))
     .map(([path, label, own]) => {
-      const { form, words, hint, standard, example, help } = { hint: undefined, ...fields[path], ...own };
+      const all = { hint: undefined, ...fields[path], ...own };
+      const { form, words, hint, standard, example } = all;
       const isAlsoGroup = Object.keys(fields).some(other => other.startsWith(`${path}.`) && !isOfEntry(other));
       // Of named entries only a name is asked for, and a group's example is not for its own control.
       const shown = ['texts', 'entries'].includes(form) ? Object.keys(Object(example)) : example;
-      const sample = isAlsoGroup ? '' : valueText(shown, form);
+      const isProse = language !== 'en' && /[a-z]{2} [a-z]{2}/.test(valueText(shown, form));
+      const sample = isAlsoGroup || isProse ? '' : valueText(shown, form);
       return [
         path.slice(entry?.length),
         label,
         form === 'text' && words ? words : form,
         hint ?? (standard === undefined ? sample && t`e.g. ${sample}` : valueText(standard, form)),
-        { help, isAlsoGroup, inner: form === 'entries' ? completed(placed, fields, `${path}.*.`) : undefined },
+        {
+          ...all,
+          isAlsoGroup,
+          inner: ['entries', 'rows'].includes(form) ? completed(placed, fields, `${path}.*.`) : undefined,
+        },
       ];
     });
 

@@ -1,12 +1,13 @@
 // Fields of a spec as controls, and as facts to read.
 
-import { h } from '../core/dom.js';
+import { h, redraw } from '../core/dom.js';
 import { said } from '../core/reasons.js';
 import { language, t } from '../core/texts.js';
-import { button, facts, field, input, select } from '../parts/elements.js';
+import { button, checkbox, facts, field, input, select } from '../parts/elements.js';
 import { ask } from '../parts/overlays.js';
+import { loadNames, namesOf } from './names.js';
 import { changedLines, expanded, isMapping, valueAt, withValue } from './spec.js';
-import { needsYAML, typedValue, valueText } from './typing.js';
+import { completions, factText, needsYAML, typedValue, valueText } from './typing.js';
 
 /** @typedef {import('./fields.js').Field} Field */
 
@@ -22,6 +23,46 @@ export function valueOf([name, , , , more], spec) {
 
 const yamlNote = () => h('small', t`Change this in YAML.`);
 
+/** @type {Record<string, string> | undefined} */
+const chineseHelp = language === 'zh' ? (await import('../chinese/help.js')).default : undefined;
+
+/** @param {string} [help] With backticks around names and values. */
+function helpNote(help) {
+  const text = help && (chineseHelp?.[help.replaceAll('`', '')] ?? help);
+  return (
+    text &&
+    h(
+      'small',
+      text.split('`').map((piece, index) => (index % 2 ? h('code', piece) : piece)),
+    )
+  );
+}
+
+/**
+ * Buttons that add one of the tenant's secrets to those of a job.
+ * @param {unknown} value
+ * @param {(value: unknown) => unknown} change
+ */
+function secretOffers(value, change) {
+  const own = isMapping(value) ? value : {};
+  const variable = (/** @type {string} */ name) => name.toUpperCase().replace(/\W|^(?=\d)/g, '_');
+  const unused = namesOf('secrets').filter(name => !(variable(name) in own));
+  return h(
+    '.row.offers',
+    { mounted: () => loadNames('secrets').then(redraw) },
+    unused.map(name => button(`+ ${name}`, () => change({ ...own, [variable(name)]: `secret:${name}` }), '.chip')),
+  );
+}
+
+/**
+ * What is typed in the control that has the focus, which may be more than its value.
+ * @param {string} name
+ */
+function typedIn(name) {
+  const { activeElement: box } = document;
+  return box instanceof HTMLInputElement && box.name === name ? box.value : '';
+}
+
 /**
  * @param {Field} described
  * @param {unknown} value
@@ -29,44 +70,104 @@ const yamlNote = () => h('small', t`Change this in YAML.`);
  * @param {Child} fault
  * @param {string} prefix Keeps the controls of different entries apart.
  */
-function control([path, label, form = 'text', hint, more], value, change, fault, prefix) {
+function control([path, label, form = 'text', hint, more = {}], value, change, fault, prefix) {
   const name = prefix + path;
-  const words = Array.isArray(form) ? form : [];
   const kind = Array.isArray(form) ? 'text' : form;
   const readonly = needsYAML(value, kind);
   const draft = valueText(value, form);
+  const offer = () => more.names && loadNames(more.names, typedIn(name).split(',').pop());
+  const words = more.names ? completions(typedIn(name), namesOf(more.names)) : Array.isArray(form) ? form : [];
   /** @type {Props} */
   const props = {
     key: name,
     name,
     draft,
     placeholder: hint ?? words[0],
-    // The tables' help is in English only.
-    title: language === 'en' && more?.help,
     readonly,
     'aria-invalid': Boolean(fault),
     spellcheck: 'false',
-    oninput: ({ target }) => change(typedValue(target.value, kind)),
+    oninput: ({ target }) => Promise.all([change(typedValue(target.value, kind)), offer()]),
+    ...(more.names && { onfocus: offer }),
   };
-  const element =
-    kind === 'flag'
-      ? select(props, [
-          ['', t`Default`],
-          ['true', t`Yes`],
-          ['false', t`No`],
-        ])
-      : ['code', 'map', 'lines'].includes(kind) || draft.includes('\n')
-        ? h('textarea', props)
-        : h('input', { ...props, autocomplete: 'off', list: words.length > 0 && `words-${name}` });
+  const labelled = (/** @type {Child} */ element) =>
+    field(label, element, fault || (readonly ? yamlNote() : helpNote(more.help)));
+  const wordText = (/** @type {string} */ word) => ({ true: t`Yes`, false: t`No` })[word] ?? word;
+  if (kind === 'flag' || more.isChoice) {
+    const unset = more.standard === undefined ? '–' : t`Default: ${wordText(String(more.standard))}`;
+    const options = new Set(['', ...(kind === 'flag' ? ['true', 'false'] : words), draft]);
+    return labelled(
+      select(
+        props,
+        [...options].map(word => [word, word ? wordText(word) : unset]),
+      ),
+    );
+  }
+  if (['code', 'map', 'lines'].includes(kind) || draft.includes('\n'))
+    return [labelled(h('textarea', props)), more.names && secretOffers(value, change)];
+  const list = (more.names || words.length > 0) && `words-${name}`;
   return [
-    field(label, element, fault || (readonly && yamlNote())),
-    words.length > 0 &&
+    labelled(h('input', { ...props, autocomplete: 'off', list })),
+    list &&
       h(
         'datalist',
-        { id: `words-${name}` },
+        { id: list },
         words.map(word => h('option', word)),
       ),
   ];
+}
+
+/**
+ * Any of a field's words.
+ * @param {Field} described
+ * @param {any} value
+ * @param {(words: string[]) => unknown} change
+ * @param {Child} fault
+ */
+function ticks([, label, , , more = {}], value, change, fault) {
+  const { words = [], wordText = String } = more;
+  /** @type {string[]} */
+  const ticked = [value ?? []].flat();
+  const tick = (/** @type {string} */ word) =>
+    checkbox(wordText(word), {
+      checked: ticked.includes(word),
+      onchange: ({ target }) => change(target.checked ? [...ticked, word] : ticked.filter(other => other !== word)),
+    });
+  return h('fieldset.ticks', h('legend', label), words.map(tick), fault);
+}
+
+/**
+ * A list of mappings, each with the controls of its fields.
+ * @param {Field} described
+ * @param {Mapping[]} items
+ * @param {(items: Mapping[] | undefined) => unknown} change
+ * @param {Child} fault
+ */
+function listedEntries([path, label, , , more], items, change, fault) {
+  /** @type {(index: number, ...others: Mapping[]) => unknown} */
+  const replace = (index, ...others) => {
+    const next = [...items.slice(0, index), ...others, ...items.slice(index + 1)];
+    return change(next.length ? next : undefined);
+  };
+  return h(
+    '.entries',
+    { key: path, role: 'group', 'aria-label': label },
+    h(
+      '.row',
+      h('span', label, helpNote(more?.help)),
+      button(t`Add`, () => replace(items.length, {})),
+    ),
+    items.map((item, index) =>
+      h(
+        '.entry',
+        controls(more?.inner ?? [], item, next => replace(index, next), undefined, `${path}.${index}.`),
+        h(
+          '.row',
+          button(t`Remove`, () => replace(index)),
+        ),
+      ),
+    ),
+    fault,
+  );
 }
 
 /**
@@ -141,15 +242,38 @@ export const controls = (fields, spec, change, problem, prefix = '') =>
       const value = valueOf(described, spec);
       // One key in its box would erase the whole mapping. The place stays, so that its neighbours keep their focus.
       if (value === undefined && Object.keys(valueAt(spec, path) ?? {}).length) return h('span', { hidden: true });
+      // And one key in a field of a template would erase the name that stands in its place.
+      if (path.some((_, depth) => typeof valueAt(spec, path.slice(0, depth)) === 'string'))
+        return h('span', { hidden: true });
       const set = (/** @type {unknown} */ next) => change(withValue(spec, path, next));
       const found =
         value !== undefined &&
         problem?.errors.find(({ pointer }) => `${pointer}/`.includes(`/spec/${path.join('/')}/`));
       const fault = found && h('small.bad.fault', said(found));
+      if (form === 'ticks') return ticks(described, value, set, fault);
+      if (form === 'rows') return listedEntries(described, value ?? [], set, fault);
       return form === 'texts' || form === 'entries'
         ? namedEntries(described, isMapping(value) ? value : {}, set, fault)
         : control(described, value, set, fault, prefix);
     }),
+  );
+
+/**
+ * Fields behind their title, with the number of those that are written.
+ * @param {string} title
+ * @param {Field[]} fields
+ * @param {Mapping} spec
+ * @param {(fields: Field[]) => Child} show
+ */
+export function folded(title, fields, spec, show) {
+  const count = fields.filter(field => valueOf(field, spec) !== undefined).length;
+  return fields.length > 0 && h('details', h('summary', title, count > 0 && h('span.chip', count)), show(fields));
+}
+
+/** @param {API.ProblemFault[]} faults Of one manifest that was applied on trial. */
+export const faultLines = faults =>
+  faults.map(({ pointer, ...fault }) =>
+    h('.refusal', `${pointer.replace(/^#\/items\/0\/(spec\/)?/, '').replaceAll('/', '.')}: ${said(fault)}`),
   );
 
 /**
@@ -164,7 +288,7 @@ export const specFacts = (fields, spec) =>
       const value = valueOf(described, expanded(spec));
       if (form === 'texts' && isMapping(value))
         return [label, Object.entries(value).map(([name, text]) => h('details', h('summary', name), h('code', text)))];
-      const text = valueText(value, form);
+      const text = factText(value, form);
       return [label, text && h('code', text)];
     }),
   );

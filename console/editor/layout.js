@@ -1,23 +1,29 @@
 // What is the console's own about a job's fields: their labels and places. `described.js` has all else.
 
 import { t } from '../core/texts.js';
+import { zoneNames } from '../core/time.js';
 
 /**
- * @typedef {[path: string, label: string, own?: { form?: string, words?: string[], hint?: string }]} Placed `own` is
- *   for the few fields whose control is more than their table can say.
+ * @typedef {[path: string, label: string, own?: Own]} Placed
+ * @typedef {object} Own For the few fields whose control is more than their table can say.
+ * @property {string} [form]
+ * @property {string[]} [words]
+ * @property {(word: string) => string} [wordText]
+ * @property {string} [hint]
+ * @property {string} [names] The route of the things that it names.
  */
 
 /**
- * @param {string} path Of a message's template.
+ * @param {string} prefix Where a template stands, with its dot.
  * @returns {Placed[]}
  */
-const templateParts = (path, worded = (/** @type {string} */ label) => label) => [
-  [`${path}.title`, worded(t`Title`)],
-  [`${path}.text`, worded(t`Body`), { form: 'code' }],
-  [`${path}.code`, worded(t`Code`), { form: 'code' }],
-  [`${path}.fields`, worded(t`Labelled values`)],
-  [`${path}.links`, worded(t`Links`)],
-  [`${path}.people`, worded(t`People to call`)],
+export const templateParts = (prefix, worded = (/** @type {string} */ label) => label) => [
+  [`${prefix}title`, worded(t`Title`)],
+  [`${prefix}text`, worded(t`Text`), { form: 'code' }],
+  [`${prefix}code`, worded(t`Code`), { form: 'code' }],
+  [`${prefix}fields`, worded(t`Labelled values`)],
+  [`${prefix}links`, worded(t`Links`)],
+  [`${prefix}people`, worded(t`People to call`)],
 ];
 
 /**
@@ -27,7 +33,7 @@ const templateParts = (path, worded = (/** @type {string} */ label) => label) =>
 export const tasks = () => ({
   shell: {
     label: t`Command`,
-    main: 2,
+    main: 1,
     fields: [
       ['shell.command', t`Command`],
       ['shell.script', t`Or a script, with its #! line`],
@@ -74,18 +80,18 @@ export const tasks = () => ({
   },
   message: {
     label: t`Message`,
-    main: 4,
+    main: 5,
     fields: [
-      ['message.channel', t`Channel`],
+      ['message.channel', t`Channel`, { names: 'channels' }],
       ['message.to', t`Recipients`],
-      ...templateParts('message.template').slice(0, 2),
+      ...templateParts('message.template.').slice(0, 2),
+      ['message.template', t`Or a template by name`, { names: 'templates' }],
       ['message.attach', t`Attach the rows as`],
       ['message.key', t`Once for each`],
       ['message.private', t`Keep the text out of the log`],
-      ['message.template', t`Or a template by name`],
-      ...templateParts('message.template').slice(2),
-      ...templateParts('message.template.languages.en', label => t`${label}, in English`),
-      ...templateParts('message.template.languages.zh', label => t`${label}, in Chinese`),
+      ...templateParts('message.template.').slice(2),
+      ...templateParts('message.template.languages.en.', label => t`${label}, in English`),
+      ...templateParts('message.template.languages.zh.', label => t`${label}, in Chinese`),
     ],
   },
   sql: {
@@ -148,7 +154,7 @@ export const tasks = () => ({
 /** @returns {Placed[]} */
 export const timing = () => [
   ['schedule', t`Schedule`, { form: 'schedule', hint: t`weekdays at 9:30, or cron text` }],
-  ['time_zone', t`Time zone`, { words: ['UTC', ...Intl.supportedValuesOf('timeZone')] }],
+  ['time_zone', t`Time zone`, { words: zoneNames() }],
 ];
 
 /** @returns {[title: string, fields: Placed[]][]} */
@@ -156,11 +162,11 @@ export const sections = () => [
   [
     t`Other jobs, parts and parameters`,
     [
-      ['after', t`After`, { form: 'after', hint: 'load, rates=ended' }],
+      ['after', t`After`, { form: 'after', hint: 'load, rates=ended', names: 'jobs' }],
       ['within', t`Wait for them up to`],
       ['serial', t`One due time in its chain at a time`],
       ['shards', t`Parts: a number, or nodes`],
-      ['pool', t`Pool`],
+      ['pool', t`Pool`, { names: 'pools' }],
       ['priority', t`Priority`],
       ['parameters', t`Parameters`],
       ['parameters.*.type', t`Type`],
@@ -178,7 +184,7 @@ export const sections = () => [
       ['timers.keep', t`Keep ended timers for`],
       ['timers.deadline', t`Timers expire after`],
       ['hook.verify', t`Signature of the webhook`],
-      ['hook.secret', t`Its secret`],
+      ['hook.secret', t`Its secret`, { names: 'secrets' }],
       ['hook.header', t`Header with the token`],
       ['hook.key', t`What names a delivery`],
       ['hook.only', t`Only requests with`],
@@ -189,8 +195,8 @@ export const sections = () => [
   [
     t`Calendars and clock changes`,
     [
-      ['calendar.only', t`Only on days of calendar`],
-      ['calendar.except', t`Except on days of calendars`],
+      ['calendar.only', t`Only on days of calendar`, { names: 'calendars' }],
+      ['calendar.except', t`Except on days of calendars`, { names: 'calendars' }],
       ['calendar.shift', t`Move other days`],
       ['jitter', t`Jitter`],
       ['dst.gap', t`When clocks skip its time`],
@@ -216,10 +222,10 @@ export const sections = () => [
   [
     t`Nodes and secrets`,
     [
-      ['where.nodes', t`Nodes`],
+      ['where.nodes', t`Nodes`, { names: 'nodes' }],
       ['route', t`Who goes first`],
       ['where.tags', t`Tags of nodes`],
-      ['secrets', t`Secrets`],
+      ['secrets', t`Secrets`, { names: 'secrets' }],
     ],
   ],
   [

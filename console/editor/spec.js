@@ -133,3 +133,10 @@ export function randomUUID() {
  */
 export const withPingUUID = (spec, before, uuid) =>
   isMapping(spec.ping) && !spec.ping.uuid && !before?.ping ? withValue(spec, ['ping', 'uuid'], uuid) : spec;
+
+/**
+ * The spec for a copy of a job, which must not answer at the address of the original's pings.
+ * @param {Mapping} spec
+ * @returns {Mapping}
+ */
+export const copyOf = spec => (spec.ping?.uuid ? withValue(spec, ['ping', 'uuid'], undefined) : spec);

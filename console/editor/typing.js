@@ -77,6 +77,40 @@ export function needsYAML(value, form) {
   const items = Object.values(value);
   if (items.some(item => typeof item === 'object' || /[\r\n]/.test(item))) return true;
   if (form === 'after' || !items.length) return false;
-  const plain = (/** @type {any} */ whole) => JSON.stringify(Object.entries(whole ?? {}).flat().map(String));
+  const plain = (/** @type {any} */ whole) =>
+    JSON.stringify(
+      Object.entries(whole ?? {})
+        .flat()
+        .map(String),
+    );
   return plain(typedValue(valueText(value, form), form)) !== plain(value);
+}
+
+/**
+ * A value to be read and not typed: each mapping in it has a line, without braces.
+ * @param {unknown} value
+ * @param {string | string[]} [form]
+ */
+export function factText(value, form) {
+  if (typeof value !== 'object' || !Object.values(value ?? {}).some(isMapping)) return valueText(value, form);
+  /** @type {(item: unknown) => string} */
+  const line = item =>
+    isMapping(item)
+      ? Object.entries(item)
+          .map(([name, inner]) => `${name} ${line(inner)}`)
+          .join(' · ')
+      : valueText(item);
+  return Object.entries(value ?? {})
+    .map(([name, item]) => (Array.isArray(value) ? line(item) : `${name}: ${line(item)}`))
+    .join('\n');
+}
+
+/**
+ * What a list that is being typed may become: its last word is one of the `names` that it does not have yet.
+ * @param {string} typed
+ * @param {string[]} names
+ */
+export function completions(typed, names) {
+  const [before = ''] = /^.*, */.exec(typed) ?? [];
+  return names.filter(name => !listOf(before).includes(name)).map(name => before + name);
 }

@@ -1,71 +1,31 @@
 // What people do to one job or to many, and how it is undone.
 
-import { Problem, get, path, problemOf, send } from '../core/api.js';
+import { Problem, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
-import { refresh } from '../core/feed.js';
-import { go, may, tenant } from '../core/place.js';
+import { may, tenant } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { fromWall } from '../core/time.js';
 import { listOf } from '../editor/typing.js';
-import { button, checkbox, field, input, link, select, sentence, time } from './elements.js';
+import { button, checkbox, field, input, jobsText, link, namesText, select } from './elements.js';
 import { ask, notify } from './overlays.js';
+import { begin } from './steering.js';
+import { perform } from './steps.js';
 
 /**
  * @typedef {(method: string, suffix: string, body?: Mapping, version?: number) => Promise<any>} Call A request about
  *   one job.
  */
-/** @typedef {() => Promise<any>} Step It may answer the step that undoes it. */
 
-/** @param {number} count */
-export const jobsText = count => (count === 1 ? t`1 job` : t`${count} jobs`);
 /** @param {Job[]} jobs */
 const subject = jobs => (jobs.length === 1 ? jobs[0].name : jobsText(jobs.length));
 
-const NAMES_SHOWN = 20;
 /** @param {Job[]} jobs */
-function namesText(jobs) {
-  const names = jobs
-    .slice(0, NAMES_SHOWN)
-    .map(job => job.name)
-    .join(', ');
-  return jobs.length > NAMES_SHOWN ? t`${names}, and ${jobs.length - NAMES_SHOWN} more` : names;
-}
+const jobNames = jobs => namesText(jobs.map(job => job.name));
 /**
  * Names what a question is about, unless its title does: a selection may be out of sight.
  * @param {Job[]} jobs
  */
-const named = jobs => jobs.length > 1 && h('p.quiet', namesText(jobs));
-
-/**
- * Takes steps, three at a time; a refusal stops none of the others.
- * @param {Step[]} steps
- * @param {(jobs: string) => string} done
- */
-async function perform(steps, done) {
-  /** @type {Problem[]} */
-  const problems = [];
-  const [outcomes, rest] = [/** @type {any[]} */ ([]), steps.values()];
-  await Promise.all(
-    [1, 2, 3].map(async () => {
-      for (const step of rest) {
-        await step().then(
-          outcome => outcomes.push(outcome),
-          error => problems.push(problemOf(error)),
-        );
-        if (outcomes.length % 50 === 49) notify(t`${outcomes.length} of ${steps.length}`);
-      }
-    }),
-  );
-  if (!outcomes.length) throw problems[0];
-  const back = outcomes.filter(outcome => outcome instanceof Function);
-  const refused =
-    problems.length > 0 && h('small.bad', t`${problems.length} refused: ${sentence(problems[0].reason)}`);
-  notify(
-    [done(jobsText(outcomes.length)), refused],
-    back.length ? () => perform(back, jobs => t`Undone for ${jobs}`) : undefined,
-  );
-  refresh();
-}
+const named = jobs => jobs.length > 1 && h('p.quiet', jobNames(jobs));
 
 /**
  * @param {Job[]} jobs
@@ -127,36 +87,6 @@ export function start({ name, spec }) {
   if (!spec.parameters) return begin(route);
   const inputs = () => Object.entries(spec.parameters).map(([name, parameter]) => parameterControl(name, parameter));
   return ask(t`Start ${name}`, inputs, t`Start`, parameters => begin(route, { parameters }));
-}
-
-/**
- * Gives the run's instant its next attempt; where that would repeat a success, it first says what would run.
- * @param {Run} run
- */
-export async function startAgain(run) {
-  const route = path`runs/${run.id}:retry`;
-  if (run.state !== 'succeeded' || run.parts?.failed) return begin(route);
-  const { following, paused } = await get(path`runs/${run.id}/retry-plan`, { again: true });
-  ask(
-    t`Run ${run.job} once more for the same due time?`,
-    () => [
-      h('p', time(run.instant)),
-      following.length > 0 && h('p', t`These follow: ${following.join(', ')}`),
-      paused.length > 0 && h('p', t`These are paused, and are passed over: ${paused.join(', ')}`),
-    ],
-    t`Start`,
-    () => begin(route, {}, { again: true }),
-  );
-}
-
-/**
- * Orders a start, and shows its run.
- * @param {string} route
- */
-async function begin(route, body = {}, query = {}) {
-  const { run, instant, job: name } = await send('POST', route, body, { query: { wait: '3s', ...query } });
-  if (run) go('run', run);
-  else notify([t`The start waits.`, ' ', link(t`Why?`, 'why', name, { at: instant })]);
 }
 
 /** @param {Job[]} jobs */
@@ -225,15 +155,16 @@ const endPauses = (jobs, reasons, done) =>
  * Where pauses have several reasons, it asks which are over.
  * @param {Job[]} jobs
  */
-function resume(jobs) {
+export function resume(jobs) {
   const reasons = [...new Set(jobs.flatMap(pausesOf).map(part => part.reason))];
+  if (!reasons.length) return notify([t`It is not paused now.`, ' ', link(t`Windows`, 'schedule')]);
   if (reasons.length < 2) return endPauses(jobs, reasons, count => t`Resumed ${count}`);
   const choice = (/** @type {string} */ reason, /** @type {number} */ index) =>
     checkbox(
       h(
         'div',
         reason || t`No reason given`,
-        jobs.length > 1 && h('div.quiet', namesText(jobs.filter(job => pausesFor(job, [reason]).length))),
+        jobs.length > 1 && h('div.quiet', jobNames(jobs.filter(job => pausesFor(job, [reason]).length))),
       ),
       { name: String(index) },
     );

@@ -1,99 +1,143 @@
 // A graph of jobs, with what became of one instant. The master says where each job stands.
 
-import { path, send } from '../core/api.js';
+import { get, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { address, may } from '../core/place.js';
 import { t } from '../core/texts.js';
-import { button, card, sentence, time } from './elements.js';
+import { lengthText } from '../core/time.js';
+import { commonPrefix, edgePath } from '../logic/graph.js';
+import { button, card, linkButton, namesText, sentence, time } from './elements.js';
 import { ask } from './overlays.js';
-import { icon, partsText, runState, stateText, tone } from './states.js';
+import { icon, lengthOf, partsText, runState, stateText, tone } from './states.js';
+import { planLines } from './steering.js';
+
+/** @typedef {API.GraphStep} Step */
+
+/** In narrower columns names would break into shreds. */
+const LEAST_COLUMN_PX = 140;
+/** The widest content of a card, and what the page and the card take of the window, as in the style sheet. */
+const CARD_PX = 1184;
+const MARGINS_PX = 84;
+
+/** @param {Step[]} steps */
+const columnCount = steps => Math.max(...steps.map(step => step.column)) + 1;
 
 /**
- * @typedef {{ name: string, after: Record<string, string>, column: number, row: number, state?: string, note?: string,
- *   note_coded?: Coded[], run?: Run, parts?: Mapping }} Step
+ * Whether the graph can be drawn in so much of the page's width.
+ * @param {Step[]} steps
  */
+export const fitsIn = (steps, share = 1) =>
+  columnCount(steps) * LEAST_COLUMN_PX <= share * Math.min(CARD_PX, innerWidth - MARGINS_PX);
 
-/** In pixels, as in the style sheet. */
-const [WIDTH, HEIGHT, COLUMN, ROW] = [176, 52, 224, 68];
+/** @param {Step} step */
+export const stepState = ({ run, state }) => (run?.approval ? runState(run) : (state ?? 'new'));
+/** @param {Step} step */
+export const stepNote = ({ note, note_coded }) => note_coded?.map(sentence).join('; ') ?? sentence(note ?? '');
 
-/**
- * @param {Step} from
- * @param {Step} to
- */
-function edge(from, to) {
-  const [start, end, fromY, toY] = [
-    from.column * COLUMN + WIDTH,
-    to.column * COLUMN,
-    from.row * ROW + HEIGHT / 2,
-    to.row * ROW + HEIGHT / 2,
-  ];
-  const bend = end - (COLUMN - WIDTH) / 2;
-  return h('path', {
-    d: `M${start} ${fromY}C${bend} ${fromY} ${bend} ${toY} ${end} ${toY}`,
-    'stroke-dasharray': to.after[from.name] !== 'succeeded' && 4,
-  });
-}
-
-/**
- * @param {Step} step
- * @param {string} instant
- * @param {string} current
- */
-function box({ name, after, column, row, state, note, note_coded, run, parts }, instant, current) {
-  const href = run ? address('run', run.id) : state ? address('why', name, { at: instant }) : address('job', name);
-  const style = { left: `${column * COLUMN}px`, top: `${row * ROW}px` };
-  const shown = run?.approval ? runState(run) : state;
-  const title = note_coded?.map(sentence).join('; ') ?? sentence(note || name);
-  return h(
-    'a.line',
-    { key: name, href, style, title, 'aria-current': name === current },
-    icon(shown ?? 'new'),
-    h(
-      'div',
-      h('b.clipped', name),
-      h('small.clipped', parts ? partsText(parts) : shown && stateText(shown)),
-      column > 0 && h('span.unseen', t`After`, ' ', Object.keys(after).join(', ')),
-    ),
+/** @param {Step} step */
+export function stepText(step) {
+  const { run, parts, state } = step;
+  if (parts) return partsText(parts);
+  if (run && state === 'succeeded') return [h('span.unseen', stateText(state), ' '), lengthText(lengthOf(run))];
+  return (
+    state && [
+      stateText(stepState(step)),
+      run && !run.approval && state !== 'waiting' && ` · ${lengthText(lengthOf(run))}`,
+    ]
   );
 }
 
 /**
- * Nothing for a job that stands alone.
- * @param {{ instant: string, over: boolean, items: Step[] } | undefined} graph
- * @param {string} current
+ * The graph, or an indented list where that does not fit.
+ * @param {Step[]} steps
+ * @param {(step: Step) => Props} propsOf With `href` a box is a link, otherwise a button.
  */
-export function chain(graph, current) {
-  if (!graph || (graph.items.length < 2 && !graph.items[0].parts)) return null;
-  const { instant, over, items } = graph;
-  const [width, height] = [
-    Math.max(...items.map(step => step.column)) * COLUMN + WIDTH,
-    Math.max(...items.map(step => step.row)) * ROW + HEIGHT,
-  ];
-  const run = items.find(step => step.run)?.run;
-  const steer = (/** @type {string} */ verb, /** @type {string} */ label) =>
-    run &&
-    may('operator') &&
-    button(label, () =>
-      ask(
-        label,
-        () => time(instant),
-        label,
-        () => send('POST', path`runs/${run.id}/tree:${verb}`),
+export function graphPicture(steps, propsOf) {
+  const prefix = commonPrefix(steps.map(step => step.name));
+  const columns = columnCount(steps);
+  const rows = Math.max(...steps.map(step => step.row)) + 1;
+  const isList = !fitsIn(steps);
+  const box = (/** @type {Step} */ step) => {
+    const props = propsOf(step);
+    const before = Object.keys(step.after).map(name => name.slice(name.startsWith(prefix) ? prefix.length : 0));
+    return h(
+      props.href ? 'a.line.box' : 'button.line.box',
+      {
+        key: step.name,
+        title: stepNote(step) || step.name,
+        style: { '--column': step.column, '--row': step.row },
+        ...props,
+      },
+      icon(stepState(step)),
+      h(
+        'span',
+        h('b', step.name.slice(prefix.length)),
+        h('small', stepText(step)),
+        before.length > 0 && h(isList ? 'small' : 'small.unseen', t`after ${before.join(', ')}`),
       ),
     );
+  };
+  const edges = (/** @type {Step} */ to) =>
+    steps
+      .filter(from => Object.hasOwn(to.after, from.name))
+      .map(from => h('path', { d: edgePath(from, to), 'stroke-dasharray': to.after[from.name] !== 'succeeded' && 4 }));
+  return [
+    prefix && h('small', `${prefix}…`),
+    h(
+      isList ? '.chain.indented' : '.chain.drawn',
+      { style: { '--columns': columns } },
+      !isList &&
+        h(
+          'svg',
+          { viewBox: `0 0 ${columns * 100} ${rows * 100}`, preserveAspectRatio: 'none', 'aria-hidden': true },
+          steps.map(edges),
+        ),
+      steps.map(box),
+    ),
+  ];
+}
+
+/**
+ * The buttons that act on a whole instant.
+ * @param {API.Graph} graph
+ */
+export function chainButtons({ over, items }) {
+  const run = items.find(step => step.run)?.run;
+  if (!run || !may('operator')) return null;
+  const going = items.filter(({ state }) => state === 'running' || state === 'waiting').map(({ name }) => name);
+  /** @type {(label: string, verb: string, content: Child) => void} */
+  const steer = (label, verb, content) =>
+    ask(
+      label,
+      () => [time(run.instant), content],
+      label,
+      () => send('POST', path`runs/${run.id}/tree:${verb}`),
+    );
+  const retry = async () =>
+    steer(t`Retry what failed`, 'retry', planLines(await get(path`runs/${run.id}/retry-plan`, { graph: true })));
+  return [
+    !over &&
+      button(t`Kill all`, () => steer(t`Kill all`, 'kill', h('p', t`These end, or do not start: ${namesText(going)}`))),
+    items.some(({ state = '' }) => ['bad', 'held'].includes(tone(state))) && button(t`Retry what failed`, retry),
+  ];
+}
+
+/**
+ * The chain on the page of one of its jobs or runs; nothing for a job that stands alone.
+ * @param {API.Graph | undefined} graph
+ * @param {string} current
+ */
+export function chainCard(graph, current) {
+  if (!graph || graph.items.length < 2) return null;
+  const at = graph.instant;
   return card(
     t`Chain`,
-    h(
-      '.chain',
-      h(
-        'svg',
-        { width, height, 'aria-hidden': true },
-        items.map(to => items.filter(from => Object.hasOwn(to.after, from.name)).map(from => edge(from, to))),
-      ),
-      items.map(step => box(step, instant, current)),
-    ),
-    instant && time(instant),
-    !over && steer('kill', t`Kill all`),
-    items.some(({ state = '' }) => ['bad', 'held'].includes(tone(state))) && steer('retry', t`Retry what failed`),
+    graphPicture(graph.items, ({ name, run, state }) => ({
+      href: run ? address('run', run.id) : state ? address('why', name, { at }) : address('job', name),
+      'aria-current': name === current,
+    })),
+    at && time(at),
+    chainButtons(graph),
+    linkButton(t`Open the chain`, 'chain', current, { at }),
   );
 }

@@ -4,12 +4,16 @@ import { h } from '../core/dom.js';
 import { address, choice, choose } from '../core/place.js';
 import { hinted, said } from '../core/reasons.js';
 import { t } from '../core/texts.js';
-import { clock, distanceText, isZone, timeText, wall } from '../core/time.js';
+import { clock, distanceText, fromWall, isZone, timeText, wall } from '../core/time.js';
 
 /**
  * @template Value
  * @typedef {import('../core/live.js').Live<Value>} Live
  */
+
+const NAMES_SHOWN = 20;
+/** After so long without a key, what is typed goes to the master. */
+export const TYPING_MS = 250;
 
 /**
  * @param {Child} label
@@ -28,8 +32,36 @@ export const link = (label, ...where) => h('a', { href: address(...where) }, lab
  * @param {Parameters<typeof address>} where
  */
 export const linkButton = (label, ...where) => h('a.button', { href: address(...where) }, label);
+/**
+ * @param {Child} label
+ * @param {Parameters<typeof address>} where
+ */
+export const primaryLink = (label, ...where) => h('a.button.primary', { href: address(...where) }, label);
+/**
+ * A name that leads to its page; on a narrow screen it breaks after its slashes.
+ * @param {string} view
+ * @param {string} name
+ */
+export const nameLink = (view, name) =>
+  h(
+    'a.name',
+    { href: address(view, name), title: name },
+    name.split(/(?<=\/)/).map((piece, index) => [index > 0 && h('wbr'), piece]),
+  );
 /** @param {string} name */
-export const jobLink = name => h('a.name', { href: address('job', name), title: name }, name);
+export const jobLink = name => nameLink('job', name);
+/** @param {number} count */
+export const jobsText = count => (count === 1 ? t`1 job` : t`${count} jobs`);
+
+/**
+ * The first of some names, and how many more there are.
+ * @param {string[]} names
+ */
+export function namesText(names, count = names.length) {
+  const shown = names.slice(0, NAMES_SHOWN);
+  return count > shown.length ? t`${shown.join(', ')}, and ${count - shown.length} more` : shown.join(', ');
+}
+
 /**
  * @param {Child} title
  * @param {Child[]} actions
@@ -181,14 +213,44 @@ export function narrow(list, choices, delayMs = 0) {
  * @param {string} name
  * @param {string} label
  */
-export const filterBox = (list, name, label, placeholder = label) =>
+export const filterBox = (list, name, label, placeholder = label, delayMs = 30) =>
   h('input', {
     type: 'search',
     'aria-label': label,
     placeholder,
     value: choice(name),
-    oninput: e => narrow(list, { [name]: e.target.value }, 30),
+    oninput: e => narrow(list, { [name]: e.target.value }, delayMs),
   });
+
+/**
+ * A box whose time, in the chosen zone, narrows a list.
+ * @param {Live<any>} list
+ * @param {string} name
+ * @param {string} label
+ */
+export const timeBox = (list, name, label) =>
+  h('input', {
+    type: 'datetime-local',
+    'aria-label': label,
+    min: '1970-01-02T00:00',
+    max: '2199-12-31T00:00',
+    draft: Date.parse(choice(name)) ? wall(choice(name)).slice(0, 16) : '',
+    onchange: ({ target }) =>
+      target.value && target.validity.valid && narrow(list, { [name]: fromWall(target.value) }, TYPING_MS),
+  });
+
+/**
+ * A card with a table, or with what the things are for while there are none.
+ * @template {Mapping} Row
+ * @param {Live<Row[]>} list
+ * @param {string} purpose
+ * @param {(false | [Child, (row: Row) => Child, string?])[]} columns
+ */
+export const listCard = (list, purpose, columns) =>
+  h(
+    '.card',
+    loaded(list, rows => (rows.length ? table(rows, columns) : empty(purpose))),
+  );
 
 /**
  * Returns what draws the buttons that page through `list`.

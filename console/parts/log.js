@@ -37,6 +37,21 @@ export class Log {
     this.marked = marked;
   }
 
+  /** A short log is drawn whole on a narrow screen, so that its lines can wrap. */
+  get #wraps() {
+    return innerWidth < 700 && this.#rows.length <= MARGIN_LINES && !this.held.start && this.held.next >= this.held.end;
+  }
+
+  /**
+   * Where a log that wraps has to stand, if it follows or is to show its marked line.
+   * @param {boolean} hasTarget
+   */
+  #wrappedTop(hasTarget) {
+    /** @type {HTMLElement | null} */
+    const marked = this.#box.querySelector('[aria-current]');
+    return this.follows ? this.#box.scrollHeight : hasTarget ? (marked?.offsetTop ?? 0) : this.#box.scrollTop;
+  }
+
   /** @param {HTMLElement} box */
   async #open(box) {
     this.#box = box;
@@ -67,7 +82,11 @@ export class Log {
         [this.#problem, this.#rows] = [problem, unfolded(this.held.lines, this.#folded)];
         const index = this.follows ? this.#rows.length : this.#rows.findIndex(line => line.o >= anchor);
         draw();
-        const wanted = index * LINE_PX + (target === undefined ? scrollTop % LINE_PX : -3 * LINE_PX);
+        const wanted = this.#wraps
+          ? target === 0
+            ? 0
+            : this.#wrappedTop(target !== undefined)
+          : index * LINE_PX + (target === undefined ? scrollTop % LINE_PX : -3 * LINE_PX);
         if (wanted !== scrollTop) this.#box.scrollTop = wanted;
         this.#top = Math.floor(this.#box.scrollTop / LINE_PX);
         draw();
@@ -159,11 +178,16 @@ export class Log {
             mounted: this.#open.bind(this),
             onscroll: () => this.#scrolled(),
           },
-          h(
-            '.lines',
-            { style: { height: `${this.#rows.length * LINE_PX}px`, 'padding-top': `${first * LINE_PX}px` } },
-            this.#rows.slice(first, first + DRAWN_LINES).map(line => this.#line(line)),
-          ),
+          this.#wraps
+            ? h(
+                '.lines.wrapped',
+                this.#rows.map(line => this.#line(line)),
+              )
+            : h(
+                '.lines',
+                { style: { height: `${this.#rows.length * LINE_PX}px`, 'padding-top': `${first * LINE_PX}px` } },
+                this.#rows.slice(first, first + DRAWN_LINES).map(line => this.#line(line)),
+              ),
           !held.end &&
             !this.#problem &&
             empty(held.isComplete ? t`It has printed nothing.` : t`Nothing printed so far.`),

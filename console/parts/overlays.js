@@ -59,11 +59,12 @@ export function undoLast() {
  * Shows a text that the master tells only once.
  * @param {string} title
  * @param {string} secret
+ * @param {Child} [note]
  */
-export function reveal(title, secret) {
+export function reveal(title, secret, note) {
   ask(
     title,
-    () => [h('p', t`It is shown only this once.`), h('pre', secret)],
+    () => [h('p', t`It is shown only this once.`), h('pre', secret), note],
     t`Copy`,
     () => navigator.clipboard.writeText(secret),
   );

@@ -3,8 +3,9 @@
 import { h } from '../core/dom.js';
 import { address } from '../core/place.js';
 import { t } from '../core/texts.js';
-import { lengthText, now, timeText } from '../core/time.js';
-import { jobLink, link, table, time } from './elements.js';
+import { isZone, lengthText, now, timeText, wall } from '../core/time.js';
+import { foldedParts } from '../logic/shards.js';
+import { link, sentence, table, time } from './elements.js';
 
 /**
  * Tone, shape and word.
@@ -23,6 +24,10 @@ const STATES = {
   returned: ['quiet', 'M11 8H5l2.5-2.5', () => t`No worker took it`],
   'not-run': ['quiet', 'M5 11l6-6', () => t`Not run`],
   waiting: ['quiet', 'M4.5 8v.1M8 8v.1M11.5 8v.1', () => t`Waiting`],
+  done: ['good', 'M4.5 8.5l2.5 2.5 4.5-5.5', () => t`Done`],
+  cancelled: ['quiet', 'M5 11l6-6', () => t`Cancelled`],
+  expired: ['bad', 'M8 4v4.5h3.5', () => t`Expired`],
+  warning: ['held', 'M8 4v4.5M8 11.5v.1', () => t`Warning`],
   new: ['quiet', 'M8 8v.1', () => t`Not run yet`],
 };
 
@@ -49,7 +54,7 @@ export function jobState({ status: { open_runs, paused, last } }) {
 export const runState = run => (run.approval ? 'needs-approval' : run.state);
 /** @param {Mapping} parts How many there are, have ended and have failed. */
 export const partsText = ({ count, ended, failed }) =>
-  failed ? t`${failed} of ${count} failed` : t`${ended} of ${count} ended`;
+  failed ? t`${failed} of ${count} parts failed` : t`${ended} of ${count} parts ended`;
 /**
  * In milliseconds, so far.
  * @param {BriefRun} run
@@ -85,15 +90,25 @@ export function outcomeText(run) {
   return run.exit ? t`Failed with exit ${value} after ${length}` : t`Failed after ${length}`;
 }
 
+/**
+ * A run's outcome, which leads to it. `isFolded`: a part stands for all of its instant, and leads to one that failed.
+ * @param {Run} run
+ */
+export function outcomeLink(run, isFolded = true) {
+  const parts = isFolded && run.parts;
+  if (parts) return h('.line', icon(parts.state), link(partsText(parts), 'run', parts.failed_run ?? run.id));
+  return h('.line', icon(runState(run)), link(outcomeText(run), 'run', run.id));
+}
+
 /** @param {Run} run */
-export function causeText(run) {
+export function causeText(run, isFolded = false) {
   /** @type {Record<string, string>} */
   const texts = {
     schedule: t`Its schedule`,
     manual: t`${run.cause_detail}, by hand`,
     retry: t`A retry`,
     after: t`The jobs before it`,
-    part: t`Part ${run.shard}`,
+    part: isFolded && run.parts ? t`In parts` : t`Part ${run.shard}`,
     'catch-up': t`Catching up`,
     'node-loss': t`The loss of a node`,
     queued: t`Its turn in the queue`,
@@ -133,11 +148,44 @@ export function bars(runs) {
 }
 
 /** @param {Run[]} runs */
-export const runTable = (runs, namesJob = false) =>
-  table(runs, [
-    [t`Outcome`, run => h('.line', icon(runState(run)), link(outcomeText(run), 'run', run.id))],
-    namesJob && [t`Job`, run => jobLink(run.job)],
+export const runTable = (runs, isFolded = true) =>
+  table(isFolded ? foldedParts(runs) : runs, [
+    [t`Outcome`, run => outcomeLink(run, isFolded)],
     [t`Started`, run => time(run.claimed)],
     [t`Node`, run => run.node, '.wide'],
-    [t`Started by`, causeText, '.wide'],
+    [t`Started by`, run => causeText(run, isFolded), '.wide'],
   ]);
+
+/** @param {string[]} states */
+export const stateLegend = states => states.map(state => h('span', h(`i.mark.${tone(state)}`), stateText(state)));
+
+/**
+ * Shape and word for each state of a message.
+ * @returns {Record<API.Message['state'], [string, string]>}
+ */
+export const deliveryLooks = () => ({
+  waiting: ['waiting', t`Waiting`],
+  sending: ['running', t`Being sent`],
+  sent: ['succeeded', t`Sent`],
+  refused: ['failed', t`Refused`],
+  expired: ['expired', t`Expired`],
+  unknown: ['warning', t`Perhaps sent`],
+  withdrawn: ['cancelled', t`Withdrawn`],
+});
+
+/** @param {API.Message['state'] | API.MessageTry['outcome']} state */
+export const deliveryLook = state =>
+  state === 'later' ? ['warning', t`Not taken`] : (deliveryLooks()[state] ?? ['new', state]);
+
+/**
+ * A job's schedule in words, with its zone where the reader's clocks differ.
+ * @param {Job} job
+ */
+export function scheduleText({ spec, status: { words, words_coded, next } }) {
+  const text = sentence(words_coded ?? words);
+  const zone = spec?.time_zone ?? 'UTC';
+  const at = next ?? now();
+  const differs =
+    spec?.schedule && !/^@(every|at)|( \*){4}$/.test(spec.schedule) && isZone(zone) && wall(at, zone) !== wall(at);
+  return differs && !text.includes(zone) ? `${text} (${zone})` : text;
+}

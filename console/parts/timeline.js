@@ -8,9 +8,9 @@ import { choice } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { MINUTE, iso, lengthText, now, offset, timeText, wall } from '../core/time.js';
 import { card, empty, jobLink, link, loaded, narrow, switcher } from './elements.js';
-import { briefText, icon, lengthOf, runMark, stateText } from './states.js';
+import { briefText, icon, lengthOf, runMark, runState, stateLegend } from './states.js';
 
-/** @typedef {{ name: string, runs: BriefRun[], starts: number[] }} Row */
+/** @typedef {{ name: string, runs: Run[], starts: number[] }} Row */
 
 const [ROWS, RUNS, STARTS] = [12, 150, 100];
 const SPANS = [6, 60, 360, 1440];
@@ -76,7 +76,14 @@ function chart(rows) {
       ),
       h('span.busy', { style: { left: at(present) } }, t`now`),
     ),
-    rows.map(row => h('.lane', { key: row.name }, h('.line', icon(row.runs[0]?.state), jobLink(row.name)), track(row))),
+    rows.map(row =>
+      h(
+        '.lane',
+        { key: row.name },
+        h('.line', icon(row.runs[0] && (row.runs[0].parts?.state ?? runState(row.runs[0]))), jobLink(row.name)),
+        track(row),
+      ),
+    ),
   );
 }
 
@@ -104,13 +111,9 @@ export function timeline() {
   const legend = () =>
     h(
       '.row.legend',
-      [
-        ['good', 'succeeded'],
-        ['bad', 'failed'],
-        ['held', 'killed'],
-        ['busy', 'running'],
-      ].map(([look, state]) => h('span', h(`i.mark.${look}`), stateText(state))),
+      stateLegend(['succeeded', 'failed', 'killed', 'running']),
       h('span', h('i.coming'), t`To come`),
+      h('span', t`Jobs that run, start next, or ran last`),
       link(t`All runs`, 'runs'),
     );
   return () =>

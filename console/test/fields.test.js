@@ -2,10 +2,13 @@
 
 import { deepEqual, equal, ok } from 'node:assert/strict';
 import { test } from 'node:test';
+import help from '../chinese/help.js';
 import { speak } from '../core/texts.js';
+import objects from '../editor/described-objects.js';
 import described from '../editor/described.js';
 import { allFields, arranged, editablePaths, tenantDefaults } from '../editor/fields.js';
 import * as layout from '../editor/layout.js';
+import { objectForm, objectLayouts } from '../editor/object-layout.js';
 import { needsYAML, typedValue, valueText } from '../editor/typing.js';
 
 const placed = () =>
@@ -70,6 +73,49 @@ test('what a control would change by itself is left to YAML', () => {
   ];
   for (const [value, form] of values) ok(needsYAML(value, form), JSON.stringify(value));
   equal(needsYAML('\n\tone \n\ntwo\n', 'code'), false);
+});
+
+test('the layouts of the other objects name every field once', () => {
+  for (const [kind, fields] of Object.entries(objects)) {
+    const { main, folds } = objectLayouts[kind]();
+    const paths = [...main, ...folds.flatMap(([, list]) => list)].map(([path]) => path);
+    deepEqual(
+      paths.sort(),
+      Object.keys(fields)
+        .filter(path => fields[path].form !== 'group')
+        .sort(),
+    );
+  }
+});
+
+test('a channel shows what its type needs, and hides only what it neither takes nor has', () => {
+  const paths = fields => fields.map(([path]) => path);
+  const folded = spec => objectForm('channel', spec).folds.flatMap(({ fields }) => paths(fields));
+  ok(paths(objectForm('channel', { type: 'mail' }).main).includes('from'));
+  ok(!folded({ type: 'mail' }).includes('from') && folded({ type: 'slack' }).includes('from'));
+  ok(!folded({ type: 'slack' }).includes('body') && folded({ type: 'slack', body: '' }).includes('body'));
+});
+
+test('a policy that names its template has no fields for one of its own', () => {
+  const paths = spec => objectForm('policy', spec).folds.flatMap(({ fields }) => fields.map(([path]) => path));
+  ok(paths({}).includes('template.title'));
+  deepEqual(
+    paths({ template: 'brief' }).filter(path => path.startsWith('template')),
+    ['template'],
+  );
+});
+
+test('the help of every field has its translation', () => {
+  const fields = [described, ...Object.values(objects)].flatMap(Object.values).filter(({ form }) => form !== 'group');
+  const english = new Set(fields.map(field => field.help.replaceAll('`', '')));
+  deepEqual(
+    [...english].filter(text => !help[text]),
+    [],
+  );
+  deepEqual(
+    Object.keys(help).filter(text => !english.has(text)),
+    [],
+  );
 });
 
 // The language cannot be set back, so this one comes last.

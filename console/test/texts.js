@@ -5,7 +5,7 @@ import { readFileSync, readdirSync } from 'node:fs';
 const root = new URL('..', import.meta.url);
 
 export const texts = new Set(
-  ['core', 'parts', 'editor', 'views']
+  ['core', 'logic', 'parts', 'editor', 'views']
     .flatMap(folder =>
       readdirSync(new URL(folder, root)).map(file => readFileSync(new URL(`${folder}/${file}`, root), 'utf8')),
     )

@@ -22,7 +22,7 @@ import { ask, dismiss, reveal } from '../parts/overlays.js';
 
 /** @param {string} role */
 const roleText = role =>
-  ({ reader: t`Reader`, operator: t`Operator`, editor: t`Editor`, admin: t`Admin` })[role] ?? '–';
+  ({ reader: t`Reader`, operator: t`Operator`, editor: t`Editor`, admin: t`Admin`, worker: 'Worker' })[role] ?? '–';
 /**
  * @param {string} label
  * @param {string} name
@@ -94,7 +94,9 @@ function removeUser({ name, roles, cluster_role }, route) {
       if (!tokens?.length) return;
       ask(t`Deleted ${name}`, () =>
         listing(
-          revoke ? t`These tokens that ${name} has made are taken back:` : t`These tokens that ${name} has made still work:`,
+          revoke
+            ? t`These tokens that ${name} has made are taken back:`
+            : t`These tokens that ${name} has made still work:`,
           tokens.map(token => `${token.name} · ${token.id} · ${rightText(token.role, token.tenant)}`),
         ),
       );
@@ -149,7 +151,7 @@ const addToken = () =>
     t`New token`,
     () => [
       input(t`Name`, 'name', { required: true }),
-      roleField(t`Role`, 'role', 'reader', ROLES),
+      roleField(t`Role`, 'role', 'reader', [...ROLES, 'worker']),
       input(t`Ends after (optional)`, 'ttl', { placeholder: '90d' }),
       input(t`Only for this app (optional)`, 'app'),
       mayOnCluster('admin') && checkbox(t`All tenants`, { name: 'tenant', value: '*' }),

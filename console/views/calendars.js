@@ -7,7 +7,6 @@ import { choice, go, may } from '../core/place.js';
 import { language, t } from '../core/texts.js';
 import { DAY, iso, now, wall } from '../core/time.js';
 import { controls, specFacts } from '../editor/form.js';
-import { jobsText } from '../parts/actions.js';
 import {
   button,
   card,
@@ -16,6 +15,7 @@ import {
   heading,
   input,
   jobLink,
+  jobsText,
   link,
   loaded,
   narrow,

@@ -3,21 +3,18 @@
 import { Problem, get, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
-import { go, tenant } from '../core/place.js';
-import { said } from '../core/reasons.js';
+import { choice, go, tenant } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { clock } from '../core/time.js';
 import { Draft } from '../editor/draft.js';
 import { jobForm } from '../editor/fields.js';
-import { controls, valueOf } from '../editor/form.js';
+import { controls, faultLines, folded } from '../editor/form.js';
 import { loadPreview, showPreview } from '../editor/preview.js';
 import { review } from '../editor/saving.js';
-import { withValue } from '../editor/spec.js';
-import { button, card, heading, input, link, loaded, switcher, warnings } from '../parts/elements.js';
+import { copyOf, withValue } from '../editor/spec.js';
+import { TYPING_MS, button, card, heading, input, link, loaded, switcher, warnings } from '../parts/elements.js';
 import { Log } from '../parts/log.js';
 import { icon, outcomeText } from '../parts/states.js';
-
-const TYPING_MS = 250;
 
 /**
  * Runs what is not saved, and returns what draws that run.
@@ -56,6 +53,7 @@ function form(draft, change, check) {
   const { tasks, timing, sections } = jobForm();
   let kind = 'shell';
   let hasRows = false;
+  const hasScript = Boolean(draft.spec.shell?.script);
   const pick = (/** @type {string} */ other) => {
     let { spec } = draft;
     // A message may take its rows from `sql`, which is a kind of task too.
@@ -72,15 +70,14 @@ function form(draft, change, check) {
   /** @param {import('../editor/fields.js').Field[]} fields */
   const show = fields => controls(fields, draft.spec, spec => change({ spec }), check.problem);
   /** @param {[string, import('../editor/fields.js').Field[]]} section */
-  const fold = ([title, fields]) => {
-    const count = fields.filter(field => valueOf(field, draft.spec) !== undefined).length;
-    return fields.length > 0 && h('details', h('summary', title, count > 0 && h('span.chip', count)), show(fields));
-  };
+  const fold = ([title, fields]) => folded(title, fields, draft.spec, show);
   return () => {
     const written = Object.keys(tasks).find(name => name in draft.spec) ?? kind;
     // The query of a message may be typed before the message.
     if (kind !== 'message' || written !== 'sql') kind = written;
-    const { fields, main } = tasks[kind];
+    const { fields } = tasks[kind];
+    // A script is the task itself, and is not folded away.
+    const main = tasks[kind].main + Number(kind === 'shell' && hasScript);
     return [
       !draft.base &&
         input(t`Name`, 'name', {
@@ -112,6 +109,21 @@ function form(draft, change, check) {
  * @param {Mapping} [planned]
  */
 const warningsOf = (draft, planned) => (planned?.action === 'unchanged' ? draft.base?.status : planned);
+
+/**
+ * Whether words were refused, which cron's complaint would not explain.
+ * @param {Draft} draft
+ * @param {Live<unknown>} preview
+ */
+const isMisread = ({ spec }, { problem }) =>
+  problem?.status === 422 && /^\s*\p{L}{2}[^*?@=]*$/u.test(spec.schedule ?? '');
+
+const sentenceHelp = () =>
+  h(
+    '.refusal',
+    { role: 'alert' },
+    t`This is not understood. Write cron text, or a sentence like "weekdays at 9:30" or "every 5 minutes".`,
+  );
 
 /** @param {Draft} draft */
 function editor(draft) {
@@ -164,14 +176,14 @@ function editor(draft) {
           button(t`Try it once`, async () => (trial = await tryOut(draft))),
           button(t`Cancel`, cancel, '.plain'),
         ),
-        check.problem?.errors
-          .filter(({ pointer }) => !pointer.endsWith('/schedule'))
-          .map(({ pointer, ...fault }) =>
-            h('.refusal', `${pointer.replace(/^#\/items\/0\/(spec\/)?/, '').replaceAll('/', '.')}: ${said(fault)}`),
-          ),
+        faultLines(check.problem?.errors.filter(({ pointer }) => !pointer.endsWith('/schedule')) ?? []),
         !check.problem && warnings(warningsOf(draft, check.value?.results?.[0])),
       ),
-      card(t`Next starts`, loaded(preview, showPreview)),
+      h(
+        '.stack.beside',
+        card(t`Next starts`, isMisread(draft, preview) ? sentenceHelp() : loaded(preview, showPreview)),
+        h('p.quiet', link(t`Policies say who is told when it fails.`, 'policies')),
+      ),
     ),
     trial(),
   ];
@@ -181,15 +193,19 @@ function editor(draft) {
 export function edit(name) {
   /** @type {(() => Child) | undefined} */
   let draw;
-  const source = new Live(() => get(name ? path`jobs/${name}` : path`tenants/${tenant()}`));
-  const begin = (/** @type {Job} */ found) =>
-    editor(
-      name ? new Draft(found, found.spec) : new Draft(undefined, { time_zone: clock.zone, ...found.spec.defaults }),
-    );
+  const original = name || choice('copy');
+  const source = new Live(() => get(original ? path`jobs/${original}` : path`tenants/${tenant()}`));
+  const begin = (/** @type {Job} */ found) => {
+    if (name) return editor(new Draft(found, found.spec));
+    if (original) return editor(new Draft(undefined, copyOf(found.spec), `copy of ${original}`));
+    return editor(new Draft(undefined, { time_zone: clock.zone, ...found.spec.defaults }));
+  };
   return () => [
     heading(name ? t`Edit ${name}` : t`New job`),
     loaded(source, found => [
-      found.set && h('p.banner', t`This job is in the set ${found.set}, whose next apply may undo your changes.`),
+      name &&
+        found.set &&
+        h('p.banner', t`This job is in the set ${found.set}, whose next apply may undo your changes.`),
       (draw ??= begin(found))(),
     ]),
   ];

@@ -7,8 +7,8 @@ import { go } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { clock } from '../core/time.js';
 import { controls } from '../editor/form.js';
-import { jobsText, whereOf } from '../parts/actions.js';
-import { button, card, heading, loaded, table } from '../parts/elements.js';
+import { whereOf } from '../parts/actions.js';
+import { button, card, heading, jobsText, loaded, table } from '../parts/elements.js';
 import { notify } from '../parts/overlays.js';
 
 /** @returns {import('../editor/fields.js').Field[]} */

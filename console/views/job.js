@@ -1,17 +1,23 @@
 // One job: its runs, its next starts, what it says, and what it has said.
 
-import { get, path, send } from '../core/api.js';
+import { get, getAll, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { refresh } from '../core/feed.js';
 import { Live } from '../core/live.js';
 import { itemsUntil } from '../core/pages.js';
-import { go, may } from '../core/place.js';
+import { address, choice, go, may } from '../core/place.js';
 import { language, t } from '../core/texts.js';
-import { timeText } from '../core/time.js';
+import { lengthText, timeText } from '../core/time.js';
 import { allFields } from '../editor/fields.js';
 import { difference, specFacts } from '../editor/form.js';
 import { changes, expanded } from '../editor/spec.js';
+import { addressText } from '../logic/alerting.js';
+import { memberURL } from '../logic/fleet.js';
+import { foldedParts } from '../logic/shards.js';
 import { pauseButtons, remove, start } from '../parts/actions.js';
+import { backfill, backfillCard } from '../parts/backfills.js';
+import { chainCard } from '../parts/chain.js';
+import { durationChart } from '../parts/durations.js';
 import {
   button,
   card,
@@ -21,16 +27,19 @@ import {
   link,
   linkButton,
   loaded,
+  narrow,
   sentence,
+  switcher,
   table,
   time,
   warnings,
 } from '../parts/elements.js';
-import { chain } from '../parts/chain.js';
 import { ask } from '../parts/overlays.js';
-import { bars, icon, jobState, runTable, stateText } from '../parts/states.js';
+import { icon, jobState, runTable, scheduleText, stateText } from '../parts/states.js';
+import { answerButtons } from '../parts/steering.js';
 
 const shownVersions = 10;
+const shownRuns = 8;
 
 /**
  * The spec with the master's mark for an address that this reader may not see in the reader's language.
@@ -43,7 +52,7 @@ const shown = spec => (spec.ping?.uuid === 'hidden' ? { ...spec, ping: { ...spec
  * @param {Mapping[]} versions
  */
 function history(job, versions) {
-  const since = (/** @type {Mapping} */ old) => changes(expanded(job.spec), expanded(old.spec ?? job.spec));
+  const since = (/** @type {Mapping} */ old) => changes(expanded(job.spec ?? {}), expanded(old.spec ?? job.spec ?? {}));
   const restore = (/** @type {Mapping} */ old) =>
     ask(
       t`Save these changes?`,
@@ -83,26 +92,133 @@ const waitingStarts = triggers =>
 /** @param {Job} job */
 const actions = job => [
   linkButton(t`Why not?`, 'why', job.name),
-  may('editor') && [linkButton(t`Edit`, 'edit', job.name), button(t`Delete`, () => remove([job], () => go('jobs')))],
-  may('operator') && [pauseButtons([job]), !job.spec.ping && button(t`Start now`, () => start(job), '.primary')],
+  (job.spec?.timers || job.spec?.hook) && linkButton(t`Timers`, 'timers', job.name),
+  may('editor') && [
+    linkButton(t`Edit`, 'edit', job.name),
+    linkButton(t`Copy`, 'edit', '', { copy: job.name }),
+    button(t`Delete`, () => remove([job], () => go('jobs'))),
+  ],
+  may('operator') && [
+    job.spec?.schedule && button(t`Backfill`, () => backfill(job.name)),
+    pauseButtons([job]),
+    !job.spec?.ping && button(t`Start now`, () => start(job), '.primary'),
+  ],
 ];
+
+/** @param {API.Audience} audience */
+function audienceLine({ items }) {
+  const told = (/** @type {API.AudienceItem} */ { policy, channel, to, after_ms: delay, failures }) => {
+    const who = addressText(channel, to);
+    const when = delay ? t`${who} after ${lengthText(delay)}` : failures > 1 ? who : t`${who} at once`;
+    return link(failures > 1 ? t`${when}, from ${failures} failures in a row` : when, 'policy', policy);
+  };
+  return items.length
+    ? items.map((item, index) => [index > 0 && ' · ', told(item)])
+    : h('a.held', { href: address('channels') }, t`Nobody is told`);
+}
+
+/**
+ * @param {Job} job
+ * @param {API.Audience} [audience]
+ */
+function introduction(job, audience) {
+  const { paused, planned_pauses: planned = [] } = job.status;
+  return [
+    job.spec?.description && h('p', job.spec.description),
+    h(
+      '.row.summary',
+      h('span.line', icon(jobState(job), stateText(jobState(job))), scheduleText(job)),
+      job.spec?.owner && h('span', t`Owned by ${job.spec.owner}`),
+      audience && h('span', t`If it fails:`, ' ', audienceLine(audience)),
+    ),
+    job.unreadable && h('.refusal', job.unreadable),
+    warnings(job.status),
+    job.set && h('p.quiet', t`Applied from files, with the set ${job.set}`),
+    paused &&
+      h('p.banner', h('b', paused.until ? t`Paused until ${timeText(paused.until)}` : t`Paused`), ' ', paused.reason),
+    planned.map(({ since, until, reason }) =>
+      h(
+        'p.banner',
+        link(t`A pause is planned from ${timeText(since)} to ${until && timeText(until)}`, 'schedule'),
+        ' ',
+        reason,
+      ),
+    ),
+  ];
+}
+
+/**
+ * @param {Job} job
+ * @param {Member[]} members
+ */
+function pingCard({ spec, uid }, members) {
+  const watcher = members.find(({ state, tags }) => state === 'alive' && 'rota.pings' in tags);
+  if (!watcher)
+    return h('p.banner', t`No member takes pings, so nobody watches this job. Start a node with ${'--compat ping'}.`);
+  const line = `curl -m 10 --retry 5 ${memberURL(watcher, location.protocol)}/ping/${spec.ping.uuid ?? uid}/$?`;
+  return (
+    spec.ping.uuid !== 'hidden' &&
+    card(
+      t`After the work, run this`,
+      h('pre', line),
+      button(t`Copy the line`, () => navigator.clipboard.writeText(line)),
+    )
+  );
+}
+
+/** @param {Run} run */
+const approvalBanner = ({ id, job, approval }) =>
+  approval &&
+  h(
+    '.heading.banner',
+    link(approval.question || t`Waits for approval`, 'run', id),
+    may('operator') && h('.row', answerButtons(id, job, approval)),
+  );
+
+/** @param {string} name */
+async function loadJob(name) {
+  /** @type {[Job, Page<Run>, Page<Mapping>]} */
+  const [job, runs, triggers] = await Promise.all([
+    get(path`jobs/${name}`, { language }),
+    get(path`jobs/${name}/runs`),
+    get('triggers', { job: name, limit: 10 }),
+  ]);
+  /** @type {Member[] | undefined} */
+  const members = job.spec?.ping && (await getAll('nodes'));
+  return { job, members, runs: foldedParts(runs.items).slice(0, shownRuns), triggers: triggers.items };
+}
+
+/**
+ * Returns what draws the card of a job's durations.
+ * @param {string} name
+ */
+function durations(name) {
+  const days = () => (choice('days') === '90' ? '90' : '30');
+  const stats = new Live(() => get(path`jobs/${name}/stats`, { days: days() }), ['job'], 10_000);
+  return () =>
+    card(
+      t`Durations`,
+      loaded(stats, value => durationChart(name, value)),
+      switcher(
+        [
+          ['30', t`30 days`],
+          ['90', t`90 days`],
+        ],
+        days(),
+        days => narrow(stats, { days }),
+      ),
+    );
+}
 
 /** @type {View} */
 export function job(name) {
   const route = path`jobs/${name}`;
-  /** @type {Live<[Job, Page<Run>, Page<Mapping>]>} */
-  const state = new Live(
-    () =>
-      Promise.all([
-        get(route, { runs: 50, language }),
-        get(`${route}/runs`, { limit: 8 }),
-        get('triggers', { job: name, limit: 10 }),
-      ]),
-    ['job', 'run'],
-  );
-  /** @type {Live<{ items: string[], time_zone: string }>} */
+  const state = new Live(() => loadJob(name), ['job', 'run']);
+  /** @type {Live<API.Instants>} */
   const next = new Live(() => get(`${route}/next`, { n: 5 }), ['job', 'run', 'skip']);
   const graph = new Live(() => get(`${route}/graph`), ['job', 'run', 'skip']);
+  const audience = new Live(() => get(`${route}/audience`), ['job']);
+  const backfills = new Live(() => get('backfills', { job: name, limit: 3 }), [], 5000);
   /** @type {Live<Mapping[]>} */
   const versions = new Live(
     () =>
@@ -112,54 +228,46 @@ export function job(name) {
       ),
     ['job'],
   );
+  const chart = durations(name);
+  const starts = (/** @type {API.Instants} */ { items, time_zone }) =>
+    h(
+      'ol.starts',
+      items.map(due => h('li', time(due, time_zone))),
+    );
   return () => [
-    heading(name, state.value && actions(state.value[0])),
-    loaded(state, ([job, runs, triggers]) => {
-      const { paused, words, words_coded } = job.status;
-      return [
-        h('p.line', icon(jobState(job), stateText(jobState(job))), sentence(words_coded ?? words)),
-        job.unreadable && h('.refusal', job.unreadable),
-        warnings(job.status),
-        job.set && h('p.quiet', t`Applied from files, with the set ${job.set}`),
-        paused &&
-          h(
-            'p.banner',
-            h('b', paused.until ? t`Paused until ${timeText(paused.until)}` : t`Paused`),
-            ' ',
-            paused.reason,
-          ),
-        chain(graph.value, name),
+    heading(name, state.value && actions(state.value.job)),
+    loaded(state, ({ job, members, runs, triggers }) => [
+      introduction(job, audience.value),
+      members && pingCard(job, members),
+      runs.map(approvalBanner),
+      chainCard(graph.value, name),
+      h(
+        '.columns',
         h(
-          '.columns',
-          h(
-            '.stack',
-            card(
-              t`Last runs`,
-              runs.items.length ? [bars(job.status.runs), runTable(runs.items)] : empty(t`Not run yet`),
-              link(t`All runs`, 'runs', '', { job: name }),
-            ),
-            waitingStarts(triggers.items),
-            card(t`Definition`, specFacts(allFields(), shown(job.spec))),
-          ),
-          h(
-            '.stack',
-            job.status.next &&
-              card(
-                t`Next starts`,
-                loaded(next, ({ items, time_zone }) =>
-                  h(
-                    'ol.starts',
-                    items.map(due => h('li', time(due, time_zone))),
-                  ),
+          '.stack',
+          runs.length > 0 && chart(),
+          card(
+            t`Last runs`,
+            runs.length
+              ? runTable(runs)
+              : empty(
+                  job.spec?.timers ? link(t`Its runs are listed with their timers`, 'timers', name) : t`Not run yet`,
                 ),
-              ),
-            card(
-              t`History`,
-              loaded(versions, items => history(job, items)),
-            ),
+            link(t`All runs`, 'runs', '', { job: name }),
+          ),
+          waitingStarts(triggers),
+          backfillCard(backfills.value?.items ?? []),
+        ),
+        h(
+          '.stack',
+          job.status.next && card(t`Next starts`, loaded(next, starts)),
+          job.spec && card(t`Definition`, specFacts(allFields(), shown(job.spec))),
+          card(
+            t`History`,
+            loaded(versions, items => history(job, items)),
           ),
         ),
-      ];
-    }),
+      ),
+    ]),
   ];
 }

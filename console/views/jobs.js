@@ -5,9 +5,9 @@ import { h } from '../core/dom.js';
 import { listen } from '../core/feed.js';
 import { stateTerm, withStateTerm } from '../core/filter.js';
 import { Live } from '../core/live.js';
-import { address, choice, may } from '../core/place.js';
+import { choice, may } from '../core/place.js';
 import { language, t } from '../core/texts.js';
-import { bulkButtons, jobsText } from '../parts/actions.js';
+import { bulkButtons } from '../parts/actions.js';
 import {
   button,
   distance,
@@ -15,25 +15,17 @@ import {
   filterBox,
   heading,
   jobLink,
-  linkButton,
+  jobsText,
   loaded,
   narrow,
   pager,
   select,
-  sentence,
   switcher,
   table,
   time,
 } from '../parts/elements.js';
-import { bars, icon, jobState, stateText } from '../parts/states.js';
-
-const adders = () =>
-  may('editor') && [
-    linkButton(t`Import a crontab`, 'import'),
-    h('a.button.primary', { href: address('edit') }, t`New job`),
-  ];
-
-export const firstSteps = () => h('.card', empty(h('h2', t`There are no jobs yet.`), h('.row', adders())));
+import { adders, firstSteps } from '../parts/first-job.js';
+import { bars, icon, jobState, scheduleText, stateText } from '../parts/states.js';
 
 /**
  * @param {Job[]} jobs
@@ -63,7 +55,7 @@ function jobTable(jobs, chosen, filterBy) {
         h(
           '.line',
           icon(jobState(job), stateText(jobState(job))),
-          h('div', jobLink(job.name), h('small.clipped', sentence(job.status.words_coded ?? job.status.words))),
+          h('div', jobLink(job.name), h('small', scheduleText(job))),
         ),
     ],
     [t`Labels`, job => job.spec?.labels?.map(chip), '.wide'],

@@ -2,86 +2,70 @@
 
 import { get, getAll } from '../core/api.js';
 import { draw, h, mount, redraw } from '../core/dom.js';
-import { connect, feed } from '../core/feed.js';
+import { connect, feed, listen } from '../core/feed.js';
 import { Live } from '../core/live.js';
-import { address, arrive, go, may, place, tenant } from '../core/place.js';
+import { address, arrive, go, place, tenant } from '../core/place.js';
 import { language, speak, t } from '../core/texts.js';
 import { clock, isZone, now, offset, offsetText, timeText } from '../core/time.js';
-import { button, heading, jobLink, link, loaded, refusal, select } from '../parts/elements.js';
-import { ask, dismiss, overlays, undoLast } from '../parts/overlays.js';
-import { access } from './access.js';
-import { account, preferences } from './account.js';
-import { audit } from './audit.js';
-import { calendar, calendars } from './calendars.js';
-import { edit } from './edit.js';
-import { importCrontab } from './import.js';
-import { job } from './job.js';
-import { jobs } from './jobs.js';
-import { nodes } from './nodes.js';
-import { overview } from './overview.js';
-import { run } from './run.js';
-import { runs } from './runs.js';
-import { tenants } from './tenants.js';
-import { why } from './why.js';
-
-/**
- * By address. A view with a `title` is in the menu; the others are `under` one.
- * @type {Map<string, { view: View, title?: () => string, under?: string, role?: Role }>}
- */
-const VIEWS = new Map([
-  ['', { view: overview, title: () => t`Overview` }],
-  ['jobs', { view: jobs, title: () => t`Jobs` }],
-  ['job', { view: job, under: 'jobs' }],
-  ['why', { view: why, under: 'jobs' }],
-  ['edit', { view: edit, under: 'jobs', role: 'editor' }],
-  ['import', { view: importCrontab, under: 'jobs', role: 'editor' }],
-  ['runs', { view: runs, title: () => t`Runs` }],
-  ['run', { view: run, under: 'runs' }],
-  ['calendars', { view: calendars, title: () => t`Calendars` }],
-  ['calendar', { view: calendar, under: 'calendars' }],
-  ['nodes', { view: nodes, title: () => t`Nodes` }],
-  ['tenants', { view: tenants, title: () => t`Tenants` }],
-  ['access', { view: access, title: () => t`Access`, role: 'admin' }],
-  ['audit', { view: audit, title: () => t`Audit`, role: 'admin' }],
-  ['account', { view: account }],
-]);
+import { button, heading, link, refusal, select } from '../parts/elements.js';
+import { dismiss, overlays, undoLast } from '../parts/overlays.js';
+import { preferences } from './account.js';
+import { find } from './find.js';
+import { VIEWS, allowedViews, titleOf, trail } from './menu.js';
 
 /** @type {() => Child} */
 let content = () => null;
 let visits = 0;
-const section = () => VIEWS.get(place.view)?.under ?? place.view;
+const section = () => trail(place.view).pop() ?? '';
 const focusContent = () => document.querySelector('main')?.focus({ preventScroll: true });
 
-function open() {
+/**
+ * Stands in for a view whose scripts did not come, or are of another release. A browser remembers that until the page
+ * is loaded again.
+ * @type {View}
+ */
+function unloaded() {
+  listen('gap', () => feed.lostAt || location.reload());
+  return () => [
+    heading(
+      t`The master does not answer.`,
+      button(t`Load the page again`, () => location.reload()),
+    ),
+  ];
+}
+
+async function open() {
   dismiss();
   arrive();
-  visits++;
-  const { view, role } = VIEWS.get(place.view) ?? {};
-  const notice = view ? t`Your role does not allow this.` : t`There is no such page.`;
-  content = view && (!role || may(role)) ? view(place.name) : () => [heading(notice), link(t`Overview`, '')];
-  document.title = [place.name || VIEWS.get(section())?.title?.(), 'Rota'].filter(Boolean).join(' · ');
+  const visit = ++visits;
+  const entry = new Map(allowedViews()).get(place.view);
+  const notice = VIEWS.has(place.view) ? t`Your role does not allow this.` : t`There is no such page.`;
+  const title = trail(place.view).map(titleOf).find(Boolean);
+  document.title = [place.name || title, 'Rota'].filter(Boolean).join(' · ');
+  content = () =>
+    entry
+      ? [h('h1.unseen', document.title), h('.empty.loading', t`Loading…`)]
+      : [heading(notice), link(t`Overview`, '')];
   draw();
   scrollTo(0, 0);
   focusContent();
+  const view = await entry?.load().catch(() => unloaded);
+  if (!view || visit !== visits) return;
+  content = view(place.name);
+  draw();
 }
 
-function find() {
-  let filter = '';
-  /** @returns {Promise<Page<Job>>} */
-  const search = () => get('jobs', { filter, limit: 8, fields: 'name' });
-  const found = new Live(search);
-  const oninput = (/** @type {any} */ event) => {
-    filter = event.target.value;
-    found.reload(80);
-  };
-  ask(
-    t`Find a job`,
-    () => [
-      h('input', { 'aria-label': t`Find a job`, oninput }),
-      loaded(found, ({ items }) => items.map(({ name }) => jobLink(name))),
-    ],
-    t`Open`,
-    () => search().then(({ items }) => (items.length === 1 ? go('job', items[0].name) : go('jobs', '', { filter }))),
+/** The views of this section, if it has several. */
+function tabs() {
+  const current = trail(place.view).find(titleOf);
+  const own = allowedViews().filter(([name, { tab }]) => tab && trail(name).pop() === section());
+  return (
+    own.length > 1 &&
+    h(
+      'nav.tabs',
+      { 'aria-label': VIEWS.get(section())?.section?.() },
+      own.map(([name]) => h('a', { href: address(name), 'aria-current': name === current && 'page' }, titleOf(name))),
+    )
   );
 }
 
@@ -93,24 +77,36 @@ const frame = names => [
     h('a.brand', { href: address('') }, 'Rota'),
     h(
       'nav',
-      [...VIEWS].map(
-        ([name, { title, role }]) =>
-          title &&
-          (!role || may(role)) &&
-          h('a', { href: address(name), 'aria-current': name === section() && 'page' }, title()),
+      allowedViews().map(
+        ([name, entry]) =>
+          entry.section &&
+          h('a', { href: address(name), 'aria-current': name === section() && 'page' }, entry.section()),
       ),
     ),
     h(
       '.row',
       names.length > 1 &&
         select(
-          { 'aria-label': t`Tenant`, draft: tenant(), onchange: e => go(section(), '', { tenant: e.target.value }) },
+          {
+            'aria-label': t`Tenant`,
+            draft: tenant(),
+            onchange: e => go(trail(place.view).find(titleOf) ?? '', '', { tenant: e.target.value }),
+          },
           names.map(name => [name]),
         ),
-      button([t`Find a job`, h('kbd', 'Ctrl K')], find, '.wide'),
-      button([clock.zone, h('span.quiet.wide', offsetText(offset(now())))], preferences, '.plain', {
-        title: t`Preferences`,
-      }),
+      button([t`Find`, h('kbd.wide', 'Ctrl K')], find),
+      button(
+        [
+          h('span.wide', clock.zone),
+          h('span.narrow', clock.zone.split('/').pop()),
+          h('span.quiet.wide', offsetText(offset(now()))),
+        ],
+        preferences,
+        '.plain',
+        {
+          title: t`Preferences`,
+        },
+      ),
       link(place.me.name, 'account'),
     ),
   ),
@@ -123,6 +119,7 @@ const frame = names => [
         { role: 'alert' },
         t`No news from the master since ${timeText(feed.lostAt)}. Nodes do not need it to start jobs. Trying again…`,
       ),
+    tabs(),
     content(),
   ),
   overlays(),
@@ -149,6 +146,7 @@ async function start(me) {
   connect();
   addEventListener('hashchange', open);
   addEventListener('keydown', onKey);
+  addEventListener('resize', redraw);
   setInterval(redraw, 1000);
 }
 

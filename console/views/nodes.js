@@ -7,6 +7,7 @@ import { Live } from '../core/live.js';
 import { mayOnCluster } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { timeText } from '../core/time.js';
+import { ownTags } from '../logic/fleet.js';
 import { button, card, heading, input, link, loaded, sentence, table } from '../parts/elements.js';
 import { ask } from '../parts/overlays.js';
 import { icon } from '../parts/states.js';
@@ -58,7 +59,7 @@ const memberTable = members =>
         h('b', name),
         ' ',
         role === 'master' && h('span.chip', t`Master`),
-        Object.entries(tags).map(tag => h('span.chip', tag.join('='))),
+        ownTags(tags).map(tag => h('span.chip', tag.join('='))),
         h('small', address),
       ],
     ],
@@ -134,13 +135,7 @@ export function nodes() {
   const views = new Live(() => getAll('cluster/views', { limit: '' }), [], 5000);
   return () => [
     heading(t`Nodes`),
-    h(
-      '.card',
-      loaded(members, memberTable),
-    ),
-    card(
-      t`Who sees whom`,
-      loaded(views, matrix),
-    ),
+    h('.card', loaded(members, memberTable)),
+    card(t`Who sees whom`, loaded(views, matrix)),
   ];
 }

@@ -4,15 +4,15 @@ import { get } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { feed } from '../core/feed.js';
 import { Live } from '../core/live.js';
-import { may } from '../core/place.js';
+import { go } from '../core/place.js';
 import { t } from '../core/texts.js';
-import { HOUR, iso, now, timeText, wall } from '../core/time.js';
-import { jobsText, startAgain } from '../parts/actions.js';
-import { button, card, distance, jobLink, link, linkButton, loaded, sentence } from '../parts/elements.js';
-import { pieces } from '../parts/log-text.js';
-import { icon, outcomeText } from '../parts/states.js';
+import { HOUR, iso, now } from '../core/time.js';
+import { button, card, jobsText, link, loaded } from '../parts/elements.js';
+import { firstSteps } from '../parts/first-job.js';
+import { inbox } from '../parts/inbox.js';
+import { loadStrip } from '../parts/load.js';
+import { icon } from '../parts/states.js';
 import { timeline } from '../parts/timeline.js';
-import { firstSteps } from './jobs.js';
 
 /** @typedef {{ members: Member[], troubles: Page<Trouble> & { elsewhere?: Record<string, number> }, jobs: number, running: number }} Standing */
 
@@ -65,94 +65,22 @@ function verdict({ members, troubles: { total = 0, items, elsewhere = {} }, jobs
         link(t`${able} of ${nodes.length} nodes take runs`, 'nodes'),
         link(jobsText(jobs), 'jobs'),
         link(t`${running} running`, 'runs', '', { state: 'running' }),
-        Object.entries(elsewhere).map(([tenant, count]) => link(t`${count} in tenant ${tenant}`, '', '', { tenant })),
       ),
     ),
   );
 }
 
-/**
- * What is known of a trouble besides what it is.
- * @param {Trouble} trouble
- */
-const marks = ({ unstable, paused, well_since, silence }) => [
-  unstable && ` · ${t`Unstable`}`,
-  paused && ` · ${t`Paused`}`,
-  well_since && [` · ${t`Well again`} `, distance(well_since)],
-  silence && ` · ${silence.incident ? t`${silence.by} has it` : t`Silenced by ${silence.by}`}`,
-];
-
-/** @param {Trouble} trouble */
-function troubleRow(trouble) {
-  const { kind, job, name, what, what_coded, hint, run, last, count = 0, said } = trouble;
-  const isTyped = ['sealed', 'messages', 'worker', 'timers'].includes(kind);
-  const row = count > 1 && ` · ${t`${count < 20 ? count : '20+'} times in a row`}`;
-  return h(
-    'li',
-    { key: `${kind} ${job || name + what}` },
-    icon(last?.state ?? (kind === 'approval' ? 'running' : 'lost')),
-    h(
-      '.grow',
-      job ? jobLink(job) : h('b', name),
-      ' ',
-      h(
-        'span.quiet',
-        last ? [outcomeText(last), row, ' · ', distance(last.finished ?? last.claimed)] : sentence(what_coded ?? what),
-        marks(trouble),
-      ),
-      said &&
-        h(
-          'code.clipped',
-          pieces(said).map(piece => piece.text),
-        ),
-    ),
-    h(
-      '.row',
-      kind === 'restore' && h('code', 'rota cluster restore FILE'),
-      isTyped && h('code', hint),
-      kind !== 'restore' &&
-        !isTyped &&
-        (run ? linkButton(kind === 'approval' ? t`Answer` : t`Log`, 'run', run) : job ? linkButton(t`Why?`, 'why', job) : linkButton(t`Nodes`, 'nodes')),
-      last && may('operator') && button(t`Start again`, () => startAgain(last)),
-    ),
-  );
-}
-
-/** @param {{ complete: boolean, items: { from: string, starts: number, jobs: string[] }[] }} load */
-function loadChart({ items, complete }) {
-  const peak = items.reduce((most, item) => (item.starts > most.starts ? item : most));
-  const total = items.reduce((sum, item) => sum + item.starts, 0);
-  if (!total) return h('p.quiet', complete ? t`Nothing is due.` : t`Loading…`);
-  return [
-    h(
-      '.load',
-      { 'aria-hidden': true },
-      items.map(({ from, starts, jobs }, index) =>
-        h(
-          'i',
-          {
-            title: `${timeText(from)} · ${starts} · ${jobs.join(', ')}`,
-            style: { height: `${(100 * starts) / peak.starts}%` },
-          },
-          index < 86 && /(00|04|08|12|16|20):00:00/.test(wall(from)) && h('span', wall(from).slice(11, 16)),
-        ),
-      ),
-    ),
-    h(
-      'p.quiet',
-      t`Starts: ${total}. The busiest quarter of an hour has ${peak.starts}, from ${timeText(peak.from)}.`,
-      ' ',
-      !complete && t`There are more jobs than could be counted.`,
-    ),
-  ];
-}
+/** @param {[string, number]} other A tenant, and how many troubles it has. */
+const tenantRow = ([name, count]) =>
+  h('li', { key: `tenant ${name}` }, icon('lost'), link(t`${count} in tenant ${name}`, '', '', { tenant: name }));
 
 /** @type {View} */
 export function overview() {
-  let limit = 5;
+  let limit = 20;
   const standing = new Live(() => load(limit), ['run', 'job', 'node'], 10_000);
   const day = new Live(() => get('load', { from: iso(now() - (now() % (HOUR / 4))) }), ['job', 'calendar'], 300_000);
   const around = timeline();
+  const strip = loadStrip((from, to) => go('schedule', '', { from, to }));
   const showMore = () => {
     limit = Math.min(1000, limit + 50);
     standing.reload();
@@ -160,17 +88,19 @@ export function overview() {
   return () => [
     !standing.value && h('h1', t`Overview`),
     loaded(standing, value => {
-      const { items, total = 0 } = value.troubles;
-      const order = [...items].sort((one, other) => one.job.localeCompare(other.job));
+      const { items, total = 0, elsewhere = {} } = value.troubles;
+      const others = Object.entries(elsewhere);
       return [
         verdict(value, !feed.lostAt && !standing.problem),
-        total > 0 &&
+        total + others.length > 0 &&
           card(
             t`Needs you`,
-            h('ul.troubles', order.map(troubleRow)),
+            h('ul.troubles', inbox(items), others.map(tenantRow)),
             total > items.length && button(t`${total - items.length} more`, showMore),
           ),
-        value.jobs ? [around(), card(t`The coming day`, loaded(day, loadChart))] : firstSteps(),
+        value.jobs
+          ? [around(), card(t`The coming day`, loaded(day, strip), link(t`Agenda`, 'schedule'))]
+          : firstSteps(),
       ];
     }),
   ];

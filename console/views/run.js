@@ -1,6 +1,6 @@
 // One run: why it ended so, and what it printed.
 
-import { get, path, send } from '../core/api.js';
+import { get, getAll, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
 import { itemsUntil } from '../core/pages.js';
@@ -9,12 +9,27 @@ import { t } from '../core/texts.js';
 import { lengthText } from '../core/time.js';
 import { allFields } from '../editor/fields.js';
 import { specFacts } from '../editor/form.js';
-import { startAgain } from '../parts/actions.js';
-import { chain } from '../parts/chain.js';
-import { button, card, facts, heading, input, jobLink, link, loaded, sentence, time } from '../parts/elements.js';
+import { lastAttempts } from '../logic/shards.js';
+import { chainCard } from '../parts/chain.js';
+import {
+  button,
+  card,
+  facts,
+  heading,
+  input,
+  jobLink,
+  link,
+  linkButton,
+  loaded,
+  sentence,
+  time,
+} from '../parts/elements.js';
 import { Log } from '../parts/log.js';
+import { messageTable } from '../parts/messages.js';
 import { ask } from '../parts/overlays.js';
-import { causeText, icon, outcomeText, partsText, runState, runTable } from '../parts/states.js';
+import { differenceCard, partsCard } from '../parts/run-cards.js';
+import { causeText, icon, outcomeText, partsText, runState, runTable, tone } from '../parts/states.js';
+import { answerButtons, startAgain } from '../parts/steering.js';
 
 /** @param {Run} run */
 const kill = run =>
@@ -93,13 +108,79 @@ function course(run, zone) {
   );
 }
 
+/** @param {Run} run */
+function runValues({ parameters, given, results, dropped }) {
+  const pairs = (/** @type {Record<string, string>} */ values = {}) =>
+    Object.keys(values).length > 0 &&
+    h(
+      '.row',
+      Object.entries(values).map(pair => h('code.value', pair.join('='))),
+    );
+  return facts([
+    [t`Parameters`, pairs(parameters)],
+    [t`Results of the jobs before it`, pairs(given)],
+    [t`Results`, pairs(results)],
+    [
+      t`Dropped results`,
+      dropped?.map(lost => h('p.held', h('code', lost.name), ' ', sentence(lost.why_coded ?? lost.why))),
+    ],
+  ]);
+}
+
+/**
+ * @param {Run} run
+ * @param {boolean} isOfDeleted Whether its job is gone.
+ */
+function runButtons(run, isOfDeleted) {
+  if (run.approval) return answerButtons(run.id, run.job, run.approval);
+  if (run.state === 'running') return button(t`Kill`, () => kill(run), '.bad');
+  return !isOfDeleted && run.cause !== 'timer' && button(t`Start again`, () => startAgain(run), '.primary');
+}
+
+/**
+ * @param {Run} run
+ * @param {number | null | undefined} usual In milliseconds.
+ * @param {boolean} isOfDeleted
+ */
+const runHeading = (run, usual, isOfDeleted) =>
+  h(
+    '.heading',
+    h(
+      '.verdict',
+      icon(runState(run)),
+      h(
+        'div',
+        jobLink(run.job),
+        h('h1', outcomeText(run)),
+        h('p', meaning(run) || (run.reason_coded?.code !== 'exited' && sentence(run.reason_coded ?? run.reason))),
+        typeof usual === 'number' && !run.approval && h('small', t`It usually takes ${lengthText(usual)}.`),
+      ),
+    ),
+    h(
+      '.row.actions',
+      run.cause === 'timer' && linkButton(t`Its timer`, 'timers', run.job, { key: run.cause_detail }),
+      may('operator') && runButtons(run, isOfDeleted),
+    ),
+  );
+
+const taskFields = () =>
+  allFields().filter(([name]) =>
+    /^(timeout|kill_grace|retries|keep\.log|shell\.(command|argv|script|limits)|approval|(worker|executor)\.(app|handler)|message\.channel|http\.url|sql\.statement)/.test(
+      name,
+    ),
+  );
+
 /**
  * Returns what draws all that needs the run to be known.
  * @param {Run} first
  */
-function details({ id, job, instant, claimed, state }) {
+function details({ id, job, instant, claimed, state, shard, cause }) {
   const log = new Log(id, state !== 'succeeded', choice('line') ? Number(choice('line')) || 0 : undefined);
-  const attempts = new Live(() => get('runs', { job, instant }), ['run']);
+  const siblings = new Live(async () => {
+    /** @type {Run[]} */
+    const all = cause === 'timer' ? [] : await getAll('runs', { job, instant });
+    return { attempts: all.filter(run => run.shard === shard), parts: lastAttempts(all) };
+  }, ['run']);
   const isBeforeClaim = (/** @type {Mapping} */ old) => Date.parse(old.updated) <= Date.parse(claimed);
   /** @type {Live<Mapping[]>} */
   const versions = new Live(() =>
@@ -108,57 +189,34 @@ function details({ id, job, instant, claimed, state }) {
       items => items.some(isBeforeClaim),
     ),
   );
-  const tree = new Live(
-    async () => ((await get(path`jobs/${job}/versions`)).items[0].deleted ? undefined : get(path`runs/${id}/tree`)),
-    ['run', 'skip'],
-  );
-  const limits = allFields().filter(([name]) =>
-    /^(timeout|kill_grace|retries|keep\.log|shell\.(command|argv|script|limits)|approval|(worker|executor)\.(app|handler)|message\.channel|http\.url|sql\.statement)/.test(
-      name,
-    ),
-  );
+  const unlessDeleted = async (/** @type {string} */ route) =>
+    (await get(path`jobs/${job}/versions`)).items[0].deleted ? undefined : get(route);
+  const tree = new Live(() => unlessDeleted(path`runs/${id}/tree`), ['run', 'skip']);
+  const stats = new Live(() => unlessDeleted(path`jobs/${job}/stats`), [], 600_000);
+  const messages = new Live(() => get('messages', { run: id }), [], 10_000);
+  /** @type {Live<API.RunDiff> | undefined} */
+  let compared;
   return (/** @type {Run} */ run) => {
+    if (tone(run.state) === 'bad') compared ??= new Live(() => get(path`runs/${id}/diff`), [], 600_000);
     const spec = versions.value?.find(isBeforeClaim)?.spec;
-    const action =
-      run.state === 'running'
-        ? button(t`Kill`, () => kill(run), '.bad')
-        : !versions.value?.[0].deleted && button(t`Start again`, () => startAgain(run), '.primary');
+    const { attempts, parts } = siblings.value ?? { attempts: [], parts: [] };
     return [
-      h(
-        '.heading',
-        h(
-          '.verdict',
-          icon(runState(run)),
-          h(
-            'div',
-            jobLink(job),
-            h('h1', outcomeText(run)),
-            h('p', meaning(run) || (run.reason_coded?.code !== 'exited' && sentence(run.reason_coded ?? run.reason))),
-          ),
-        ),
-        may('operator') &&
-          (spec?.approval && run.state === 'running'
-            ? h('.row', answer(run, 'refuse', t`Refuse`), answer(run, 'approve', t`Approve`))
-            : action),
-      ),
+      runHeading(run, stats.value?.usual_ms, versions.value?.[0].deleted),
       doubt(run),
+      runValues(run),
       approval(run),
       wholeInstant(run),
       run.state === 'running' &&
         run.progress &&
         h('label.line', h('progress', { max: 100, value: run.progress.percent }), run.progress.text),
       course(run, spec && (spec.time_zone ?? 'UTC')),
-      chain(tree.value, job),
-      log.draw(),
-      attempts.value?.items.length > 1 && card(t`Attempts`, runTable(attempts.value.items)),
-      run.parameters && card(t`Parameters`, facts(Object.entries(run.parameters))),
-      run.given && card(t`Results of the jobs before it`, facts(Object.entries(run.given))),
-      run.results && card(t`Results`, facts(Object.entries(run.results))),
-      run.dropped &&
-        card(t`Dropped results`, facts(run.dropped.map(lost => [lost.name, sentence(lost.why_coded ?? lost.why)]))),
-      spec &&
-        !(spec.approval && !Object.keys(spec.approval).length) &&
-        card(t`Task and limits`, specFacts(limits, spec)),
+      !run.approval && log.draw(),
+      compared?.value && differenceCard(run, compared.value),
+      parts.length > 0 && partsCard(run, parts),
+      chainCard(tree.value, job),
+      attempts.length > 1 && card(t`Attempts`, runTable(attempts, false)),
+      messages.value?.items.length > 0 && card(t`Recent messages`, messageTable(messages.value.items, false)),
+      spec && !spec.approval && card(t`Task and limits`, specFacts(taskFields(), spec)),
     ];
   };
 }
@@ -169,20 +227,4 @@ export function run(id) {
   /** @type {((run: Run) => Child) | undefined} */
   let draw;
   return () => [!run.value && heading(t`Run`), loaded(run, value => (draw ??= details(value))(value))];
-}
-
-/**
- * @param {Run} run
- * @param {string} verb
- * @param {string} label
- */
-function answer(run, verb, label) {
-  return button(label, () =>
-    ask(
-      `${label}: ${run.job}`,
-      () => input(t`Reason`, 'reason'),
-      label,
-      values => send('POST', path`runs/${run.id}:${verb}`, values),
-    ),
-  );
 }

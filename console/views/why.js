@@ -7,6 +7,7 @@ import { choice, may } from '../core/place.js';
 import { said } from '../core/reasons.js';
 import { language, t } from '../core/texts.js';
 import { fromWall, lengthText, wall } from '../core/time.js';
+import { resume } from '../parts/actions.js';
 import {
   button,
   card,
@@ -59,7 +60,7 @@ function advice({ job, at, mend_coded: remedies = [] }) {
   const offers = {
     backfill: () => may('operator') && button(t`Run it after all`, () => backfill(false)),
     'backfill-again': () => may('operator') && button(t`Run it after all`, () => backfill(true)),
-    resume: () => may('operator') && button(t`Resume`, () => send('POST', path`jobs/${job}:resume`)),
+    resume: () => may('operator') && button(t`Resume`, async () => resume([await get(path`jobs/${job}`)])),
     edit: () => may('editor') && linkButton(t`Edit`, 'edit', job),
   };
   return (
@@ -67,7 +68,13 @@ function advice({ job, at, mend_coded: remedies = [] }) {
     card(
       t`What to do`,
       remedies.map(({ action, command, effect }) =>
-        h('.heading', h('div', h('p', said(effect ?? '')), h('code.quiet', command)), offers[action]?.()),
+        h(
+          '.heading',
+          h('div', h('p', said(effect ?? '')), h('code.quiet', command)),
+          /^rota (job graph|run tree) /.test(command) || action === 'retry'
+            ? linkButton(t`Open the chain`, 'chain', job, { at })
+            : offers[action]?.(),
+        ),
       ),
     )
   );
@@ -107,7 +114,9 @@ function report(why) {
     h(
       '.card',
       h('.verdict', icon(state), h('div', { role: 'status' }, h('h2.lead', words), time(why.at, why.era.time_zone))),
-      lines ? facts(lines.map(({ topic, reason }) => [topicText(topic), sentence(reason)])) : h('pre', why.text.join('\n')),
+      lines
+        ? facts(lines.map(({ topic, reason }) => [topicText(topic), sentence(reason)]))
+        : h('pre', why.text.join('\n')),
     ),
     advice(why),
     why.runs.length > 0 && card(t`Attempts`, runTable(why.runs)),

@@ -3,6 +3,7 @@
 import re
 import subprocess
 from contextlib import contextmanager
+from urllib.parse import urlsplit
 
 from axe_core_python.sync_playwright import Axe
 from playwright.sync_api import expect, sync_playwright
@@ -10,6 +11,11 @@ from playwright.sync_api import expect, sync_playwright
 from cluster import ROOT, eventually
 
 PATIENCE_MS = 60_000
+# Prose is known by its small words. Code, logs and the text of messages may have them.
+ENGLISH_IN_CHINESE = r"""() => document.documentElement.lang !== 'zh-CN' ? [] : [...document.querySelectorAll('body *')]
+    .filter(element => !element.closest('code, pre, .log, .excerpt, .said, noscript'))
+    .flatMap(element => [...element.childNodes].map(node => node.data).concat(element.title, element.ariaLabel, element.placeholder))
+    .filter(text => /(^| )(the|an?|is|of|ha[sd]|for|and|not?|to|in|at|by|with|every|ago) [a-z\d]/i.test(text ?? ''))"""
 expect.set_options(timeout=PATIENCE_MS)
 
 
@@ -26,6 +32,8 @@ class Tab:
 
     # Whether `examine` keeps a picture; a failure always does.
     keeps_pictures = True
+    # The paths that any tab has asked for.
+    requested: set[str] = set()
 
     def __init__(self, browser, cluster, token=None, url=None, **options):
         self.url, self.faults, self.expected = url or cluster.url, [], "^$"
@@ -35,6 +43,7 @@ class Tab:
         self.context.set_default_timeout(PATIENCE_MS)
         self.page = self.context.new_page()
         self.page.on("console", lambda message: message.type in ("error", "warning") and self.complain(message.text))
+        self.page.on("request", lambda request: Tab.requested.add(urlsplit(request.url).path))
         self.page.on("pageerror", lambda error: self.complain(error.stack))
         answer = cluster.session.post(f"{self.url}/v1/sessions:link", headers={"Authorization": f"Bearer {token or cluster.token}"})
         self.page.goto(answer.json()["link"])
@@ -60,10 +69,12 @@ class Tab:
 
     def open(self, address):
         self.page.goto(f"{self.url}/#/{address}")
+        # The page hears of its new address after the browser does.
+        self.page.evaluate("new Promise(requestAnimationFrame)")
         self.settle()
 
     def settle(self):
-        expect(self.page.locator("nav")).to_be_visible()
+        expect(self.page.locator("header nav")).to_be_visible()
         expect(self.page.locator(".loading")).to_have_count(0)
 
     def sees(self, text, within="body"):
@@ -93,6 +104,13 @@ class Tab:
         if then:
             self.page.keyboard.press(then)
 
+    def tap(self, name: str, role: str = "button") -> None:
+        """Touches a control, which has to be large enough for a thumb."""
+        control = self.front().get_by_role(role, name=name, exact=True).first
+        box = control.bounding_box()
+        assert min(box["width"], box["height"]) >= 44, f"{name} measures {box}"
+        control.tap()
+
     def until(self, script, seconds=60):
         return eventually(lambda: self.page.evaluate(script), seconds)
 
@@ -100,7 +118,7 @@ class Tab:
         self.page.screenshot(path=ROOT / folder / f"{name}.png", full_page=whole, caret="initial")
 
     def examine(self, name):
-        """Keeps a picture, and notes what axe finds, a page that is too wide, and markup that was text."""
+        """Keeps a picture, and notes what axe finds, a page that is too wide, markup that was text, and English among Chinese."""
         if self.keeps_pictures:
             self.picture(name)
         if not self.page.evaluate("'axe' in window"):
@@ -111,3 +129,4 @@ class Tab:
             self.faults.append(f"{name}: wider than its window")
         if self.page.locator("body img").count():
             self.faults.append(f"{name}: text has become an element")
+        self.faults += [f"{name}: not translated: {text}" for text in self.page.evaluate(ENGLISH_IN_CHINESE)]

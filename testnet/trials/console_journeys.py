@@ -268,7 +268,7 @@ def edit_the_query_of_a_message(tab: Tab, cluster: Cluster) -> None:
 def follow_and_kill(tab, cluster):
     cluster.add({"endless": {"shell": "seq 20000; for n in $(seq 999); do echo tick $n; sleep 0.2; done"}})
     tab.page.keyboard.press("Control+k")
-    tab.type("Find a job", "endless", "Enter")
+    tab.type("Find", "endless", "Enter")
     tab.sees("endless", "h1")
     tab.press("Start now")
     expect(tab.page.get_by_text(re.compile(r"^tick \d{2,}$")).last).to_be_in_viewport()
@@ -310,7 +310,7 @@ def ask_why_not_and_run_it_after_all(tab, cluster):
 def drain_a_node_with_a_deadline(tab, cluster):
     cluster.add({"bound": {"shell": "sleep 600", "where": {"nodes": ["n2"]}}})
     run = start(cluster, "bound")
-    tab.press("Nodes", "link")
+    tab.press("Fleet", "link")
     tab.sees("Every member sees every other")
     tab.press("Drain n2")
     tab.type("Kill what is left", "2s", "Enter")
@@ -340,15 +340,17 @@ def refuse_retry_and_approve_in_a_chain(tab, cluster):
         tab.press(label)
     tab.sees("Not run", ".chain")
     tab.examine("run-chain")
-    for label in "Retry what failed", "Retry what failed":
-        tab.press(label)
+    tab.press("Retry what failed")
+    tab.sees("These run again: sign-off", "dialog")
+    tab.sees("These follow: ship", "dialog")
+    tab.press("Retry what failed")
     tab.sees("sign-offWaits for approval", ".chain")
     tab.press(re.compile("^sign-off Waits for approval"), "link")
     for label in "Approve", "Approve":
         tab.press(label)
     tab.sees("shipSucceeded", ".chain")
     tab.press(re.compile("^build Succeeded"), "link")
-    tab.sees("branchnext")
+    tab.sees("branch=next")
     tab.press("Start again")
     tab.sees("These follow: check, sign-off, ship", "dialog")
     tab.examine("run-again")
@@ -385,9 +387,11 @@ def invite_a_reader_who_is_offered_nothing_else(tab, cluster):
     tab.examine("welcome")
     tab.type("Choose a password", "correct horse battery", "Enter")
     tab.settle()
-    for address in "", "jobs", "job/shop/stock", "nodes", "calendar/workdays", "tenants", "audit":
+    pages = ["", "jobs", "job/shop/stock", "nodes", "calendar/workdays", "tenants", "schedule", "chain/dw/index", "channels"]
+    offers = re.compile("^(Start|Edit|Delete|New|Drain|Access|Pause$|Retry|Approve|Acknowledge|Plan|Test|Save|Replace|Cancel$)")
+    for address in pages + ["policy/warehouse", "secrets", "timers/shop/cancel-order", "audit"]:
         tab.open(address)
-        assert not tab.page.locator("a, button", has_text=re.compile("^(Start|Edit|Delete|New|Drain|Access|Pause$)")).count(), address
+        assert not tab.page.locator("a, button", has_text=offers).count(), address
     tab.sees("Your role does not allow this")
     tab.examine("not-allowed")
     tab.open("account")
@@ -450,7 +454,6 @@ def see_who_has_a_trouble_and_that_other_tenants_have_some(tab: Tab, cluster: Cl
     tab.sees("2 jobs need you", "h1")
     expect(tab.page.locator(".troubles li", has_text="load")).to_contain_text("admin has it")
     tab.examine("overview-of-troubles")
-    tab.press("Answer", "link")
     tab.press("Approve")
     tab.press("Approve")
     eventually(lambda: cluster.ask("GET", "attention", tenant="busy")["total"] == 1)
@@ -513,7 +516,7 @@ def a_master_dies_under_an_open_page(tab, cluster):
     tab.open("")
     cluster.testnet("kill", "n3")
     tab.sees("The cluster needs you", "h1")
-    tab.press("Nodes", "link")
+    tab.press("Fleet", "link")
     tab.sees("Each row tells")
     tab.examine("nodes-down")
     cluster.testnet("start", "n3")

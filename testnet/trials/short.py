@@ -17,7 +17,7 @@ TESTNET = HERE.parent
 # Most of a trial is waiting, but Chromium and a cluster can each keep a core busy.
 AT_ONCE = 2
 # Only for a trial that hangs; each has deadlines of its own.
-LIMIT_SECONDS = 900
+LIMIT_SECONDS = 1800
 # These are installed by their scripts, which keep Debian from starting a server of its own.
 STORES = {"postgres", "etcd"}
 

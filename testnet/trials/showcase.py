@@ -1,8 +1,14 @@
 """The jobs of a made-up shop, for trials and pictures of the console."""
 
+import os
+import subprocess
+import sys
+from collections.abc import Iterator
+from contextlib import contextmanager
 from urllib.parse import quote
 
-from cluster import eventually
+from cluster import ROOT, Cluster, eventually
+from providers import Providers
 
 CLOSE_DAY = r"""echo '::group::Reading the ledgers'
 for shop in berlin lisbon osaka toronto; do printf '\033[32mok\033[0m  %s\n' $shop; sleep 0.3; done
@@ -47,3 +53,62 @@ def fill(cluster):
     cluster.add({name: spec | {"overlap": "queue"} for name, spec in JOBS.items()})
     start(cluster, "backup/pictures")
     return finish(cluster, "billing/close-day")
+
+
+WAREHOUSE = {
+    "dw/extract": {"schedule": "15 1 * * *", "shell": "echo ::set rows=1200", "parameters": {"region": {"default": "eu"}}},
+    "dw/load-customer-orders": {"after": "dw/extract", "pool": "warehouse", "shell": "sleep 1"},
+    "dw/load-customer-returns": {"after": "dw/extract", "pool": "warehouse", "shell": "sleep 0.5"},
+    "dw/index": {
+        "after": ["dw/load-customer-orders", "dw/load-customer-returns"],
+        "shards": 6,
+        "parameters": {"region": {"default": "eu"}},
+        "shell": "echo indexing; case $region$ROTA_SHARD in cn2/*) echo 'error: unknown collation' >&2; exit 7;; esac",
+    },
+    "dw/report": {"after": ["dw/extract", "dw/index"], "shell": "true"},
+}
+
+
+def finish_chain(cluster: Cluster, name: str, **parameters: str) -> None:
+    run = cluster.ask("POST", job_path(name) + "/runs", {"parameters": parameters}, wait="30s")["run"]
+    eventually(lambda: cluster.ask("GET", f"runs/{run}/tree")["over"], 120)
+
+
+def fill_the_rest(cluster: Cluster, providers: Providers) -> None:
+    """Brings the shop to 150 jobs, with a chain that has failed, an approval, timers, a pool and alerts."""
+    policy = {"when": "failed", "jobs": "dw/*", "channel": "ops", "group": "0s", "escalate": [{"after": "8h", "channel": "pager"}]}
+    template = {"title": "{{state}} {{job}}", "text": "{{reason}}", "fields": {"Node": "{{node}}"}}
+    objects = [
+        providers.channel("slack", "ops"),
+        providers.channel("webhook", "pager"),
+        {"kind": "policy", "name": "warehouse", "spec": policy},
+        {"kind": "template", "name": "brief", "spec": template | {"languages": {"zh": {"fields": {"节点": "{{node}}"}}}}},
+        {"kind": "pool", "name": "warehouse", "spec": {"limit": 1}},
+        {"kind": "secret", "name": "warehouse", "spec": {"value": "correct horse"}},
+    ]
+    cluster.ask("POST", "apply", {"items": objects})
+    jobs = WAREHOUSE | {
+        "shop/release": {"approval": {}, "description": "Ship 4.2.1?"},
+        "shop/cancel-order": {"timers": {}, "shell": "true"},
+    }
+    for number in range(150 - len(JOBS) - len(jobs)):
+        jobs[f"stores/{number:03}/sync"] = {"schedule": f"{number * 7 % 60} {number % 5 + 1} * * {number % 7}", "shell": "true"}
+    cluster.add(jobs)
+    timers = [{"key": f"order-{4711 + hours}", "in": f"{hours * 5}h"} for hours in range(4)]
+    cluster.ask("POST", job_path("shop/cancel-order") + "/timers:batch", {"items": timers})
+    start(cluster, "shop/release")
+    for region in "eu", "cn":
+        finish_chain(cluster, "dw/extract", region=region)
+    providers.wait("ops")
+
+
+@contextmanager
+def worker(settings: dict[str, str]) -> Iterator[None]:
+    """A worker of the app `shop`; `settings` are its ROTA_URL and ROTA_TOKEN."""
+    code = "from rota_worker import Worker; w = Worker('shop', build=417); w.on('send-mail')(lambda run: None); w.run()"
+    environment = os.environ | settings | {"PYTHONPATH": str(ROOT / "clients/python")}
+    with subprocess.Popen([sys.executable, "-B", "-c", code], env=environment) as process:
+        try:
+            yield
+        finally:
+            process.terminate()

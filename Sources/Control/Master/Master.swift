@@ -59,7 +59,7 @@ package struct Master: Sendable {
             settings,
             role: .master,
             httpAddress: server.address,
-            tags: origin.tags
+            tags: origin.tags.merging(settings.pingTags) { $1 }
         )
         let services = try await MemberServices.open(plan, openStore: SharedStore.open, log: log) {
             _ in

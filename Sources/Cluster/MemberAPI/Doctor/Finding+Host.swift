@@ -26,7 +26,7 @@ extension Finding {
             ? .ok(.clock, "a time service keeps its clock")
             : .warn(
                 .clock,
-                "no time service keeps its clock",
+                Reasons.checks.noTimeService(),
                 mend: "apt install systemd-timesyncd"
             )
     }
@@ -35,22 +35,23 @@ extension Finding {
     package static func zoneData(_ release: String, lacking zone: String?, at now: Instant) -> Self
     {
         let mend = "apt update && apt install tzdata"
-        if let zone { return .fail(.tzdata, "the time zone \(zone) is missing", mend: mend) }
+        if let zone { return .fail(.tzdata, Reasons.checks.zoneMissing(zone), mend: mend) }
         guard let year = Int(release.prefix(4)), let present = Int(now.description.prefix(4)),
             year < present - 1
         else { return .ok(.tzdata, "time zone data \(release)") }
-        return .warn(.tzdata, "time zone data \(release) may lack changes of the law", mend: mend)
+        return .warn(.tzdata, Reasons.checks.zonesOld(release), mend: mend)
     }
 
     /// Fails where output is no longer kept; warns below both a tenth and 5 GiB.
     package static func disk(_ folder: String, free: Int64, of total: Int64) -> Self {
-        let room = free >= 10 << 30 ? "\(free >> 30) GiB free" : "\(free >> 20) MiB free"
-        let mend = "df -h \(folder.shellQuoted), and make room there"
+        let room = free >= 10 << 30 ? "\(free >> 30) GiB" : "\(free >> 20) MiB"
+        let mend = Reasons.checks.makeRoom(folder.shellQuoted)
         if DiskRoom.isScarce(free: free, of: total) {
-            return .fail(.disk, "\(room) in \(folder)", mend: mend)
+            return .fail(.disk, Reasons.checks.diskScarce(room, folder), mend: mend)
         }
         return free < min(total / 10, 5 << 30)
-            ? .warn(.disk, "\(room) in \(folder)", mend: mend) : .ok(.disk, room)
+            ? .warn(.disk, Reasons.checks.diskScarce(room, folder), mend: mend)
+            : .ok(.disk, room + " free")
     }
 
     /// The certificate of a member that has `keeper`, and the authority behind it.
@@ -59,16 +60,16 @@ extension Finding {
             return [
                 .warn(
                     .certificate,
-                    "it serves plain HTTP",
-                    mend: "rota-master authority generate FOLDER, then set tls-authority"
+                    Reasons.checks.plainHTTP(),
+                    mend: Reasons.checks.makeAuthority()
                 )
             ]
         }
         let mend =
-            keeper.settings.ownFiles.map { "put a new one into \($0.certificate)" }
-            ?? "systemctl start rota-master, on a host that has authority.key"
+            keeper.settings.ownFiles.map { Reasons.checks.replaceCertificate($0.certificate) }
+            ?? Reasons.checks.startIssuer()
         guard let own = keeper.certificate else {
-            return [.fail(.certificate, "it has no certificate yet", mend: mend)]
+            return [.fail(.certificate, Reasons.checks.noCertificate(), mend: mend)]
         }
         // Issued ones are renewed with two thirds left; others' tools act later.
         let margin = keeper.settings.ownFiles == nil ? own.life / 2 : min(day * 14, own.life / 4)
@@ -90,12 +91,14 @@ extension Finding {
         called name: String,
         margin: Duration,
         at now: Instant,
-        mend: String
+        mend: some FindingWords
     ) -> Self {
         let end = certificate.notAfter
-        guard now < end else { return .fail(.certificate, "\(name) ran out at \(end)", mend: mend) }
+        guard now < end else {
+            return .fail(.certificate, Reasons.checks.ranOut(name, end), mend: mend)
+        }
         guard now.duration(to: end) >= margin else {
-            return .warn(.certificate, "\(name) runs out at \(end)", mend: mend)
+            return .warn(.certificate, Reasons.checks.runsOut(name, end), mend: mend)
         }
         return .ok(.certificate, "\(name) holds until \(end.description.prefix(10))")
     }
@@ -109,7 +112,7 @@ extension Finding {
             return .fail(
                 .store,
                 "\(error)",
-                mend: "look at the store's server, and at /etc/rota/store.url"
+                mend: Reasons.checks.seeStore()
             )
         }
     }

@@ -2,6 +2,20 @@
 
 package import API
 package import Operations
+package import Vocabulary
+
+/// A reason, or bare text: a command, another program's words, or what only a terminal shows.
+package protocol FindingWords {
+    var asReason: Reason { get }
+}
+
+extension Reason: FindingWords {
+    package var asReason: Reason { self }
+}
+
+extension String: FindingWords {
+    package var asReason: Reason { .relaying(self) }
+}
 
 /// What one check has found, and what mends it.
 package struct Finding: Equatable, Sendable {
@@ -9,28 +23,39 @@ package struct Finding: Equatable, Sendable {
 
     package let check: Check
     package let status: FindingView.Status
-    package let detail: String
+    fileprivate let reason: Reason
+    fileprivate let remedy: Reason
+
+    package var detail: String { reason.text }
     /// What to type, on the member's host; empty if all is well.
-    package let mend: String
+    package var mend: String { remedy.text }
 
     package static func ok(_ check: Check, _ detail: String) -> Self {
-        Self(check: check, status: .ok, detail: detail, mend: "")
+        Self(check: check, status: .ok, reason: detail.asReason, remedy: .relaying(""))
     }
 
-    package static func warn(_ check: Check, _ detail: String, mend: String) -> Self {
-        Self(check: check, status: .warn, detail: detail, mend: mend)
+    package static func warn(
+        _ check: Check,
+        _ detail: some FindingWords,
+        mend: some FindingWords
+    ) -> Self {
+        Self(check: check, status: .warn, reason: detail.asReason, remedy: mend.asReason)
     }
 
-    package static func fail(_ check: Check, _ detail: String, mend: String) -> Self {
-        Self(check: check, status: .fail, detail: detail, mend: mend)
+    package static func fail(
+        _ check: Check,
+        _ detail: some FindingWords,
+        mend: some FindingWords
+    ) -> Self {
+        Self(check: check, status: .fail, reason: detail.asReason, remedy: mend.asReason)
     }
 
     /// What holds up all messages fails, and what one tenant lacks is a warning.
     package static func of(_ trouble: CourierTrouble) -> Self {
         guard let tenant = trouble.tenant else {
-            return .fail(.courier, trouble.what.text, mend: trouble.hint)
+            return .fail(.courier, trouble.what, mend: trouble.hint)
         }
-        return .warn(.courier, "tenant \(tenant): \(trouble.what)", mend: trouble.hint)
+        return .warn(.courier, Reasons.checks.ofTenant(tenant, trouble.what), mend: trouble.hint)
     }
 }
 
@@ -44,6 +69,10 @@ extension [Finding] {
             view.status = Word(finding.status)
             view.detail = finding.detail
             view.mend = finding.mend
+            if finding.status != .ok {
+                view.reason = finding.reason
+                view.remedy = finding.remedy
+            }
             return Written(view)
         }
     }

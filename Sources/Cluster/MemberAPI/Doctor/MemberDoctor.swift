@@ -68,8 +68,8 @@ package struct MemberDoctor: Sendable {
             guard peer.state == .suspect else { return nil }
             return .warn(
                 .ports,
-                "the gossip of \(peer.name) has not answered lately",
-                mend: "open \(peer.address), UDP and TCP"
+                Reasons.checks.gossipSlow(peer.name),
+                mend: Reasons.checks.openAddress("\(peer.address)")
             )
         }
         return faults.isEmpty ? [.ok(.ports, "it reaches the other members")] : faults
@@ -82,14 +82,14 @@ extension Finding {
         guard case .notTrusted = error.problem else {
             return .fail(
                 .ports,
-                "\(name) does not answer: \(error)",
-                mend: "open that port; on \(name): rota doctor --local"
+                Reasons.checks.unreached(name, "\(error)"),
+                mend: Reasons.checks.openPort(name)
             )
         }
         return .fail(
             .certificate,
-            "\(name) is refused: \(error)",
-            mend: "give all members the same tls-authority"
+            Reasons.checks.refused(name, "\(error)"),
+            mend: Reasons.checks.shareAuthority()
         )
     }
 }

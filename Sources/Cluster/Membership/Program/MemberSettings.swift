@@ -37,3 +37,8 @@ package struct MemberSettings: Sendable {
         self.keyRing = keyRing
     }
 }
+
+extension MemberSettings {
+    /// Says by gossip that the member takes pings, so that the console can give a job's address.
+    package var pingTags: [String: String] { compat.contains(.ping) ? ["rota.pings": "yes"] : [:] }
+}

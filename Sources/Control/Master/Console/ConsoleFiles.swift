@@ -7,6 +7,9 @@ internal import Vocabulary
 
 /// The files of the folder `console`.
 struct ConsoleFiles: Sendable {
+    /// The script that the page starts.
+    static let entry = "views/main.js"
+
     private static let builtIn = Self(
         Dictionary(
             uniqueKeysWithValues: (0..<cconsole_count()).map {
@@ -29,6 +32,29 @@ struct ConsoleFiles: Sendable {
         self.contents = contents
         let all = contents.sorted { $0.key < $1.key }.flatMap(\.value)
         version = String(Hashing.digest(all).description.prefix(12))
+    }
+
+    /// The styles, and ``entry`` with all that it imports at once; views load the rest.
+    var firstNeeded: [String] {
+        var needed = Set(contents.keys.filter { !$0.hasSuffix(".js") })
+        var rest = [Self.entry]
+        while let path = rest.popLast() {
+            if needed.insert(path).inserted { rest += imports(of: path) }
+        }
+        return needed.sorted()
+    }
+
+    /// By the lines that end in `from './NAME.js';` or `from '../FOLDER/NAME.js';`.
+    private func imports(of path: String) -> [String] {
+        let folder = path.prefix { $0 != "/" }
+        return (contents[path] ?? []).split(separator: UInt8(ascii: "\n")).compactMap { bytes in
+            let line = String(decoding: bytes, as: UTF8.self)
+            guard line.hasSuffix(".js';"), let target = line.split(separator: "'").dropLast().last
+            else { return nil }
+            return String(
+                target.hasPrefix("../") ? target.dropFirst(3) : folder + target.dropFirst()
+            )
+        }
     }
 
     static var current: Self {

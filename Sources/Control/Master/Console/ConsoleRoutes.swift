@@ -43,12 +43,12 @@ struct ConsoleRoutes: Sendable {
         )
     }
 
-    /// Names every script at once, so that the browser need not find one through the other.
+    /// Names what the first paint needs, so that the browser need not find one through the other.
     ///
     /// `prefix`: Percent-encoded, and so safe in an attribute.
     private static func html(_ files: ConsoleFiles, under prefix: String) -> String {
         let base = "\(prefix)/console/\(files.version)"
-        let links = files.contents.keys.filter { !$0.hasPrefix("chinese/") }.sorted().map { path in
+        let links = files.firstNeeded.map { path in
             let use =
                 path.hasSuffix(".js")
                 ? "modulepreload" : path.hasSuffix(".css") ? "stylesheet" : "icon"
@@ -58,7 +58,7 @@ struct ConsoleRoutes: Sendable {
             <!doctype html><html lang="en" data-prefix="\(prefix)"><meta charset="utf-8">
             <meta name="viewport" content="width=device-width, initial-scale=1"><title>Rota</title>
             \(links.joined(separator: "\n"))
-            <script type="module" src="\(base)/views/main.js"></script>
+            <script type="module" src="\(base)/\(ConsoleFiles.entry)"></script>
             <body><noscript>The console needs JavaScript. In a terminal: rota status</noscript>
             """
     }

@@ -47,7 +47,7 @@ struct DoctorRoutes: Sendable {
         items += await master.courierTroubles(of: nil).map(Finding.of).views(of: "")
         items += await alerting().views(of: "")
         if let restore = await master.operations.restoreTrouble() {
-            items += [Finding.warn(.store, restore.detail, mend: restore.hint)].views(of: "")
+            items += [Finding.warn(.store, restore.reason, mend: restore.hint)].views(of: "")
         }
         let replies = await asked
         for member in members {
@@ -63,7 +63,7 @@ struct DoctorRoutes: Sendable {
                     seen.append(
                         .warn(
                             .versions,
-                            "it does not check itself (HTTP \(answer.status))",
+                            Reasons.checks.noSelfCheck(answer.status),
                             mend: FleetFindings.update
                         )
                     )
@@ -94,7 +94,7 @@ struct DoctorRoutes: Sendable {
             + outdated.map {
                 .warn(
                     .courier,
-                    "tenant \($0): no policy tells of the store, or of starts that wait",
+                    Reasons.checks.policyOutdated($0),
                     mend: "rota policy list --tenant \($0)"
                 )
             }

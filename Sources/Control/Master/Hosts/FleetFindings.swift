@@ -8,7 +8,7 @@ internal import Vocabulary
 
 /// Judges members by what gossip says of them.
 enum FleetFindings {
-    static let update = "apt install the newest packages, one host at a time"
+    static let update = Reasons.checks.update()
 
     /// The cluster as a whole; `racing` are the nodes that have a session in the store.
     static func of(_ members: [Member], racing: [NodeName]) -> [Finding] {
@@ -27,8 +27,8 @@ enum FleetFindings {
             findings.append(
                 .fail(
                     .members,
-                    "there is no node: no job starts",
-                    mend: "systemctl start rota-node, or rota cluster invite"
+                    Reasons.checks.noNode(),
+                    mend: Reasons.checks.addNode()
                 )
             )
         }
@@ -36,8 +36,8 @@ enum FleetFindings {
             findings.append(
                 .fail(
                     .ports,
-                    "\(name) reaches the store, but its gossip is not heard",
-                    mend: "open the gossip ports, UDP and TCP, both ways"
+                    Reasons.checks.gossipUnheard(name),
+                    mend: Reasons.checks.openGossip()
                 )
             )
         }
@@ -49,26 +49,28 @@ enum FleetFindings {
         on what: String,
         _ value: (Member) -> String,
         among members: [Member],
-        mend: String
+        mend: some FindingWords
     ) -> Finding? {
         let groups = Dictionary(grouping: members, by: value).sorted { $0.key < $1.key }
         guard groups.count > 1 else {
             return groups.first.map { .ok(check, "\(what) \($0.key) everywhere") }
         }
         let parts = groups.map { value, members in
-            let more = members.count > 3 ? " and \(members.count - 3) more" : ""
-            return
-                "\(value) on \(members.prefix(3).map(\.name.text).joined(separator: ", "))\(more)"
+            Reasons.checks.heldBy(
+                value,
+                members.prefix(3).map(\.name),
+                members.count > 3 ? members.count - 3 : nil
+            )
         }
-        return .warn(check, "\(what) \(parts.joined(separator: "; "))", mend: mend)
+        return .warn(check, Reasons.checks.differs(what, parts), mend: mend)
     }
 
     /// One member, whose list is `lag` revisions behind; `nil`: it is of another history.
     static func of(_ member: Member, clockOffset: Duration?, lag: Int64?) -> [Finding] {
-        let mend = "systemctl start rota-\(member.role), or rota node rm \(member.name)"
+        let mend = Reasons.checks.startOrRemove("\(member.role)", member.name)
         switch member.state {
-        case .failed: return [.fail(.members, "it does not answer", mend: mend)]
-        case .left: return [.warn(.members, "it was stopped", mend: mend)]
+        case .failed: return [.fail(.members, Reasons.checks.silent(), mend: mend)]
+        case .left: return [.warn(.members, Reasons.checks.stopped(), mend: mend)]
         case .alive, .suspect: break
         }
         let zones = member.missingZones.map {
@@ -85,11 +87,11 @@ enum FleetFindings {
     private static func replica(of member: Member, lag: Int64?) -> Finding {
         let mend = "rota doctor --local"
         if member.flags[.stale] {
-            return .fail(.replica, "its list is too old to decide by", mend: mend)
+            return .fail(.replica, Reasons.checks.listStale(), mend: mend)
         }
-        guard let lag else { return .warn(.replica, "its list is of another history", mend: mend) }
+        guard let lag else { return .warn(.replica, Reasons.checks.listForeign(), mend: mend) }
         return lag > MemberSight.lagLimit
-            ? .warn(.replica, "its list is \(lag) revisions behind", mend: mend)
+            ? .warn(.replica, Reasons.checks.listBehind(Int(lag)), mend: mend)
             : .ok(.replica, "its list is up to date")
     }
 

@@ -108,7 +108,7 @@ package struct AttentionView: Payload {
     package var isPaused = false
     package var wellSince: Instant?
     package var since: Instant?
-    package var notices: [Notice] = []
+    package var notices: [Notice]?
     package var notRun = 0
     package var approval: RunView.Approval?
 
@@ -160,7 +160,7 @@ package struct AttentionView: Payload {
         ],
         [
             .optional("since", \.since, "In `/v1/attention`, as the rest: when it began."),
-            .standard("notices", \.notices, "Who was told, and who is next."),
+            .optional("notices", \.notices, "Who was told, and who is next, if that is known."),
             .standard("not_run", \.notRun, "How many jobs after it have not run for it.", as: 4),
             .optional("approval", \.approval, "What it waits for, if that is a person."),
         ]

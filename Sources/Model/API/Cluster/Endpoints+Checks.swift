@@ -1,7 +1,7 @@
 // The checks of `rota doctor`.
 
 package import Fields
-internal import Vocabulary
+package import Vocabulary
 
 extension Endpoints {
     package static let checks = Endpoint<Nothing, Nothing, Nothing, Listing<FindingView, Nothing>>(
@@ -32,6 +32,8 @@ package struct FindingView: Payload {
     package var status = Word<Status>(text: "")
     package var detail = ""
     package var mend = ""
+    package var reason: Reason?
+    package var remedy: Reason?
 
     package init() {}
 
@@ -46,6 +48,8 @@ package struct FindingView: Payload {
             "What to type on the member's host; empty if all is well.",
             as: "timedatectl set-ntp true"
         ),
+        .coded("detail", \.reason),
+        .coded("mend", \.remedy),
     ])
 }
 

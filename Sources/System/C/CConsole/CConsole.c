@@ -10,6 +10,9 @@ static const struct {
     const char *path;
     const unsigned char *text;
 } files[] = {
+    {"chinese/help.js", (text){
+#embed "../../../../console/chinese/help.js" suffix(, 0)
+    }},
     {"chinese/reasons.js", (text){
 #embed "../../../../console/chinese/reasons.js" suffix(, 0)
     }},
@@ -46,6 +49,9 @@ static const struct {
     {"core/time.js", (text){
 #embed "../../../../console/core/time.js" suffix(, 0)
     }},
+    {"editor/described-objects.js", (text){
+#embed "../../../../console/editor/described-objects.js" suffix(, 0)
+    }},
     {"editor/described.js", (text){
 #embed "../../../../console/editor/described.js" suffix(, 0)
     }},
@@ -60,6 +66,15 @@ static const struct {
     }},
     {"editor/layout.js", (text){
 #embed "../../../../console/editor/layout.js" suffix(, 0)
+    }},
+    {"editor/names.js", (text){
+#embed "../../../../console/editor/names.js" suffix(, 0)
+    }},
+    {"editor/object-editor.js", (text){
+#embed "../../../../console/editor/object-editor.js" suffix(, 0)
+    }},
+    {"editor/object-layout.js", (text){
+#embed "../../../../console/editor/object-layout.js" suffix(, 0)
     }},
     {"editor/preview.js", (text){
 #embed "../../../../console/editor/preview.js" suffix(, 0)
@@ -76,14 +91,50 @@ static const struct {
     {"editor/typing.js", (text){
 #embed "../../../../console/editor/typing.js" suffix(, 0)
     }},
+    {"logic/agenda.js", (text){
+#embed "../../../../console/logic/agenda.js" suffix(, 0)
+    }},
+    {"logic/alerting.js", (text){
+#embed "../../../../console/logic/alerting.js" suffix(, 0)
+    }},
+    {"logic/fleet.js", (text){
+#embed "../../../../console/logic/fleet.js" suffix(, 0)
+    }},
+    {"logic/graph.js", (text){
+#embed "../../../../console/logic/graph.js" suffix(, 0)
+    }},
+    {"logic/shards.js", (text){
+#embed "../../../../console/logic/shards.js" suffix(, 0)
+    }},
+    {"logic/troubles.js", (text){
+#embed "../../../../console/logic/troubles.js" suffix(, 0)
+    }},
     {"parts/actions.js", (text){
 #embed "../../../../console/parts/actions.js" suffix(, 0)
+    }},
+    {"parts/backfills.js", (text){
+#embed "../../../../console/parts/backfills.js" suffix(, 0)
+    }},
+    {"parts/chain-charts.js", (text){
+#embed "../../../../console/parts/chain-charts.js" suffix(, 0)
     }},
     {"parts/chain.js", (text){
 #embed "../../../../console/parts/chain.js" suffix(, 0)
     }},
+    {"parts/durations.js", (text){
+#embed "../../../../console/parts/durations.js" suffix(, 0)
+    }},
     {"parts/elements.js", (text){
 #embed "../../../../console/parts/elements.js" suffix(, 0)
+    }},
+    {"parts/first-job.js", (text){
+#embed "../../../../console/parts/first-job.js" suffix(, 0)
+    }},
+    {"parts/inbox.js", (text){
+#embed "../../../../console/parts/inbox.js" suffix(, 0)
+    }},
+    {"parts/load.js", (text){
+#embed "../../../../console/parts/load.js" suffix(, 0)
     }},
     {"parts/log-text.js", (text){
 #embed "../../../../console/parts/log-text.js" suffix(, 0)
@@ -94,17 +145,38 @@ static const struct {
     {"parts/log.js", (text){
 #embed "../../../../console/parts/log.js" suffix(, 0)
     }},
+    {"parts/messages.js", (text){
+#embed "../../../../console/parts/messages.js" suffix(, 0)
+    }},
+    {"parts/objects.js", (text){
+#embed "../../../../console/parts/objects.js" suffix(, 0)
+    }},
     {"parts/overlays.js", (text){
 #embed "../../../../console/parts/overlays.js" suffix(, 0)
     }},
+    {"parts/run-cards.js", (text){
+#embed "../../../../console/parts/run-cards.js" suffix(, 0)
+    }},
     {"parts/states.js", (text){
 #embed "../../../../console/parts/states.js" suffix(, 0)
+    }},
+    {"parts/steering.js", (text){
+#embed "../../../../console/parts/steering.js" suffix(, 0)
+    }},
+    {"parts/steps.js", (text){
+#embed "../../../../console/parts/steps.js" suffix(, 0)
+    }},
+    {"parts/tail.js", (text){
+#embed "../../../../console/parts/tail.js" suffix(, 0)
     }},
     {"parts/timeline.js", (text){
 #embed "../../../../console/parts/timeline.js" suffix(, 0)
     }},
     {"style/base.css", (text){
 #embed "../../../../console/style/base.css" suffix(, 0)
+    }},
+    {"style/charts.css", (text){
+#embed "../../../../console/style/charts.css" suffix(, 0)
     }},
     {"style/mark.svg", (text){
 #embed "../../../../console/style/mark.svg" suffix(, 0)
@@ -127,11 +199,26 @@ static const struct {
     {"views/calendars.js", (text){
 #embed "../../../../console/views/calendars.js" suffix(, 0)
     }},
+    {"views/chain.js", (text){
+#embed "../../../../console/views/chain.js" suffix(, 0)
+    }},
+    {"views/channels.js", (text){
+#embed "../../../../console/views/channels.js" suffix(, 0)
+    }},
+    {"views/checks.js", (text){
+#embed "../../../../console/views/checks.js" suffix(, 0)
+    }},
     {"views/edit.js", (text){
 #embed "../../../../console/views/edit.js" suffix(, 0)
     }},
+    {"views/find.js", (text){
+#embed "../../../../console/views/find.js" suffix(, 0)
+    }},
     {"views/import.js", (text){
 #embed "../../../../console/views/import.js" suffix(, 0)
+    }},
+    {"views/incident.js", (text){
+#embed "../../../../console/views/incident.js" suffix(, 0)
     }},
     {"views/job.js", (text){
 #embed "../../../../console/views/job.js" suffix(, 0)
@@ -142,11 +229,23 @@ static const struct {
     {"views/main.js", (text){
 #embed "../../../../console/views/main.js" suffix(, 0)
     }},
+    {"views/menu.js", (text){
+#embed "../../../../console/views/menu.js" suffix(, 0)
+    }},
+    {"views/messages.js", (text){
+#embed "../../../../console/views/messages.js" suffix(, 0)
+    }},
     {"views/nodes.js", (text){
 #embed "../../../../console/views/nodes.js" suffix(, 0)
     }},
     {"views/overview.js", (text){
 #embed "../../../../console/views/overview.js" suffix(, 0)
+    }},
+    {"views/policies.js", (text){
+#embed "../../../../console/views/policies.js" suffix(, 0)
+    }},
+    {"views/pools.js", (text){
+#embed "../../../../console/views/pools.js" suffix(, 0)
     }},
     {"views/run.js", (text){
 #embed "../../../../console/views/run.js" suffix(, 0)
@@ -154,11 +253,29 @@ static const struct {
     {"views/runs.js", (text){
 #embed "../../../../console/views/runs.js" suffix(, 0)
     }},
+    {"views/schedule.js", (text){
+#embed "../../../../console/views/schedule.js" suffix(, 0)
+    }},
+    {"views/secrets.js", (text){
+#embed "../../../../console/views/secrets.js" suffix(, 0)
+    }},
+    {"views/templates.js", (text){
+#embed "../../../../console/views/templates.js" suffix(, 0)
+    }},
     {"views/tenants.js", (text){
 #embed "../../../../console/views/tenants.js" suffix(, 0)
     }},
+    {"views/timers.js", (text){
+#embed "../../../../console/views/timers.js" suffix(, 0)
+    }},
     {"views/why.js", (text){
 #embed "../../../../console/views/why.js" suffix(, 0)
+    }},
+    {"views/window.js", (text){
+#embed "../../../../console/views/window.js" suffix(, 0)
+    }},
+    {"views/workers.js", (text){
+#embed "../../../../console/views/workers.js" suffix(, 0)
     }},
 };
 

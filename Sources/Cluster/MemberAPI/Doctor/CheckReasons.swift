@@ -1,0 +1,146 @@
+// What the checks of a cluster find wrong, and what mends it.
+
+package import Vocabulary
+
+extension Reasons {
+    package static let checks = CheckReasons()
+}
+
+/// The warnings and failures of `rota doctor`, and their mends where those are more than a command.
+package final class CheckReasons: Catalogue {
+    package let noSelfCheck = Sentence<Int>(
+        "check-no-self-check",
+        "it does not check itself (HTTP {status})"
+    )
+    package let policyOutdated = Sentence<String>(
+        "check-policy-outdated",
+        "tenant {tenant}: no policy tells of the store, or of starts that wait"
+    )
+    package let ofTenant = Sentence<String, Reason>("check-of-tenant", "tenant {tenant}: {what}")
+    package let update = PlainSentence(
+        "check-update",
+        "apt install the newest packages, one host at a time"
+    )
+    package let noNode = PlainSentence("check-no-node", "there is no node: no job starts")
+    package let addNode = PlainSentence(
+        "check-add-node",
+        "systemctl start rota-node, or rota cluster invite"
+    )
+    package let gossipUnheard = Sentence<NodeName>(
+        "check-gossip-unheard",
+        "{node} reaches the store, but its gossip is not heard"
+    )
+    package let openGossip = PlainSentence(
+        "check-open-gossip",
+        "open the gossip ports, UDP and TCP, both ways"
+    )
+    package let startOrRemove = Sentence<String, NodeName>(
+        "check-start-or-remove",
+        "systemctl start rota-{role}, or rota node rm {member}"
+    )
+    package let silent = PlainSentence("check-silent", "it does not answer")
+    package let stopped = PlainSentence("check-stopped", "it was stopped")
+    package let listStale = PlainSentence("check-list-stale", "its list is too old to decide by")
+    package let listForeign = PlainSentence("check-list-foreign", "its list is of another history")
+    package let listBehind = Sentence<Int>(
+        "check-list-behind",
+        "its list is {count} revisions behind"
+    )
+    package let noSession = PlainSentence(
+        "check-no-session",
+        "it has no session, and starts nothing"
+    )
+    package let ruleBroken = Sentence<String>("check-rule-broken", "every run fails here: {error}")
+    package let editFile = Sentence<String>("check-edit-file", "edit {path}")
+    package let noUser = Sentence<String, String>(
+        "check-no-user",
+        "{path}: there is no user {user}"
+    )
+    package let runnerSilent = PlainSentence("check-runner-silent", "its runner does not answer")
+    package let runnerOutdated = PlainSentence(
+        "check-runner-outdated",
+        "its runner keeps the former program or settings until nothing runs"
+    )
+    package let drain = Sentence<NodeName>(
+        "check-drain",
+        "rota node drain {node}, and undrain it afterwards"
+    )
+    package let useUnits = PlainSentence(
+        "check-use-units",
+        "run it by the units of the package rota-node"
+    )
+    package let noCgroups = PlainSentence(
+        "check-no-cgroups",
+        "runs have no cgroups: limits hold for each process"
+    )
+    package let noMemoryController = PlainSentence(
+        "check-no-memory-controller",
+        "memory is limited for each process, not for a whole run"
+    )
+    package let noTimeService = PlainSentence(
+        "check-no-time-service",
+        "no time service keeps its clock"
+    )
+    package let zoneMissing = Sentence<String>(
+        "check-zone-missing",
+        "the time zone {zone} is missing"
+    )
+    package let zonesOld = Sentence<String>(
+        "check-zones-old",
+        "time zone data {release} may lack changes of the law"
+    )
+    package let makeRoom = Sentence<String>(
+        "check-make-room",
+        "df -h {folder}, and make room there"
+    )
+    package let diskScarce = Sentence<String, String>(
+        "check-disk-scarce",
+        "{room} free in {folder}"
+    )
+    package let plainHTTP = PlainSentence("check-plain-http", "it serves plain HTTP")
+    package let makeAuthority = PlainSentence(
+        "check-make-authority",
+        "rota-master authority generate FOLDER, then set tls-authority"
+    )
+    package let replaceCertificate = Sentence<String>(
+        "check-replace-certificate",
+        "put a new one into {path}"
+    )
+    package let startIssuer = PlainSentence(
+        "check-start-issuer",
+        "systemctl start rota-master, on a host that has authority.key"
+    )
+    package let noCertificate = PlainSentence("check-no-certificate", "it has no certificate yet")
+    package let ranOut = Sentence<String, Instant>("check-ran-out", "{what} ran out at {end}")
+    package let runsOut = Sentence<String, Instant>("check-runs-out", "{what} runs out at {end}")
+    package let seeStore = PlainSentence(
+        "check-see-store",
+        "look at the store's server, and at /etc/rota/store.url"
+    )
+    package let gossipSlow = Sentence<NodeName>(
+        "check-gossip-slow",
+        "the gossip of {member} has not answered lately"
+    )
+    package let openAddress = Sentence<String>("check-open-address", "open {address}, UDP and TCP")
+    package let unreached = Sentence<NodeName, String>(
+        "check-unreached",
+        "{member} does not answer: {error}"
+    )
+    package let openPort = Sentence<NodeName>(
+        "check-open-port",
+        "open that port; on {member}: rota doctor --local"
+    )
+    package let refused = Sentence<NodeName, String>(
+        "check-refused",
+        "{member} is refused: {error}"
+    )
+    package let shareAuthority = PlainSentence(
+        "check-share-authority",
+        "give all members the same tls-authority"
+    )
+    package let differs = Sentence<String, [Reason]>("check-differs", "{what} {groups/; }")
+    package let heldBy = Sentence<String, [NodeName], Int?>(
+        "check-held-by",
+        "{value} on {members}[[ and {more} more]]"
+    )
+}

@@ -1,0 +1,127 @@
+// The page of one channel, policy, template or pool: its form, and beside it what it would do.
+
+import { get, path, send } from '../core/api.js';
+import { h } from '../core/dom.js';
+import { Live } from '../core/live.js';
+import { go, may } from '../core/place.js';
+import { t } from '../core/texts.js';
+import { TYPING_MS, button, card, heading, input, loaded, warnings } from '../parts/elements.js';
+import { applyObject, deleteObject } from '../parts/objects.js';
+import { ask, notify } from '../parts/overlays.js';
+import { controls, difference, faultLines, folded, specFacts } from './form.js';
+import { objectForm } from './object-layout.js';
+import { changes, merge } from './spec.js';
+
+/** @typedef {{ name: string, version: number, spec?: Mapping, set?: string }} Stored */
+/**
+ * @typedef {object} ObjectDraft
+ * @property {string} name
+ * @property {Mapping} spec
+ * @property {Stored} [base] The version that is edited.
+ * @property {Live<any>[]} watchers They are asked again when it changes.
+ */
+/**
+ * @typedef {object} Editing
+ * @property {string} kind
+ * @property {string} plural
+ * @property {string} newTitle
+ * @property {Mapping} [firstSpec] What a new one begins with.
+ * @property {(draft: ObjectDraft) => () => Child} beside Returns what draws the other column.
+ */
+
+/**
+ * Saves a new object at once, and a changed one after its difference. Somebody else's edit is merged in first.
+ * @param {Editing} editing
+ * @param {ObjectDraft} draft
+ */
+async function reviewObject({ kind, plural }, { name, spec, base }) {
+  /** @type {(spec: Mapping, base?: Stored) => Promise<void>} */
+  const save = async (spec, base) => {
+    await applyObject(kind, name, spec, base);
+    notify(t`Saved ${name}`);
+    go(plural);
+  };
+  if (!base) return save(spec);
+  const current = await get(path`${plural}/${name}`);
+  const { merged } = merge(base.spec ?? {}, spec, current.spec);
+  const found = changes(current.spec, merged);
+  if (!found.length) return notify(t`Nothing has changed.`);
+  ask(
+    t`Save these changes?`,
+    () => [
+      current.version !== base.version &&
+        h('p.banner', t`${current.updated_by} has changed it meanwhile. This is what you change in that version.`),
+      difference(found),
+    ],
+    t`Save`,
+    () => save(merged, current),
+  );
+}
+
+/**
+ * @param {Editing} editing
+ * @param {Stored} [base]
+ */
+function objectEditor(editing, base) {
+  const { kind, plural } = editing;
+  /** @type {ObjectDraft} */
+  const draft = { name: base?.name ?? '', spec: base?.spec ?? editing.firstSpec ?? {}, base, watchers: [] };
+  let isTouched = false;
+  const check = new Live(async () => {
+    const items = [{ kind, name: draft.name || 'unnamed', spec: draft.spec }];
+    return isTouched && send('POST', 'apply', { items }, { query: { dry_run: 1 } });
+  });
+  const change = (/** @type {Mapping} */ spec) => {
+    draft.spec = spec;
+    isTouched = true;
+    for (const live of [check, ...draft.watchers]) live.reload(TYPING_MS);
+  };
+  const beside = editing.beside(draft);
+  const show = (/** @type {import('./fields.js').Field[]} */ fields) =>
+    controls(fields, draft.spec, change, check.problem);
+  return () => {
+    const { main, folds } = objectForm(kind, draft.spec);
+    const form = () =>
+      h(
+        'form.card',
+        { onsubmit: () => reviewObject(editing, draft) },
+        base?.set && h('p.banner', t`It is in the set ${base.set}, whose next apply may undo your changes.`),
+        !base && input(t`Name`, 'name', { required: true, oninput: event => (draft.name = event.target.value) }),
+        show(main),
+        folds.length > 0 &&
+          h(
+            'div',
+            folds.map(({ title, fields }) => folded(title, fields, draft.spec, show)),
+          ),
+        h(
+          '.row',
+          h('button.primary', t`Save`),
+          button(t`Cancel`, () => go(plural), '.plain'),
+        ),
+        faultLines(check.problem?.errors ?? []),
+        !check.problem && warnings(check.value?.results?.[0]),
+      );
+    const definition = () =>
+      card(t`Definition`, specFacts([...main, ...folds.flatMap(fold => fold.fields)], draft.spec));
+    return h('.columns.even', may('editor') ? form() : definition(), h('.stack.beside', beside()));
+  };
+}
+
+/**
+ * Sets the page up; without a name it makes a new object. Those who may not edit read the same page.
+ * @param {string} name
+ * @param {Editing} editing
+ */
+export function objectPage(name, editing) {
+  /** @type {(() => Child) | undefined} */
+  let drawEditor;
+  /** @type {Live<Stored | null>} */
+  const source = new Live(async () => (name ? get(path`${editing.plural}/${name}`) : null));
+  return () => [
+    heading(
+      name || editing.newTitle,
+      source.value && may('editor') && button(t`Delete`, () => deleteObject(editing.plural, name)),
+    ),
+    loaded(source, found => (drawEditor ??= objectEditor(editing, found ?? undefined))()),
+  ];
+}

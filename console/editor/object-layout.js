@@ -1,0 +1,132 @@
+// The labels and places of the fields of channels, policies, templates and pools. `described-objects.js` has all else.
+
+import { t } from '../core/texts.js';
+import { zoneNames } from '../core/time.js';
+import { kindText } from '../logic/alerting.js';
+import described from './described-objects.js';
+import { completed } from './fields.js';
+import { templateParts } from './layout.js';
+
+/** @typedef {import('./layout.js').Placed} Placed */
+/** @typedef {{ main: Placed[], folds: [title: string, fields: Placed[]][] }} Layout */
+
+/** @type {Record<string, () => Layout>} */
+export const objectLayouts = {
+  channel: () => ({
+    main: [
+      ['type', t`Type`],
+      ['url', t`Address`],
+      ['secret', t`Password or key`],
+      ['to', t`Recipients`],
+    ],
+    folds: [
+      [
+        t`More`,
+        [
+          ['user', t`User`],
+          ['from', t`Sender`],
+          ['template_code', t`Template at the provider`],
+          ['variables', t`Values for that template`],
+          ['description', t`Description`],
+          ['language', t`Language of messages`],
+          ['rate', t`Requests a minute`],
+          ['keep', t`Keep messages for`],
+          ['authorities', t`File of authorities`],
+          ['starttls', t`Encrypt the connection`],
+          ['receipts', t`Address for receipts`],
+          ['replicas', t`Further addresses`],
+        ],
+      ],
+      [
+        t`Request and answer`,
+        [
+          ['method', t`Method`],
+          ['encoding', t`Encoding`],
+          ['headers', t`Headers`],
+          ['body', t`Body`, { form: 'code' }],
+          ['success', t`An answer of success`],
+          ['later', t`An answer to try again`],
+          ['id', t`Where the answer has its id`],
+        ],
+      ],
+    ],
+  }),
+  policy: () => ({
+    main: [
+      ['channel', t`Channel`, { names: 'channels' }],
+      ['to', t`Recipients`],
+      ['jobs', t`Jobs`, { names: 'jobs' }],
+      ['after', t`Failures in a row`],
+      ['escalate', t`Escalation`, { form: 'rows' }],
+      ['escalate.*.after', t`After how long`],
+      ['escalate.*.channel', t`Channel`, { names: 'channels' }],
+      ['escalate.*.to', t`Recipients`],
+    ],
+    folds: [
+      [
+        t`When`,
+        [
+          ['when', t`Tell when`, { form: 'ticks', wordText: kindText }],
+          ['longer_than', t`Too long after`],
+          ['late_by', t`Late after`],
+          ['owner', t`Owner`],
+          ['labels', t`Labels`],
+        ],
+      ],
+      [
+        t`Quiet hours and reminders`,
+        [
+          ['quiet', t`Quiet hours`],
+          ['time_zone', t`Time zone`, { words: zoneNames() }],
+          ['group', t`Collect alerts for`],
+          ['repeat', t`Remind every`],
+        ],
+      ],
+      [
+        t`Wording`,
+        [
+          ['description', t`Description`],
+          ['output', t`With the end of the log`],
+          ['template', t`Template`, { names: 'templates' }],
+          ...templateParts('template.'),
+        ],
+      ],
+      [t`In English`, templateParts('template.languages.en.')],
+      [t`In Chinese`, templateParts('template.languages.zh.')],
+    ],
+  }),
+  template: () => ({
+    main: templateParts('').slice(0, 2),
+    folds: [
+      [t`More`, templateParts('').slice(2)],
+      [t`In English`, templateParts('languages.en.')],
+      [t`In Chinese`, templateParts('languages.zh.')],
+    ],
+  }),
+  pool: () => ({
+    main: [
+      ['limit', t`Runs at once`],
+      ['rate', t`Rate of starts`],
+      ['description', t`Description`],
+    ],
+    folds: [],
+  }),
+};
+
+/**
+ * The form for `spec`. What its type needs is in sight; what its type does not take is left out, unless it is written.
+ * @param {string} kind
+ * @param {Mapping} spec
+ */
+export function objectForm(kind, spec) {
+  const fields = described[kind];
+  const { main, folds } = objectLayouts[kind]();
+  const applies = (/** @type {Placed} */ [name]) =>
+    name in spec || (typeof spec[name.split('.')[0]] !== 'string' && (fields[name].types?.includes(spec.type) ?? true));
+  const isNeeded = (/** @type {Placed} */ [name]) => Boolean(fields[name].neededBy?.includes(spec.type));
+  const complete = (/** @type {Placed[]} */ list) => completed(list.filter(applies), fields);
+  return {
+    main: complete([...main, ...folds.flatMap(([, list]) => list.filter(isNeeded))]),
+    folds: folds.map(([title, list]) => ({ title, fields: complete(list.filter(placed => !isNeeded(placed))) })),
+  };
+}

@@ -1,0 +1,64 @@
+// Stretches of the coming time, and what starts in them; pure, in the chosen zone.
+
+import { DAY, HOUR, fromWall, iso, offset, wall } from '../core/time.js';
+
+/** @typedef {{ from: number, to: number }} Stretch */
+
+/**
+ * A stretch by its name: `tonight` is from 18:00 to 08:00, or what is left of that.
+ * @param {string} name `tonight`, `tomorrow` or `week`; anything else is the next 24 hours.
+ * @param {number} present
+ * @returns {Stretch}
+ */
+export function namedStretch(name, present) {
+  const today = Date.parse(wall(present).slice(0, 10));
+  /** @type {(days: number, hours: string) => number} */
+  const at = (days, hours) => Date.parse(fromWall(`${iso(today + days * DAY).slice(0, 10)}T${hours}`));
+  if (name === 'tomorrow') return { from: at(1, '00:00'), to: at(2, '00:00') };
+  if (name !== 'tonight') return { from: present, to: present + (name === 'week' ? 7 : 1) * DAY };
+  const evening = present < at(0, '08:00') ? -1 : 0;
+  return { from: Math.max(present, at(evening, '18:00')), to: at(evening + 1, '08:00') };
+}
+
+/**
+ * The beginning of the hour, or of another `step`, by the clocks of the chosen zone.
+ * @param {number} time
+ */
+export const floorTime = (time, step = HOUR) => time - ((time + offset(time)) % step);
+
+/**
+ * The starts by their hours. Jobs that start more than six times a day would hide the others, and stand apart.
+ * @param {API.AgendaJob[]} jobs
+ * @param {Stretch} stretch
+ */
+export function byHour(jobs, { from, to }) {
+  const most = 6 * Math.max(1, Math.round((to - from) / DAY));
+  const isFrequent = (/** @type {API.AgendaJob} */ job) => job.starts > Math.min(most, job.instants.length);
+  const starts = jobs
+    .filter(job => !isFrequent(job))
+    .flatMap(job => job.instants.map(instant => ({ ...job, instant, at: Date.parse(instant) })))
+    .sort((one, other) => one.at - other.at || one.job.localeCompare(other.job));
+  /** @type {Map<number, typeof starts>} */
+  const hours = new Map();
+  for (const start of starts) {
+    const hour = floorTime(start.at);
+    if (!hours.has(hour)) hours.set(hour, []);
+    hours.get(hour)?.push(start);
+  }
+  return { frequent: jobs.filter(isFrequent), hours: [...hours] };
+}
+
+/**
+ * Whether one of `patterns` names a job, as a silence reads them: a last `*` stands for any rest.
+ * @param {string[]} patterns
+ * @param {string} name
+ */
+export const isNamedBy = (patterns, name) =>
+  patterns.some(pattern => (pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern));
+
+/**
+ * A filter of jobs that finds at least those that `patterns` name.
+ * @param {string[]} patterns
+ */
+export const filterOfPatterns = patterns =>
+  patterns.includes('*') ? '' : `name:${patterns.map(pattern => pattern.replace(/\*$/, '')).join()}`;

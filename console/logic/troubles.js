@@ -1,0 +1,23 @@
+// The order of the inbox; pure.
+
+/**
+ * What waits for a person, then the cluster, then jobs, and last what somebody has already.
+ * @param {Trouble} trouble
+ */
+const rank = ({ kind, job, silence }) => (kind === 'approval' ? 0 : silence ? 3 : job ? 2 : 1);
+
+/**
+ * The rows of the inbox. Failures with the same last line share one, since they mostly have one cause.
+ * @param {Trouble[]} troubles
+ */
+export function inboxRows(troubles) {
+  /** @type {Map<unknown, Trouble[]>} */
+  const rows = new Map();
+  for (const trouble of [...troubles].sort(
+    (one, other) => rank(one) - rank(other) || one.job.localeCompare(other.job),
+  )) {
+    const key = trouble.said ? `${rank(trouble)} ${trouble.said}` : trouble;
+    rows.set(key, [...(rows.get(key) ?? []), trouble]);
+  }
+  return [...rows.values()];
+}

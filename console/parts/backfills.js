@@ -1,0 +1,96 @@
+// Past instants that are to run after all: their plan, and how far they are.
+
+import { path, send } from '../core/api.js';
+import { h } from '../core/dom.js';
+import { may } from '../core/place.js';
+import { t } from '../core/texts.js';
+import { DAY, fromWall, now, timeText, wall } from '../core/time.js';
+import { button, card, checkbox, input, link, namesText, table, time } from './elements.js';
+import { ask } from './overlays.js';
+import { icon, stateText } from './states.js';
+
+/** @param {API.Backfill} plan */
+function backfillLines({ starts, items, serial, paused, paused_followers = [], preconditions = [] }) {
+  const instants = items.filter(({ outcome }) => outcome === 'start' || outcome === 'start-again');
+  return [
+    h('p.lead', t`${starts} of ${items.length} due times will run`),
+    h(
+      'p.quiet',
+      namesText(
+        instants.slice(0, 8).map(({ instant }) => timeText(instant)),
+        starts,
+      ),
+    ),
+    serial !== undefined && h('p', t`Each goes through the jobs after it too.`),
+    preconditions.length > 0 && h('p', t`Each runs only if these have ended as it needs: ${preconditions.join(', ')}`),
+    paused_followers.length > 0 &&
+      h('p.banner', t`These are paused, and are passed over: ${paused_followers.join(', ')}`),
+    paused && h('p.banner', t`The job is paused`),
+  ];
+}
+
+/**
+ * Asks for a stretch, and shows what would run before it does.
+ * @param {string} name
+ */
+export function backfill(name) {
+  const route = path`jobs/${name}:backfill`;
+  const props = (/** @type {number} */ at) => ({
+    type: 'datetime-local',
+    required: true,
+    value: wall(at).slice(0, 16),
+  });
+  const present = now();
+  ask(
+    t`Backfill ${name}`,
+    () => [
+      input(t`Begins`, 'from', props(present - DAY)),
+      input(t`Until`, 'to', props(present)),
+      checkbox(t`Also those that have run`, { name: 'again' }),
+    ],
+    t`Show what will run`,
+    async ({ from, to, again }) => {
+      const body = { from: fromWall(from), to: fromWall(to), again: Boolean(again) };
+      /** @type {API.Backfill} */
+      const plan = await send('POST', route, body, { query: { dry_run: 1 } });
+      ask(
+        t`Backfill ${name}`,
+        () => backfillLines(plan),
+        plan.starts ? t`Start` : undefined,
+        () => send('POST', route, body),
+      );
+    },
+  );
+}
+
+/** @param {API.BackfillStatus} backfill */
+const cancelBackfill = ({ id }) =>
+  ask(
+    t`Take this backfill back?`,
+    () => h('p', t`What has not begun does not start. Runs under way go on.`),
+    t`Take back`,
+    () => send('POST', path`backfills/${id}:cancel`),
+  );
+
+/** @param {API.BackfillStatus[]} backfills */
+export const backfillCard = backfills =>
+  backfills.length > 0 &&
+  card(
+    t`Backfills`,
+    table(backfills, [
+      [
+        t`Due`,
+        ({ job, from, to, by }) => [link([time(from), ' – ', time(to)], 'runs', '', { job, from, to }), h('small', by)],
+      ],
+      [
+        t`State`,
+        ({ state, counts, instants }) =>
+          h('.line', icon(state, stateText(state)), t`${counts.succeeded ?? 0} of ${instants} succeeded`),
+      ],
+      may('operator') && [
+        '',
+        item => item.state === 'running' && button(t`Take back`, () => cancelBackfill(item)),
+        '.tight',
+      ],
+    ]),
+  );

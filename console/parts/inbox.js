@@ -1,0 +1,194 @@
+// A trouble: what it is, what it holds up, who was told, and what can be done about it.
+
+import { path, send } from '../core/api.js';
+import { h } from '../core/dom.js';
+import { refresh } from '../core/feed.js';
+import { address, may, tenant } from '../core/place.js';
+import { t } from '../core/texts.js';
+import { distanceText, timeText } from '../core/time.js';
+import { inboxRows } from '../logic/troubles.js';
+import { button, distance, input, jobLink, jobsText, linkButton, namesText, sentence } from './elements.js';
+import { pieces } from './log-text.js';
+import { ask } from './overlays.js';
+import { deliveryLook, icon, outcomeText } from './states.js';
+import { answerButtons, startAgain } from './steering.js';
+import { perform } from './steps.js';
+
+/** The master counts no more failures in a row. */
+const MOST_COUNTED = 20;
+
+/** @param {Trouble[]} troubles */
+const acknowledge = troubles =>
+  ask(
+    t`Acknowledge`,
+    () => [
+      h('p', namesText(troubles.map(({ job, name, what, what_coded }) => job || name || sentence(what_coded ?? what)))),
+      h('p.quiet', t`Reminders and escalation stop for a day. Others see that you have it.`),
+      input(t`Reason`, 'reason'),
+    ],
+    t`Acknowledge`,
+    values => {
+      const query = { tenant: tenant() };
+      const steps = troubles.map(
+        ({ incident = '' }) =>
+          () =>
+            send('POST', path`incidents/${incident}:acknowledge`, values, { query }),
+      );
+      return perform(steps, count => t`Acknowledged: ${count}`, String);
+    },
+  );
+
+/** @param {string} subject */
+const silence = subject =>
+  ask(
+    t`Silence ${subject}`,
+    () => [
+      h('p', t`No new alert about it is sent in that time. It keeps running.`),
+      input(t`For how long`, 'for', { value: '2h', required: true }),
+      input(t`Reason`, 'reason'),
+    ],
+    t`Silence`,
+    values => send('POST', 'silences', { subject, ...values }),
+  );
+
+/**
+ * Ends an acknowledgement at once. A silence may cover other jobs too, so it asks.
+ * @param {API.Silence} quiet
+ */
+export function endSilence({ id, subject, reason }) {
+  const end = () => send('DELETE', path`silences/${id}`).then(refresh);
+  if (subject) return ask(t`End the silence of ${subject}?`, () => reason && h('p', reason), t`End the silence`, end);
+  return end();
+}
+
+/** @param {API.AttentionNotice} notice */
+function noticeText({ channel, to, at, state, message }) {
+  const who = to ? `${channel} (${to})` : channel;
+  if (state === 'planned') return h('span', `${who} ${distanceText(at, true)}`);
+  const [shape, word] = deliveryLook(state);
+  const content = [icon(shape, state === 'sent' ? word : ''), `${who} ${state === 'sent' ? timeText(at) : word}`];
+  return message ? h('a.line', { href: address('message', message) }, content) : h('span.line', content);
+}
+
+/** @param {Trouble} trouble */
+function summary({ approval, last, count = 0, since, what, what_coded, unstable, paused, well_since, not_run }) {
+  const counted = count < MOST_COUNTED ? count : `${MOST_COUNTED}+`;
+  const inARow = count > 1 && t`${counted} times in a row`;
+  const parts = [
+    approval ? t`Waits for approval` : last ? outcomeText(last) : sentence(what_coded ?? what),
+    approval && t`the deadline is ${distanceText(approval.deadline, true)}`,
+    last && distance(last.finished ?? last.claimed),
+    inARow,
+    inARow && since && t`since ${timeText(since)}`,
+    not_run && t`${jobsText(not_run)} after it did not run`,
+    unstable && t`Unstable`,
+    paused && t`Paused`,
+    well_since && [t`Well again`, ' ', distance(well_since)],
+  ];
+  return parts.filter(Boolean).map((part, index) => [index > 0 && ' · ', part]);
+}
+
+/**
+ * All that is known of a trouble but its name and its log.
+ * @param {Trouble} trouble
+ */
+export function troubleStory(trouble) {
+  const { approval, silence: quiet, notices, job } = trouble;
+  return [
+    approval?.question && h('p', approval.question),
+    h('p.quiet', summary(trouble)),
+    h(
+      '.row.told',
+      quiet &&
+        h(
+          'b',
+          quiet.incident ? t`${quiet.by} has it` : t`Silenced by ${quiet.by}`,
+          quiet.reason && `: ${quiet.reason}`,
+        ),
+      notices?.length ? notices.map(noticeText) : notices && job && !quiet && t`Nobody has been told`,
+    ),
+  ];
+}
+
+/**
+ * The way to where it is understood or mended.
+ * @param {Trouble} trouble
+ */
+function lead({ kind, job, run, hint }) {
+  if (kind === 'restore' || kind === 'sealed') return h('code', hint);
+  if (kind === 'messages') return linkButton(t`Channels`, 'channels');
+  if (kind === 'worker') return linkButton(t`Workers`, 'workers');
+  if (kind === 'timers') return linkButton(t`Timers`, 'timers', job);
+  if (run) return linkButton(kind === 'approval' ? t`Details` : t`Log`, 'run', run);
+  return job ? linkButton(t`Why?`, 'why', job) : linkButton(t`Nodes`, 'nodes');
+}
+
+/** @param {Trouble} trouble */
+export function troubleActions(trouble) {
+  const { kind, job, name, run, last, incident, approval, silence: quiet } = trouble;
+  const subject = job || name;
+  const steering = () =>
+    kind === 'approval' && run
+      ? answerButtons(run, job, approval)
+      : [
+          last && button(t`Retry`, () => startAgain(last)),
+          quiet && button(quiet.incident ? t`Hand it back` : t`End the silence`, () => endSilence(quiet)),
+          !quiet && incident && button(t`Acknowledge`, () => acknowledge([trouble])),
+          !quiet && subject && button(t`Silence`, () => silence(subject)),
+        ];
+  return h('.row.actions', lead(trouble), may('operator') && steering());
+}
+
+/** @param {Trouble} trouble */
+export const troubleIcon = ({ kind, last }) => icon(last?.state ?? (kind === 'approval' ? 'needs-approval' : 'lost'));
+
+/** @param {string | null} [said] */
+export const lastLine = said =>
+  said &&
+  h(
+    'code.clipped',
+    pieces(said).map(piece => piece.text),
+  );
+
+/** @param {Trouble} trouble */
+const troubleRow = (trouble, hasLine = true) =>
+  h(
+    'li',
+    { key: trouble.incident ?? trouble.what, 'data-taken': Boolean(trouble.silence) },
+    troubleIcon(trouble),
+    h(
+      '.grow',
+      trouble.job ? jobLink(trouble.job) : h('b', trouble.name),
+      hasLine && lastLine(trouble.said),
+      troubleStory(trouble),
+    ),
+    troubleActions(trouble),
+  );
+
+/** @param {Trouble[]} troubles With one last line. */
+function foldedRow(troubles) {
+  const [first] = troubles;
+  return h(
+    'li.folded',
+    { key: `${Boolean(first.silence)} ${first.said}`, 'data-taken': Boolean(first.silence) },
+    troubleIcon(first),
+    h('.grow', h('b', t`${troubles.length} jobs have failed with the same line`), lastLine(first.said)),
+    may('operator') &&
+      !first.silence &&
+      h(
+        '.row.actions',
+        button(t`Acknowledge all`, () => acknowledge(troubles)),
+      ),
+    h(
+      'details',
+      h('summary', namesText(troubles.map(({ job }) => job))),
+      h(
+        'ul',
+        troubles.map(trouble => troubleRow(trouble, false)),
+      ),
+    ),
+  );
+}
+
+/** @param {Trouble[]} troubles */
+export const inbox = troubles => inboxRows(troubles).map(row => (row.length > 1 ? foldedRow(row) : troubleRow(row[0])));

@@ -1,0 +1,69 @@
+// What people do to a run. Each says beforehand what else it sets off.
+
+import { get, path, send } from '../core/api.js';
+import { h } from '../core/dom.js';
+import { go } from '../core/place.js';
+import { t } from '../core/texts.js';
+import { retriedID } from '../logic/shards.js';
+import { button, input, link, time } from './elements.js';
+import { ask, notify } from './overlays.js';
+
+/**
+ * Orders a start, and shows its run.
+ * @param {string} route
+ */
+export async function begin(route, body = {}, query = {}) {
+  const { run, instant, job: name } = await send('POST', route, body, { query: { wait: '3s', ...query } });
+  if (run) go('run', run);
+  else notify([t`The start waits.`, ' ', link(t`Why?`, 'why', name, { at: instant })]);
+}
+
+/** @param {API.RetryPlan} plan */
+export const planLines = ({ jobs, parts, following, paused }) => [
+  h('p', jobs.length ? t`These run again: ${jobs.join(', ')}` : t`There is nothing to retry.`),
+  parts !== undefined && h('p', t`Only the parts that have failed: ${parts}`),
+  following.length > 0 && h('p', t`These follow: ${following.join(', ')}`),
+  paused.length > 0 && h('p', t`These are paused, and are passed over: ${paused.join(', ')}`),
+];
+
+/**
+ * Gives the run's instant its next attempt. It asks first if that repeats a success, or if other jobs follow.
+ * @param {Run} run
+ */
+export async function startAgain(run) {
+  const route = path`runs/${retriedID(run)}:retry`;
+  const again = (run.parts?.state ?? run.state) === 'succeeded' || undefined;
+  /** @type {API.RetryPlan} */
+  const plan = await get(path`runs/${run.id}/retry-plan`, { again });
+  if (!again && !plan.following.length && !plan.paused.length) return begin(route);
+  ask(
+    t`Run ${run.job} once more for the same due time?`,
+    () => [h('p', time(run.instant)), planLines(plan)],
+    t`Start`,
+    () => begin(route, {}, { again }),
+  );
+}
+
+/**
+ * The two answers to an approval.
+ * @param {string} id Of its run.
+ * @param {string} job
+ * @param {API.RunApproval} [approval]
+ */
+export const answerButtons = (id, job, approval) =>
+  [
+    ['refuse', t`Refuse`, ''],
+    ['approve', t`Approve`, '.primary'],
+  ].map(([verb, label, look]) =>
+    button(
+      label,
+      () =>
+        ask(
+          `${label}: ${job}`,
+          () => [approval?.question && h('p', approval.question), input(t`Reason`, 'reason')],
+          label,
+          values => send('POST', path`runs/${id}:${verb}`, values),
+        ),
+      look,
+    ),
+  );

@@ -1,0 +1,201 @@
+// The decisions behind the inbox, chains, the agenda, alerts and the fleet.
+
+import { deepEqual, equal, notEqual, ok } from 'node:assert/strict';
+import { test } from 'node:test';
+import { DAY, clock, iso } from '../core/time.js';
+import objects from '../editor/described-objects.js';
+import { copyOf } from '../editor/spec.js';
+import { completions, factText } from '../editor/typing.js';
+import { byHour, filterOfPatterns, floorTime, isNamedBy, namedStretch } from '../logic/agenda.js';
+import { CHATS, chatType, kindText, policyTexts } from '../logic/alerting.js';
+import { hostOf, ownTags, sharedFindings } from '../logic/fleet.js';
+import { commonPrefix, edgePath, stepSpans } from '../logic/graph.js';
+import { foldedParts, lastAttempts, oneForEachInstant, retriedID } from '../logic/shards.js';
+import { inboxRows } from '../logic/troubles.js';
+
+test('the inbox has approvals, the cluster, jobs and what somebody has; equal last lines share a row', () => {
+  const rows = inboxRows([
+    { job: 'a', said: 'full', silence: {} },
+    { job: 'e', said: 'full' },
+    { job: 'd', said: null },
+    { job: 'c', said: null },
+    { job: 'b', said: 'full' },
+    { job: '' },
+    { job: 'z', kind: 'approval' },
+  ]);
+  deepEqual(
+    rows.map(row => row.map(({ job }) => job).join()),
+    ['z', '', 'b,e', 'c', 'd', 'a'],
+  );
+});
+
+test('parts share a row and attempts do not, but one retry serves both', () => {
+  const runs = [
+    { id: 1, job: 'a', instant: 'mon', parts: {} },
+    { id: 2, job: 'b', instant: 'mon' },
+    { id: 3, job: 'a', instant: 'mon', parts: {} },
+    { id: 4, job: 'b', instant: 'mon' },
+    { id: 5, job: 'a', instant: 'tue', parts: {} },
+  ];
+  equal(
+    foldedParts(runs)
+      .map(({ id }) => id)
+      .join(),
+    '1,2,4,5',
+  );
+  equal(
+    oneForEachInstant(runs)
+      .map(({ id }) => id)
+      .join(),
+    '1,2,5',
+  );
+});
+
+test('a retry names the part that has failed', () => {
+  equal(retriedID({ id: 'good', parts: { failed_run: 'bad' } }), 'bad');
+  equal(retriedID({ id: 'whole' }), 'whole');
+});
+
+test('each part counts by its last attempt, and 10 comes after 2', () => {
+  const runs = ['2/12', '10/12', '2/12', '1/1'].map((shard, fence) => ({ shard, fence }));
+  equal(
+    lastAttempts(runs)
+      .map(({ fence }) => fence)
+      .join(),
+    '2,1',
+  );
+});
+
+test('names lose only whole words that all of them begin with', () => {
+  equal(commonPrefix(['dw/load-orders', 'dw/load-offers']), 'dw/load-');
+  equal(commonPrefix(['dw/load-', 'dw/load-offers']), 'dw/');
+  equal(commonPrefix(['dw/a', 'dwh/a']), '');
+  equal(commonPrefix(['dw/alone']), '');
+});
+
+test('an edge that skips columns passes them between two rows', () => {
+  ok(!edgePath({ column: 0, row: 0 }, { column: 1, row: 1 }).includes('H'));
+  for (const row of [0, 1, 2]) {
+    const [, x, y, end] = /(\d+) (\d+)H(\d+)/.exec(edgePath({ column: 0, row: 1 }, { column: 3, row })).map(Number);
+    deepEqual([x, y % 100, end], [100, 0, 284]);
+  }
+});
+
+test('a step waits from the last end before it, and lasts from its first part to its last', () => {
+  const step = (name, after, ...runs) => ({
+    name,
+    after,
+    runs: runs.map(([from, to]) => ({ claimed: iso(from), finished: to && iso(to) })),
+  });
+  const steps = [
+    step('a', {}, [1, 2]),
+    step('b', { a: 1 }, [4, 7], [3, 5]),
+    step('c', { a: 1, b: 1 }, [9]),
+    step('d', { c: 1 }),
+  ];
+  deepEqual(Object.fromEntries(stepSpans(steps, ({ runs }) => runs, 20)), {
+    a: { ready: 1, start: 1, end: 2 },
+    b: { ready: 2, start: 3, end: 7 },
+    c: { ready: 7, start: 9, end: 20 },
+  });
+});
+
+test('tonight and tomorrow go by the chosen clocks, also where those change', () => {
+  clock.zone = 'Europe/Berlin';
+  const stretch = (name, at) =>
+    Object.values(namedStretch(name, Date.parse(`2026-10-${at}Z`)))
+      .map(time => iso(time).slice(8, 16))
+      .join(' ');
+  equal(stretch('tonight', '24T10:00'), '24T16:00 25T07:00');
+  equal(stretch('tonight', '24T23:30'), '24T23:30 25T07:00');
+  equal(stretch('tomorrow', '24T10:00'), '24T22:00 25T23:00');
+  clock.zone = 'Asia/Kolkata';
+  equal(iso(floorTime(Date.parse('2026-10-24T10:10Z'))), '2026-10-24T09:30:00.000Z');
+});
+
+test('the agenda lists every start of a job, or folds the job', () => {
+  clock.zone = 'UTC';
+  const job = (name, minutes, starts = minutes.length) => ({
+    job: name,
+    starts,
+    instants: minutes.map(minute => iso(minute * 60_000)),
+  });
+  const jobs = [job('a', [30, 130]), job('b', [10]), job('often', [1, 2, 3, 4, 5, 6, 7]), job('cut', [1], 2)];
+  const { frequent, hours } = byHour(jobs, { from: 0, to: DAY });
+  equal(frequent.map(({ job }) => job).join(), 'often,cut');
+  deepEqual(
+    hours.map(([hour, starts]) => `${hour / 3_600_000} ${starts.map(({ job }) => job)}`),
+    ['0 b,a', '2 a'],
+  );
+});
+
+test('a window takes no job whose name merely begins like one that it names', () => {
+  deepEqual(
+    ['web', 'web2', 'db/a', 'db'].filter(name => isNamedBy(['web', 'db/*'], name)),
+    ['web', 'db/a'],
+  );
+  equal(filterOfPatterns(['web', 'db/*']), 'name:web,db/');
+  equal(filterOfPatterns(['web', '*']), '');
+});
+
+test('a policy reads as a sentence', () => {
+  const spec = {
+    when: ['lost', 'failed'],
+    channel: 'finance',
+    jobs: 'billing/*',
+    after: 2,
+    escalate: [
+      { after: '15m', channel: 'pager' },
+      { after: '1h', to: 'ada' },
+    ],
+  };
+  deepEqual(policyTexts(spec), {
+    sentence: 'When a job fails or a run is lost, tell finance; 15 min later, pager; 1 h later, finance (ada)',
+    conditions: 'Only billing/* · After 2 failures in a row',
+  });
+  for (const kind of objects.policy.when.words) notEqual(kindText(kind), kind);
+});
+
+test('a chat is known by its host alone', () => {
+  equal(chatType(' https://Hooks.Slack.com/services/T1'), 'slack');
+  equal(chatType('https://oapi.dingtalk.com/robot/send?access_token=1'), 'dingtalk');
+  equal(chatType('https://notslack.com/slack.com'), undefined);
+  for (const type of Object.keys(CHATS)) ok(objects.channel.type.words.includes(type), type);
+});
+
+test('workers and executors have hosts, and members show the tags that people gave', () => {
+  deepEqual(['web3/2117/8f3c', 'http://web4:9999/', 'http://[::1]:9/'].map(hostOf), ['web3', 'web4', '[::1]']);
+  deepEqual(ownTags({ app: 'x', 'gone.billing': '1', 'app.shop': '4' }), [['app', 'x']]);
+});
+
+test('a finding that members share is told once', () => {
+  const findings = [
+    ['n1', 'slow'],
+    ['n2', 'fast'],
+    ['n3', 'slow'],
+  ].map(([member, detail]) => ({ member, detail }));
+  deepEqual(
+    sharedFindings(findings).map(({ members }) => members.join()),
+    ['n1,n3', 'n2'],
+  );
+});
+
+test('names are offered for the last word of a list', () => {
+  deepEqual(completions('a, b', ['a', 'bb']), ['a, bb']);
+  deepEqual(completions('a', ['a', 'bb']), ['a', 'bb']);
+});
+
+test('parameters and schedules are read without braces', () => {
+  equal(
+    factText({ day: { type: 'date' }, n: { choices: [1, 2], default: 1 } }),
+    'day: type date\nn: choices 1, 2 · default 1',
+  );
+  equal(
+    factText(['@daily', { cron: '@weekly', parameters: { full: true } }]),
+    '@daily\ncron @weekly · parameters full true',
+  );
+});
+
+test('the copy of a ping job does not have its address', () => {
+  deepEqual(copyOf({ ping: { uuid: 'u' }, owner: 'ada' }), { ping: {}, owner: 'ada' });
+});

@@ -1,0 +1,130 @@
+// The ways to reach people: whether they work, and who uses them.
+
+import { get, path } from '../core/api.js';
+import { h } from '../core/dom.js';
+import { Live } from '../core/live.js';
+import { address, choice, may } from '../core/place.js';
+import { t } from '../core/texts.js';
+import { objectPage } from '../editor/object-editor.js';
+import { listOf } from '../editor/typing.js';
+import { asList } from '../logic/alerting.js';
+import {
+  button,
+  card,
+  distance,
+  facts,
+  heading,
+  input,
+  jobLink,
+  link,
+  linkButton,
+  loaded,
+  nameLink,
+  pager,
+  primaryLink,
+  table,
+} from '../parts/elements.js';
+import { deliveryLine, firstChannel, testChannel } from '../parts/messages.js';
+import { ask } from '../parts/overlays.js';
+
+/** @param {{ name: string, spec?: Mapping }} channel */
+const testButton = ({ name, spec }) =>
+  may('operator') &&
+  button(t`Test`, () =>
+    ask(
+      t`Test ${name}`,
+      () => [
+        h('p', t`A real message is sent, by the channel as it is saved.`),
+        input(t`Recipients`, 'to', { placeholder: asList(spec?.to).join(', ') || t`The channel's own` }),
+      ],
+      t`Send`,
+      ({ to }) => testChannel(name, to ? listOf(to) : undefined),
+    ),
+  );
+
+/** @param {API.ChannelUse} use */
+const lastDelivery = ({ last }) =>
+  last
+    ? h(
+        'a.name',
+        { href: address('message', last.id) },
+        deliveryLine(last),
+        h('small', distance(last.attempts.at(-1)?.at ?? last.created)),
+      )
+    : h('span.quiet', t`None lately`);
+
+/** @param {API.ChannelUse} use */
+const usersOf = ({ policies, jobs }) =>
+  policies.length + jobs.length
+    ? h(
+        '.row',
+        policies.map(name => link(t`Policy ${name}`, 'policy', name)),
+        jobs.map(jobLink),
+      )
+    : h('span.held', t`No policy and no job`);
+
+/** @type {View} */
+export function channels() {
+  /** @type {Live<Page<API.Channel & API.ChannelUse>>} */
+  const list = new Live(async () => {
+    /** @type {API.ChannelPage} */
+    const { items, next } = await get('channels', { limit: 20, cursor: choice('cursor') });
+    return {
+      next,
+      items: await Promise.all(items.map(async item => ({ ...item, ...(await get(path`channels/${item.name}/use`)) }))),
+    };
+  });
+  const pages = pager(list);
+  const first = firstChannel();
+  const lacks = (/** @type {string[]} */ fields = []) =>
+    fields.length > 0 && h('small.bad', t`It sends nothing until these are written again: ${fields.join(', ')}`);
+  return () => [
+    heading(t`Channels`, may('editor') && primaryLink(t`New channel`, 'channel')),
+    loaded(list, ({ items }) =>
+      items.length
+        ? h(
+            '.card',
+            table(items, [
+              [
+                t`Name`,
+                ({ name, spec, status }) => [
+                  nameLink('channel', name),
+                  h('small', [spec?.type, spec?.description].filter(Boolean).join(' · ')),
+                  lacks(status?.missing_secrets),
+                ],
+              ],
+              [t`Used by`, usersOf, '.wide'],
+              [t`Last message`, lastDelivery, '.tight'],
+              may('operator') && ['', item => testButton(item), '.tight'],
+            ]),
+            pages(),
+          )
+        : first(),
+    ),
+  ];
+}
+
+/** @type {View} */
+export const channel = name =>
+  objectPage(name, {
+    kind: 'channel',
+    plural: 'channels',
+    newTitle: t`New channel`,
+    beside({ base }) {
+      if (!base) return () => h('p.quiet', t`Alerts go there once a policy names it.`);
+      /** @type {Live<API.ChannelUse>} */
+      const use = new Live(() => get(path`channels/${name}/use`));
+      return () =>
+        card(
+          t`Delivery`,
+          loaded(use, found =>
+            facts([
+              [t`Last message`, lastDelivery(found)],
+              [t`Used by`, usersOf(found)],
+            ]),
+          ),
+          linkButton(t`Messages`, 'alerts', '', { channel: name }),
+          testButton(base),
+        );
+    },
+  });

@@ -1,0 +1,59 @@
+// Where an alert's link leads: one incident, with all that a thumb can do about it.
+
+import { get } from '../core/api.js';
+import { h } from '../core/dom.js';
+import { Live } from '../core/live.js';
+import { choice } from '../core/place.js';
+import { t } from '../core/texts.js';
+import { card, heading, jobLink, linkButton, loaded } from '../parts/elements.js';
+import { troubleActions, troubleIcon, troubleStory } from '../parts/inbox.js';
+import { icon } from '../parts/states.js';
+import { excerpt, lastLines } from '../parts/tail.js';
+
+/** An old link still leads on, since it names its job and its run. */
+const over = () => [
+  h(
+    '.verdict',
+    icon('skipped'),
+    h('div', choice('job') && jobLink(choice('job')), h('h1', t`This incident is not open`)),
+  ),
+  h('.row.actions', choice('run') && linkButton(t`Log`, 'run', choice('run')), linkButton(t`Overview`, '')),
+];
+
+/** @type {View} */
+export function incident(id) {
+  let run = '';
+  const tail = new Live(async () => (run ? lastLines(run) : undefined));
+  const found = new Live(
+    async () => {
+      /** @type {API.AttentionList} */
+      const { items } = await get('attention', { incident: id });
+      const newest = (items[0]?.kind !== 'approval' && items[0]?.run) || '';
+      if (newest !== run) tail.reload();
+      run = newest;
+      return items;
+    },
+    ['run', 'job', 'node'],
+    5000,
+  );
+  return () => [
+    !found.value && heading(t`Incident`),
+    loaded(found, ([trouble]) =>
+      trouble
+        ? [
+            h(
+              '.verdict',
+              troubleIcon(trouble),
+              h('h1', trouble.job ? jobLink(trouble.job) : trouble.name || t`Incident`),
+            ),
+            h('.card', troubleStory(trouble), troubleActions(trouble)),
+            run &&
+              card(
+                t`The end of its log`,
+                loaded(tail, lines => excerpt(run, lines ?? [])),
+              ),
+          ]
+        : over(),
+    ),
+  ];
+}

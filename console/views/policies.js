@@ -1,0 +1,94 @@
+// Who is told of what, and what that would have sent.
+
+import { get, getAll, problemOf, send } from '../core/api.js';
+import { h } from '../core/dom.js';
+import { Live } from '../core/live.js';
+import { may } from '../core/place.js';
+import { t } from '../core/texts.js';
+import described from '../editor/described-objects.js';
+import { objectPage } from '../editor/object-editor.js';
+import { policyTexts } from '../logic/alerting.js';
+import { card, heading, listCard, loaded, nameLink, namesText, primaryLink } from '../parts/elements.js';
+import { icon } from '../parts/states.js';
+
+/** @param {Mapping} spec */
+function policyWords(spec = {}) {
+  const fields = described.policy;
+  const escalate = (spec.escalate ?? []).map((/** @type {Mapping} */ level) => ({
+    after: fields['escalate.*.after'].standard,
+    ...level,
+  }));
+  const { sentence, conditions } = policyTexts({ ...spec, escalate });
+  return h('p', sentence, h('small', conditions));
+}
+
+/** @param {Live<API.Simulation | null>} simulation */
+const simulationCard = simulation =>
+  card(
+    t`In the last seven days`,
+    loaded(simulation, found => {
+      if (!found) return h('p.quiet', t`Choose a channel to see what it would have got.`);
+      const { runs, items, unheard = [], unheard_count: count = 0 } = found;
+      return [
+        items.map(({ channel, alerts, messages }) =>
+          h(
+            'p',
+            messages === 1 ? t`${channel} would have got 1 message` : t`${channel} would have got ${messages} messages`,
+            alerts > messages && h('small', t`They group ${alerts} alerts.`),
+          ),
+        ),
+        !items.length && h('p', t`Nothing would have been sent.`),
+        h('small', t`By the ends of the newest runs: ${runs}`),
+        count
+          ? h('p.banner', t`Nobody hears of failures of ${namesText(unheard.slice(0, 8), count)}`)
+          : h('p.line', icon('succeeded'), t`No job fails unheard.`),
+      ];
+    }),
+  );
+
+/** A simulation reads many runs. */
+const SIMULATION_MS = 600_000;
+
+/** @type {View} */
+export function policies() {
+  /** @type {Live<API.Policy[]>} */
+  const list = new Live(() => getAll('policies'));
+  const simulation = new Live(() => get('policies:simulate'), [], SIMULATION_MS);
+  return () => [
+    heading(t`Policies`, may('editor') && primaryLink(t`New policy`, 'policy')),
+    h(
+      '.columns',
+      listCard(list, t`A policy says who is told of which troubles.`, [
+        [t`Name`, ({ name }) => nameLink('policy', name), '.fixed'],
+        [t`Rule`, ({ spec }) => policyWords(spec)],
+      ]),
+      simulationCard(simulation),
+    ),
+  ];
+}
+
+/** @type {View} */
+export const policy = name =>
+  objectPage(name, {
+    kind: 'policy',
+    plural: 'policies',
+    newTitle: t`New policy`,
+    firstSpec: { when: ['failed', 'lost', 'not-started'] },
+    beside(draft) {
+      /** @type {Promise<unknown> | undefined} */
+      let underWay;
+      const simulation = new Live(
+        async () => {
+          const { spec } = draft;
+          // One at a time, and none for what has been typed over meanwhile.
+          await underWay?.catch(problemOf);
+          if (spec !== draft.spec || !spec.channel) return null;
+          return (underWay = send('POST', 'policies:simulate', { name: name || undefined, spec }));
+        },
+        [],
+        SIMULATION_MS,
+      );
+      draft.watchers.push(simulation);
+      return () => [card(t`Rule`, policyWords(draft.spec)), simulationCard(simulation)];
+    },
+  });

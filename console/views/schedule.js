@@ -1,0 +1,216 @@
+// What will run, hour by hour, and the windows in which nothing will.
+
+import { get, getAll, path, send } from '../core/api.js';
+import { h } from '../core/dom.js';
+import { Live } from '../core/live.js';
+import { choice, go, may, tenant } from '../core/place.js';
+import { t } from '../core/texts.js';
+import { HOUR, MINUTE, iso, lengthText, now, timeText, wall } from '../core/time.js';
+import { byHour, floorTime, isNamedBy, namedStretch } from '../logic/agenda.js';
+import {
+  button,
+  card,
+  empty,
+  filterBox,
+  heading,
+  jobLink,
+  jobsText,
+  loaded,
+  namesText,
+  narrow,
+  primaryLink,
+  switcher,
+  table,
+  time,
+  timeBox,
+} from '../parts/elements.js';
+import { endSilence } from '../parts/inbox.js';
+import { loadStrip } from '../parts/load.js';
+import { ask } from '../parts/overlays.js';
+import { perform } from '../parts/steps.js';
+
+/** Of each hour, and of all hours, so many starts are drawn. */
+const STARTS_OF_AN_HOUR = 8;
+const HOURS_SHOWN = 200;
+const PARTS = 96;
+
+function stretch() {
+  const from = Date.parse(choice('from'));
+  const to = Date.parse(choice('to'));
+  return from && to ? { from, to } : namedStretch(choice('range'), now());
+}
+
+function loadQuery() {
+  const { from, to } = stretch();
+  const minutes = [1, 5, 15, 30, 60, 120, 240].find(length => length * MINUTE * PARTS >= to - from) ?? 480;
+  const first = floorTime(from, minutes * MINUTE);
+  return {
+    from: iso(first),
+    minutes,
+    n: Math.max(2, Math.min(2 * PARTS, Math.ceil((to - first) / (minutes * MINUTE)))),
+  };
+}
+
+/** @param {API.AgendaJob & { instant: string, at: number }} start */
+function startRow({ job, instant, at, usual_ms: usual, followers }) {
+  const left = (at - floorTime(at)) / HOUR;
+  const style = { left: `${100 * left}%`, width: `${100 * Math.min(1 - left, (usual ?? 0) / HOUR)}%` };
+  return h(
+    '.start',
+    h('time.quiet', { datetime: instant }, wall(at).slice(11, 16)),
+    h('div', jobLink(job), followers.length > 0 && h('small', t`then ${namesText(followers)}`)),
+    h('.track.wide', h('i.mark.busy', { style })),
+    h('small', usual !== null && lengthText(usual)),
+  );
+}
+
+/**
+ * @param {API.Agenda & ReturnType<typeof byHour>} agenda
+ * @param {Set<number>} opened The hours that show all their starts.
+ */
+function hourList({ items, complete, frequent, hours }, opened) {
+  const paused = items.filter(job => job.taken_out);
+  /** @type {(title: string, jobs: API.AgendaJob[], count: (job: API.AgendaJob) => number) => Child} */
+  const fold = (title, jobs, count) =>
+    jobs.length > 0 &&
+    h(
+      'details',
+      h('summary', title),
+      table(jobs, [
+        [t`Job`, ({ job }) => jobLink(job)],
+        [t`Starts`, job => count(job).toLocaleString(), '.tight'],
+      ]),
+    );
+  if (!items.length && complete) return empty(t`Nothing is due.`);
+  return h(
+    '.agenda',
+    fold(t`Frequent: ${jobsText(frequent.length)}`, frequent, job => job.starts),
+    fold(t`Taken out by pauses: ${jobsText(paused.length)}`, paused, job => job.taken_out),
+    hours.slice(0, HOURS_SHOWN).map(([hour, starts]) => {
+      const shown = opened.has(hour) ? starts : starts.slice(0, STARTS_OF_AN_HOUR);
+      return h(
+        '.hour',
+        { key: hour },
+        h('b', timeText(hour)),
+        h(
+          'div',
+          shown.map(startRow),
+          shown.length < starts.length &&
+            button(t`${starts.length - shown.length} more`, () => opened.add(hour), '.chip'),
+        ),
+      );
+    }),
+    (!complete || hours.length > HOURS_SHOWN) && h('p.banner', t`This is not all. Narrow the filter, or the time.`),
+  );
+}
+
+/**
+ * Whether a silence was planned together with a window.
+ * @param {API.Silence} silence
+ * @param {API.AgendaWindow} window
+ */
+const belongs = ({ subject = '', reason, until }, window) =>
+  reason === window.reason &&
+  Math.abs(Date.parse(until) - Date.parse(window.until)) < MINUTE &&
+  window.jobs.some(job => isNamedBy([subject], job));
+
+/**
+ * @param {API.AgendaWindow} window
+ * @param {API.Silence[]} silences Its own.
+ */
+const takeBack = ({ from, reason, jobs }, silences) =>
+  ask(
+    t`Take this window back?`,
+    () => [
+      h('p', t`It no longer holds these: ${namesText(jobs)}`),
+      silences.length > 0 && h('p', t`The silence of ${silences.map(silence => silence.subject).join(', ')} ends too.`),
+    ],
+    t`Take back`,
+    async () => {
+      const body = Date.parse(from) > now() ? { reason, planned: true, from } : { reason };
+      const query = { tenant: tenant() };
+      for (const { id } of silences) await send('DELETE', path`silences/${id}`, undefined, { query });
+      const steps = jobs.map(job => () => send('POST', path`jobs/${job}:resume`, body, { query }));
+      await perform(steps, count => t`Ended pauses of ${count}`);
+    },
+  );
+
+/**
+ * @param {API.AgendaWindow[]} windows
+ * @param {API.Silence[]} silences
+ */
+function windowCard(windows, silences) {
+  const rows = [
+    ...windows.map(window => {
+      const own = silences.filter(silence => belongs(silence, window));
+      const names = namesText(window.jobs);
+      const effect = own.length ? t`Paused and silenced: ${names}` : t`Paused: ${names}`;
+      return { ...window, effect, end: () => takeBack(window, own) };
+    }),
+    ...silences
+      .filter(silence => silence.subject && !windows.some(window => belongs(silence, window)))
+      .map(silence => ({ ...silence, effect: t`Silenced: ${silence.subject}`, end: () => endSilence(silence) })),
+  ];
+  return (
+    rows.length > 0 &&
+    card(
+      t`Windows`,
+      table(rows, [
+        [t`Time`, ({ from, until }) => [from ? time(from) : t`now`, ' – ', time(until)], '.fixed'],
+        [t`Reason`, ({ reason, effect }) => [h('b', reason), h('small', effect)]],
+        may('operator') && ['', ({ end }) => button(t`Take back`, end), '.tight'],
+      ]),
+    )
+  );
+}
+
+/** @type {View} */
+export function schedule() {
+  const agenda = new Live(async () => {
+    const { from, to } = stretch();
+    /** @type {[API.Agenda, API.StartLoad, API.Silence[]]} */
+    const [found, load, silences] = await Promise.all([
+      get('agenda', { from: iso(from), to: iso(to), filter: choice('filter') }),
+      get('load', loadQuery()),
+      getAll('silences'),
+    ]);
+    // A window is taken back whole, so it is shown whole.
+    /** @type {API.Agenda} */
+    const { windows } = choice('filter') ? await get('agenda', { to: iso(now() + MINUTE) }) : found;
+    return { ...found, ...byHour(found.items, { from, to }), windows, load, silences };
+  }, ['job', 'calendar']);
+  const strip = loadStrip(may('operator') ? (from, until) => go('window', '', { from, until }) : undefined);
+  const opened = new Set();
+  const pick = (/** @type {string} */ range) => {
+    const { from, to } = stretch();
+    narrow(agenda, range === 'other' ? { from: iso(from), to: iso(to) } : { range, from: '', to: '' });
+  };
+  return () => [
+    heading(t`Agenda`, may('operator') && primaryLink(t`Plan a window`, 'window')),
+    h(
+      '.row.filters',
+      filterBox(agenda, 'filter', t`Filter`, 'backup  label:etl'),
+      switcher(
+        [
+          ['', t`24 hours`],
+          ['tonight', t`Tonight`],
+          ['tomorrow', t`Tomorrow`],
+          ['week', t`7 days`],
+          ['other', t`Range`],
+        ],
+        choice('from') ? 'other' : choice('range'),
+        pick,
+      ),
+      choice('from') && [timeBox(agenda, 'from', t`Begins`), timeBox(agenda, 'to', t`Until`)],
+    ),
+    loaded(agenda, value => [
+      card(
+        t`All jobs`,
+        strip(value.load, value.windows),
+        may('operator') && h('small', t`Drag over a stretch to plan a window`),
+      ),
+      windowCard(value.windows, value.silences),
+      h('.card', hourList(value, opened)),
+    ]),
+  ];
+}

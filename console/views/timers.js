@@ -1,0 +1,147 @@
+// A job's timers by state, with cancel and retry.
+
+import { get, path, send } from '../core/api.js';
+import { h } from '../core/dom.js';
+import { Live } from '../core/live.js';
+import { choice, may } from '../core/place.js';
+import { t } from '../core/texts.js';
+import {
+  TYPING_MS,
+  button,
+  empty,
+  filterBox,
+  heading,
+  jobLink,
+  link,
+  linkButton,
+  loaded,
+  namesText,
+  narrow,
+  pager,
+  sentence,
+  switcher,
+  table,
+  time,
+} from '../parts/elements.js';
+import { ask, notify } from '../parts/overlays.js';
+import { icon, stateText } from '../parts/states.js';
+
+/** @typedef {API.TimerPageWithTimerCounts} TimerPage */
+
+/** @param {API.Timer} timer */
+const mayRetry = ({ state }) => state === 'failed' || state === 'expired';
+
+/**
+ * @param {string} job
+ * @param {string} op
+ * @param {API.Timer[]} some
+ * @returns {Promise<API.TimerBatch>}
+ */
+const changeTimers = (job, op, some) =>
+  send('POST', path`jobs/${job}/timers:batch`, { items: some.map(({ key }) => ({ key, op })) });
+
+/** @param {API.Timer} timer */
+const cancelTimer = timer =>
+  ask(
+    t`Cancel the timer ${timer.key}?`,
+    () => h('p', t`It starts no further run. One that is under way goes on.`),
+    t`Cancel the timer`,
+    async () => {
+      const [{ result, run }] = (await changeTimers(timer.job, 'cancel', [timer])).items;
+      notify(
+        result === 'started'
+          ? [t`It had started already.`, ' ', run && link(t`Log`, 'run', run)]
+          : t`It will never start.`,
+      );
+    },
+  );
+
+/** @param {API.Timer[]} some */
+const retryTimers = some =>
+  ask(
+    t`Start these timers again now?`,
+    () => h('p', namesText(some.map(({ key }) => key))),
+    t`Retry`,
+    async () => {
+      const { items } = await changeTimers(some[0].job, 'retry', some);
+      notify(t`Retried ${items.filter(item => item.result === 'retried').length}`);
+    },
+  );
+
+/** @param {API.Timer[]} items */
+const timerTable = items =>
+  table(
+    items.map(timer => ({ ...timer, id: timer.key })),
+    [
+      [
+        t`Key`,
+        ({ key, state, verdict, verdict_coded }) =>
+          h(
+            '.line',
+            icon(state, stateText(state)),
+            h('div', h('b', key), h('small', verdict_coded?.map(sentence).join('; ') ?? verdict)),
+          ),
+      ],
+      [t`Due`, timer => time(timer.due), '.wide'],
+      [
+        '',
+        timer =>
+          h(
+            '.row.end',
+            timer.run && linkButton(t`Log`, 'run', timer.run),
+            may('operator') && [
+              mayRetry(timer) && button(t`Retry`, () => retryTimers([timer])),
+              timer.state !== 'done' && timer.state !== 'cancelled' && button(t`Cancel`, () => cancelTimer(timer)),
+            ],
+          ),
+        '.fixed',
+      ],
+    ],
+  );
+
+/** @type {View} */
+export function timers(name) {
+  /** @type {Live<TimerPage>} */
+  const list = new Live(
+    async () => {
+      const key = choice('key');
+      const page = await get(path`jobs/${name}/timers`, {
+        state: choice('state'),
+        cursor: choice('cursor'),
+        limit: key ? 1 : 50,
+      });
+      if (!key) return page;
+      // A browser would read a key of dots as a way up the path.
+      return { ...page, next: null, items: /^\.+$/.test(key) ? [] : [await get(path`jobs/${name}/timers/${key}`)] };
+    },
+    [],
+    3000,
+  );
+  const pages = pager(list);
+  const states = () =>
+    Object.entries({ ...(choice('state') && { [choice('state')]: 0 }), ...list.value?.counts })
+      .sort()
+      .map(([state, count]) => [state, `${stateText(state)} ${count.toLocaleString()}`]);
+  return () => [
+    heading([t`Timers`, ' ', jobLink(name)]),
+    h(
+      '.row.filters',
+      filterBox(list, 'key', t`Key`, t`A whole key`, 2 * TYPING_MS),
+      switcher([['', t`All`], ...states()], choice('state'), state => narrow(list, { state, key: '' })),
+    ),
+    loaded(list, ({ items }) => {
+      const failed = items.filter(mayRetry);
+      return h(
+        '.card',
+        items.length ? timerTable(items) : empty(t`There are none.`),
+        may('operator') &&
+          failed.length > 1 &&
+          h(
+            '.row',
+            button(t`Retry the ${failed.length} of this page`, () => retryTimers(failed)),
+          ),
+        pages(),
+      );
+    }),
+  ];
+}

@@ -1,0 +1,155 @@
+// Workers by their apps: draining a host, pausing an app, and what a new worker needs.
+
+import { getAll, path, send, url } from '../core/api.js';
+import { h } from '../core/dom.js';
+import { refresh } from '../core/feed.js';
+import { Live } from '../core/live.js';
+import { may } from '../core/place.js';
+import { t } from '../core/texts.js';
+import { hostOf, memberURL } from '../logic/fleet.js';
+import { button, card, distance, empty, heading, input, loaded, namesText, table } from '../parts/elements.js';
+import { ask, notify, reveal } from '../parts/overlays.js';
+import { icon } from '../parts/states.js';
+
+/**
+ * Shape and word.
+ * @returns {Record<API.Worker['state'], [string, string]>}
+ */
+const workerLooks = () => ({
+  idle: ['succeeded', t`Idle`],
+  working: ['running', t`Working`],
+  registered: ['succeeded', t`Registered`],
+  draining: ['paused', t`Draining`],
+  drained: ['paused', t`Drained`],
+  leaving: ['killed', t`Leaving`],
+  silent: ['lost', t`Silent`],
+});
+
+/**
+ * A worker gets a new name when it starts again, so it is its host that is drained.
+ * @param {string} host
+ * @param {API.Worker[]} all
+ */
+function drainHost(host, all) {
+  const there = all.filter(worker => worker.app && hostOf(worker.name) === host);
+  ask(
+    t`Drain ${host}`,
+    () => [
+      h('p', t`These workers take no more runs, and neither do new ones on that host:`),
+      h('p.quiet', namesText(there.map(({ app, name }) => `${app} ${name}`))),
+      h('p', t`Runs that go on: ${there.flatMap(worker => worker.runs ?? []).length}`),
+    ],
+    t`Drain`,
+    () => send('POST', path`workers/${host}:drain`),
+  );
+}
+
+/**
+ * @param {string} app
+ * @param {boolean} pauses
+ */
+const steerApp = (app, pauses) =>
+  ask(
+    pauses ? t`Pause ${app}` : t`Resume ${app}`,
+    () =>
+      h(
+        'p',
+        pauses
+          ? t`All jobs of this app are paused. Runs under way go on.`
+          : t`The pause of the app ends. Other pauses of its jobs stay.`,
+      ),
+    pauses ? t`Pause` : t`Resume`,
+    async () => {
+      const { jobs } = await send('POST', path`apps/${app}:${pauses ? 'pause' : 'resume'}`);
+      notify(pauses ? t`Paused: ${namesText(jobs)}` : t`Resumed ${namesText(jobs)}`);
+    },
+  );
+
+const addWorker = () =>
+  ask(
+    t`New worker`,
+    () => [
+      input(t`Application`, 'app', { required: true, placeholder: 'billing' }),
+      h('p.quiet', t`This makes a token that can take the app's runs and declare its jobs.`),
+    ],
+    t`Make the token`,
+    async ({ app }) => {
+      /** @type {Member[]} */
+      const members = await getAll('nodes');
+      const urls = members
+        .filter(({ role, state }) => role === 'node' && state === 'alive')
+        .map(node => memberURL(node, location.protocol));
+      const { token } = await send('POST', 'tokens', { name: app, role: 'worker', app });
+      const lines = [`export ROTA_URL=${urls.slice(0, 3).join()}`, `export ROTA_TOKEN=${token}`];
+      const note =
+        urls[0]?.startsWith('https') &&
+        h(
+          'p',
+          t`Also set ${'ROTA_AUTHORITY_FILE'} to this file:`,
+          ' ',
+          h('a', { href: url('cluster/authority'), download: 'authority.pem' }, 'authority.pem'),
+        );
+      reveal(t`Paste this where the worker starts`, lines.join('\n'), note);
+    },
+  );
+
+/**
+ * @param {string} app
+ * @param {API.Worker[]} all
+ */
+function appCard(app, all) {
+  const standing = (/** @type {API.Worker} */ { state, seen }) => {
+    const [shape, word] = workerLooks()[state] ?? ['new', state];
+    return [h('.line', icon(shape), word), seen && h('small', distance(seen))];
+  };
+  return card(
+    app,
+    table(
+      all.filter(worker => worker.app === app),
+      [
+        [t`Host`, ({ name }) => [h('b', hostOf(name)), h('small', name)]],
+        [t`Build`, ({ build }) => build ?? '–', '.wide'],
+        [t`Handlers`, ({ handlers = [] }) => namesText(handlers), '.wide'],
+        [t`Runs`, ({ runs }) => runs?.length ?? '–', '.wide'],
+        [t`State`, standing, '.tight'],
+        may('operator') && [
+          '',
+          ({ name, state }) => state !== 'draining' && button(t`Drain`, () => drainHost(hostOf(name), all)),
+          '.tight',
+        ],
+      ],
+    ),
+    may('operator') && [
+      button(t`Pause the app`, () => steerApp(app, true)),
+      button(t`Resume`, () => steerApp(app, false)),
+    ],
+  );
+}
+
+/** @param {API.Worker[]} hosts */
+const drainedCard = hosts =>
+  hosts.length > 0 &&
+  card(
+    t`Drained hosts`,
+    hosts.map(({ name }) =>
+      h(
+        '.heading',
+        name,
+        may('operator') && button(t`Undrain`, () => send('POST', path`workers/${name}:undrain`).then(refresh)),
+      ),
+    ),
+  );
+
+/** @type {View} */
+export function workers() {
+  /** @type {Live<API.Worker[]>} */
+  const list = new Live(() => getAll('workers'), ['node'], 3000);
+  return () => [
+    heading(t`Workers`, may('admin') && button(t`New worker`, addWorker, '.primary')),
+    loaded(list, all => [
+      !all.length && h('.card', empty(t`No worker is connected. A worker runs jobs inside your application.`)),
+      [...new Set(all.map(({ app }) => app))].filter(Boolean).map(app => appCard(app, all)),
+      drainedCard(all.filter(({ kind }) => kind === 'drain')),
+    ]),
+  ];
+}
