@@ -9,7 +9,6 @@ export default {
     '日志超过 keep.log 的限制，中间的 {0} 字节已丢弃。',
   '{0} d': '{0} 天',
   '{0} from {1}': '自 {1} 起，共 {0}',
-  '{0} gets the same text as a new message.': '将向 {0} 发送一条内容相同的新消息。',
   '{0} h': '{0} 小时',
   '{0} has changed it meanwhile. This is what you change in that version.':
     '{0} 在此期间做了修改。以下是你相对于该版本的改动。',
@@ -128,9 +127,9 @@ export default {
   'All runs': '全部运行',
   'All states': '所有状态',
   'All tenants': '所有租户',
-  'All were searched.': '已全部搜索。',
+  'All were searched, but for those of timers.': '已全部搜索（定时器的运行除外）。',
   'Also set {0} to this file:': '另请将 {0} 指向此文件：',
-  'Also silence the alerts of jobs and nodes with these names': '同时静默与这些名称匹配的任务和节点的告警',
+  'Also silence their alerts; a * also covers nodes whose names fit': '同时静默其告警；* 也会匹配名称相符的节点',
   'Also take back the tokens that this user has made': '同时撤销该用户创建的令牌',
   'Also these days': '另加这些日期',
   'Also those that have run': '包括已运行过的',
@@ -146,6 +145,7 @@ export default {
   approval: '审批',
   Approval: '审批',
   Approve: '批准',
+  'Approved {0}, due {1}': '已批准 {0}（计划时间 {1}）',
   'Around now': '当前动态',
   'As the job says': '按任务的设置',
   'As the system': '跟随系统',
@@ -172,8 +172,8 @@ export default {
   calendar: '日历',
   Calendars: '日历',
   'Calendars and clock changes': '日历与夏令时',
+  'Call it off': '撤销定时器',
   Cancel: '取消',
-  'Cancel the timer': '取消定时器',
   'Cancel the timer {0}?': '取消定时器 {0}？',
   Cancelled: '已取消',
   'Catch up within': '追补期限',
@@ -262,6 +262,7 @@ export default {
   era: '时期',
   Escalation: '告警升级',
   'Every check has passed.': '所有检查均已通过。',
+  'Every job has a policy for its failures.': '每个任务的失败都有告警策略覆盖。',
   'Every member sees every other.': '所有成员彼此可见。',
   'Every operator': '所有操作员',
   'Exactly once': '恰好一次',
@@ -465,7 +466,6 @@ export default {
   Niceness: 'nice 值',
   No: '否',
   'No difference was found in version, node or values.': '未发现版本、节点或取值的差异。',
-  'No job fails unheard.': '所有任务失败时都有人收到通知。',
   'No job is called {0}. A last * stands for any rest of a name.':
     '没有名为 {0} 的任务。末尾的 * 可匹配名称的剩余部分。',
   'No job matches this filter.': '没有符合条件的任务。',
@@ -475,7 +475,8 @@ export default {
   'No new alert about it is sent in that time. It keeps running.': '在此期间不再发送相关的新告警，运行不受影响。',
   'No news from the master since {0}. Nodes do not need it to start jobs. Trying again…':
     '自 {0} 起与主控失去联系。节点启动任务不依赖主控。正在重试…',
-  'No node has taken the run. Check where the job may run.': '没有节点接手。请检查任务允许在哪些节点运行。',
+  'No node has taken the run. Check where the job may run, and whether its pool is full.':
+    '没有节点领取此次运行。请检查任务可在哪些节点运行，以及资源池是否已满。',
   'no node may run a job': '任务没有可用节点',
   'No node takes runs': '没有可用的节点',
   "No other host reaches this cluster's store. A fleet needs PostgreSQL or etcd.":
@@ -502,6 +503,7 @@ export default {
   'not run': '未运行',
   'Not run': '未运行',
   'Not run yet': '尚未运行',
+  'Not saved yet': '尚未保存',
   'Not taken': '未被接收',
   'Notes and history': '备注与历史',
   'Nothing has changed.': '没有修改。',
@@ -612,6 +614,7 @@ export default {
   Redirects: '重定向次数',
   Refuse: '拒绝',
   Refused: '被拒绝',
+  'Refused {0}, due {1}': '已拒绝 {0}（计划时间 {1}）',
   Registered: '已注册',
   'Remind every': '提醒间隔',
   'Reminders and escalation stop for a day. Others see that you have it.':
@@ -732,6 +735,7 @@ export default {
   Test: '测试',
   'Test {0}': '测试 {0}',
   Text: '正文',
+  'The app no longer holds these, though another pause may: {0}': '应用的暂停已解除，其他暂停仍然有效：{0}',
   'The application has not confirmed that the handler has ended. End or restart its process.':
     '应用尚未确认处理函数已结束。请结束或重启应用进程。',
   "The channel's own": '渠道的默认收件人',
@@ -889,4 +893,6 @@ export default {
   Yes: '是',
   'You both changed {0}': '双方都修改了 {0}',
   'Your role does not allow this.': '你的角色没有此权限。',
+  '{0} gets it as a new message of its own. An alert may bring the end of its log.':
+    '{0} 将单独收到一条新消息。告警可能附带日志末尾。',
 };

@@ -3,7 +3,7 @@
 import { get, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
-import { go, may } from '../core/place.js';
+import { go, may, tenant } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { TYPING_MS, button, card, heading, input, loaded, warnings } from '../parts/elements.js';
 import { applyObject, deleteObject } from '../parts/objects.js';
@@ -30,6 +30,14 @@ import { changes, merge } from './spec.js';
  */
 
 /**
+ * What is typed and not saved, by tenant, kind and name. Only in memory, since a channel's has its password.
+ * @type {Map<string, ObjectDraft>}
+ */
+const unsaved = new Map();
+/** @type {(kind: string, base?: Stored) => string} */
+const draftKey = (kind, base) => `${tenant()} ${kind} ${base?.name ?? ''}`;
+
+/**
  * Saves a new object at once, and a changed one after its difference. Somebody else's edit is merged in first.
  * @param {Editing} editing
  * @param {ObjectDraft} draft
@@ -38,6 +46,7 @@ async function reviewObject({ kind, plural }, { name, spec, base }) {
   /** @type {(spec: Mapping, base?: Stored) => Promise<void>} */
   const save = async (spec, base) => {
     await applyObject(kind, name, spec, base);
+    unsaved.delete(draftKey(kind, base));
     notify(t`Saved ${name}`);
     go(plural);
   };
@@ -64,17 +73,28 @@ async function reviewObject({ kind, plural }, { name, spec, base }) {
  */
 function objectEditor(editing, base) {
   const { kind, plural } = editing;
+  const key = draftKey(kind, base);
   /** @type {ObjectDraft} */
-  const draft = { name: base?.name ?? '', spec: base?.spec ?? editing.firstSpec ?? {}, base, watchers: [] };
-  let isTouched = false;
+  const draft = {
+    name: base?.name ?? '',
+    spec: base?.spec ?? editing.firstSpec ?? {},
+    base,
+    ...unsaved.get(key),
+    watchers: [],
+  };
   const check = new Live(async () => {
     const items = [{ kind, name: draft.name || 'unnamed', spec: draft.spec }];
-    return isTouched && send('POST', 'apply', { items }, { query: { dry_run: 1 } });
+    return unsaved.has(key) && send('POST', 'apply', { items }, { query: { dry_run: 1 } });
   });
   const change = (/** @type {Mapping} */ spec) => {
     draft.spec = spec;
-    isTouched = true;
+    unsaved.set(key, draft);
     for (const live of [check, ...draft.watchers]) live.reload(TYPING_MS);
+  };
+  const rename = (/** @type {string} */ name) => unsaved.set(key, Object.assign(draft, { name }));
+  const cancel = () => {
+    unsaved.delete(key);
+    go(plural);
   };
   const beside = editing.beside(draft);
   const show = (/** @type {import('./fields.js').Field[]} */ fields) =>
@@ -86,18 +106,16 @@ function objectEditor(editing, base) {
         'form.card',
         { onsubmit: () => reviewObject(editing, draft) },
         base?.set && h('p.banner', t`It is in the set ${base.set}, whose next apply may undo your changes.`),
-        !base && input(t`Name`, 'name', { required: true, oninput: event => (draft.name = event.target.value) }),
+        !base &&
+          input(t`Name`, 'name', { required: true, draft: draft.name, oninput: event => rename(event.target.value) }),
         show(main),
         folds.length > 0 &&
           h(
             'div',
             folds.map(({ title, fields }) => folded(title, fields, draft.spec, show)),
           ),
-        h(
-          '.row',
-          h('button.primary', t`Save`),
-          button(t`Cancel`, () => go(plural), '.plain'),
-        ),
+        h('.row', h('button.primary', t`Save`), button(t`Cancel`, cancel, '.plain')),
+        base && unsaved.has(key) && h('small', t`Not saved yet`),
         faultLines(check.problem?.errors ?? []),
         !check.problem && warnings(check.value?.results?.[0]),
       );

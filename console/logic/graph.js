@@ -33,7 +33,7 @@ export function edgePath(from, to) {
 }
 
 /**
- * When each step could have begun, began and ended, in milliseconds. Steps without a run are left out.
+ * When the last attempt of each step could have begun, began and ended, in milliseconds. Steps without one are left out.
  * @param {API.GraphStep[]} steps Each after those that it follows.
  * @param {(step: API.GraphStep) => Run[]} runsOf
  * @param {number} present The end of what still runs.
@@ -42,7 +42,8 @@ export function stepSpans(steps, runsOf, present) {
   /** @type {Map<string, { ready: number, start: number, end: number }>} */
   const spans = new Map();
   for (const step of steps) {
-    const runs = runsOf(step);
+    const attempt = Math.max(...runsOf(step).map(run => run.attempt));
+    const runs = runsOf(step).filter(run => run.attempt === attempt);
     if (!runs.length) continue;
     const start = Math.min(...runs.map(run => Date.parse(run.claimed)));
     const end = Math.max(start, ...runs.map(run => (run.finished ? Date.parse(run.finished) : present)));

@@ -4,7 +4,7 @@
  * What waits for a person, then the cluster, then jobs, and last what somebody has already.
  * @param {Trouble} trouble
  */
-const rank = ({ kind, job, silence }) => (kind === 'approval' ? 0 : silence ? 3 : job ? 2 : 1);
+const rank = ({ troubles, job, silence }) => (troubles?.includes('approval') ? 0 : silence ? 3 : job ? 2 : 1);
 
 /**
  * The rows of the inbox. Failures with the same last line share one, since they mostly have one cause.
@@ -16,7 +16,7 @@ export function inboxRows(troubles) {
   for (const trouble of [...troubles].sort(
     (one, other) => rank(one) - rank(other) || one.job.localeCompare(other.job),
   )) {
-    const key = trouble.said ? `${rank(trouble)} ${trouble.said}` : trouble;
+    const key = trouble.said && rank(trouble) > 0 ? `${rank(trouble)} ${trouble.said}` : trouble;
     rows.set(key, [...(rows.get(key) ?? []), trouble]);
   }
   return [...rows.values()];

@@ -4,7 +4,7 @@ import { Problem, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { may, tenant } from '../core/place.js';
 import { t } from '../core/texts.js';
-import { fromWall } from '../core/time.js';
+import { fromWall, now } from '../core/time.js';
 import { listOf } from '../editor/typing.js';
 import { button, checkbox, field, input, jobsText, link, namesText, select } from './elements.js';
 import { ask, notify } from './overlays.js';
@@ -231,9 +231,15 @@ export const remove = (jobs, then = () => {}) =>
       forEach(
         jobs,
         count => t`Deleted ${count}`,
-        async (call, { version }) => {
+        async (call, { version, status }) => {
           await call('DELETE', '', undefined, version);
-          return () => call('POST', `/versions/${version}:restore`, {}, 0);
+          return async () => {
+            await call('POST', `/versions/${version}:restore`, {}, 0);
+            // A version does not have the pauses that were planned.
+            for (const { since, until, reason } of status.planned_pauses ?? [])
+              if (Date.parse(until ?? '') > now())
+                await call('POST', ':pause', { reason, until, from: Date.parse(since) > now() ? since : undefined });
+          };
         },
       ).then(then),
   );

@@ -4,7 +4,7 @@ import { path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { may } from '../core/place.js';
 import { t } from '../core/texts.js';
-import { DAY, fromWall, now, timeText, wall } from '../core/time.js';
+import { DAY, fromWall, now, wall } from '../core/time.js';
 import { button, card, checkbox, input, link, namesText, table, time } from './elements.js';
 import { ask } from './overlays.js';
 import { icon, stateText } from './states.js';
@@ -17,7 +17,7 @@ function backfillLines({ starts, items, serial, paused, paused_followers = [], p
     h(
       'p.quiet',
       namesText(
-        instants.slice(0, 8).map(({ instant }) => timeText(instant)),
+        instants.slice(0, 8).map(({ instant }) => wall(instant).slice(0, 16)),
         starts,
       ),
     ),

@@ -181,8 +181,14 @@ export function table(rows, wanted) {
 }
 
 /** @param {import('../core/api.js').Problem} problem */
-export const refusal = ({ reason, hint }) =>
-  h('.refusal', { role: 'alert' }, sentence(reason), hint && h('small', hinted(reason) ?? hint));
+export const refusal = ({ reason, hint, errors }) =>
+  h(
+    '.refusal',
+    { role: 'alert' },
+    sentence(reason),
+    reason.code === 'nothing-applied' && errors.map(fault => h('p', said(fault))),
+    hint && h('small', hinted(reason) ?? hint),
+  );
 
 /**
  * An answer, that it is on its way, or why there is none.

@@ -7,7 +7,17 @@ import { address, may, tenant } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { distanceText, timeText } from '../core/time.js';
 import { inboxRows } from '../logic/troubles.js';
-import { button, distance, input, jobLink, jobsText, linkButton, namesText, sentence } from './elements.js';
+import {
+  button,
+  distance,
+  input,
+  jobLink,
+  jobsText,
+  linkButton,
+  namesText,
+  primaryLink,
+  sentence,
+} from './elements.js';
 import { pieces } from './log-text.js';
 import { ask } from './overlays.js';
 import { deliveryLook, icon, outcomeText } from './states.js';
@@ -125,18 +135,25 @@ function lead({ kind, job, run, hint }) {
 
 /** @param {Trouble} trouble */
 export function troubleActions(trouble) {
-  const { kind, job, name, run, last, incident, approval, silence: quiet } = trouble;
+  const { kind, job, name, run, last, incident, silence: quiet } = trouble;
   const subject = job || name;
+  // A job is listed by its failure, also when its next run waits for an answer; a retry would only queue behind that.
+  const isAsking = kind !== 'approval' && trouble.troubles?.includes('approval');
   const steering = () =>
     kind === 'approval' && run
-      ? answerButtons(run, job, approval)
+      ? answerButtons(run)
       : [
-          last && button(t`Retry`, () => startAgain(last)),
+          last && !isAsking && button(t`Retry`, () => startAgain(last)),
           quiet && button(quiet.incident ? t`Hand it back` : t`End the silence`, () => endSilence(quiet)),
           !quiet && incident && button(t`Acknowledge`, () => acknowledge([trouble])),
           !quiet && subject && button(t`Silence`, () => silence(subject)),
         ];
-  return h('.row.actions', lead(trouble), may('operator') && steering());
+  return h(
+    '.row.actions',
+    lead(trouble),
+    may('operator') && steering(),
+    isAsking && primaryLink(t`Waits for approval`, 'job', job),
+  );
 }
 
 /** @param {Trouble} trouble */

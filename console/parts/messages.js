@@ -63,7 +63,7 @@ export function tryReport({ at, node, outcome, answer, request }) {
  * Sends a test, and shows request and answer.
  * @param {string} name
  * @param {string[]} [to]
- * @param {Child} [note]
+ * @param {Child} [note] For a test that has arrived.
  */
 export async function testChannel(name, to, note) {
   /** @type {API.Sending} */
@@ -71,7 +71,7 @@ export async function testChannel(name, to, note) {
   const hasArrived = items.every(({ state }) => state === 'sent');
   refresh();
   ask(hasArrived ? t`${name} has taken the test` : t`${name} has not taken the test`, () => [
-    note,
+    hasArrived && note,
     items.map(item => (item.attempts.length ? item.attempts.map(tryReport) : deliveryLine(item))),
     !hasArrived && may('editor') && link(t`Edit ${name}`, 'channel', name),
   ]);

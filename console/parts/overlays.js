@@ -4,7 +4,7 @@ import { Problem, problemOf } from '../core/api.js';
 import { draw, h, redraw } from '../core/dom.js';
 import { refresh } from '../core/feed.js';
 import { t } from '../core/texts.js';
-import { button, refusal, sentence } from './elements.js';
+import { button, refusal } from './elements.js';
 
 /** @typedef {(values: Record<string, string>) => unknown} Answer */
 /**
@@ -122,5 +122,5 @@ export const overlays = () => [
 addEventListener('unhandledrejection', event => {
   if (!(event.reason instanceof Problem)) return;
   event.preventDefault();
-  notify(h('span.bad', sentence(event.reason.reason)));
+  notify(refusal(event.reason));
 });

@@ -4,8 +4,9 @@ import { get, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { go } from '../core/place.js';
 import { t } from '../core/texts.js';
+import { timeText } from '../core/time.js';
 import { retriedID } from '../logic/shards.js';
-import { button, input, link, time } from './elements.js';
+import { button, facts, input, link, time } from './elements.js';
 import { ask, notify } from './overlays.js';
 
 /**
@@ -45,25 +46,33 @@ export async function startAgain(run) {
 }
 
 /**
- * The two answers to an approval.
- * @param {string} id Of its run.
- * @param {string} job
- * @param {API.RunApproval} [approval]
+ * Says what is answered: a backfill asks the same question for one day after another.
+ * @param {string} id
+ * @param {string} verb
+ * @param {string} label
  */
-export const answerButtons = (id, job, approval) =>
-  [
-    ['refuse', t`Refuse`, ''],
-    ['approve', t`Approve`, '.primary'],
-  ].map(([verb, label, look]) =>
-    button(
-      label,
-      () =>
-        ask(
-          `${label}: ${job}`,
-          () => [approval?.question && h('p', approval.question), input(t`Reason`, 'reason')],
-          label,
-          values => send('POST', path`runs/${id}:${verb}`, values),
-        ),
-      look,
-    ),
+async function answer(id, verb, label) {
+  /** @type {Run} */
+  const { job, instant, approval, start_parameters, parameters, given } = await get(path`runs/${id}`);
+  const values = Object.entries({ ...start_parameters, ...parameters, ...given });
+  ask(
+    `${label}: ${job}`,
+    () => [
+      approval?.question && h('p', approval.question),
+      facts([[t`Due`, time(instant)], ...values, [t`Who may answer`, approval?.by.join(', ')]]),
+      input(t`Reason`, 'reason'),
+    ],
+    label,
+    async body => {
+      await send('POST', path`runs/${id}:${verb}`, body);
+      const due = timeText(instant);
+      notify(verb === 'approve' ? t`Approved ${job}, due ${due}` : t`Refused ${job}, due ${due}`);
+    },
   );
+}
+
+/** @param {string} id Of an approval's run. */
+export const answerButtons = id => [
+  button(t`Refuse`, () => answer(id, 'refuse', t`Refuse`)),
+  button(t`Approve`, () => answer(id, 'approve', t`Approve`), '.primary'),
+];

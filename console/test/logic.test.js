@@ -21,7 +21,7 @@ test('the inbox has approvals, the cluster, jobs and what somebody has; equal la
     { job: 'c', said: null },
     { job: 'b', said: 'full' },
     { job: '' },
-    { job: 'z', kind: 'approval' },
+    { job: 'z', troubles: ['failed', 'approval'] },
   ]);
   deepEqual(
     rows.map(row => row.map(({ job }) => job).join()),
@@ -85,11 +85,11 @@ test('a step waits from the last end before it, and lasts from its first part to
   const step = (name, after, ...runs) => ({
     name,
     after,
-    runs: runs.map(([from, to]) => ({ claimed: iso(from), finished: to && iso(to) })),
+    runs: runs.map(([from, to, attempt = 2]) => ({ attempt, claimed: iso(from), finished: to && iso(to) })),
   });
   const steps = [
     step('a', {}, [1, 2]),
-    step('b', { a: 1 }, [4, 7], [3, 5]),
+    step('b', { a: 1 }, [4, 7], [3, 5], [2, 3, 1]),
     step('c', { a: 1, b: 1 }, [9]),
     step('d', { c: 1 }),
   ];

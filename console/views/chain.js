@@ -79,7 +79,7 @@ const goOn = (name, at) =>
  */
 function stepButtons({ name, run, state = 'not-run', cut_at }, at, offer) {
   if (!run) return cut_at && button(t`Go on from here`, () => goOn(name, at), '.primary');
-  if (run.approval) return answerButtons(run.id, name, run.approval);
+  if (run.approval) return answerButtons(run.id);
   if (state === 'running' || state === 'waiting') return null;
   const again = state === 'succeeded' || undefined;
   const plan = async () => offer({ run, again, plan: await get(path`runs/${run.id}/retry-plan`, { again }) });

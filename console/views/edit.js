@@ -23,7 +23,10 @@ import { icon, outcomeText } from '../parts/states.js';
 async function tryOut(draft) {
   await draft.read();
   const { run: id } = await send('POST', 'runs', { spec: draft.spec });
-  if (!id) throw new Problem({ detail: t`No node has taken the run. Check where the job may run.` });
+  if (!id)
+    throw new Problem({
+      detail: t`No node has taken the run. Check where the job may run, and whether its pool is full.`,
+    });
   const [run, log] = [new Live(() => get(path`runs/${id}`), ['run']), new Log(id, true)];
   return () =>
     h(

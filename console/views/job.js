@@ -167,12 +167,12 @@ function pingCard({ spec, uid }, members) {
 }
 
 /** @param {Run} run */
-const approvalBanner = ({ id, job, approval }) =>
+const approvalBanner = ({ id, approval }) =>
   approval &&
   h(
     '.heading.banner',
     link(approval.question || t`Waits for approval`, 'run', id),
-    may('operator') && h('.row', answerButtons(id, job, approval)),
+    may('operator') && h('.row', answerButtons(id)),
   );
 
 /** @param {string} name */

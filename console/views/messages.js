@@ -74,7 +74,11 @@ export function messageLog() {
 const sendAgain = ({ id, channel, to }) =>
   ask(
     t`Send again`,
-    () => h('p', t`${addressText(channel, to)} gets the same text as a new message.`),
+    () =>
+      h(
+        'p',
+        t`${addressText(channel, to)} gets it as a new message of its own. An alert may bring the end of its log.`,
+      ),
     t`Send`,
     async () => go('message', (await send('POST', path`messages/${id}:resend`)).id),
   );

@@ -41,7 +41,7 @@ const simulationCard = simulation =>
         h('small', t`By the ends of the newest runs: ${runs}`),
         count
           ? h('p.banner', t`Nobody hears of failures of ${namesText(unheard.slice(0, 8), count)}`)
-          : h('p.line', icon('succeeded'), t`No job fails unheard.`),
+          : h('p.line', icon('succeeded'), t`Every job has a policy for its failures.`),
       ];
     }),
   );

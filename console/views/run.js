@@ -132,7 +132,7 @@ function runValues({ parameters, given, results, dropped }) {
  * @param {boolean} isOfDeleted Whether its job is gone.
  */
 function runButtons(run, isOfDeleted) {
-  if (run.approval) return answerButtons(run.id, run.job, run.approval);
+  if (run.approval) return answerButtons(run.id);
   if (run.state === 'running') return button(t`Kill`, () => kill(run), '.bad');
   return !isOfDeleted && run.cause !== 'timer' && button(t`Start again`, () => startAgain(run), '.primary');
 }

@@ -117,7 +117,7 @@ function logSearch(query, isWanted) {
           t`Found in ${found.items.length} of ${found.searched} runs.`,
           ' ',
           found.next === null
-            ? t`All were searched.`
+            ? t`All were searched, but for those of timers.`
             : found.reached && t`Searched back to ${timeText(found.reached)}.`,
         ),
         isBusy ? h('span.quiet.loading', t`Searching…`) : found.next !== null && button(t`Search on`, goOn),

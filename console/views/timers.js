@@ -45,7 +45,7 @@ const cancelTimer = timer =>
   ask(
     t`Cancel the timer ${timer.key}?`,
     () => h('p', t`It starts no further run. One that is under way goes on.`),
-    t`Cancel the timer`,
+    t`Call it off`,
     async () => {
       const [{ result, run }] = (await changeTimers(timer.job, 'cancel', [timer])).items;
       notify(

@@ -148,7 +148,7 @@ export function planWindow() {
           field(t`Until`, timeBox(plan, 'until', t`Until`)),
         ),
         input(t`Reason`, 'reason', { required: true }),
-        checkbox(t`Also silence the alerts of jobs and nodes with these names`, { name: 'silence' }),
+        checkbox(t`Also silence their alerts; a * also covers nodes whose names fit`, { name: 'silence' }),
         h(
           '.row',
           h('button.primary', { disabled: !shown() }, t`Save`),

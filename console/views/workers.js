@@ -61,7 +61,11 @@ const steerApp = (app, pauses) =>
     pauses ? t`Pause` : t`Resume`,
     async () => {
       const { jobs } = await send('POST', path`apps/${app}:${pauses ? 'pause' : 'resume'}`);
-      notify(pauses ? t`Paused: ${namesText(jobs)}` : t`Resumed ${namesText(jobs)}`);
+      notify(
+        pauses
+          ? t`Paused: ${namesText(jobs)}`
+          : t`The app no longer holds these, though another pause may: ${namesText(jobs)}`,
+      );
     },
   );
 

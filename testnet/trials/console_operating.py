@@ -141,6 +141,20 @@ def approve_on_a_telephone(tab: Tab, team: Tenant) -> None:
 
 
 @journey
+def find_an_approval_behind_a_refusal_and_see_what_it_is_for(tab: Tab, team: Tenant) -> None:
+    team.add({"pay": {"approval": {}, "parameters": {"amount": {}}}})
+    team.ask("POST", f"runs/{team.start('pay', amount='9000')}:refuse", {})
+    eventually(lambda: team.states("pay") == ["failed"])
+    team.start("pay", amount="90")
+    eventually(lambda: [len(item["troubles"]) for item in team.ask("GET", "attention")["items"]] == [2])
+    tab.open(team.page(""))
+    tab.press("Waits for approval", "link")
+    tab.press("Approve")
+    confirm(tab, "amount90Reason", "Approve")
+    eventually(lambda: team.states("pay") == ["succeeded", "failed"])
+
+
+@journey
 def edit_a_template_beside_its_preview_and_find_the_message(tab: Tab, team: Tenant) -> None:
     team.add({"brief": {"title": "Old"}}, "template")
     team.add({"first": {"shell": "true"}, "second": {"shell": "exit 1"}})
@@ -158,7 +172,7 @@ def edit_a_template_beside_its_preview_and_find_the_message(tab: Tab, team: Tena
     tab.press("Look at second", "link")
     tab.sees("By a colleague", ".letter")
     tab.press("Send again")
-    confirm(tab, "chat gets the same text", "Send")
+    confirm(tab, "chat gets it as a new message", "Send")
     assert ["Look at second" in call.text for call in providers.wait("chat", 2)] == [True, True]
 
 
@@ -175,6 +189,9 @@ def write_a_policy_beside_what_it_would_have_sent(tab: Tab, team: Tenant) -> Non
     tab.type("Jobs", "billing/*")
     tab.press("Add")
     tab.page.locator("[name='escalate.0.to']").fill("boss")
+    tab.press("Channels", "link")
+    tab.sees("Channels", "h1")
+    tab.page.go_back()
     tab.sees("tell chat; 15 min later, chat (boss)")
     tab.sees("chat would have got 1 message")
     tab.sees("Nobody hears of failures of stock")
@@ -247,6 +264,12 @@ def plan_a_window_and_see_the_starts_that_it_takes_out(tab: Tab, team: Tenant) -
     assert not planned()
     tab.press("Save")
     tab.sees("Paused and silenced: db/copy, db/dump, web")
+    tab.open(team.page("jobs"))
+    tab.press("Select web", "checkbox")
+    tab.press("Delete")
+    confirm(tab, "Delete web", "Delete")
+    tab.press("Undo")
+    tab.sees("Undone for 1 job")
     assert planned() == ["db/copy", "db/dump", "web"]
     tab.open(agenda)
     expect(tab.page.locator(".start")).to_have_count(5)
@@ -312,7 +335,7 @@ def backfill_a_week_and_find_a_word_in_its_logs(tab: Tab, team: Tenant) -> None:
     tab.sees("3 of 3 succeeded")
     tab.press("Runs", "link")
     tab.type("Find in the logs", "deadlock")
-    tab.sees("Found in 2 of 3 runs. All were searched.")
+    tab.sees("Found in 2 of 3 runs. All were searched")
     tab.page.get_by_label("Due").select_option("7")
     tab.sees("Found in 1 of 2 runs")
     tab.press(re.compile(f"^Deadlock on {recent}"), "link")
@@ -373,7 +396,7 @@ def replace_a_secret_retry_a_timer_and_cancel_another(tab: Tab, team: Tenant) ->
     confirm(tab, "now", "Retry")
     tab.sees("Done 1")
     tab.press("Cancel")
-    confirm(tab, "a/b?", "Cancel the timer")
+    confirm(tab, "a/b?", "Call it off")
     tab.sees("It will never start")
     assert team.ask("GET", "jobs/call/timers")["counts"].items() >= {"done": 1, "cancelled": 1}.items()
 
