@@ -425,7 +425,7 @@ def copy_a_job_with_the_names_that_are_offered(tab: Tab, team: Tenant) -> None:
 
 
 @journey
-def ping_at_the_given_address_and_invite_a_host(tab: Tab, team: Tenant) -> None:
+def ping_at_the_given_address_and_hear_why_no_host_can_be_invited(tab: Tab, team: Tenant) -> None:
     team.add({"nas": {"ping": {"period": "1d", "uuid": "7a0c1c1e-7a52-4c58-9d0b-3b1f6f1d2a10"}}})
     tab.open(team.page("job/nas"))
     tab.sees("nobody watches this job")
@@ -439,5 +439,6 @@ def ping_at_the_given_address_and_invite_a_host(tab: Tab, team: Tenant) -> None:
     tab.sees("Succeeded")
     tab.open("checks")
     tab.press("Add a host")
+    tab.expect_refusal(409)
     tab.press("Invite")
-    tab.sees("rota-node join", "dialog pre")
+    tab.sees("rota-master authority generate", "dialog .refusal")

@@ -5,7 +5,7 @@ from browser import Tab, chromium
 from cluster import Cluster, eventually
 from providers import Providers
 
-with Cluster(nodes=3) as cluster, chromium() as browser:
+with Cluster(nodes=3) as cluster, chromium("chromium-headless-shell") as browser:
     failed = showcase.fill(cluster)
     showcase.fill_the_rest(cluster, Providers())
     eventually(lambda: cluster.ask("GET", "runs", job="shop/stock", limit=15)["next"], 300)

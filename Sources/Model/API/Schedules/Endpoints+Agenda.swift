@@ -42,7 +42,7 @@ package struct AgendaView: Payload {
 
         package static let table = FieldTable<Self>([
             .always("job", \.job, "Its name.", as: "report"),
-            .always("time_zone", \.timeZone, "That of its schedule.", as: "Europe/Berlin"),
+            .always(zoneField, \.timeZone, "That of its schedule.", as: "Europe/Berlin"),
             .always("starts", \.starts, "How often it will start."),
             .always("instants", \.instants, "The first 50 of those starts."),
             .always("taken_out", \.takenOut, "How many more there would be without pauses."),
