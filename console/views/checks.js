@@ -55,7 +55,7 @@ const findingTable = findings =>
     [
       t`Finding`,
       ({ detail, detail_coded, mend, mend_coded }) => [
-        h('p', sentence(detail_coded ?? detail)),
+        h('p', { lang: (detail_coded?.code ?? 'relayed') === 'relayed' && 'en' }, sentence(detail_coded ?? detail)),
         h('code.quiet', said(mend_coded ?? mend)),
       ],
     ],

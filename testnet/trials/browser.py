@@ -11,9 +11,9 @@ from playwright.sync_api import expect, sync_playwright
 from cluster import ROOT, eventually
 
 PATIENCE_MS = 60_000
-# Prose is known by its small words. Code, logs and the text of messages may have them.
+# Prose is known by its small words. Code, logs, the text of messages and what is marked as English may have them.
 ENGLISH_IN_CHINESE = r"""() => document.documentElement.lang !== 'zh-CN' ? [] : [...document.querySelectorAll('body *')]
-    .filter(element => !element.closest('code, pre, .log, .excerpt, .said, noscript'))
+    .filter(element => !element.closest('code, pre, .log, .excerpt, .said, noscript, [lang=en]'))
     .flatMap(element => [...element.childNodes].map(node => node.data).concat(element.title, element.ariaLabel, element.placeholder))
     .filter(text => /(^| )(the|an?|is|of|ha[sd]|for|and|not?|to|in|at|by|with|every|ago) [a-z\d]/i.test(text ?? ''))"""
 expect.set_options(timeout=PATIENCE_MS)

@@ -123,7 +123,7 @@ def give_a_ping_its_uuid_and_mind_a_warning(tab: Tab, cluster: Cluster) -> None:
     tab.sees("write {{json.parameters.memo}}", ".banner")
     tab.press("Cancel")
     tab.sees("Not run yet")
-    tab.open("jobs")
+    tab.page.close()
     for name in "beat", "pay":
         cluster.ask("DELETE", f"jobs/{name}")
 
@@ -150,7 +150,7 @@ def change_many_and_undo(tab, cluster):
     cluster.add({f"many/{n:02}": {"shell": "true"} for n in range(55)})
     tab.open("jobs")
     tab.type("Filter", "many/5")
-    tab.sees("5 jobs", "main [role=status]")
+    tab.sees(re.compile("^5 jobs"), "main [role=status]")
     expect(tab.page.locator("tbody tr")).to_have_count(5)
     tab.press("Select this page", "checkbox")
     tab.examine("jobs-selected")
@@ -190,7 +190,7 @@ def resume_many_and_leave_a_legal_hold(tab: Tab, cluster: Cluster) -> None:
     before = reasons()
     tab.open("jobs")
     tab.type("Filter", "name:held/")
-    tab.sees("3 jobs", "main [role=status]")
+    tab.sees(re.compile("^3 jobs"), "main [role=status]")
     tab.press("Select this page", "checkbox")
     tab.press("Resume")
     tab.press(re.compile("^disk"), "checkbox")
@@ -210,13 +210,13 @@ def see_what_is_selected_behind_another_filter(tab: Tab, cluster: Cluster) -> No
     cluster.ask("POST", "jobs/shown%2F1:pause", {})
     tab.open("jobs")
     tab.type("Filter", "name:hidden/")
-    tab.sees("2 jobs", "main [role=status]")
+    tab.sees(re.compile("^2 jobs"), "main [role=status]")
     tab.press("Select this page", "checkbox")
     tab.type("Filter", "name:shown/")
     tab.sees("2 of them are not on this page", ".selection")
     tab.press("Paused")
     expect(tab.page.get_by_role("searchbox", name="Filter")).to_have_value("name:shown/ state:paused")
-    tab.sees("1 job", "main [role=status]")
+    tab.sees(re.compile("^1 job"), "main [role=status]")
     tab.press("Delete")
     tab.sees("hidden/0, hidden/1", "dialog")
 
@@ -439,6 +439,7 @@ def read_of_a_ping_in_chinese(tab: Tab, cluster: Cluster) -> None:
     tab.open("job/pulse")
     tab.sees("Pause")
     expect(tab.page.get_by_role("button", name="Start now")).to_have_count(0)
+    tab.page.close()
     cluster.ask("DELETE", "jobs/pulse")
 
 
@@ -460,7 +461,7 @@ def see_who_has_a_trouble_and_that_other_tenants_have_some(tab: Tab, cluster: Cl
     tab.sees("Approve: gate", "dialog")
     tab.press("Approve")
     eventually(lambda: cluster.ask("GET", "attention", tenant="busy")["total"] == 1)
-    tab.open("?tenant=default")
+    tab.page.close()
     for tenant in "calm", "busy":
         cluster.rota("--tenant", tenant, "job", "rm", "*", "--yes")
         cluster.ask("DELETE", f"tenants/{tenant}")

@@ -65,6 +65,11 @@ def link_in(text: str) -> str:
     return str(link.replace("&amp;", "&"))
 
 
+def expect_stale_checks(tab: Tab) -> None:
+    """An editor checks its draft in the background, and that check is refused if a save overtakes it."""
+    tab.expect_refusal("409|412")
+
+
 def confirm(tab: Tab, words: str, verb: str) -> None:
     tab.sees(words, "dialog")
     tab.press(verb)
@@ -83,6 +88,7 @@ def paste_the_address_of_a_chat_and_see_the_test_arrive(tab: Tab, team: Tenant) 
     tab.examine("channel-tested")
     tab.press("Close")
     tab.press("slack", "link")
+    expect_stale_checks(tab)
     tab.page.locator("summary", has_text="More").click()
     tab.type("Description", "The night shift", "Enter")
     confirm(tab, "The night shift", "Save")
@@ -161,6 +167,7 @@ def edit_a_template_beside_its_preview_and_find_the_message(tab: Tab, team: Tena
     team.finish("first")
     providers = team.add_chat(template="brief")
     tab.open(team.page("template/brief"))
+    expect_stale_checks(tab)
     tab.type("Title", "Look at {{job}}")
     tab.sees("Look at first", ".letter")
     team.add({"brief": {"title": "Old", "text": "By a colleague"}}, "template")
@@ -183,6 +190,7 @@ def write_a_policy_beside_what_it_would_have_sent(tab: Tab, team: Tenant) -> Non
     team.add_chat(jobs="nothing/*")
     tab.expect_refusal(422)
     tab.open(team.page("policy"))
+    expect_stale_checks(tab)
     tab.type("Name", "billing")
     tab.type("Channel", "chat")
     expect(tab.page.locator("#words-channel option")).to_have_text(["chat"])
@@ -295,7 +303,7 @@ def start_a_worker_by_the_given_lines_and_drain_it(tab: Tab, team: Tenant) -> No
         confirm(tab, "take no more runs", "Drain")
         tab.sees("Draining")
         team.ask("POST", "jobs/mail/runs")
-        eventually(lambda: "worker" in team.ask("GET", "triggers")["items"][0]["waits"])
+        eventually(lambda: any("worker" in start["waits"] for start in team.ask("GET", "triggers")["items"]))
         tab.press("Undrain")
         eventually(lambda: "succeeded" in team.states("mail"))
         tab.press("Pause the app")
@@ -310,6 +318,7 @@ def see_who_waits_for_a_pool_and_raise_its_limit(tab: Tab, team: Tenant) -> None
     for name in "low", "high":
         team.ask("POST", f"jobs/{name}/runs")
     tab.open(team.page("pool/db"))
+    expect_stale_checks(tab)
     expect(tab.page.locator("tbody .name")).to_have_text(["high", "low"])
     tab.type("Runs at once", "2", "Enter")
     confirm(tab, "limit", "Save")
@@ -355,7 +364,7 @@ def leave_a_tenant_while_a_plan_is_on_its_way(tab: Tab, team: Tenant) -> None:
     with tab.page.expect_request_finished(lambda request: ":backfill" in request.url):
         held[0].continue_()
     tab.type("Filter", "name:dw/")
-    tab.sees("5 jobs", "main [role=status]")
+    tab.sees(re.compile("^5 jobs"), "main [role=status]")
     expect(tab.page.locator("dialog")).to_have_count(0)
 
 
