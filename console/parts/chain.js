@@ -8,7 +8,7 @@ import { lengthText } from '../core/time.js';
 import { commonPrefix, edgePath } from '../logic/graph.js';
 import { button, card, linkButton, namesText, sentence, time } from './elements.js';
 import { ask } from './overlays.js';
-import { icon, lengthOf, partsText, runState, stateText, tone } from './states.js';
+import { icon, lengthOf, partsText, runState, stateText, wentWrong } from './states.js';
 import { planLines } from './steering.js';
 
 /** @typedef {API.GraphStep} Step */
@@ -118,7 +118,7 @@ export function chainButtons({ over, items }) {
   return [
     !over &&
       button(t`Kill all`, () => steer(t`Kill all`, 'kill', h('p', t`These end, or do not start: ${namesText(going)}`))),
-    items.some(({ state = '' }) => ['bad', 'held'].includes(tone(state))) && button(t`Retry what failed`, retry),
+    items.some(({ state = '' }) => wentWrong(state)) && button(t`Retry what failed`, retry),
   ];
 }
 

@@ -4,7 +4,7 @@ import { h } from '../core/dom.js';
 import { address } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { card, facts, link, table, time } from './elements.js';
-import { icon, outcomeText, partsText, tone } from './states.js';
+import { icon, outcomeText, partsText, tone, wentWrong } from './states.js';
 import { excerpt } from './tail.js';
 
 /** More squares would make the page slow, and say no more. */
@@ -16,7 +16,7 @@ const FAILURES_LISTED = 20;
  * @param {Run[]} parts The last attempt of each.
  */
 export function partsCard(run, parts) {
-  const failed = parts.filter(part => ['bad', 'held'].includes(tone(part.state)));
+  const failed = parts.filter(part => wentWrong(part.state));
   const square = (/** @type {Run} */ part) => {
     const title = `${t`Part ${part.shard}`} · ${outcomeText(part)}`;
     return h(`a.mark.${tone(part.state)}`, {

@@ -33,6 +33,11 @@ const STATES = {
 
 /** @param {string} state */
 export const tone = state => (STATES[state] ?? STATES.new)[0];
+/**
+ * Whether a run or step has failed, timed out, been lost or been killed.
+ * @param {string} state
+ */
+export const wentWrong = state => ['bad', 'held'].includes(tone(state));
 /** @param {string} state */
 export const stateText = state => STATES[state]?.[2]() ?? state;
 /**

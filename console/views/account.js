@@ -6,7 +6,7 @@ import { refresh } from '../core/feed.js';
 import { Live } from '../core/live.js';
 import { place } from '../core/place.js';
 import { language, t } from '../core/texts.js';
-import { clock } from '../core/time.js';
+import { clock, zoneNames } from '../core/time.js';
 import { button, card, distance, field, heading, input, loaded, select, table } from '../parts/elements.js';
 import { ask } from '../parts/overlays.js';
 
@@ -19,7 +19,7 @@ export const preferences = () =>
         t`Time zone`,
         select(
           { name: 'zone', value: clock.zone },
-          [...new Set([clock.zone, 'UTC', ...Intl.supportedValuesOf('timeZone')])].map(zone => [zone]),
+          [...new Set([clock.zone, ...zoneNames()])].map(zone => [zone]),
         ),
       ),
       field(

@@ -25,7 +25,7 @@ import {
   time,
 } from '../parts/elements.js';
 import { ask } from '../parts/overlays.js';
-import { icon, outcomeText, tone } from '../parts/states.js';
+import { icon, outcomeText, wentWrong } from '../parts/states.js';
 import { answerButtons, planLines } from '../parts/steering.js';
 import { excerpt, lastLines } from '../parts/tail.js';
 
@@ -84,7 +84,7 @@ function stepButtons({ name, run, state = 'not-run', cut_at }, at, offer) {
   const again = state === 'succeeded' || undefined;
   const plan = async () => offer({ run, again, plan: await get(path`runs/${run.id}/retry-plan`, { again }) });
   return [
-    ['bad', 'held'].includes(tone(state)) && button(t`Mark as done`, () => markDone(run)),
+    wentWrong(state) && button(t`Mark as done`, () => markDone(run)),
     button(t`Retry from here`, plan, '.primary'),
   ];
 }

@@ -29,7 +29,7 @@ import {
 } from '../parts/elements.js';
 import { lastLine } from '../parts/inbox.js';
 import { ask } from '../parts/overlays.js';
-import { causeText, icon, outcomeLink, stateText, tone } from '../parts/states.js';
+import { causeText, icon, outcomeLink, stateText, wentWrong } from '../parts/states.js';
 import { perform } from '../parts/steps.js';
 import { excerpt } from '../parts/tail.js';
 
@@ -134,9 +134,10 @@ const runsText = count => (count === 1 ? t`1 run` : t`${count} runs`);
 /** @param {Map<string, Run>} chosen */
 function selectionBar(chosen) {
   const all = [...chosen.values()];
-  const failed = oneForEachInstant(
-    all.filter(run => ['bad', 'held'].includes(tone(run.parts?.state ?? run.state))),
-  ).map(run => ({ ...run, id: retriedID(run) }));
+  const failed = oneForEachInstant(all.filter(run => wentWrong(run.parts?.state ?? run.state))).map(run => ({
+    ...run,
+    id: retriedID(run),
+  }));
   const open = all.filter(run => run.state === 'running');
   const query = { tenant: tenant() };
   /** @type {(label: string, verb: string, runs: Run[], note: string, done: (runs: string) => string) => Child} */
