@@ -167,7 +167,12 @@ final class ChildProcessTests: Sendable {
 
     @Test func `a pipe held by a process that left the session can be closed`() async throws {
         let watch = Watch()
-        let child = try spawn(.shell("echo first; setsid sleep 5 & exit 0"), watch)
+        let script = "echo first; setsid sh -c 'echo $$ >&2; exec sleep 600' & exit 0"
+        let child = try spawn(.shell(script), watch)
+        // A tree remembers whom it has once seen in the session, so nobody looks before this.
+        try await requireEventually { watch.result.text(.err).hasSuffix("\n") }
+        let holder = try #require(Int32(watch.result.text(.err).dropLast()))
+        defer { kill(holder, SIGKILL) }
         try await requireEventually { watch.result.exit == .code(0) }
         try await requireEventually { child.isTreeGone() }
         #expect(watch.result.closed.isEmpty)

@@ -101,11 +101,13 @@ struct ShellTaskTests {
         let world = try RunFixture()
         let file = NSTemporaryDirectory() + "left-" + UUID().uuidString
         defer { try? FileManager.default.removeItem(atPath: file) }
-        let command = "(sleep 3; echo late; echo on >\(file)) & echo up"
+        let wait = "while [ -e \(file) ]; do sleep 0.02; done"
+        try FileStore.rewrite(file, with: [])
+        let command = "(\(wait); echo late; echo on >\(file)) & echo up"
         let order = order(command) { $0.leftovers = .leave }
         let report = try await world.run(order)
         #expect(report.state == .succeeded && report.reason.isEmpty)
-        #expect(!FileStore.exists(file))
+        try FileManager.default.removeItem(atPath: file)
         try await requireEventually { FileStore.exists(file) }
         #expect(try await world.log(of: order) == ["out up"])
     }
