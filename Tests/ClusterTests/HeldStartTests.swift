@@ -22,35 +22,50 @@ import Testing
         }
     }
 
-    @Test func `by a precondition goes by its own day after an edit of the jitter`() async throws {
-        let cluster = try await TestCluster(nodes: 1)
-        try cluster.write(
-            """
-            - name: sync
-              spec:
-                schedule: '@yearly'
-                jitter: 30m
-                shell: echo $ROTA_SCHEDULED_AT | grep -v ^2021
-            - {name: pay, spec: {schedule: '@yearly', jitter: 30m, after: sync, shell: 'true'}}
-            """,
-            to: "all.yaml"
-        )
-        try await cluster.output(of: "apply --yes -f \(cluster.path("all.yaml"))")
-        try await cluster.output(of: "job set pay jitter=1s")
+    @Test(arguments: ClusterStore.allCases)
+    func `by a precondition goes by its own day after edits of jitter and schedule`(
+        _ store: ClusterStore
+    ) async throws {
+        let cluster = try await TestCluster(nodes: 1, store: store)
+        func apply(syncAt hour: Int, payJitter: String) async throws {
+            let jobs = """
+                - name: sync
+                  spec:
+                    schedule: 0 \(hour) 1 1 *
+                    jitter: 30m
+                    shell: echo $ROTA_SCHEDULED_AT | grep -v ^2021
+                - name: pay
+                  spec: {schedule: 0 6 1 1 *, jitter: \(payJitter), after: sync, shell: 'true'}
+                """
+            try await cluster.output(of: "apply --yes -f -", input: jobs)
+        }
+        try await apply(syncAt: 7, payJitter: "30m")
+        try await apply(syncAt: 6, payJitter: "1s")
         for job in ["sync", "pay"] {
-            _ = try await cluster.rota(
-                "job",
-                "backfill",
-                job,
-                "--from",
-                "2019-06-01",
-                "--to",
-                "2022-06-01",
-                "--yes",
-                "--wait"
-            )
+            let line = "job backfill \(job) --from 2019-06-01 --to 2022-06-01 --yes --wait"
+            _ = try await cluster.run("rota", line.split(separator: " ").map(String.init))
         }
         let runs = try await cluster.output(of: "run list --job pay -o json")
         #expect((2020...2022).filter { runs.contains("\($0)-01-01") } == [2020, 2022])
+    }
+
+    @Test func `for a backfill has its schedule's parameters after an edit of the jitter`()
+        async throws
+    {
+        let cluster = try await TestCluster(nodes: 1)
+        let job = """
+            name: weather
+            spec:
+              parameters: {days: {default: '1'}}
+              schedule: [{cron: 0 6 1 1 *, parameters: {days: '7'}}, {cron: 0 6 1 7 *}]
+              shell: 'true'
+            """
+        try await cluster.output(of: "apply --yes -f -", input: job)
+        try await cluster.output(of: "job set weather jitter=50m")
+        try await cluster.output(
+            of: "job backfill weather --from 2020-01-01 --to 2020-01-02 --yes --wait"
+        )
+        let run = try await cluster.document(of: "run show weather")
+        #expect(run["parameters"] as? [String: String] == ["days": "7"])
     }
 }

@@ -3,6 +3,7 @@ import Foundation
 import LockLease
 import Platform
 import SQLiteStore
+import TestSupport
 import Testing
 import Vocabulary
 

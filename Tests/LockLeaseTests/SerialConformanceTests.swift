@@ -99,6 +99,10 @@ import Vocabulary
         try await flow.end(flow.take())
         #expect(try await flow.mark("a").obstacle == .overtaken(Bench.at(120)))
         #expect(try await flow.rerun("a").jobs == ["a"])
+        // A retry that is taken back has brought no data.
+        let start = try #require(try await flow.bench.due().first)
+        _ = try await flow.bench.store.cancel(start.id, of: start.key.job)
+        #expect(try await flow.mark("a").obstacle == .overtaken(Bench.at(120)))
     }
 
     @Test(arguments: BackEnd.allCases)

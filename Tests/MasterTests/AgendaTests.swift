@@ -69,8 +69,9 @@ import Vocabulary
         return { Instant(unixSeconds: day * 86_400 + $0 * 3_600) }
     }
 
-    @Test func `has a tenant's jobs with the followers that will run`() async throws {
-        try await Desk.with { desk in
+    @Test(arguments: YardStore.all)
+    func `has a tenant's jobs with the followers that will run`(_ store: YardStore) async throws {
+        try await Desk.with(store) { desk in
             let hour = hours(desk)
             try await desk.save("job", "load", hourly)
             try await desk.save("job", "theirs", hourly, in: "shop")
@@ -96,8 +97,9 @@ import Vocabulary
         }
     }
 
-    @Test func `has windows, of which one can be taken back alone`() async throws {
-        try await Desk.with { desk in
+    @Test(arguments: YardStore.all)
+    func `has windows, of which one can be taken back alone`(_ store: YardStore) async throws {
+        try await Desk.with(store) { desk in
             let hour = hours(desk)
             for name in ["a", "b"] { try await desk.save("job", name, hourly) }
             await desk.done("job pause a b --reason now --for 1h")

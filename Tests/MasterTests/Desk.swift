@@ -48,8 +48,9 @@ final class Desk: Sendable {
     }
 
     /// Does `work` at a desk before a new master.
-    static func with(_ work: (Desk) async throws -> Void) async throws {
-        let yard = try await ClusterYard()
+    static func with(_ store: YardStore = .sqlite, _ work: (Desk) async throws -> Void) async throws
+    {
+        let yard = try await ClusterYard(storeURL: store.freshURL())
         await #expect(throws: Never.self) { try await work(try await Desk(at: yard)) }
         try await yard.end()
     }

@@ -16,8 +16,9 @@ struct ChainDesk {
     let desk: Desk
     let runs: TestRuns
 
-    static func with(_ work: (Self) async throws -> Void) async throws {
-        try await Desk.with { desk in
+    static func with(_ store: YardStore = .sqlite, _ work: (Self) async throws -> Void) async throws
+    {
+        try await Desk.with(store) { desk in
             await desk.done("job add extract --schedule '0 2 * * *' --shell true")
             try await desk.yard.put("load", ["after": "extract", "shell": "true"])
             try await desk.yard.put("report", ["after": "load", "shell": "true"])

@@ -1,6 +1,7 @@
 // Backfills and retries after records were pruned, jobs edited or stores restored.
 
 import LockLease
+import MemberAPI
 import RotaCLI
 import TestSupport
 import Testing
@@ -23,8 +24,9 @@ extension ChainDesk {
 @Suite struct `A backfill that is repeated` {
     private let line = "job backfill sync \(ChainDesk.days)"
 
-    @Test func `leaves out the days whose runs are pruned`() async throws {
-        try await ChainDesk.with { chain in
+    @Test(arguments: YardStore.all)
+    func `leaves out the days whose runs are pruned`(_ store: YardStore) async throws {
+        try await ChainDesk.with(store) { chain in
             let desk = chain.desk
             try await chain.backfillSync("keep.runs=1")
             _ = try await desk.yard.store.prune(StoreRetention())
@@ -38,12 +40,43 @@ extension ChainDesk {
         }
     }
 
-    @Test func `starts the days that were cancelled`() async throws {
-        try await ChainDesk.with { chain in
+    @Test(arguments: YardStore.all)
+    func `leaves them out after fewer runs were kept for a while`(_ store: YardStore) async throws {
+        try await ChainDesk.with(store) { chain in
+            try await chain.backfillSync("keep.runs=40")
+            await chain.desk.done("job set sync keep.runs=1")
+            _ = try await chain.desk.yard.store.prune(StoreRetention())
+            await chain.desk.done("job set sync keep.runs=50")
+            #expect(await chain.desk.done(line).document.each("verdict").count == 3)
+            #expect(await chain.waiting() == [])
+        }
+    }
+
+    @Test(arguments: YardStore.all)
+    func `leaves out the days that may have run since the backup`(_ store: YardStore) async throws {
+        try await ChainDesk.with(store) { chain in
+            await chain.desk.done("job add sync --schedule '0 6 * * *' --shell true")
+            await chain.desk.done(line)
+            let store = chain.desk.yard.store
+            for start in try await store.waitingTriggers(in: nil, limit: 9) {
+                _ = try await store.cancel(start.id, of: start.key.job)
+            }
+            // What an acceptance leaves behind; a real one would end the master too.
+            let note = Acceptance(ofEpoch: 1, at: chain.desk.yard.master.parts.clock.now)
+            try await store.post([.put(Acceptance.key, note.bytes)])
+            #expect(await chain.desk.done(line).document.each("verdict").count == 3)
+            #expect(await chain.waiting() == [])
+        }
+    }
+
+    @Test(arguments: YardStore.all)
+    func `starts the days that were cancelled`(_ store: YardStore) async throws {
+        try await ChainDesk.with(store) { chain in
             await chain.desk.done("job add sync --schedule '0 6 * * *' --shell true")
             let id = await chain.desk.done(line).document.text("id")
             try await chain.pass(.succeeded)
             await chain.desk.done("backfill cancel \(id) --yes")
+            await chain.desk.done("job set sync timeout=20m")
             await chain.desk.done(line)
             #expect(await chain.waiting().count == 2)
         }
@@ -54,22 +87,26 @@ extension ChainDesk {
         try await ChainDesk.with { chain in
             try await chain.backfillSync("jitter=30m")
             for edit in 1...edits { await chain.desk.done("job set sync jitter=\(edit + 40)m") }
-            await chain.desk.done(line)
+            #expect(await chain.desk.done(line).document.each("verdict").count == 3)
             #expect(await chain.waiting() == [])
         }
     }
 
     /// Nodes take that jitter off again, to find the day of a precondition.
-    @Test func `gives days before the job the jitter that it was made with`() async throws {
-        try await ChainDesk.with { chain in
+    @Test(arguments: YardStore.all)
+    func `gives days before the job the jitter that it was made with`(
+        _ store: YardStore
+    ) async throws {
+        try await ChainDesk.with(store) { chain in
             try await chain.backfillSync("jitter=30m")
             let run = await chain.desk.done("run show sync -o json").document
             #expect(run["instant"] == "2020-01-03T06:00:00Z")
         }
     }
 
-    @Test func `says that the end of a precondition is not known`() async throws {
-        try await ChainDesk.with { chain in
+    @Test(arguments: YardStore.all)
+    func `says that the end of a precondition is not known`(_ store: YardStore) async throws {
+        try await ChainDesk.with(store) { chain in
             let spec: Value = ["schedule": "0 9 * * *", "after": "extract", "shell": "true"]
             try await chain.desk.yard.put("pay", spec)
             await chain.desk.done("job backfill pay \(ChainDesk.days)")
@@ -81,8 +118,9 @@ extension ChainDesk {
 }
 
 @Suite struct `A repair after a backfill` {
-    @Test func `takes the failure of the latest instant, and names it`() async throws {
-        try await ChainDesk.with { chain in
+    @Test(arguments: YardStore.all)
+    func `takes the failure of the latest instant, and names it`(_ store: YardStore) async throws {
+        try await ChainDesk.with(store) { chain in
             let desk = chain.desk
             await desk.done("job add sync --schedule '0 6 * * *' --shell true")
             await desk.done("job backfill sync --from 2021-05-05 --to 2021-05-06 --yes")
@@ -96,8 +134,11 @@ extension ChainDesk {
         }
     }
 
-    @Test func `is refused for an overtaken instant, also after a restore`() async throws {
-        try await ChainDesk.with { chain in
+    @Test(arguments: YardStore.all)
+    func `is refused for an overtaken instant, also after a restore`(
+        _ store: YardStore
+    ) async throws {
+        try await ChainDesk.with(store) { chain in
             let desk = chain.desk
             await desk.done("job set extract serial=true")
             await desk.done("job backfill extract --from 2020-01-01 --to 2020-01-03 --yes")
@@ -117,8 +158,11 @@ extension ChainDesk {
         }
     }
 
-    @Test func `is advised from the first job where a cut instant is overtaken`() async throws {
-        try await ChainDesk.with { chain in
+    @Test(arguments: YardStore.all)
+    func `is advised from the first job where a cut instant is overtaken`(
+        _ store: YardStore
+    ) async throws {
+        try await ChainDesk.with(store) { chain in
             let desk = chain.desk
             await desk.done("job set extract serial=true")
             await desk.done("job pause report")
@@ -129,6 +173,10 @@ extension ChainDesk {
             let advice = await desk.done("job resume report").errors
             #expect(advice.contains("rota run retry \(runs[0]) --again"), "\(advice)")
             #expect(!advice.contains("--continue"))
+            await desk.done("job set extract keep.runs=1")
+            _ = try await desk.yard.store.prune(StoreRetention())
+            let later = await desk.done("job resume report").errors
+            #expect(later.contains("rota job backfill extract --from 2020-01-01T02"), "\(later)")
         }
     }
 }

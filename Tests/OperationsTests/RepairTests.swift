@@ -14,28 +14,15 @@ import Vocabulary
 
     init() throws { shop = try Workshop() }
 
-    private func waiting() async -> [Trigger] {
-        await shop.store.waitingTriggers(in: nil, limit: 10)
-    }
-
-    /// Has a node run the one start that waits, to the end `state`.
-    @discardableResult
-    private func pass(_ state: RunState) async throws -> RunID {
-        let trigger = try #require(await waiting().first)
-        let run = try await shop.claim(trigger, by: "node\(trigger.id.rawValue)")
-        try await shop.finish(run, as: state)
-        return run.grant.run
-    }
-
     @Test func `that is asked for again after a lost answer starts nothing more`() async throws {
         try await shop.make("close", ["shell": "true"])
         _ = try await operations.start("close", as: ada)
-        let failed = try await pass(.failed)
+        let failed = try await shop.pass(.failed)
         let id = RequestID("once")
         let first = try await operations.retry(failed, as: ada, id)
-        try await pass(.failed)
+        try await shop.pass(.failed)
         #expect(try await operations.retry(failed, as: ada, id).key == first.key)
-        #expect(await waiting().isEmpty)
+        #expect(await shop.waiting().isEmpty)
     }
 
     @Test func `marks nothing past an approval of others`() async throws {
@@ -43,13 +30,13 @@ import Vocabulary
         try await shop.make("release", ["after": "sign-off", "shell": "true"])
         try await shop.make("announce", ["after": "release", "shell": "true"])
         _ = try await operations.start("sign-off", as: bo)
-        let refused = try await pass(.failed)
+        let refused = try await shop.pass(.failed)
         var wish = MarkWish(.succeeded)
         wish.job = "release"
         #expect(await refusal { try await operations.mark(refused, wish, as: bo) }.contains("ada"))
-        #expect(await waiting().isEmpty)
+        #expect(await shop.waiting().isEmpty)
         _ = try await operations.mark(refused, wish, as: ada)
-        #expect(await waiting().map(\.name.name) == ["announce"])
+        #expect(await shop.waiting().map(\.name.name) == ["announce"])
     }
 
     @Test func `as a whole repeats no job past an approval of others`() async throws {
@@ -61,9 +48,9 @@ import Vocabulary
             ["after": ["ok": "succeeded", "tests": "ended"], "shell": "true"]
         )
         _ = try await operations.start("build", as: bo)
-        let first = try await pass(.succeeded)
-        while let name = await waiting().first?.name.name {
-            try await pass(name == "tests" ? .failed : .succeeded)
+        let first = try await shop.pass(.succeeded)
+        while let name = await shop.waiting().first?.name.name {
+            try await shop.pass(name == "tests" ? .failed : .succeeded)
         }
         #expect(
             await refusal { try await operations.retryChain(of: first, as: bo) }.contains("ada")
@@ -92,7 +79,7 @@ import Vocabulary
         let admin = Caller(name: "li", tenant: "acme", role: .admin, clusterRole: .admin)
         _ = try await operations.drain(NodeName("n1"), deadline: Workshop.start, as: admin)
         try await operations.enforceDrainDeadlines()
-        let again = try await shop.claim(#require(await waiting().first), by: "n2").grant
+        let again = try await shop.claim(#require(await shop.waiting().first), by: "n2").grant
         #expect(again.key.instant == asked.key.instant)
         let answered = try await operations.answer(asked.run, approving: true, reason: "", as: ada)
         #expect(answered.id == again.run && answered.state == .succeeded)
@@ -106,7 +93,7 @@ import Vocabulary
             try await operations.start("a", parameters: ["shop": "osaka"], as: ada)
         }
         #expect("\(problem as Any)".contains("also goes to b"))
-        #expect(await waiting().isEmpty)
+        #expect(await shop.waiting().isEmpty)
     }
 
     @Test func `waits with serial chains and planned quiet for the last older member`()

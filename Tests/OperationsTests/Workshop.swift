@@ -23,9 +23,10 @@ final class Workshop: Sendable {
     let clock = StandingClock()
     private let folder: ListFolder
 
-    init() throws {
+    /// `storeFollowsClock`: Whether the store's time moves with ``clock``.
+    init(storeFollowsClock: Bool = false) throws {
         let folder = try ListFolder()
-        let store = InMemoryLeaseStore { Self.start }
+        let store = InMemoryLeaseStore { [clock] in storeFollowsClock ? clock.now : Self.start }
         replica = try Replica(ReplicaSettings(path: folder.database))
         operations = Operations(
             store: store,
@@ -71,6 +72,36 @@ final class Workshop: Sendable {
             throw Unclaimed(outcomes: outcomes)
         }
         return (grant, session)
+    }
+
+    /// Lets a node record that a pause has taken out all that was due for `name` until now.
+    func skipUntilNow(_ name: String) async throws {
+        let node = NodeIdentity(name: NodeName("n9"), bootID: "b", processID: 1, address: "")
+        let session = try await store.openSession(node, term: .seconds(60))
+        let job = try await operations.editor.job(name, tenant: Caller.editor.tenant).record
+        let from = try #require(await store.cursors(of: [job.uid])[job.uid])
+        let skip = SkipRange(from: from, through: clock.now, count: 1, reason: .paused)
+        let item = ClaimItem(
+            job: job.uid,
+            revision: job.revision,
+            subject: .instants(from: from, to: clock.now, runs: [], skips: [skip])
+        )
+        let outcomes = try await store.claim(session, id: .random, items: [item])
+        guard case .won? = outcomes.first else { throw Unclaimed(outcomes: outcomes) }
+    }
+
+    /// The starts that wait, oldest instant first.
+    func waiting() async -> [Trigger] {
+        await store.waitingTriggers(in: nil, limit: 100).sorted { $0.key.instant < $1.key.instant }
+    }
+
+    /// Has a node run the first start that waits, to the end `state`.
+    @discardableResult
+    func pass(_ state: RunState) async throws -> RunID {
+        let trigger = try #require(await waiting().first)
+        let run = try await claim(trigger, by: "node\(trigger.id.rawValue)")
+        try await finish(run, as: state)
+        return run.grant.run
     }
 
     struct Unclaimed: Error {

@@ -20,7 +20,7 @@ import Testing
         let found = places(of: ["outputHoldingThread"], in: files).map { $0.prefix { $0 != ":" } }
         #expect(
             found == [
-                "Tests/LockLeaseTests/EtcdServer.swift", "Tests/TestSupport/PostgresServer.swift",
+                "Tests/TestSupport/EtcdServer.swift", "Tests/TestSupport/PostgresServer.swift",
                 "Tests/TestSupport/TestChild.swift",
             ]
         )

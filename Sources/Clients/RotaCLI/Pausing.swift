@@ -111,7 +111,14 @@ enum Pausing {
     ) async -> Bool {
         let graph = try? await session.api.get(Endpoints.graph(job, query: GraphQuery(at: instant)))
         let steps = graph?.content.items.map(\.content) ?? []
-        guard let run = steps.compactMap({ $0.run ?? nil }).first else { return false }
+        let first = steps.first { $0.name == job }?.first ?? job
+        let chain = steps.filter { $0.name == first || $0.first == first }
+        guard let run = chain.compactMap({ $0.run ?? nil }).first else { return false }
+        // A later job's run would be repeated with another day's data.
+        let command =
+            run.job == first
+            ? "run retry \(run.id)"
+            : "job backfill \(first.plain) --from \(instant) --to \(instant)"
         var query = RetryPlanQuery()
         query.isOfChain = true
         do throws(Failure) {
@@ -121,7 +128,7 @@ enum Pausing {
             guard error.answer?["code"]?.string == SteeredView.overtakenCode else { return false }
             session.note(
                 "  \(session.times.iso(instant)) is overtaken in its serial chain. "
-                    + "To begin it anew: rota run retry \(run.id) --again"
+                    + "To begin it anew: rota \(command) --again"
             )
             return true
         }

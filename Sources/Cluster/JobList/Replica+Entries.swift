@@ -37,6 +37,8 @@ package struct JobDefinition: Equatable, Sendable {
     package var executors: [String: String] = [:]
     /// The values of the tenant's secrets that it names, as far as they can be had.
     package var secrets = OpenedSecrets()
+    /// When the first jobs of its preconditions were made.
+    package var births: [UID: Instant] = [:]
 
     package init(name: ObjectKey, digest: Digest, spec: JobSpec, links: JobLinks = JobLinks()) {
         self.links = links
@@ -123,6 +125,16 @@ extension Replica {
                         links: job.links
                     )
                 }
+                guard var definition = try? found[uid]?.get(), !definition.links.firsts.isEmpty
+                else { continue }
+                for first in Set(definition.links.firsts.values) {
+                    let firsts = try connection.records(
+                        where: "uid=? AND deleted=0",
+                        [.text(first.text)]
+                    )
+                    definition.births[first] = firsts.first?.createdAt
+                }
+                found[uid] = .success(definition)
             }
             return found
         }

@@ -6,10 +6,13 @@ package import Vocabulary
 
 extension SchedulerMachine {
     /// What to tell the store with the claim of `item`.
+    ///
+    /// `births`: When the first jobs in `links` were made.
     package mutating func sight(
         for item: ClaimItem,
         _ spec: JobSpec,
-        _ links: JobLinks
+        _ links: JobLinks,
+        births: [UID: Instant] = [:]
     ) -> ClaimSight {
         var sight = ClaimSight()
         sight.needsInputs =
@@ -32,11 +35,13 @@ extension SchedulerMachine {
             spec.flow.parameters.isEmpty && links.firsts.isEmpty ? [] : stretches(of: item.job)
         sight.parameters = spec.flow.parameters
         for instant in instants where !own.isEmpty {
-            let number = own.last?.schedule?.alternative(naming: instant)
+            let delay = own.first { instant <= $0.through }?.schedule?.delay ?? .zero
+            let number = own.last?.schedule.flatMap {
+                $0.alternative(naming: instant.advanced(by: $0.delay - delay))
+            }
             sight.scheduled[instant] = number.flatMap {
                 spec.flow.scheduleParameters.dropFirst($0).first
             }
-            let delay = own.first { instant <= $0.through }?.schedule?.delay ?? .zero
             if delay > .zero { sight.jitter[instant] = delay }
         }
         for first in Set(links.firsts.values) {
@@ -44,7 +49,8 @@ extension SchedulerMachine {
             for instant in instants {
                 let due = instant.advanced(by: .zero - (sight.jitter[instant] ?? .zero))
                 sight.lastDue[instant, default: [:]][first] = timeline.newest(
-                    dueBeforeJitterBy: due
+                    dueBeforeJitterBy: due,
+                    bornAt: births[first]
                 )
             }
         }

@@ -70,12 +70,7 @@ extension Operations {
         guard !wish.isParallel || !job.spec.flow.isSerial else {
             throw .field("parallel", Refusals.starts.parallelOfSerial(name))
         }
-        let timeline = JobTimeline(
-            record: record,
-            job: job,
-            calendars: await calendars.all(of: job, in: record.key.tenant),
-            zones: editor.zones
-        )
+        let timeline = await timeline(of: record, job)
         let (instants, next) = try instants(of: record, timeline, wish)
         let subject = Subject(record: record, keep: job.spec.keep, timeline: timeline)
         var wish = wish
@@ -105,6 +100,16 @@ extension Operations {
         )
     }
 
+    /// Its schedules, by the calendars of this member's copy of the list.
+    func timeline(of record: ObjectRecord, _ job: Job) async -> JobTimeline {
+        JobTimeline(
+            record: record,
+            job: job,
+            calendars: await calendars.all(of: job, in: record.key.tenant),
+            zones: editor.zones
+        )
+    }
+
     /// The stretches in `reach` where a backfill may have had runs that are no longer found.
     ///
     /// - Complexity: O(the job's backfills), and O(its kept runs) if one of them is in `reach`.
@@ -118,18 +123,26 @@ extension Operations {
             try await store.ledger(under: BackfilledStretch.prefix(of: job))
         }
         let all = entries.compactMap { try? BackfilledStretch($0.value) }
-        let moved = all.compactMap { $0.moved(to: timeline.unbornDelay, before: job.createdAt) }
-            .filter { $0.overlaps(reach) }
+        let moved = all.compactMap { $0.moved(along: timeline) }.filter { $0.overlaps(reach) }
         let near = all.filter { $0.instants.overlaps(reach) }
-        guard let count = near.map({ $0.keptRuns(under: keep) }).max() else { return moved }
+        guard let since = near.map(\.orderedAt).min() else { return moved }
+        let least = try await leastRetention(of: job, since: since, keeping: keep)
+        let count = near.map { $0.keptRuns(under: least) }.max() ?? 0
+        let acceptance = try await ask { store async throws(StoreError) in
+            Acceptance(try await store.ledger(Acceptance.key)).at
+        }
         let claims: [Instant] = try await ask { store async throws(StoreError) in
             var filter = RunFilter()
             filter.job = job.uid
             filter.limit = max(1, count)
             return try await store.runs(filter).map(\.claimedAt)
         }
-        let pruned = near.filter { $0.mayBePruned(under: keep, claims: claims, at: clock.now) }
-        return moved + pruned.map(\.instants)
+        // What has run between a backup and its restore has left nothing.
+        let lost = near.filter {
+            $0.orderedAt <= acceptance
+                || $0.mayBePruned(under: least, claims: claims, at: clock.now)
+        }
+        return moved + lost.map(\.instants)
     }
 
     /// The same for a repetition of the request.
@@ -197,7 +210,7 @@ extension Operations {
                 instants: instants[start]...instants[start + order.instants.count - 1],
                 orderedAt: clock.now,
                 keep: job.keep,
-                delay: job.timeline.unbornDelay
+                delay: job.timeline.delay(at: instants[start])
             )
             // Each order of one request is remembered by itself.
             let id =

@@ -207,14 +207,33 @@ extension Operations {
             first.job.spec.flow.isSerial
         else { return nil }
         let steps = try await steps(in: graph, at: instant)
-        guard steps[head] == nil, steps[name]?.isAlone != true else { return nil }
+        guard steps[name]?.isAlone != true else { return nil }
         let runs: [RunRecord] = try await ask { store async throws(StoreError) in
             var filter = RunFilter()
             filter.job = first.uid
             return try await store.runs(filter)
         }
-        let last = runs.max { $0.fence < $1.fence }?.key.instant
-        return last == instant ? nil : last
+        guard let last = runs.max(by: { $0.fence < $1.fence }) else { return nil }
+        if let lost = try await lostInstant(of: last.name, after: last.claimedAt) { return lost }
+        return steps[head] != nil || last.key.instant == instant ? nil : last.key.instant
+    }
+
+    /// An instant of a job after `start` of which a restore has left unknown whether it ran.
+    private func lostInstant(
+        of key: ObjectKey,
+        after start: Instant
+    ) async throws(Problem) -> Instant? {
+        let (record, job) = try await editor.job(key.name, tenant: key.tenant)
+        let skips = try await ask { store async throws(StoreError) in
+            try await store.skips(of: record.uid, from: start, through: clock.now, limit: 1_000)
+        }
+        let timeline = await timeline(of: record, job)
+        for skip in skips where skip.reason == .history {
+            if let due = timeline.next(after: max(start, skip.from)), due <= skip.through {
+                return due
+            }
+        }
+        return nil
     }
 
     /// A name is not the job: another one may have it now.

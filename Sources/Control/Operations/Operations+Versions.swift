@@ -104,6 +104,27 @@ extension Operations {
         return found.map(JobVersionView.init(lenient:))
     }
 
+    /// The least that a job has kept at any time since `start`; nothing, if that is forgotten.
+    func leastRetention(
+        of job: ObjectRecord,
+        since start: Instant,
+        keeping present: Retention
+    ) async throws(Problem) -> Retention {
+        guard job.updatedAt > start, job.version.rawValue > 1 else { return present }
+        var versions: [(head: ObjectHead, keep: Retention?)] = []
+        try await formerVersions(of: job.uid).forEach { version in
+            let spec = try? JobDocument.decodeSpec(version["spec"] ?? .null, zones: editor.zones)
+            versions.append((ObjectHead(lenient: version), spec?.keep))
+        }
+        let first = versions.lastIndex { $0.head.updated <= start || $0.head.version == 1 }
+        var least = present
+        for keep in first.map({ versions[$0...].map(\.keep) }) ?? [nil] {
+            least.runs = min(least.runs, keep?.runs ?? 0)
+            least.age = min(least.age, keep?.age ?? .zero)
+        }
+        return least
+    }
+
     private func formerVersions(of job: UID) -> FormerVersions {
         FormerVersions(of: job) { range, limit async throws(Problem) in
             try await ask { store async throws(StoreError) in

@@ -110,6 +110,8 @@ struct StepIndex {
     var horizon: Instant
     var open: [Instant] = []
     var over: [Instant] = []
+    /// Of a first job: the instant that it has last begun to run, or was marked for.
+    var lastBegun: Instant?
 
     static func key(_ job: UID) -> String { FlowStep.prefix(of: job) + "index" }
 
@@ -197,6 +199,8 @@ extension StepIndex {
         var writer = CompactWriter()
         writer.put(horizon)
         for list in [open, over] { writer.put(each: list) { $0.put($1) } }
+        // Members before 0.3.0 stop reading here.
+        if let lastBegun { writer.put(lastBegun) }
         return writer.bytes
     }
 
@@ -205,6 +209,7 @@ extension StepIndex {
         horizon = try reader.instant()
         open = try reader.list { reader throws(UnreadableValue) in try reader.instant() }
         over = try reader.list { reader throws(UnreadableValue) in try reader.instant() }
+        if !reader.isAtEnd { lastBegun = try reader.instant() }
     }
 }
 

@@ -27,6 +27,7 @@ extension StoreModel {
             step.parts = StepParts()
         }
         if step != before { save(step, job.uid, key.instant, at: now) }
+        noteBegun(key.instant, of: job)
         return step
     }
 

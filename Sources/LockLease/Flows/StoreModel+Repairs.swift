@@ -120,6 +120,7 @@ extension StoreModel {
         if job.gate.flow != nil {
             if !step.isAlone { reopenFollowers(of: job, instant, at: now) }
             end(step, of: job, instant, at: now)
+            noteBegun(instant, of: job)
         }
         var outcome = FlowOutcome(jobs: [job.name.name])
         outcome.attempt = step.attempt

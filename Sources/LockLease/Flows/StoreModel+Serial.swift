@@ -127,8 +127,19 @@ extension StoreModel {
         guard isMark || job.flow.isFollower || step.parts.ended > step.parts.failed.count,
             let first = path(to: job, at: instant)?.last, first.flow.isSerial
         else { return nil }
+        if let last = index(of: first.uid)?.lastBegun, self.step(first.uid, instant).attempt > 0 {
+            return last == instant ? nil : last
+        }
         let later = (index(of: first.uid)?.over ?? []).reversed().prefix { $0 != instant }
         return later.first { self.step(first.uid, $0).attempt > 0 }
+    }
+
+    /// Notes whose data a serial chain has now; the order of ends also moves for a cancelled start.
+    mutating func noteBegun(_ instant: Instant, of job: JobCursor) {
+        let last = job.flow.isSerial ? instant : nil
+        guard var index = index(of: job.uid), index.lastBegun != last else { return }
+        index.lastBegun = last
+        ledger[StepIndex.key(job.uid)] = index.bytes
     }
 
     /// From `job` up to its chain's first job; `nil` if the instant is not the chain's.

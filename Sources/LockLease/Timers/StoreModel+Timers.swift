@@ -15,14 +15,14 @@ package struct Acceptance {
     package static let key = "local/accepted"
 
     var epoch: UInt32 = 0
-    var at = Instant.startOfTime
+    package private(set) var at = Instant.startOfTime
 
     package init(ofEpoch epoch: UInt32, at now: Instant) {
         self.epoch = epoch
         at = now
     }
 
-    init(_ bytes: [UInt8]?) {
+    package init(_ bytes: [UInt8]?) {
         var reader = CompactReader(bytes ?? [])
         guard let number = try? reader.unsigned(), let time = try? reader.instant() else { return }
         epoch = UInt32(clamping: number)

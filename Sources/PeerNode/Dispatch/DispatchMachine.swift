@@ -272,7 +272,7 @@ package struct DispatchMachine: Sendable {
             guard let job = found[item.job] else { return nil }
             var item = item
             if job.hasFlow {
-                item.sight = scheduler.sight(for: item, job.spec, job.links)
+                item.sight = scheduler.sight(for: item, job.spec, job.links, births: job.births)
                 item.sight?.tenant = job.name.tenant
             }
             if job.spec.flow.shards == .executors {

@@ -11,14 +11,14 @@ struct BackfilledStretch {
     private static let term = Duration.seconds(5 * 366 * 86_400)
     /// By so much the store's clock may be behind a master's.
     private static let slack = Duration.seconds(5)
-    /// More runs than this are not counted.
-    private static let countLimit = 20_000
+    /// No store answers more runs at once.
+    private static let countLimit = 10_000
 
     let instants: ClosedRange<Instant>
     let orderedAt: Instant
     /// What the job kept then; that it keeps more now brings nothing back.
     let keep: Retention
-    /// What jitter added then to the instants before the job.
+    /// What jitter added then to its first instant.
     let delay: Duration
 
     static func prefix(of job: ObjectRecord) -> String {
@@ -37,21 +37,23 @@ struct BackfilledStretch {
         return [.put(key, writer.bytes), .expire(key, at: orderedAt.advanced(by: Self.term))]
     }
 
-    /// After how many runs one of its own may be pruned.
-    func keptRuns(under present: Retention) -> Int { min(keep.runs, present.runs, Self.countLimit) }
+    /// No run of it was claimed before this, by the store's clock.
+    private var start: Instant { orderedAt.advanced(by: .zero - Self.slack) }
+
+    /// After how many runs one of its own may be pruned; `least`: what the job has kept since.
+    func keptRuns(under least: Retention) -> Int { min(keep.runs, least.runs, Self.countLimit) }
 
     /// `claims`: When the job's newest runs were claimed.
-    func mayBePruned(under present: Retention, claims: [Instant], at now: Instant) -> Bool {
-        let start = orderedAt.advanced(by: .zero - Self.slack)
-        return start.duration(to: now) >= min(keep.age, present.age)
-            || claims.count { $0 >= start } >= keptRuns(under: present)
+    func mayBePruned(under least: Retention, claims: [Instant], at now: Instant) -> Bool {
+        start.duration(to: now) >= min(keep.age, least.age)
+            || claims.count { $0 >= start } >= keptRuns(under: least)
     }
 
-    /// Where its instants before `birth` lie under another delay; `nil` if none has moved.
-    func moved(to present: Duration, before birth: Instant) -> ClosedRange<Instant>? {
-        let first = instants.lowerBound.advanced(by: present - delay)
-        let last = min(birth, instants.upperBound.advanced(by: present - delay))
-        return present != delay && first <= last ? first...last : nil
+    /// Where its instants lie if the job has forgotten their jitter; `nil` if none has moved.
+    func moved(along timeline: JobTimeline) -> ClosedRange<Instant>? {
+        let shift = timeline.delay(at: instants.lowerBound) - delay
+        guard shift != .zero else { return nil }
+        return instants.lowerBound.advanced(by: shift)...instants.upperBound.advanced(by: shift)
     }
 }
 

@@ -27,9 +27,6 @@ package struct JobTimeline: Sendable {
     /// when they look for the instant of a precondition.
     private let unbornSchedule: Schedule?
 
-    /// What jitter adds to the instants before the job.
-    var unbornDelay: Duration { unbornSchedule?.delay ?? .zero }
-
     /// `calendars` are those there are, by name.
     package init(
         record: ObjectRecord,
@@ -162,6 +159,12 @@ package struct JobTimeline: Sendable {
             if let due = span.schedule?.next(after: start), due <= span.through { return due }
         }
         return nil
+    }
+
+    /// What jitter adds to the instants around `instant`.
+    func delay(at instant: Instant) -> Duration {
+        let span = spans.first { $0.after < instant && instant <= $0.through }
+        return (span.map(\.bare) ?? unbornSchedule)?.delay ?? .zero
     }
 
     /// The span that `instant` falls into; the first one for what was before the job.

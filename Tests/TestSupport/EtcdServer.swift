@@ -1,13 +1,11 @@
-import EtcdStore
-import Foundation
-import LockLease
-import Synchronization
-import TestSupport
-import Testing
-import Vocabulary
+// A real etcd for tests.
+
+internal import Foundation
+internal import Synchronization
+internal import Testing
 
 /// A private etcd for tests, by `testnet/etcd`; it ends with the test process, however that ends.
-final class EtcdServer: Sendable {
+package final class EtcdServer: Sendable {
     private static let script = Repository.path("testnet/etcd")
     private static let prefixes = Atomic(0)
     private static let shared = Result {
@@ -16,11 +14,11 @@ final class EtcdServer: Sendable {
         return try EtcdServer(folder: folder, url: url)
     }
 
-    let folder: String
-    let endpoint: String
+    package let folder: String
+    package let endpoint: String
 
     /// Starts one; `flags` go to etcd.
-    convenience init(flags: [String] = []) async throws {
+    package convenience init(flags: [String] = []) async throws {
         let folder = Self.newFolder()
         let words = Self.wordsToStart(in: folder) + (flags.isEmpty ? [] : ["--"] + flags)
         try self.init(folder: folder, url: await TestChild.output(of: words))
@@ -33,22 +31,21 @@ final class EtcdServer: Sendable {
     }
 
     /// The one that tests share which do it no harm; each has a prefix of its own in it.
-    static func share() throws -> EtcdServer { try shared.get() }
+    package static func share() throws -> EtcdServer { try shared.get() }
 
     /// SIGKILL: what a power cut leaves.
-    func kill() async throws { try await Self.run(["kill", folder]) }
+    package func kill() async throws { try await Self.run(["kill", folder]) }
     /// The same data on the same ports.
-    func start() async throws { try await Self.run(["start", folder]) }
-    func stop() async throws { try await Self.run(["stop", folder]) }
+    package func start() async throws { try await Self.run(["start", folder]) }
+    package func stop() async throws { try await Self.run(["stop", folder]) }
 
-    /// Settings for an empty store of its own.
-    func settings() -> EtcdSettings {
-        let number = Self.prefixes.wrappingAdd(1, ordering: .relaxed).newValue
-        return EtcdSettings(endpoints: [endpoint], prefix: "test/\(number)")
+    /// The prefix of an empty store.
+    package static func freshPrefix() -> String {
+        "test/\(prefixes.wrappingAdd(1, ordering: .relaxed).newValue)"
     }
 
     @discardableResult
-    static func run(_ words: [String]) async throws -> String {
+    package static func run(_ words: [String]) async throws -> String {
         try await TestChild.output(of: [script] + words)
     }
 

@@ -1,0 +1,50 @@
+import LockLease
+import Operations
+import Testing
+import Vocabulary
+
+@Suite struct `A repair days later` {
+    private static let day = Duration.seconds(86_400)
+
+    private let shop: Workshop
+
+    init() throws { shop = try Workshop(storeFollowsClock: true) }
+
+    @Test(arguments: [1, 24])
+    func `counts on a serial chain having run in the time that a restore has lost`(
+        hours: Int
+    ) async throws {
+        try await shop.make("extract", ["shell": "true", "schedule": "0 6 * * *", "serial": true])
+        try await shop.make("load", ["shell": "true", "after": "extract"])
+        _ = try await shop.operations.start("extract", as: .editor)
+        try await shop.pass(.succeeded)
+        let failed = try await shop.pass(.failed)
+        shop.clock.advance(by: .seconds(hours * 3_600))
+        _ = try await shop.store.acceptHistory()
+        _ = try? await shop.operations.retry(failed, as: .editor, .random)
+        #expect(await shop.waiting().count == (hours < 6 ? 1 : 0))
+    }
+
+    @Test func `runs no paused day twice when the job has forgotten its jitter of then`()
+        async throws
+    {
+        try await shop.make("sync", ["shell": "true", "schedule": "0 6 * * *"])
+        shop.clock.advance(by: Self.day)
+        try await shop.skipUntilNow("sync")
+        let wish = BackfillWish(from: Workshop.start, to: shop.clock.now)
+        _ = try await shop.operations.backfill("sync", wish, as: .editor)
+        try await shop.pass(.succeeded)
+        for edit in 0...JobSpec.eraLimit + 1 {
+            shop.clock.advance(by: .seconds(60))
+            let patch: Value = ["jitter": .string("\(50 + edit)m")]
+            _ = try await shop.operations.patchJob(
+                "sync",
+                with: patch,
+                expecting: .anything,
+                as: .editor
+            )
+        }
+        let second = try await shop.operations.backfill("sync", wish, as: .editor)
+        #expect(second.items.map(\.verdict.isStart) == [false])
+    }
+}
