@@ -42,5 +42,29 @@ import Testing
         let lines = (long["lines"] as? [[String: Any]])?.map { $0["l"] as? String }
         #expect(lines == (39_951...40_000).map { "wrong\($0)" })
         #expect(long["lines_complete"] as? Bool == false)
+
+        try await run("seq -f row%g 400000")
+        let cut = try await cluster.rota("run", "search", "row200000")
+        #expect(cut.err.contains("Of 1 log only a part is kept"))
+    }
+
+    @Test func `are compared where a timer has gone well without a word`() async throws {
+        let cluster = try await TestCluster(nodes: 1)
+        try await cluster.output(
+            of: "apply -f -",
+            input: "name: due\nspec: {timers: {}, shell: '! echo $ROTA_TIMER | grep bad'}"
+        )
+        var runs: [String] = []
+        for (key, end) in [("bad", "failed"), ("good", "done")] {
+            try await cluster.output(of: "timer set due \(key) --in 1s")
+            try await eventually("the timer has ended") {
+                try await cluster.document(of: "timer show due \(key)")["state"] as? String == end
+            }
+            let timer = try await cluster.output(of: "timer show due \(key) -o json")
+            runs.append(String(try #require(timer.firstMatch(of: /[0-9A-Z]{26}/)).0))
+        }
+        _ = try await cluster.rota("run", "logs", runs[0], "--follow")
+        #expect(try await cluster.output(of: "run diff \(runs[0]) \(runs[1])").hasSuffix("+ bad\n"))
+        #expect(try await cluster.rota("job", "stats", "due").err.contains("rota timer list due"))
     }
 }

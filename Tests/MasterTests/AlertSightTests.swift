@@ -198,7 +198,12 @@ extension Desk {
                 message.state = .sent
                 message.isPrivate = true
             }[0]
+            let abridged = try await desk.alerts { message in
+                message.state = .refused
+                message = message.abridged
+            }[0]
             for (message, code) in [
+                (abridged, "message-text-not-kept"),
                 (sent[1], "alert-not-repeatable"), (waiting, "message-on-its-way"),
                 (hidden, "message-text-not-kept"),
             ] {

@@ -34,8 +34,11 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
         }
     }
 
-    @Test func `are searched some at a time, and logs that are away are counted`() async throws {
-        try await Desk.with { desk in
+    @Test(arguments: YardStore.all)
+    func `are searched some at a time, and logs that are away are counted`(
+        _ store: YardStore
+    ) async throws {
+        try await Desk.with(store) { desk in
             try await desk.save("job", "a", plain)
             _ = try await TestRuns(desk.yard).start(desk.yard.make("a", tenant: "shop"))
             let ids = try await desk.runs(205, of: "a", ending: .failed)
@@ -44,9 +47,11 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
             #expect(page["next"] == .string(ids[5]) && page["items"] == [])
             let told = await desk.done("run search x").errors
             #expect(told.contains("Searched 205 runs, back to") && told.contains("205 logs could"))
+            let whole = await desk.done("run search x -o json").document
+            #expect(whole["searched"] == 205 && whole["unread"] == 205 && whole["items"] == [])
             #expect(
                 await desk.done("run search x --state lost").errors
-                    == "Searched 0 runs: found in 0.\n"
+                    == "Searched 0 runs: found in 0.\nThe runs of timers are not searched.\n"
             )
             #expect(try await desk.yard.ask("GET", "/v1/runs:search?q=").status == 400)
         }
@@ -54,8 +59,10 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
 }
 
 @Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A run's difference` {
-    @Test func `is to the last good one before it, also of a deleted job`() async throws {
-        try await Desk.with { desk in
+    @Test(arguments: YardStore.all)
+    func `is to the last good one before it, also of a deleted job`(_ store: YardStore) async throws
+    {
+        try await Desk.with(store) { desk in
             try await desk.save("job", "a", plain)
             let good = try await desk.runs(2, of: "a", ending: .succeeded)
             for verb in ["pause", "resume"] { await desk.done("job \(verb) a") }
@@ -76,8 +83,9 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
         }
     }
 
-    @Test func `is to the same part`() async throws {
-        try await Desk.with { desk in
+    @Test(arguments: YardStore.all)
+    func `is to the same part`(_ store: YardStore) async throws {
+        try await Desk.with(store) { desk in
             try await desk.save("job", "a", ["shell": "true", "shards": 3])
             let node = try await TestRuns(desk.yard)
             for state in [RunState.succeeded, .failed] {
@@ -95,8 +103,43 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
         }
     }
 
-    @Test func `is to no other job or tenant, and shows no ping's address`() async throws {
-        try await Desk.with { desk in
+    @Test(arguments: YardStore.all)
+    func `is to a part of the last good instant when their number has changed`(
+        _ store: YardStore
+    ) async throws {
+        try await Desk.with(store) { desk in
+            let node = try await TestRuns(desk.yard)
+            for (count, state) in [(2, RunState.succeeded), (3, .failed)] {
+                try await desk.save("job", "a", ["shell": "true", "shards": .of(count)])
+                _ = try await desk.yard.ask("POST", "/v1/jobs/a/runs")
+                for _ in 0..<2 { try await node.finish(node.take(), as: state) }
+            }
+            var others: [String: String] = [:]
+            for run in try await desk.get("runs?state=failed")["items"]?.array ?? [] {
+                let diff = try await desk.get("runs/\(run.text("id"))/diff")
+                others[run.text("shard")] = diff["other"]?["shard"]?.string
+            }
+            #expect(others["1/3"] == "1/2" && others["2/3"] == "2/2" && others["3/3"] != nil)
+        }
+    }
+
+    @Test(arguments: YardStore.all)
+    func `is that of no mark, which counts as no run either`(_ store: YardStore) async throws {
+        try await Desk.with(store) { desk in
+            try await desk.save("job", "a", plain)
+            try await desk.runs(1, of: "a", ending: .succeeded)
+            try await desk.runs(1, of: "a", ending: .failed)
+            await desk.done("run mark a succeeded")
+            #expect(await desk.rota("run diff a").code != .done)
+            #expect(await desk.done("job stats a").output.contains("2, of which 1 failed"))
+        }
+    }
+
+    @Test(arguments: YardStore.all)
+    func `is to no other job or tenant, and shows no ping's address`(
+        _ store: YardStore
+    ) async throws {
+        try await Desk.with(store) { desk in
             let uuid = "5f0c9a7e-3b1d-4c62-a8e0-7d915b34c6f2"
             try await desk.save(
                 "job",
@@ -122,8 +165,9 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
 }
 
 @Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A job's stats` {
-    @Test func `have every day, and the edits that were no pauses`() async throws {
-        try await Desk.with { desk in
+    @Test(arguments: YardStore.all)
+    func `have every day, and the edits that were no pauses`(_ store: YardStore) async throws {
+        try await Desk.with(store) { desk in
             try await desk.save("job", "a", plain)
             #expect(try await desk.get("jobs/a/stats")["usual_ms"] == .null)
             for line in ["pause a", "resume a", "set a timeout=20m"] {

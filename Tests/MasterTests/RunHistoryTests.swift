@@ -1,6 +1,7 @@
 import API
 import Testing
 import Vocabulary
+@testable import LockLease
 @testable import Master
 
 private func day(_ number: Int) -> Instant { Instant(unixSeconds: Int64(20_000 + number) * 86_400) }
@@ -65,17 +66,17 @@ private func run(_ state: RunState, on number: Int, seconds: Int = 1) -> RunReco
         #expect(DurationHistory(runs: others + good.reversed()).usual == 26_000)
     }
 
-    @Test func `go by the good days of which no run is kept`() {
-        let days = (0..<9).map { number in
-            TotalsView { totals in
-                totals.day = CivilDate(daysSinceEpoch: Int64(20_000 + number))
-                totals.runs = 20
-                totals.failures = number < 2 ? 1 : 9
-                totals.duration.mean = number < 2 ? 7_000 : 50
-            }
+    @Test func `of a day are those of its good runs`() {
+        var totals = RunTotals(nil)
+        func usual(after state: RunState, seconds: Int) -> Int64? {
+            totals.add(.ended(run(state, on: 0, seconds: seconds), .over(state)))
+            let stored = RunTotals(totals.bytes)
+            return DurationHistory(days: [(CivilDate(daysSinceEpoch: 20_000), stored)]).usual
         }
-        #expect(DurationHistory(runs: [], days: days).usual == 7_000)
-        #expect(DurationHistory(runs: [run(.succeeded, on: 0)], days: days).usual == 1_000)
+        #expect(usual(after: .skipped, seconds: 1) == nil)
+        #expect(usual(after: .succeeded, seconds: 6) == 6_000)
+        #expect(usual(after: .failed, seconds: 90) == 6_000)
+        #expect(usual(after: .succeeded, seconds: 8) == 7_000)
     }
 }
 

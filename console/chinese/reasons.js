@@ -1120,4 +1120,5 @@ export default {
   'timer-in-doubt': '它在恢复所丢失的那段时间内到期，可能已经运行过',
   'timer-followed': '随后还有一次替换，于 {due} 到期',
   'awaits-rate': '等待资源池 {pool} 的轮次，其启动速率为 {rate}',
+  'diff-of-mark': ['{run} 是手动标记，并没有实际运行。', '请指定 {job} 的一次运行：rota run list --job {job}'],
 };

@@ -26,11 +26,14 @@ package struct RunTotals: Equatable, Sendable {
     package private(set) var duration = Times()
     /// From instant to claim, of the runs that the schedule called for.
     package private(set) var lateness = Times()
+    /// From claim to end, of the runs that succeeded; members before 0.3.0 drop it.
+    package private(set) var successes = Times()
 
     private static var fields: [WritableKeyPath<Self, Int64>] {
         [
             \.failures, \.skipped, \.duration.count, \.duration.sum, \.duration.longest,
-            \.lateness.count, \.lateness.sum, \.lateness.longest,
+            \.lateness.count, \.lateness.sum, \.lateness.longest, \.successes.count,
+            \.successes.sum, \.successes.longest,
         ]
     }
 
@@ -50,18 +53,22 @@ package struct RunTotals: Equatable, Sendable {
         CivilDate(daysSinceEpoch: moment.unixSeconds.floorDivided(by: 86_400))
     }
 
-    fileprivate var bytes: [UInt8] {
+    var bytes: [UInt8] {
         var writer = CompactWriter()
         for field in Self.fields { writer.put(self[keyPath: field]) }
         return writer.bytes
     }
 
-    fileprivate mutating func add(_ event: RunEvent) {
+    mutating func add(_ event: RunEvent) {
         switch event {
         case .claimed: break
         case .skipped(_, _, let range): skipped &+= Int64(range.count)
         case .ended(let run, _):
-            duration.add(run.claimedAt.duration(to: run.finishedAt ?? run.claimedAt))
+            // A mark has not run; its event has no values to say so.
+            guard !run.node.text.isEmpty else { return }
+            let length = run.claimedAt.duration(to: run.finishedAt ?? run.claimedAt)
+            duration.add(length)
+            if run.state == .succeeded { successes.add(length) }
             if RunState.troubles.contains(run.state) { failures &+= 1 }
             if run.cause.isOfSchedule { lateness.add(run.key.instant.duration(to: run.claimedAt)) }
         }

@@ -26,6 +26,9 @@ enum JobStats {
             facts.add("if it fails", words(for: audience.items))
         }
         session.print(stats.value, as: "job/\(name)", facts: facts)
+        if stats.omitsTimers {
+            session.note("The runs of timers are not counted. See: rota timer list \(name.plain)")
+        }
         return .done
     }
 

@@ -22,7 +22,8 @@ enum RunComparing {
         session.print(diff.value, as: "run/\(id)") { page(diff.content, session) }
         if diff.other == nil {
             session.note(
-                "No good run before it is kept. Name another: rota run diff \(id.plain) OTHER"
+                "No good run before it is kept, or it is a timer's. "
+                    + "Name another: rota run diff \(id.plain) OTHER"
             )
         } else if !diff.hasAllLines {
             session.note("The logs were not compared in full. See: rota run logs \(id.plain)")
@@ -34,7 +35,9 @@ enum RunComparing {
 
     private static func page(_ diff: RunDiffView, _ session: Session) -> String {
         guard let other = diff.other else { return "" }
-        var facts = FactSheet(["against": other.headline(session.times)])
+        var facts = FactSheet([
+            "run": session.invocation.run, "against": other.headline(session.times),
+        ])
         for change in diff.changes {
             let none = change.kind == .version ? "(not kept)" : "(none)"
             let name = change.name.isEmpty ? "" : change.name + ": "

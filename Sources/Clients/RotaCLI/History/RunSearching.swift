@@ -2,6 +2,7 @@
 
 internal import API
 internal import CommandTable
+internal import Fields
 internal import Vocabulary
 
 /// The command `run search`.
@@ -26,6 +27,7 @@ enum RunSearching {
         let limit = session.invocation.number(RotaTable.limit) ?? 20
         let question = Endpoints.searchRuns(query: try query(session))
         let format = session.settings.format
+        let isOneDocument = format == .json || format == .yaml
         var all = RunSearchView()
         repeat {
             defer { session.showProgress("") }
@@ -38,15 +40,18 @@ enum RunSearching {
             session.showProgress("")
             if format.isForPeople {
                 session.print(page.items.map { lines(of: $0.content, session) }.joined())
+            } else if !isOneDocument, !page.items.isEmpty {
+                session.print(format.text(ofAll: page.items) { $0.run.title } ?? "")
             }
             all.items += page.items
             all.searched &+= page.searched
             all.unread &+= page.unread
+            all.partial &+= page.partial
             all.reached = page.reached ?? all.reached
             // A cursor that does not move would be asked for ever.
             all.next = page.next == all.next ? nil : page.next
         } while all.next != nil && all.items.count < limit
-        if let text = format.text(ofAll: all.items, as: { $0.run.title }) { session.print(text) }
+        if isOneDocument { session.print(format.text(of: all.value, as: []) ?? "") }
         let rest = all.next == nil ? "" : " For older ones, raise --limit."
         session.note("\(extent(of: all, session)): found in \(all.items.count).\(rest)")
         if all.unread > 0 {
@@ -54,6 +59,10 @@ enum RunSearching {
                 "\(all.unread.counted("log")) could not be read: removed, or the node is away."
             )
         }
+        if all.partial > 0 {
+            session.warn("Of \(all.partial.counted("log")) only a part is kept, and was searched.")
+        }
+        if all.items.isEmpty { session.note("The runs of timers are not searched.") }
         return .done
     }
 

@@ -38,12 +38,25 @@ struct LogFinding {
         return copy
     }
 
-    /// Where the log of `run` may be, without waiting for a node that is not known to be alive.
-    func nearest(_ run: RunRecord) async -> RemoteLog? {
-        guard let node = origin.members().aliveNodes.first(where: { $0.name == run.node }) else {
-            return await copy(of: run)?.log
+    /// What `read` makes of the log of `run` or of its copy; `nil` if neither can be read.
+    ///
+    /// It waits for no node that is not known to be alive. `empty`: The answer for a timer that has
+    /// gone well without a word, which leaves no log.
+    func glance<Answer>(
+        at run: RunRecord,
+        ifEmpty empty: Answer,
+        _ read: (RemoteLog) async throws -> Answer
+    ) async -> Answer? {
+        if let node = origin.members().aliveNodes.first(where: { $0.name == run.node }) {
+            do {
+                return try await read(remoteLog(of: run, at: node.httpAddress))
+            } catch {
+                guard case LogError.noSuchLog = error else { return nil }
+                if run.cause.timer != nil, run.state.wentWell { return empty }
+            }
         }
-        return remoteLog(of: run, at: node.httpAddress)
+        guard let copy = await copy(of: run) else { return nil }
+        return try? await read(copy.log)
     }
 
     /// The node that ran `run`, by gossip, or by the sessions in the store.

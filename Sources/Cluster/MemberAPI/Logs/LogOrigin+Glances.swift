@@ -19,7 +19,9 @@ extension LogOrigin {
     package func hits(of question: LogQuestion, in run: RunRecord) async -> LogHitsView? {
         guard !run.values.isMark else { return LogHitsView() }
         return await Self.inTime {
-            try? await LogFinding(origin: self).nearest(run)?.search(run.id, question)
+            await LogFinding(origin: self).glance(at: run, ifEmpty: LogHitsView()) {
+                try await $0.search(run.id, question)
+            }
         }
     }
 
@@ -27,7 +29,9 @@ extension LogOrigin {
     package func tail(of run: RunRecord, bytes: Int) async -> LogTail? {
         guard !run.values.isMark else { return LogTail() }
         return await Self.inTime {
-            try? await LogFinding(origin: self).nearest(run)?.tail(of: run.id, bytes: bytes)
+            await LogFinding(origin: self).glance(at: run, ifEmpty: LogTail()) {
+                try await $0.tail(of: run.id, bytes: bytes)
+            }
         }
     }
 

@@ -139,6 +139,12 @@ package final class RouteRefusals: Catalogue {
         .notFound,
         "No message has this address for its receipt."
     )
+    package let diffOfMark = Refusal<RunID, String>(
+        "diff-of-mark",
+        .conflict,
+        "{run} is a mark by hand, and nothing has run for it.",
+        hint: "Name a run of {job}: rota run list --job {job}"
+    )
     package let runsOfTwoJobs = Refusal<String, String>(
         "runs-of-two-jobs",
         .badRequest,

@@ -30,7 +30,8 @@ struct StatsRoutes: Sendable {
         }
         try await master.ask { store async throws(StoreError) in try await store.addUpRuns() }
         if let day = query.day { return try await jobs(on: day, of: tenant, query.page) }
-        return Listing(all: try await totals(ofLast: query.days ?? 7, of: query.job, in: tenant))
+        let days = try await totals(ofLast: query.days ?? 7, of: query.job, in: tenant)
+        return Listing(all: days.map { TotalsView($0.totals, on: $0.day, of: query.job) })
     }
 
     private func ofJob(
@@ -40,8 +41,9 @@ struct StatsRoutes: Sendable {
         let record = try await master.jobOrTombstone(request.path, in: tenant)
         try await master.ask { store async throws(StoreError) in try await store.addUpRuns() }
         var view = JobStatsView()
-        view.days = try await totals(ofLast: request.query.days, of: request.path, in: tenant)
-            .reversed()
+        let days = try await totals(ofLast: request.query.days, of: request.path, in: tenant)
+        view.days = days.reversed().map { TotalsView($0.totals, on: $0.day, of: request.path) }
+        view.omitsTimers = (try? Editor.decode(record))?.spec.timers != nil
         let start = Instant(unixSeconds: view.days[0].day.daysSinceEpoch * 86_400)
         view.edits = try await master.operations.specEdits(of: record).filter {
             $0.updated >= start
@@ -58,12 +60,12 @@ struct StatsRoutes: Sendable {
         filter.limit = 100
         // Sums go by the name, which an earlier job may have had.
         let born = RunTotals.day(of: record.createdAt).daysSinceEpoch
-        let history = DurationHistory(
-            runs: try await master.runs(filter),
-            days: view.days.filter { $0.day.daysSinceEpoch >= born }
-        )
-        view.usualMilliseconds = history.usual
-        view.trend = history.trend(over: view.edits, from: start, at: master.clock.now)
+        let byRun = DurationHistory(runs: try await master.runs(filter))
+        let byDay = DurationHistory(days: days.filter { $0.day.daysSinceEpoch >= born })
+        view.usualMilliseconds = byRun.usual ?? byDay.usual
+        view.trend =
+            byRun.trend(over: view.edits, from: start, at: master.clock.now)
+            ?? byDay.trend(over: view.edits, from: start, at: master.clock.now)
         return view
     }
 
@@ -72,7 +74,7 @@ struct StatsRoutes: Sendable {
         ofLast count: Int,
         of job: String?,
         in tenant: String
-    ) async throws(Problem) -> [TotalsView] {
+    ) async throws(Problem) -> [(day: CivilDate, totals: RunTotals)] {
         let now = master.clock.now
         let days = (0..<count).map {
             RunTotals.day(of: now.advanced(by: .seconds(-86_400 * $0)))
@@ -81,7 +83,7 @@ struct StatsRoutes: Sendable {
         let sums = try await master.ask { store async throws(StoreError) in
             try await store.ledger(keys: keys)
         }
-        return zip(days, keys).map { TotalsView(RunTotals(sums[$1]), on: $0, of: job) }
+        return zip(days, keys).map { (day: $0, totals: RunTotals(sums[$1])) }
     }
 
     private func jobs(

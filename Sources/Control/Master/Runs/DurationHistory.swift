@@ -1,6 +1,7 @@
 // How long a job usually takes, and whether that has changed; pure.
 
 internal import API
+internal import LockLease
 internal import Vocabulary
 
 /// The durations of a job's good runs.
@@ -23,30 +24,33 @@ struct DurationHistory {
 
     init(_ samples: [Sample]) { self.samples = samples.sorted { $0.time < $1.time } }
 
-    /// Those of `runs` that have succeeded; before the oldest, the `days` with hardly a failure.
-    ///
-    /// A frequent job keeps only hours of its runs, and timers leave none.
-    init(runs: [RunRecord], days: [TotalsView] = []) {
-        let exact = runs.compactMap { run -> Sample? in
-            guard run.state == .succeeded, !run.values.isMark, let end = run.finishedAt else {
-                return nil
+    /// Those of `runs` that have succeeded.
+    init(runs: [RunRecord]) {
+        self.init(
+            runs.compactMap { run -> Sample? in
+                guard run.state == .succeeded, !run.values.isMark, let end = run.finishedAt else {
+                    return nil
+                }
+                return Sample(
+                    time: run.claimedAt,
+                    milliseconds: max(0, run.claimedAt.duration(to: end).milliseconds)
+                )
             }
-            return Sample(
-                time: run.claimedAt,
-                milliseconds: max(0, run.claimedAt.duration(to: end).milliseconds)
-            )
-        }
-        let oldest = exact.map(\.time).min() ?? .endOfTime
-        let means = days.compactMap { day -> Sample? in
-            let start = Instant(unixSeconds: day.day.daysSinceEpoch * 86_400)
-            guard day.failures * 10 < day.runs, start.advanced(by: .seconds(86_400)) <= oldest
-            else { return nil }
-            return Sample(
-                time: start.advanced(by: .seconds(43_200)),
-                milliseconds: day.duration.mean
-            )
-        }
-        self.init(means + exact)
+        )
+    }
+
+    /// The mean of each day's good runs, since a frequent job keeps only hours of them.
+    ///
+    /// A few long runs lift a mean far above the median, so no history has both days and runs.
+    init(days: [(day: CivilDate, totals: RunTotals)]) {
+        self.init(
+            days.filter { $0.totals.successes.count > 0 }.map { day, totals in
+                Sample(
+                    time: Instant(unixSeconds: day.daysSinceEpoch * 86_400 + 43_200),
+                    milliseconds: totals.successes.sum / totals.successes.count
+                )
+            }
+        )
     }
 
     /// In milliseconds; `nil` without a good run.

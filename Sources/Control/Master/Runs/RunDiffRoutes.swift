@@ -21,6 +21,7 @@ struct RunDiffRoutes: Sendable {
         _ request: APIRequest<RunID, RunDiffQuery, Nothing>
     ) async throws(Problem) -> RunDiffView {
         let run = try await master.logs.run(of: request.call)
+        guard !run.values.isMark else { throw Refusals.routes.diffOfMark(run.id, run.name.name) }
         let other: RunRecord? =
             if let id = request.query.other {
                 try await master.operations.run(
@@ -53,25 +54,31 @@ struct RunDiffRoutes: Sendable {
         view.lines = places.suffix(Self.lineLimit).map { ours.lines[$0] }.map {
             Written(reading: $0.line.value(at: $0.offset))
         }
-        view.hasAllLines = ours.isWhole && theirs.isWhole && places.count <= Self.lineLimit
+        view.hasAllLines =
+            !run.state.isOpen && ours.isWhole && theirs.isWhole && places.count <= Self.lineLimit
         return view
     }
 
-    /// The last run of the same part that has really run and succeeded; a timer has none.
+    /// The last run that has really run and succeeded, of the same part if there is one.
+    ///
+    /// A timer has none.
     private func lastGood(before run: RunRecord) async throws(Problem) -> RunRecord? {
         guard run.cause.timer == nil else { return nil }
         var filter = RunFilter()
         filter.job = run.key.job
         filter.states = [.succeeded]
         filter.before = run.id
+        var other: RunRecord?
         for limit in [20, 1_000, 1_000] {
             filter.limit = limit
             let runs = try await master.runs(filter)
-            let found = runs.first { $0.key.shard == run.key.shard && !$0.values.isMark }
-            guard found == nil, runs.count == limit else { return found }
+            let real = runs.filter { !$0.values.isMark }
+            if let same = real.first(where: run.isSamePart) { return same }
+            other = other ?? real.first { $0.key.instant != run.key.instant }
+            guard runs.count == limit else { break }
             filter.before = runs.last?.id
         }
-        return nil
+        return other
     }
 
     private func views(
@@ -90,5 +97,13 @@ struct RunDiffRoutes: Sendable {
         try await viewer.addValues(of: old, to: &views[0])
         try await viewer.addValues(of: new, to: &views[1])
         return (views[0], views[1])
+    }
+}
+
+extension RunRecord {
+    /// By its node in a broadcast, else by its number, however many parts there were.
+    fileprivate func isSamePart(as other: Self) -> Bool {
+        if case .part(on: .some) = cause { return cause == other.cause }
+        return key.shard.index == other.key.shard.index
     }
 }

@@ -49,6 +49,7 @@ struct RunSearchRoutes: Sendable {
         view.searched = tally.searched
         view.reached = tally.last?.claimedAt
         view.unread = tally.unread
+        view.partial = tally.partial
         return view
     }
 
@@ -74,6 +75,7 @@ struct SearchTally {
     private(set) var found: [(run: RunRecord, lines: LogHitsView)] = []
     private(set) var searched = 0
     private(set) var unread = 0
+    private(set) var partial = 0
     private(set) var last: RunRecord?
 
     init(limit: Int) { self.limit = limit }
@@ -86,6 +88,7 @@ struct SearchTally {
         searched += 1
         last = run
         if lines == nil { unread += 1 }
+        if lines?.missing?.isEmpty == false { partial += 1 }
         guard let lines, lines.count > 0 else { return }
         found.append((run, lines))
         bytes += JSON.bytes(lines.value).count

@@ -68,7 +68,8 @@ extension Operations {
             former.tenant == caller.tenant
         else { throw .noSuch("message", id.cut(to: 40).plain) }
         guard former.state.isFinal else { throw Refusals.messages.messageOnItsWay(id) }
-        guard !former.isPrivate, former.document != MessageDocument() else {
+        let isAbridged = former.alert != nil && former.document == former.abridged.document
+        guard !former.isPrivate, !isAbridged, former.document != MessageDocument() else {
             throw Refusals.messages.messageTextNotKept(id)
         }
         let name = former.address.channel

@@ -63,6 +63,7 @@ package struct JobStatsView: Payload {
     package var edits: [Edit] = []
     package var usualMilliseconds: Int64?
     package var trend: Trend?
+    package var omitsTimers = false
 
     package init() {}
 
@@ -76,5 +77,6 @@ package struct JobStatsView: Payload {
             as: 1_250
         ),
         .always("trend", \.trend, "Null if there are too few runs, or little has changed."),
+        .standard("omits_timers", \.omitsTimers, "The job has timers, whose runs are not in it."),
     ])
 }

@@ -7,7 +7,7 @@ extension Endpoints {
     package static let searchRuns = Endpoint<Nothing, RunSearchQuery, Nothing, RunSearchView>(
         .get,
         "/v1/runs:search",
-        "Finds a text in the logs of runs, newest first",
+        "Finds a text in the logs of runs, newest first; not in those of timers",
         [.listsAllTenants]
     )
 }
@@ -51,6 +51,7 @@ package struct RunSearchView: Payload {
     package var searched = 0
     package var reached: Instant?
     package var unread = 0
+    package var partial = 0
 
     package init() {}
 
@@ -60,5 +61,6 @@ package struct RunSearchView: Payload {
         .always("searched", \.searched, "How many runs were looked at.", as: 200),
         .always("reached", \.reached, "When the oldest of them was started."),
         .always("unread", \.unread, "How many of their logs are gone, or on a node that is away."),
+        .always("partial", \.partial, "Of how many logs only a part is kept, and was searched."),
     ])
 }
