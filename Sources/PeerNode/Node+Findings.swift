@@ -54,7 +54,7 @@ extension NodeParts {
         }
         return missing
             + rule.gaps.map {
-                .warn(.settings, "\(path): \($0)", mend: Reasons.checks.editFile(path))
+                .warn(.settings, $0.reason(in: path), mend: Reasons.checks.editFile(path))
             }
     }
 
@@ -89,5 +89,15 @@ extension NodeParts {
             )
         }
         return .ok(.cgroups, "each run has a cgroup with its limits")
+    }
+}
+
+extension HostRule.Gap {
+    fileprivate func reason(in path: String) -> Reason {
+        switch self {
+        case .noServeLine: Reasons.checks.noServeLine(path)
+        case .unserved(let tenant): Reasons.checks.unserved(path, tenant)
+        case .sharedUser(let tenant): Reasons.checks.sharedUser(path, tenant)
+        }
     }
 }

@@ -62,7 +62,7 @@ import Workers
         var machine = OfferMachine()
         machine.open(try poll(), as: 1, at: start)
         let told = try #require(machine.view(of: "acme", at: start, .epoch).first)
-        #expect(try WorkerView(checking: told).value == told)
+        #expect(try WorkerView(checking: told).value == told && told["slots"] == 8)
     }
 }
 

@@ -549,7 +549,7 @@ class Worker:
     def _poll(self) -> None:
         with self._changed:
             self._changed.wait_for(lambda: len(self._open) < self._slots and not self._left_at)
-            wish = {"handlers": list(self._handlers), "free": self._slots - len(self._open), "wait_ms": 25_000}
+            wish = {"handlers": list(self._handlers), "free": self._slots - len(self._open), "slots": self._slots, "wait_ms": 25_000}
         sent_at = _now()
         offers = self._post("work:poll", self._identity | wish, 35)["runs"]
         with self._changed:

@@ -1121,4 +1121,13 @@ export default {
   'timer-followed': '随后还有一次替换，于 {due} 到期',
   'awaits-rate': '等待资源池 {pool} 的轮次，其启动速率为 {rate}',
   'diff-of-mark': ['{run} 是手动标记，并没有实际运行。', '请指定 {job} 的一次运行：rota run list --job {job}'],
+  'approved-for': '{author} 已批准：{why}',
+  'approved-by': '{author} 已批准',
+  'refused-for': '{author} 已拒绝：{why}',
+  'refused-by': '{author} 已拒绝',
+  'check-lacks-zone': '它{what}',
+  'check-runner-lags': '在没有任何运行之前，它的执行进程[[仍依照 {path}||仍是旧版本]][[{refuses}；它无法隔离租户，因此新的运行会在这里失败]]',
+  'check-no-serve-line': '{path}：没有 serve 行，其他租户都共用节点的任务用户',
+  'check-unserved': '{path}：有针对 {tenant} 的行，却不为它服务',
+  'check-shared-user': '{path}：{tenant} 没有自己的用户，以节点的任务用户运行',
 };

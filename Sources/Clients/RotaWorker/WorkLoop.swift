@@ -170,6 +170,7 @@ actor WorkLoop {
         let body: [String: JSON] = [
             "handlers": .array(worker.handlers.keys.map(JSON.text)),
             "free": .integer(worker.slots - open.count), "wait_ms": .integer(25_000),
+            "slots": .integer(worker.slots),
         ]
         let answer = try await connection.post(
             identity.merging(body) { $1 },

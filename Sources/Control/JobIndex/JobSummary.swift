@@ -10,7 +10,7 @@ package final class JobSummary: Sendable {
     package let uid: UID
     package let updated: Instant
     package let next: Instant?
-    let pause: Pause?
+    package let pause: Pause?
     let plannedPauses: [Pause]
     package let owner: String
     package let description: String

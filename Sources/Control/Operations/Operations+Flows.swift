@@ -69,9 +69,11 @@ extension Operations {
         guard reason.utf8.count <= 1_000 else {
             throw .field("reason", Refusals.starts.answerTooLong())
         }
+        let endings = Reasons.endings
         let words =
-            "\(approving ? "approved" : "refused") by \(caller.name)"
-            + (reason.isEmpty ? "" : ": \(reason.plain)")
+            reason.isEmpty
+            ? (approving ? endings.approved : endings.refused)(caller.name).text
+            : (approving ? endings.approvedFor : endings.refusedFor)(caller.name, reason.plain).text
         _ = try await steer(
             .decide(run.key.job, id, approving ? .succeeded : .failed, reason: words),
             approving ? "run.approve" : "run.refuse",

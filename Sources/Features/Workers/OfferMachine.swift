@@ -19,6 +19,7 @@ package struct OfferMachine: Sendable {
         /// What it has of ``WorkerPlaces``.
         var places = 0
         var poll: (number: Int, slots: WorkerSlots, until: MonotonicInstant)?
+        var capacity: Int?
         var runs: [RunID] = []
         var isLeaving = false
     }
@@ -73,6 +74,7 @@ package struct OfferMachine: Sendable {
         places.take(needed - worker.places, for: poll.worker.app)
         worker.places = needed
         worker.seen = now
+        worker.capacity = poll.capacity
         worker.handlers = poll.slots.handlers
         worker.poll = (number, poll.slots, now.advanced(by: poll.wait))
         workers[poll.worker] = worker
@@ -251,12 +253,13 @@ package struct OfferMachine: Sendable {
                 : silence > Self.offerTerm
                     ? "silent"
                     : isDrained(id) ? "draining" : worker.runs.isEmpty ? "idle" : "working"
-            return [
+            let view: Value = [
                 "kind": "worker", "app": .string(id.app.name), "name": .string(id.name),
                 "build": .of(id.build), "state": .string(state),
                 "handlers": .of(worker.handlers.sorted()), "runs": .of(worker.runs.map(\.text)),
                 "seen": .of(wall.advanced(by: .zero - silence)),
             ]
+            return worker.capacity.map { view.with(["slots": .of($0)]) } ?? view
         }
     }
 }

@@ -27,6 +27,8 @@ package struct WorkerID: Hashable, Sendable {
 package struct WorkPoll: Sendable {
     package let worker: WorkerID
     package let slots: WorkerSlots
+    /// How many runs it can have at once, if it says so.
+    package let capacity: Int?
     /// At most a minute.
     package let wait: Duration
 
@@ -42,6 +44,8 @@ package struct WorkPoll: Sendable {
             handlers: Set(handlers.compactMap(\.string)),
             free: min(1_000, try fields.number("free") ?? 1)
         )
+        // Earlier releases have let any value pass under this name.
+        capacity = try? fields.number("slots")
         wait = .milliseconds(min(60_000, try fields.number("wait_ms") ?? 25_000))
     }
 }

@@ -25,10 +25,9 @@ enum RunnerLag: Equatable, Sendable {
 
     /// What `rota doctor` says of `node`.
     func finding(at node: NodeName, refusesRuns: Bool) -> Finding {
-        let mend = "rota node drain \(node), and undrain it afterwards"
-        let lag = "its runner \(words) until nothing runs"
-        guard refusesRuns else { return .warn(.runner, lag, mend: mend) }
-        let effect = "; new runs fail here, since it would not keep tenants apart"
-        return .fail(.runner, lag + effect, mend: mend)
+        let mend = Reasons.checks.drain(node)
+        let path: String? = if case .otherRule(let path) = self { path } else { nil }
+        let lag = Reasons.checks.runnerLags(path, refusesRuns)
+        return refusesRuns ? .fail(.runner, lag, mend: mend) : .warn(.runner, lag, mend: mend)
     }
 }

@@ -174,11 +174,11 @@ import Vocabulary
     @Test func `names the gaps that a slip of the pen leaves`() throws {
         #expect(try rule("serve shop bank").gaps == [])
         #expect(try rule("serve shop\ntenant shop user clerk").gaps == [])
-        #expect(try rule("tenant shop user clerk").gaps.first?.contains("no serve line") == true)
+        #expect(try rule("tenant shop user clerk").gaps == [.noServeLine])
         #expect(
             try rule("serve bank\ntenant bnak user clerk").gaps == [
-                "it has lines for bnak, which it does not serve",
-                "bank has no user of its own, and runs as the node's task user",
+                .unserved(tenant: "bnak"),
+                .sharedUser(tenant: "bank"),
             ]
         )
     }

@@ -17,6 +17,24 @@ package final class CheckReasons: Catalogue {
         "tenant {tenant}: no policy tells of the store, or of starts that wait"
     )
     package let ofTenant = Sentence<String, Reason>("check-of-tenant", "tenant {tenant}: {what}")
+    package let lacksZone = Sentence<Reason>("check-lacks-zone", "it {what}")
+    package let runnerLags = Sentence<String?, Bool>(
+        "check-runner-lags",
+        "its runner [[still goes by {path}||is of an older release]] until nothing runs"
+            + "[[{refuses}; new runs fail here, since it would not keep tenants apart]]"
+    )
+    package let noServeLine = Sentence<String>(
+        "check-no-serve-line",
+        "{path}: it has no serve line, so all other tenants share the node's task user"
+    )
+    package let unserved = Sentence<String, String>(
+        "check-unserved",
+        "{path}: it has lines for {tenant}, which it does not serve"
+    )
+    package let sharedUser = Sentence<String, String>(
+        "check-shared-user",
+        "{path}: {tenant} has no user of its own, and runs as the node's task user"
+    )
     package let update = PlainSentence(
         "check-update",
         "apt install the newest packages, one host at a time"

@@ -54,9 +54,4 @@ package struct EditClock: EditTime {
             correction > .zero
         )
     }
-
-    /// Says `8000 ms ahead of`.
-    package static func words(_ ahead: Duration) -> String {
-        "\(ahead.magnitude.milliseconds) ms \(ahead < .zero ? "behind" : "ahead of")"
-    }
 }

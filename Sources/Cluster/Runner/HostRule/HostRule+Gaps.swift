@@ -3,15 +3,19 @@
 internal import Vocabulary
 
 extension HostRule {
-    /// A sentence for each likely slip, by tenant; none if the rule gives no tenant anything.
-    package var gaps: [String] {
+    /// A likely slip.
+    package enum Gap: Equatable, Sendable {
+        case noServeLine
+        case unserved(tenant: String)
+        case sharedUser(tenant: String)
+    }
+
+    /// By tenant; none if the rule gives no tenant anything.
+    package var gaps: [Gap] {
         guard !tenants.isEmpty else { return [] }
-        guard let names = served.names else {
-            return ["it has no serve line, so all other tenants share the node's task user"]
-        }
+        guard let names = served.names else { return [.noServeLine] }
         let unserved = tenants.keys.filter { !names.contains($0) }.sorted()
         let sharing = names.filter { tenants[$0]?.users.isEmpty != false }.sorted()
-        return unserved.map { "it has lines for \($0), which it does not serve" }
-            + sharing.map { "\($0) has no user of its own, and runs as the node's task user" }
+        return unserved.map(Gap.unserved) + sharing.map(Gap.sharedUser)
     }
 }

@@ -6,6 +6,8 @@ internal import Fields
 internal import Gossip
 internal import HTTPClient
 internal import HTTPService
+internal import JobIndex
+internal import Manifests
 internal import MemberAPI
 internal import Membership
 internal import Operations
@@ -45,7 +47,15 @@ struct WorkerRoutes: Sendable {
         let all = try await workers(of: tenant) + drains
         let wanted = request.query.app.map { app in all.filter { $0.app == app } } ?? all
         let listed = request.query.page.slice(of: wanted) { "\($0.app) \($0.name)" }
-        return listed.listing(of: listed.items)
+        var items = listed.items
+        let pauses = items.isEmpty ? [] : try await master.jobs(in: tenant).compactMap(\.pause)
+        let reasons = Set(pauses.flatMap { PauseParts($0).all.map(\.reason) })
+        for index in items.indices {
+            items[index].isAppPaused = reasons.contains(
+                Operations.pauseReason(of: items[index].app)
+            )
+        }
+        return listed.listing(of: items)
     }
 
     private func setPaused(

@@ -76,7 +76,7 @@ enum FleetFindings {
         let zones = member.missingZones.map {
             Finding.fail(
                 .tzdata,
-                "it \(ZonePackage.reason(lacking: $0))",
+                Reasons.checks.lacksZone(ZonePackage.reason(lacking: $0)),
                 mend: "apt update && apt install tzdata"
             )
         }
@@ -99,9 +99,9 @@ enum FleetFindings {
         guard offset.magnitude > MemberSight.clockWarning else {
             return .ok(.clock, "its clock agrees with the others")
         }
-        let (detail, mend) = (
-            "its clock is \(EditClock.words(offset)) the others'", "timedatectl set-ntp true"
-        )
+        let milliseconds = Int(offset.magnitude.milliseconds)
+        let detail = Reasons.troubles.clockSkewed(milliseconds, offset < .zero, true)
+        let mend = "timedatectl set-ntp true"
         return offset.magnitude > MemberSight.clockLimit
             ? .fail(.clock, detail, mend: mend) : .warn(.clock, detail, mend: mend)
     }

@@ -68,7 +68,8 @@ extension Operations {
         return (found.jobs.map(\.record.key.name), found.fits)
     }
 
-    static func pauseReason(of app: String) -> String { "the app \(app) is paused" }
+    /// What the pause of an app is told from others by.
+    package static func pauseReason(of app: String) -> String { "the app \(app) is paused" }
 
     /// Drains or undrains the workers and executors on `host`, which may also name one of them.
     ///

@@ -44,6 +44,7 @@ package struct PollRequest: Payload {
     package var worker = WorkerHead()
     package var handlers: [String] = []
     package var free = 1
+    package var slots: Int?
     package var waitMilliseconds = 25_000
 
     package init() {}
@@ -53,6 +54,7 @@ package struct PollRequest: Payload {
         [
             .always("handlers", \.handlers, "What it can run.", as: ["close-month"]),
             .standard("free", \.free, "How many runs it can take now; 1,000 count.", as: 4),
+            .optional("slots", \.slots, "How many it can have at once; only shown.", as: 8),
             .standard(
                 "wait_ms",
                 \.waitMilliseconds,

@@ -65,7 +65,9 @@ package struct WorkerView: Payload {
     package var node: NodeName?
     package var handlers: [String]?
     package var runs: [RunID]?
+    package var slots: Int?
     package var seen: Instant?
+    package var isAppPaused = false
 
     package init() {}
 
@@ -83,6 +85,8 @@ package struct WorkerView: Payload {
         .optional("node", \.node, "The node that has heard a worker last."),
         .optional("handlers", \.handlers, "What a worker can run.", as: ["close-month"]),
         .optional("runs", \.runs, "Those that a worker has under way."),
+        .optional("slots", \.slots, "How many it can have at once, if it says so.", as: 8),
+        .standard("app_paused", \.isAppPaused, "Whether its application is paused."),
         .optional("seen", \.seen, "When it was heard last."),
     ])
 }

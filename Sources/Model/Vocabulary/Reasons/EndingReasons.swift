@@ -20,6 +20,13 @@ package final class EndingReasons: Catalogue {
     )
     package let killed = Sentence<String>("killed", "killed by {author}")
     package let waitEnded = Sentence<String>("wait-ended", "the wait was ended by {author}")
+    package let approvedFor = Sentence<String, String>(
+        "approved-for",
+        "approved by {author}: {why}"
+    )
+    package let approved = Sentence<String>("approved-by", "approved by {author}")
+    package let refusedFor = Sentence<String, String>("refused-for", "refused by {author}: {why}")
+    package let refused = Sentence<String>("refused-by", "refused by {author}")
     package let termIgnored = Sentence<Duration>(
         "term-ignored",
         "it did not end on TERM within {grace} and was sent KILL"
