@@ -98,6 +98,7 @@ package struct Node: Sendable {
             { await parts.examineStore() },
             { await Courier(parts).run(listeningTo: parts.courierBell) },
             { await parts.compat.watchPings() },
+            { await parts.catchUpWindows() },
         ]
     }
 

@@ -62,7 +62,17 @@ struct `Every route` {
         )
         let silence = try await yard.ask("POST", "/v1/silences", ["subject": "hidden"])
         #expect([message.status, silence.status] == [202, 201])
-        return ["messages": message.document.text("id"), "silences": silence.document.text("id")]
+        let end = yard.master.parts.clock.now.advanced(by: .seconds(600))
+        let window = try await yard.ask(
+            "POST",
+            "/v1/windows",
+            ["jobs": ["hidden"], "until": .of(end)]
+        )
+        #expect(window.status == 201)
+        return [
+            "windows": window.document.text("id"), "messages": message.document.text("id"),
+            "silences": silence.document.text("id"),
+        ]
     }
 
     @Test func `hides another tenant's things, and another app's`() async throws {

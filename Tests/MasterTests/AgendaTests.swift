@@ -98,7 +98,7 @@ import Vocabulary
     }
 
     @Test(arguments: YardStore.all)
-    func `has windows, of which one can be taken back alone`(_ store: YardStore) async throws {
+    func `has pauses, of which one can be taken back alone`(_ store: YardStore) async throws {
         try await Desk.with(store) { desk in
             let hour = hours(desk)
             for name in ["a", "b"] { try await desk.save("job", name, hourly) }
@@ -114,9 +114,9 @@ import Vocabulary
             let both: Value = ["a", "b"]
             let whole = try await agenda()
             #expect(whole.column("taken_out") == [2, 2] && whole.column("starts") == [3, 3])
-            #expect(whole.column("reason", of: "windows") == ["now", "disk", "net", "disk"])
+            #expect(whole.column("reason", of: "pauses") == ["now", "disk", "net", "disk"])
             let parts = desk.yard.master.parts
-            let cut = PauseWindows(
+            let cut = SharedPauses(
                 of: try await parts.jobs(in: "default"),
                 at: parts.clock.now,
                 nameLimit: 3
@@ -132,7 +132,7 @@ import Vocabulary
                 (["planned": true, "reason": "disk"], [both, ["b"], both, ["b"]]),
             ]
             for (body, jobs) in steps {
-                #expect(try await agenda(resuming: body).column("jobs", of: "windows") == jobs)
+                #expect(try await agenda(resuming: body).column("jobs", of: "pauses") == jobs)
             }
         }
     }

@@ -27,7 +27,7 @@ import Workers
         Refusals.feeds, Refusals.general, Refusals.hosts, Refusals.logs, Refusals.manifests,
         Refusals.messages, Refusals.nodes, Refusals.objects, Refusals.people, Refusals.queries,
         Refusals.requests, Refusals.restores, Refusals.routes, Refusals.search, Refusals.signIn,
-        Refusals.starts, Refusals.tenants, Refusals.timers, Refusals.workers,
+        Refusals.starts, Refusals.tenants, Refusals.timers, Refusals.windows, Refusals.workers,
         Reasons.checks, Reasons.courier, Reasons.due,
         Reasons.endings, Reasons.faults, Reasons.fields, Reasons.general, Reasons.incidents,
         Reasons.jobs,

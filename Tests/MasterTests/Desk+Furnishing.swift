@@ -66,6 +66,7 @@ extension Desk {
         for line in [
             "job add yearly --schedule @yearly --shell true",
             "job backfill yearly --from 2020-01-01 --to 2020-06-01 --yes",
+            "window add yearly --from 48h --for 1h",
             "message send ops Hello", "silence add 'etl/*'", "tenant set shop",
             "user add grace --role reader", "token add pipeline",
             "context add acme --url http://127.0.0.1:\(yard.master.port)",

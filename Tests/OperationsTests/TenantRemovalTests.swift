@@ -71,6 +71,7 @@ private struct Furnisher {
                 greatestLiving: 1,
                 as: admin
             )
+        case .window: try await post(kind.key("\(tenant) 0123"), "{}")
         // The same backfill writes both.
         case .backfilled: break
         case .backfill:

@@ -1130,4 +1130,9 @@ export default {
   'check-no-serve-line': '{path}：没有 serve 行，其他租户都共用节点的任务用户',
   'check-unserved': '{path}：有针对 {tenant} 的行，却不为它服务',
   'check-shared-user': '{path}：{tenant} 没有自己的用户，以节点的任务用户运行',
+  'window-names-wrong': '请写 1 到 {limit} 个任务名；末尾的 * 代表任意后续字符',
+  'window-name-idle': ['没有名为 {name} 的任务。', '末尾的 * 代表名称的任意后续字符。查看全部：rota job list'],
+  'window-too-long': '维护窗口最长 {days} 天；更久请暂停任务',
+  'window-too-large': ['存储无法一次修改这么多任务，因此没有安排任何内容。', '请安排多个窗口，每个包含一部分任务'],
+  'window-too-many-starts': ['{job} 将有 {count} 次启动需要补跑，最多只能补跑 {limit} 次。', '请为该任务单独安排一个跳过启动的窗口'],
 };

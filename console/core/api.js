@@ -1,12 +1,14 @@
 // Requests to the master that has served this page.
 
 import { queryText, tenant } from './place.js';
+import { RequestKeys } from './repeats.js';
 import { t } from './texts.js';
 import { clock } from './time.js';
 
 const prefix = document.documentElement.dataset.prefix;
 /** The revision of our last edit: any master that answers must have it. */
 let edited = '';
+const keys = new RequestKeys();
 
 /** A refusal (RFC 9457); status 0 means that no master has answered. */
 export class Problem extends Error {
@@ -47,12 +49,12 @@ export const toSignIn = () => location.assign(`${prefix}/sign-in${location.hash}
  * @param {string} method
  * @param {string} route
  * @param {Mapping | string} [body]
- * @param {{ query?: Mapping, version?: number, accept?: string }} options `version`: what a change is based on; 0:
- *   that there is none yet.
+ * @param {{ query?: Mapping, version?: number, accept?: string, once?: boolean }} options `version`: what a change is
+ *   based on; 0: that there is none yet. `once`: sent again after a lost answer, it does nothing more.
  * @returns {Promise<any>}
  * @throws {Problem}
  */
-export async function send(method, route, body, { query, version, accept } = {}) {
+export async function send(method, route, body, { query, version, accept, once } = {}) {
   const askedIn = tenant();
   const isText = typeof body === 'string';
   const headers = new Headers({
@@ -62,6 +64,12 @@ export async function send(method, route, body, { query, version, accept } = {})
   if (version) headers.set('If-Match', `"${version}"`);
   if (version === 0) headers.set('If-None-Match', '*');
   if (edited) headers.set('Rota-Min-Revision', edited);
+  const request = JSON.stringify([method, url(route, query), body]);
+  if (once)
+    headers.set(
+      'Idempotency-Key',
+      keys.take(request, Date.now(), crypto.getRandomValues(new Uint32Array(4)).join('-')),
+    );
   const patience = new AbortController();
   const timer = setTimeout(() => patience.abort(), 70_000);
   let answer, text;
@@ -78,6 +86,7 @@ export async function send(method, route, body, { query, version, accept } = {})
   } finally {
     clearTimeout(timer);
   }
+  keys.answered(request, answer.status);
   if (answer.status === 401) toSignIn();
   if (!answer.ok) throw new Problem(answer.headers.get('Content-Type')?.includes('json') ? JSON.parse(text) : {});
   if (method !== 'GET' && !query?.dry_run) edited = answer.headers.get('Rota-Revision') ?? edited;

@@ -4,9 +4,10 @@ import { get, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { language, t } from '../core/texts.js';
 import { MINUTE, iso, now } from '../core/time.js';
+import { isPausedAt } from '../logic/agenda.js';
 import { sentence, time } from '../parts/elements.js';
 
-/** @typedef {API.Schedule & { others: string[] }} Preview */
+/** @typedef {API.Schedule & { others: string[], paused: string[] }} Preview */
 
 /**
  * @param {Mapping} spec
@@ -25,6 +26,7 @@ export async function loadPreview({ schedule, time_zone, jitter, dst, calendar }
   const { items } = await get('load', { from: iso(first - (first % MINUTE)), minutes: 1, n: 1 });
   return {
     ...preview,
+    paused: preview.items.filter((/** @type {string} */ instant) => job?.status && isPausedAt(job.status, instant)),
     others: preview.never ? [] : items[0].jobs.filter((/** @type {string} */ name) => name !== job?.name),
   };
 }
@@ -36,7 +38,13 @@ export const showPreview = preview =>
         h('p.lead', { role: 'status' }, sentence(preview.sentence)),
         h(
           'ol.starts',
-          preview.items.map(instant => h('li', time(instant, preview.time_zone))),
+          preview.items.map(instant =>
+            h(
+              'li',
+              time(instant, preview.time_zone),
+              preview.paused.includes(instant) && [' ', h('span.chip', t`Paused`)],
+            ),
+          ),
         ),
         // The notes begin with the warnings; the others come in the reader's language.
         preview.notes.map((note, place) => h('p.held', sentence(preview.warnings_coded?.[place] ?? note))),

@@ -49,16 +49,19 @@ export function byHour(jobs, { from, to }) {
 }
 
 /**
- * Whether one of `patterns` names a job, as a silence reads them: a last `*` stands for any rest.
- * @param {string[]} patterns
- * @param {string} name
- */
-export const isNamedBy = (patterns, name) =>
-  patterns.some(pattern => (pattern.endsWith('*') ? name.startsWith(pattern.slice(0, -1)) : name === pattern));
-
-/**
  * A filter of jobs that finds at least those that `patterns` name.
  * @param {string[]} patterns
  */
 export const filterOfPatterns = patterns =>
   patterns.includes('*') ? '' : `name:${patterns.map(pattern => pattern.replace(/\*$/, '')).join()}`;
+
+/**
+ * Whether a pause of a job takes out what is due at `instant`.
+ * @param {Pick<Job['status'], 'paused' | 'planned_pauses'>} status
+ * @param {string} instant
+ */
+export function isPausedAt({ paused, planned_pauses: planned = [] }, instant) {
+  const at = Date.parse(instant);
+  if (paused && (!paused.until || at <= Date.parse(paused.until))) return true;
+  return planned.some(({ since, until }) => Date.parse(since) <= at && at < Date.parse(until ?? ''));
+}

@@ -52,3 +52,15 @@ export function stepSpans(steps, runsOf, present) {
   }
   return spans;
 }
+
+/**
+ * The jobs that an end of `name` may set off; one with a schedule of its own starts by that.
+ * @param {API.GraphStep[]} steps Each behind those that it comes after.
+ * @param {string} name
+ */
+export function followersOf(steps, name) {
+  const reached = new Set([name]);
+  for (const step of steps)
+    if (!step.schedule && Object.keys(step.after ?? {}).some(before => reached.has(before))) reached.add(step.name);
+  return [...reached].slice(1);
+}

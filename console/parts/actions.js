@@ -38,7 +38,8 @@ function forEach(jobs, done, act) {
   const steps = jobs.map(
     job => () =>
       act(
-        (method, suffix, body, version) => send(method, path`jobs/${job.name}` + suffix, body, { version, query }),
+        (method, suffix, body, version) =>
+          send(method, path`jobs/${job.name}` + suffix, body, { version, query, once: suffix === '/runs' }),
         job,
       ),
   );

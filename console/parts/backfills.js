@@ -57,7 +57,7 @@ export function backfill(name) {
         t`Backfill ${name}`,
         () => backfillLines(plan),
         plan.starts ? t`Start` : undefined,
-        () => send('POST', route, body),
+        () => send('POST', route, body, { once: true }),
       );
     },
   );

@@ -33,7 +33,7 @@ export function chainGrid({ instants, items }, current, pick) {
         { 'aria-hidden': true },
         states.map((state, index) =>
           h(`i.mark.${tone(state ?? 'new')}`, {
-            title: `${timeText(instants[index])} · ${stateText(state ?? 'not-run')}`,
+            title: `${timeText(instants[index])} · ${state ? stateText(state) : '?'}`,
             'data-current': instants[index] === current,
             onclick: () => pick(instants[index], name),
           }),
@@ -41,6 +41,8 @@ export function chainGrid({ instants, items }, current, pick) {
       ),
     );
   return [
+    items.some(({ states }) => states.includes(null)) &&
+      h('p.banner', t`The store is slow, so some squares are left empty.`),
     h('.lanes', items.map(row)),
     h(
       '.row.legend',

@@ -21,9 +21,10 @@ function trendText({ version, percent }) {
  * @param {string} job
  * @param {API.JobStats} stats
  */
-export function durationChart(job, { days, edits, usual_ms: usual, trend }) {
+export function durationChart(job, { days, edits, usual_ms: usual, trend, omits_timers }) {
   const runs = days.reduce((sum, day) => sum + day.runs, 0);
-  if (!runs) return h('p.quiet', t`No run has ended in these days.`);
+  const omission = omits_timers && h('p.quiet', t`The runs of timers are not counted here.`);
+  if (!runs) return omission || h('p.quiet', t`No run has ended in these days.`);
   const top = Math.max(1, ...days.map(day => day.duration_ms.max));
   const column = (/** @type {API.Totals} */ { day, runs, failures, duration_ms: { mean, max } }) => {
     const versions = edits.filter(edit => edit.at.startsWith(day)).map(edit => edit.version);
@@ -65,5 +66,6 @@ export function durationChart(job, { days, edits, usual_ms: usual, trend }) {
       h('span', h('i.failure'), t`Failed`),
       h('span', h('i.edit'), t`Edited`),
     ),
+    omission,
   ];
 }

@@ -41,7 +41,7 @@ export function loadStrip(pick) {
       },
     };
   };
-  /** @type {(load: API.StartLoad, windows?: API.AgendaWindow[]) => Child} */
+  /** @type {(load: API.StartLoad, windows?: { from?: string, until: string }[]) => Child} */
   return ({ items, complete }, windows = []) => {
     const step = Date.parse(items[1].from) - Date.parse(items[0].from);
     const peak = items.reduce((most, item) => (item.starts > most.starts ? item : most));
@@ -56,7 +56,9 @@ export function loadStrip(pick) {
       const at = Date.parse(from);
       // What every part has is drawn low, or a few frequent jobs would flatten the rest.
       const height = starts && 12 + (88 * Math.max(0, starts - least)) / (peak.starts - least || 1);
-      const isInWindow = windows.some(window => Date.parse(window.from) < at + step && at < Date.parse(window.until));
+      const isInWindow = windows.some(
+        window => Date.parse(window.from ?? '') < at + step && at < Date.parse(window.until),
+      );
       const hasLabel = at - floorTime(at, labelStep) < step && index < 0.9 * items.length;
       return h(
         'i',

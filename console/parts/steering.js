@@ -14,12 +14,12 @@ import { ask, notify } from './overlays.js';
  * @param {string} route
  */
 export async function begin(route, body = {}, query = {}) {
-  const { run, instant, job: name } = await send('POST', route, body, { query: { wait: '3s', ...query } });
+  const { run, instant, job: name } = await send('POST', route, body, { query: { wait: '3s', ...query }, once: true });
   if (run) go('run', run);
   else notify([t`The start waits.`, ' ', link(t`Why?`, 'why', name, { at: instant })]);
 }
 
-/** @param {API.RetryPlan} plan */
+/** @param {Pick<API.RetryPlan, 'jobs' | 'parts' | 'following' | 'paused'>} plan */
 export const planLines = ({ jobs, parts, following, paused }) => [
   h('p', jobs.length ? t`These run again: ${jobs.join(', ')}` : t`There is nothing to retry.`),
   parts !== undefined && h('p', t`Only the parts that have failed: ${parts}`),

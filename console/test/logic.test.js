@@ -2,14 +2,15 @@
 
 import { deepEqual, equal, notEqual, ok } from 'node:assert/strict';
 import { test } from 'node:test';
+import { RequestKeys } from '../core/repeats.js';
 import { DAY, clock, iso } from '../core/time.js';
 import objects from '../editor/described-objects.js';
 import { copyOf } from '../editor/spec.js';
 import { completions, factText } from '../editor/typing.js';
-import { byHour, filterOfPatterns, floorTime, isNamedBy, namedStretch } from '../logic/agenda.js';
+import { byHour, filterOfPatterns, floorTime, isPausedAt, namedStretch } from '../logic/agenda.js';
 import { CHATS, chatType, kindText, policyTexts } from '../logic/alerting.js';
 import { hostOf, ownTags, sharedFindings } from '../logic/fleet.js';
-import { commonPrefix, edgePath, stepSpans } from '../logic/graph.js';
+import { commonPrefix, edgePath, followersOf, stepSpans } from '../logic/graph.js';
 import { foldedParts, lastAttempts, oneForEachInstant, retriedID } from '../logic/shards.js';
 import { inboxRows } from '../logic/troubles.js';
 
@@ -129,11 +130,7 @@ test('the agenda lists every start of a job, or folds the job', () => {
   );
 });
 
-test('a window takes no job whose name merely begins like one that it names', () => {
-  deepEqual(
-    ['web', 'web2', 'db/a', 'db'].filter(name => isNamedBy(['web', 'db/*'], name)),
-    ['web', 'db/a'],
-  );
+test('the names of a window make a filter that finds its jobs', () => {
   equal(filterOfPatterns(['web', 'db/*']), 'name:web,db/');
   equal(filterOfPatterns(['web', '*']), '');
 });
@@ -198,4 +195,30 @@ test('parameters and schedules are read without braces', () => {
 
 test('the copy of a ping job does not have its address', () => {
   deepEqual(copyOf({ ping: { uuid: 'u' }, owner: 'ada' }), { ping: {}, owner: 'ada' });
+});
+
+test('a request keeps its key until it is answered, but not for ever', () => {
+  const keys = new RequestKeys();
+  deepEqual([keys.take('send', 0, 'a'), keys.take('other', 0, 'b'), keys.take('send', 1, 'c')], ['a', 'b', 'a']);
+  keys.answered('send', 503);
+  equal(keys.take('send', 2, 'd'), 'a');
+  keys.answered('send', 202);
+  deepEqual([keys.take('send', 3, 'e'), keys.take('other', DAY, 'f')], ['e', 'f']);
+});
+
+test('a job sets off those after it, up to one with a schedule', () => {
+  const steps = [
+    { name: 'a' },
+    { name: 'b', after: { a: 'succeeded' } },
+    { name: 'c', after: { b: 'succeeded' } },
+    { name: 'd', after: { b: 'succeeded' }, schedule: '@daily' },
+    { name: 'e', after: { d: 'succeeded' } },
+  ];
+  deepEqual([followersOf(steps, 'a'), followersOf(steps, 'c')], [['b', 'c'], []]);
+});
+
+test('a planned pause takes out its beginning, and not its end', () => {
+  const days = status => [1, 2, 3, 4].filter(day => isPausedAt(status, iso(day * DAY)));
+  deepEqual(days({ planned_pauses: [{ since: iso(2 * DAY), until: iso(4 * DAY) }] }), [2, 3]);
+  deepEqual([days({ paused: { until: iso(DAY) } }), days({ paused: {} }).length, days({})], [[1], 4, []]);
 });

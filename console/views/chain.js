@@ -7,6 +7,7 @@ import { Live } from '../core/live.js';
 import { choice, choose, may, place } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { timeText } from '../core/time.js';
+import { followersOf } from '../logic/graph.js';
 import { lastAttempts } from '../logic/shards.js';
 import { chainBars, chainGrid } from '../parts/chain-charts.js';
 import { chainButtons, fitsIn, graphPicture, stepNote, stepState, stepText } from '../parts/chain.js';
@@ -63,11 +64,16 @@ const markDone = run =>
 /**
  * @param {string} name
  * @param {string} at
+ * @param {string[]} following
  */
-const goOn = (name, at) =>
+const goOn = (name, at, following) =>
   ask(
     t`Go on from here`,
-    () => [time(at), h('p', t`${name} starts, and the jobs after it follow.`)],
+    () => [
+      time(at),
+      h('p', t`${name} starts.`),
+      following.length > 0 && h('p', t`These follow: ${following.join(', ')}`),
+    ],
     t`Start`,
     () => send('POST', path`jobs/${name}/graph:retry`, undefined, { query: { at } }),
   );
@@ -75,10 +81,11 @@ const goOn = (name, at) =>
 /**
  * @param {API.GraphStep} step
  * @param {string} at
+ * @param {API.GraphStep[]} steps
  * @param {(repair: Repair) => void} offer
  */
-function stepButtons({ name, run, state = 'not-run', cut_at }, at, offer) {
-  if (!run) return cut_at && button(t`Go on from here`, () => goOn(name, at), '.primary');
+function stepButtons({ name, run, state = 'not-run', cut_at }, at, steps, offer) {
+  if (!run) return cut_at && button(t`Go on from here`, () => goOn(name, at, followersOf(steps, name)), '.primary');
   if (run.approval) return answerButtons(run.id);
   if (state === 'running' || state === 'waiting') return null;
   const again = state === 'succeeded' || undefined;
@@ -95,7 +102,7 @@ function stepButtons({ name, run, state = 'not-run', cut_at }, at, offer) {
  */
 function repairQuestion({ plan, run, again }, close) {
   const order = async () => {
-    await send('POST', path`runs/${run.id}:retry`, {}, { query: { again } });
+    await send('POST', path`runs/${run.id}:retry`, {}, { query: { again }, once: true });
     close();
     refresh();
   };
@@ -159,7 +166,7 @@ export function chain(name) {
         : h(
             '.row.actions',
             run ? linkButton(t`Details`, 'run', run.id) : linkButton(t`Why?`, 'why', step.name, { at }),
-            at && may('operator') && stepButtons(step, at, offer),
+            at && may('operator') && stepButtons(step, at, items, offer),
           ),
     ]);
   };

@@ -66,7 +66,12 @@ function history(job, versions) {
       [t`Version`, ({ id }) => id, '.tight'],
       [
         t`Change`,
-        ({ old }) => [old.updated_by, ' · ', distance(old.updated), h('small', h('code', old.diff.join('\n')))],
+        ({ old }) => [
+          old.updated_by,
+          ' · ',
+          distance(old.updated),
+          h('small', old.diff.length ? h('code', old.diff.join('\n')) : t`No setting has changed`),
+        ],
       ],
       may('editor') && ['', ({ old }) => since(old).length > 0 && button(t`Restore`, () => restore(old)), '.tight'],
     ],

@@ -80,7 +80,7 @@ const sendAgain = ({ id, channel, to }) =>
         t`${addressText(channel, to)} gets it as a new message of its own. An alert may bring the end of its log.`,
       ),
     t`Send`,
-    async () => go('message', (await send('POST', path`messages/${id}:resend`)).id),
+    async () => go('message', (await send('POST', path`messages/${id}:resend`, undefined, { once: true })).id),
   );
 
 /** @param {API.Message} found */

@@ -29,13 +29,17 @@ import {
 } from '../parts/elements.js';
 import { lastLine } from '../parts/inbox.js';
 import { ask } from '../parts/overlays.js';
-import { causeText, icon, outcomeLink, stateText, wentWrong } from '../parts/states.js';
+import { causeText, icon, lengthOf, outcomeLink, stateText, wentWrong } from '../parts/states.js';
+import { planLines } from '../parts/steering.js';
 import { perform } from '../parts/steps.js';
 import { excerpt } from '../parts/tail.js';
 
 /** A search goes on by itself until it has found, or looked at, so many more runs. */
 const FINDS = 20;
 const LOOKS = 2000;
+/** The longest runs are found among so many of the newest; no store has them in that order. */
+const COMPARED = 1000;
+const LONGEST = 50;
 
 /** What the address asks for, as the master takes it. */
 function runQuery() {
@@ -46,12 +50,14 @@ function runQuery() {
 
 /** The master bounds its work, so a page may be empty and yet not the last. */
 async function loadRuns() {
-  const query = { ...runQuery(), said: 1 };
+  const query = { ...runQuery(), said: 1, limit: choice('order') && COMPARED };
   /** @type {Page<Run>} */
   let page = await get('runs', { ...query, cursor: choice('cursor') });
   for (let tries = 0; !page.items.length && page.next && tries < 10; tries++)
     page = await get('runs', { ...query, cursor: page.next });
-  return page;
+  if (!choice('order')) return page;
+  const items = page.items.sort((one, other) => lengthOf(other) - lengthOf(one)).slice(0, LONGEST);
+  return { items, next: null, compared: page.next ? page.items.length : 0 };
 }
 
 /**
@@ -61,7 +67,7 @@ async function loadRuns() {
  */
 function logSearch(query, isWanted) {
   /** @type {API.RunSearch} */
-  let found = { items: [], next: '', searched: 0, reached: null, unread: 0 };
+  let found = { items: [], next: '', searched: 0, reached: null, unread: 0, partial: 0 };
   /** @type {Problem | undefined} */
   let problem;
   let isBusy = false;
@@ -79,6 +85,7 @@ function logSearch(query, isWanted) {
           searched: found.searched + page.searched,
           reached: page.reached ?? found.reached,
           unread: found.unread + page.unread,
+          partial: found.partial + page.partial,
         };
         redraw();
       } while (
@@ -123,6 +130,7 @@ function logSearch(query, isWanted) {
         isBusy ? h('span.quiet.loading', t`Searching…`) : found.next !== null && button(t`Search on`, goOn),
       ),
       found.unread > 0 && h('p.banner', t`Logs that could not be read: ${found.unread}`),
+      found.partial > 0 && h('p.banner', t`Logs of which only a part is kept: ${found.partial}`),
       problem && refusal(problem),
       found.items.map(hit),
     );
@@ -130,6 +138,23 @@ function logSearch(query, isWanted) {
 
 /** @param {number} count */
 const runsText = count => (count === 1 ? t`1 run` : t`${count} runs`);
+
+/**
+ * What the retries of `runs` set off together, and which of them will be refused.
+ * @param {Run[]} runs
+ */
+async function retryEffect(runs) {
+  /** @type {(API.RetryPlan | Problem)[]} */
+  const answers = await Promise.all(runs.map(run => get(path`runs/${run.id}/retry-plan`).catch(problemOf)));
+  const all = (/** @type {'jobs' | 'following' | 'paused'} */ list) => [
+    ...new Set(answers.flatMap(plan => (plan instanceof Problem ? [] : plan[list]))),
+  ];
+  return [
+    h('p', t`Each runs again for its own due time.`),
+    planLines({ jobs: all('jobs'), following: all('following'), paused: all('paused') }),
+    answers.map(answer => answer instanceof Problem && refusal(answer)),
+  ];
+}
 
 /** @param {Map<string, Run>} chosen */
 function selectionBar(chosen) {
@@ -140,28 +165,26 @@ function selectionBar(chosen) {
   }));
   const open = all.filter(run => run.state === 'running');
   const query = { tenant: tenant() };
-  /** @type {(label: string, verb: string, runs: Run[], note: string, done: (runs: string) => string) => Child} */
-  const action = (label, verb, runs, note, done) => {
-    const steps = runs.map(run => () => send('POST', path`runs/${run.id}:${verb}`, {}, { query }));
+  /** @type {(label: string, verb: string, runs: Run[], effect: (runs: Run[]) => Promise<Child>, done: (runs: string) => string) => Child} */
+  const action = (label, verb, runs, effect, done) => {
+    const steps = runs.map(run => () => send('POST', path`runs/${run.id}:${verb}`, {}, { query, once: true }));
     const names = namesText(runs.map(run => `${run.job} ${timeText(run.instant)}`));
     const act = () => perform(steps, done, runsText).then(() => chosen.clear());
-    return runs.length > 0 && button(label, () => ask(label, () => [h('p.quiet', names), h('p', note)], label, act));
+    const confirm = async () => {
+      const lines = await effect(runs);
+      ask(label, () => [h('p.quiet', names), lines], label, act);
+    };
+    return runs.length > 0 && button(label, confirm);
   };
   return h(
     '.row.selection',
     h('b', t`${runsText(chosen.size)} selected`),
-    action(
-      t`Retry ${runsText(failed.length)}`,
-      'retry',
-      failed,
-      t`Each runs again for its own due time. In a chain, the jobs after it follow.`,
-      runs => t`Retried ${runs}`,
-    ),
+    action(t`Retry ${runsText(failed.length)}`, 'retry', failed, retryEffect, runs => t`Retried ${runs}`),
     action(
       t`Kill ${runsText(open.length)}`,
       'kill',
       open,
-      t`Their processes get TERM, and after the grace KILL.`,
+      async () => h('p', t`Their processes get TERM, and after the grace KILL.`),
       runs => t`Killing ${runs}`,
     ),
     button(t`Select none`, () => chosen.clear(), '.plain'),
@@ -173,7 +196,7 @@ function selectionBar(chosen) {
  * @param {Map<string, Run>} chosen
  */
 function selectableRuns(items, chosen) {
-  const isFolded = !choice('instant');
+  const isFolded = !choice('instant') && !choice('order');
   const runsOf = (/** @type {Run} */ row) =>
     isFolded && row.parts ? items.filter(run => run.job === row.job && run.instant === row.instant) : [row];
   const box = (/** @type {string} */ label, /** @type {Run[]} */ some) =>
@@ -237,6 +260,18 @@ function runFilters(list) {
         ['range', t`Range`],
       ],
     ),
+    !choice('q') &&
+      select(
+        {
+          'aria-label': t`Order`,
+          value: choice('order'),
+          onchange: event => narrow(list, { order: event.target.value }),
+        },
+        [
+          ['', t`Newest first`],
+          ['longest', t`Longest first`],
+        ],
+      ),
     hasRange && [timeBox(list, 'from', t`Begins`), timeBox(list, 'to', t`Until`)],
   );
 }
@@ -249,7 +284,7 @@ export function runs() {
   /** @type {(() => Child) | undefined} */
   let search;
   let shown = '';
-  /** @type {Live<Page<Run>>} */
+  /** @type {Live<Page<Run> & { compared?: number }>} */
   const list = new Live(async () => {
     const asked = String(place.query);
     if (asked !== shown) {
@@ -268,9 +303,10 @@ export function runs() {
     heading(t`Runs`),
     runFilters(list),
     search?.() ??
-      loaded(list, ({ items, next }) =>
+      loaded(list, ({ items, next, compared = 0 }) =>
         h(
           '.card',
+          compared > 0 && h('p.quiet', t`Among the newest ${compared} runs.`),
           items.length
             ? selectableRuns(items, chosen)
             : empty(next ? t`None so far. Older ones are on the next page.` : t`There are no such runs.`),

@@ -6,7 +6,7 @@ import { Live } from '../core/live.js';
 import { choice, go, may, tenant } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { HOUR, MINUTE, iso, lengthText, now, timeText, wall } from '../core/time.js';
-import { byHour, floorTime, isNamedBy, namedStretch } from '../logic/agenda.js';
+import { byHour, floorTime, namedStretch } from '../logic/agenda.js';
 import {
   button,
   card,
@@ -104,51 +104,50 @@ function hourList({ items, complete, frequent, hours }, opened) {
   );
 }
 
-/**
- * Whether a silence was planned together with a window.
- * @param {API.Silence} silence
- * @param {API.AgendaWindow} window
- */
-const belongs = ({ subject = '', reason, until }, window) =>
-  reason === window.reason &&
-  Math.abs(Date.parse(until) - Date.parse(window.until)) < MINUTE &&
-  window.jobs.some(job => isNamedBy([subject], job));
-
-/**
- * @param {API.AgendaWindow} window
- * @param {API.Silence[]} silences Its own.
- */
-const takeBack = ({ from, reason, jobs }, silences) =>
+/** @param {API.Window} window */
+const takeBack = ({ id, state, jobs, catch_up, silences }) =>
   ask(
     t`Take this window back?`,
-    () => [
-      h('p', t`It no longer holds these: ${namesText(jobs)}`),
-      silences.length > 0 && h('p', t`The silence of ${silences.map(silence => silence.subject).join(', ')} ends too.`),
-    ],
+    () =>
+      state === 'catching-up'
+        ? h('p', t`No further jobs are caught up. Backfills that have begun go on.`)
+        : [
+            h('p', t`It no longer holds these: ${namesText(jobs)}`),
+            silences.length > 0 && h('p', t`The silence of ${namesText(jobs)} ends too.`),
+            state === 'open' && catch_up && h('p', t`What it has taken out so far is caught up now.`),
+          ],
+    t`Take back`,
+    () => send('DELETE', path`windows/${id}`),
+  );
+
+/** @param {API.AgendaSharedPause} pause */
+const endPause = ({ from, reason, jobs }) =>
+  ask(
+    t`Take this pause back?`,
+    () => h('p', t`It no longer holds these: ${namesText(jobs)}`),
     t`Take back`,
     async () => {
       const body = Date.parse(from) > now() ? { reason, planned: true, from } : { reason };
       const query = { tenant: tenant() };
-      for (const { id } of silences) await send('DELETE', path`silences/${id}`, undefined, { query });
       const steps = jobs.map(job => () => send('POST', path`jobs/${job}:resume`, body, { query }));
       await perform(steps, count => t`Ended pauses of ${count}`);
     },
   );
 
-/**
- * @param {API.AgendaWindow[]} windows
- * @param {API.Silence[]} silences
- */
-function windowCard(windows, silences) {
+/** @param {API.Window} window */
+function windowEffect({ state, jobs, behind = jobs, catch_up, silences }) {
+  if (state === 'catching-up') return t`Still to catch up: ${namesText(behind)}`;
+  const held = silences.length ? t`Paused and silenced: ${namesText(jobs)}` : t`Paused: ${namesText(jobs)}`;
+  return catch_up ? `${held} · ${t`Catch up afterwards`}` : held;
+}
+
+/** @param {{ windows: API.Window[], pauses: API.AgendaSharedPause[], silences: API.Silence[] }} plans */
+function windowCard({ windows, pauses, silences }) {
   const rows = [
-    ...windows.map(window => {
-      const own = silences.filter(silence => belongs(silence, window));
-      const names = namesText(window.jobs);
-      const effect = own.length ? t`Paused and silenced: ${names}` : t`Paused: ${names}`;
-      return { ...window, effect, end: () => takeBack(window, own) };
-    }),
+    ...windows.map(window => ({ ...window, effect: windowEffect(window), end: () => takeBack(window) })),
+    ...pauses.map(pause => ({ ...pause, effect: t`Paused: ${namesText(pause.jobs)}`, end: () => endPause(pause) })),
     ...silences
-      .filter(silence => silence.subject && !windows.some(window => belongs(silence, window)))
+      .filter(silence => silence.subject && !windows.some(window => window.silences.includes(silence.id)))
       .map(silence => ({ ...silence, effect: t`Silenced: ${silence.subject}`, end: () => endSilence(silence) })),
   ];
   return (
@@ -168,16 +167,17 @@ function windowCard(windows, silences) {
 export function schedule() {
   const agenda = new Live(async () => {
     const { from, to } = stretch();
-    /** @type {[API.Agenda, API.StartLoad, API.Silence[]]} */
-    const [found, load, silences] = await Promise.all([
+    /** @type {[API.Agenda, API.StartLoad, API.Silence[], API.Window[]]} */
+    const [found, load, silences, windows] = await Promise.all([
       get('agenda', { from: iso(from), to: iso(to), filter: choice('filter') }),
       get('load', loadQuery()),
       getAll('silences'),
+      getAll('windows'),
     ]);
-    // A window is taken back whole, so it is shown whole.
+    // A pause is taken back whole, so it is shown whole.
     /** @type {API.Agenda} */
-    const { windows } = choice('filter') ? await get('agenda', { to: iso(now() + MINUTE) }) : found;
-    return { ...found, ...byHour(found.items, { from, to }), windows, load, silences };
+    const { pauses } = choice('filter') ? await get('agenda', { to: iso(now() + MINUTE) }) : found;
+    return { ...found, ...byHour(found.items, { from, to }), windows, pauses, load, silences };
   }, ['job', 'calendar']);
   const strip = loadStrip(may('operator') ? (from, until) => go('window', '', { from, until }) : undefined);
   const opened = new Set();
@@ -206,10 +206,10 @@ export function schedule() {
     loaded(agenda, value => [
       card(
         t`All jobs`,
-        strip(value.load, value.windows),
+        strip(value.load, [...value.windows, ...value.pauses]),
         may('operator') && h('small', t`Drag over a stretch to plan a window`),
       ),
-      windowCard(value.windows, value.silences),
+      windowCard(value),
       h('.card', hourList(value, opened)),
     ]),
   ];

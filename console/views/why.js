@@ -54,7 +54,7 @@ function advice({ job, at, mend_coded: remedies = [] }) {
       t`Run it after all`,
       () => h('p', job, ' · ', time(at)),
       t`Start`,
-      () => send('POST', path`jobs/${job}:backfill`, { from: at, to: at, again }),
+      () => send('POST', path`jobs/${job}:backfill`, { from: at, to: at, again }, { once: true }),
     );
   /** @type {Record<string, () => Child>} */
   const offers = {
@@ -71,7 +71,7 @@ function advice({ job, at, mend_coded: remedies = [] }) {
         h(
           '.heading',
           h('div', h('p', said(effect ?? '')), h('code.quiet', command)),
-          /^rota (job graph|run tree) /.test(command) || action === 'retry'
+          effect?.code === 'see-chain' || action === 'retry'
             ? linkButton(t`Open the chain`, 'chain', job, { at })
             : offers[action]?.(),
         ),

@@ -1,13 +1,13 @@
 // Plans a time in which some jobs do not start, and lists beforehand what that takes out.
 
-import { Problem, get, getAll, path, problemOf, send } from '../core/api.js';
+import { get, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
-import { choice, choose, go, tenant } from '../core/place.js';
+import { choice, choose, go } from '../core/place.js';
 import { t } from '../core/texts.js';
 import { HOUR, iso, now, timeText } from '../core/time.js';
 import { listOf } from '../editor/typing.js';
-import { filterOfPatterns, floorTime, isNamedBy } from '../logic/agenda.js';
+import { filterOfPatterns, floorTime } from '../logic/agenda.js';
 import {
   TYPING_MS,
   button,
@@ -20,55 +20,48 @@ import {
   loaded,
   namesText,
   narrow,
-  refusal,
+  switcher,
   table,
   timeBox,
 } from '../parts/elements.js';
-import { notify } from '../parts/overlays.js';
-import { perform } from '../parts/steps.js';
 
 const INSTANTS_SHOWN = 4;
 const JOBS_SHOWN = 100;
 
-/** What the form asks for, as one text: a plan counts only for the form that it was made of. */
-const wish = () => JSON.stringify(['jobs', 'from', 'until'].map(choice));
+/** What the form asks for, as the master takes it. */
+const wish = () => ({
+  jobs: listOf(choice('jobs')),
+  from: choice('from'),
+  until: choice('until'),
+  catch_up: choice('starts') === 'catch-up',
+});
 
 async function loadPlan() {
   const asked = wish();
-  const patterns = listOf(choice('jobs'));
-  const from = Math.max(now(), Date.parse(choice('from')));
-  const until = Date.parse(choice('until'));
-  if (!patterns.length || !from || !until) return null;
-  if (until <= from)
-    throw new Problem({ status: 422, detail: t`The window has to end after it begins, and after now.` });
-  const filter = filterOfPatterns(patterns);
-  /** @type {[API.Agenda, API.Agenda, Job[]]} */
-  const [agenda, all, found] = await Promise.all([
-    get('agenda', { from: iso(from), to: iso(until), filter }),
-    get('agenda', { from: iso(from), to: iso(until) }),
-    getAll('jobs', { filter, fields: 'name,status.paused' }),
+  if (!asked.jobs.length || !asked.from || !asked.until) return null;
+  /** @type {API.Window} */
+  const {
+    from,
+    until: to,
+    starts,
+    paused: jobs = [],
+  } = await send('POST', 'windows', asked, { query: { dry_run: true } });
+  /** @type {[API.Agenda, API.Agenda]} */
+  const [agenda, all] = await Promise.all([
+    get('agenda', { from, to, filter: filterOfPatterns(asked.jobs) }),
+    get('agenda', { from, to }),
   ]);
-  const jobs = found.map(({ name }) => name).filter(name => isNamedBy(patterns, name));
-  const idle = patterns.find(pattern => !jobs.some(name => isNamedBy([pattern], name)));
-  if (idle)
-    throw new Problem({ status: 422, detail: t`No job is called ${idle}. A last * stands for any rest of a name.` });
-  const items = agenda.items.filter(({ job, starts }) => starts && isNamedBy(patterns, job));
-  const cut = all.items.filter(
-    ({ job, starts, followers }) =>
-      starts && !isNamedBy(patterns, job) && followers.some(name => isNamedBy(patterns, name)),
-  );
-  const reasons = found
-    .filter(({ name }) => isNamedBy(patterns, name))
-    .flatMap(job => job.status.paused?.parts ?? [])
-    .map(part => part.reason);
-  return { asked, patterns, from, until, jobs, items, cut, reasons, complete: agenda.complete && all.complete };
+  const own = new Set(jobs);
+  const items = agenda.items.filter(item => item.starts && own.has(item.job));
+  const cut = all.items.filter(item => item.starts && !own.has(item.job) && item.followers.some(name => own.has(name)));
+  return { asked, starts, jobs, items, cut, complete: agenda.complete && all.complete };
 }
 
 /** @typedef {NonNullable<Awaited<ReturnType<typeof loadPlan>>>} Plan */
 
 /** @param {Plan} plan */
-const planView = ({ jobs, items, cut, complete }) => [
-  h('p.lead', { role: 'status' }, t`Starts taken out: ${items.reduce((sum, item) => sum + item.starts, 0)}`),
+const planView = ({ asked, starts, jobs, items, cut, complete }) => [
+  h('p.lead', { role: 'status' }, t`Starts taken out: ${starts}`),
   items.length > 0 &&
     table(items.slice(0, JOBS_SHOWN), [
       [
@@ -90,7 +83,11 @@ const planView = ({ jobs, items, cut, complete }) => [
   h('p.quiet', t`Paused: ${namesText(jobs)}`),
   h(
     'p.quiet',
-    t`The starts are skipped; Backfill on a job's page catches them up. Runs under way go on, and a chain stops at a paused job. Timers wait.`,
+    asked.catch_up
+      ? t`After the window each of these starts runs for its own due time, and stopped chains go on.`
+      : t`The starts are skipped.`,
+    ' ',
+    t`Runs under way go on, and a chain stops at a paused job. Timers wait.`,
   ),
 ];
 
@@ -98,24 +95,8 @@ const planView = ({ jobs, items, cut, complete }) => [
  * @param {Plan} plan
  * @param {FormData} form
  */
-async function save({ patterns, from, until, jobs, reasons }, form) {
-  // Pauses with one reason are one pause, which the window's end must not take with it.
-  if (reasons.includes(String(form.get('reason'))))
-    throw new Problem({ detail: t`One of these jobs is paused for that reason already. Give another.` });
-  const query = { tenant: tenant() };
-  const shared = { reason: form.get('reason'), from: from > now() ? iso(from) : undefined };
-  const steps = jobs.map(
-    job => () => send('POST', path`jobs/${job}:pause`, { ...shared, until: iso(until) }, { query }),
-  );
-  const isWhole = await perform(steps, count => t`Planned a window for ${count}`);
-  const length = `${Math.ceil((until - Math.max(from, now())) / 1000)}s`;
-  try {
-    // A job whose pause was refused goes on running, and must not do so unheard.
-    for (const subject of isWhole && form.has('silence') ? patterns : [])
-      await send('POST', 'silences', { ...shared, subject, for: length }, { query });
-  } catch (error) {
-    notify([t`The window is planned, but not all its alerts are silenced.`, refusal(problemOf(error))]);
-  }
+async function save({ asked }, form) {
+  await send('POST', 'windows', { ...asked, reason: form.get('reason'), silence: form.has('silence') }, { once: true });
   go('schedule');
 }
 
@@ -124,7 +105,8 @@ export function planWindow() {
   const hour = floorTime(now() + HOUR);
   if (!choice('from')) choose({ from: iso(hour), until: iso(hour + 2 * HOUR) });
   const plan = new Live(loadPlan, ['job']);
-  const shown = () => !plan.problem && plan.value?.asked === wish() && plan.value;
+  // A plan counts only for the form that it was made of.
+  const shown = () => !plan.problem && JSON.stringify(plan.value?.asked) === JSON.stringify(wish()) && plan.value;
   const onsubmit = (/** @type {any} */ event) => {
     const seen = shown();
     return seen && save(seen, new FormData(event.target));
@@ -148,6 +130,14 @@ export function planWindow() {
           field(t`Until`, timeBox(plan, 'until', t`Until`)),
         ),
         input(t`Reason`, 'reason', { required: true }),
+        switcher(
+          [
+            ['', t`Skip the starts`],
+            ['catch-up', t`Catch up afterwards`],
+          ],
+          choice('starts'),
+          starts => narrow(plan, { starts }),
+        ),
         checkbox(t`Also silence their alerts; a * also covers nodes whose names fit`, { name: 'silence' }),
         h(
           '.row',

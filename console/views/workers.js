@@ -106,6 +106,7 @@ function appCard(app, all) {
     const [shape, word] = workerLooks()[state] ?? ['new', state];
     return [h('.line', icon(shape), word), seen && h('small', distance(seen))];
   };
+  const isPaused = all.some(worker => worker.app === app && worker.app_paused);
   return card(
     app,
     table(
@@ -114,7 +115,11 @@ function appCard(app, all) {
         [t`Host`, ({ name }) => [h('b', hostOf(name)), h('small', name)]],
         [t`Build`, ({ build }) => build ?? '–', '.wide'],
         [t`Handlers`, ({ handlers = [] }) => namesText(handlers), '.wide'],
-        [t`Runs`, ({ runs }) => runs?.length ?? '–', '.wide'],
+        [
+          t`Runs`,
+          ({ runs, slots }) => (runs && slots ? t`${runs.length} of ${slots}` : (runs?.length ?? '–')),
+          '.wide',
+        ],
         [t`State`, standing, '.tight'],
         may('operator') && [
           '',
@@ -123,10 +128,8 @@ function appCard(app, all) {
         ],
       ],
     ),
-    may('operator') && [
-      button(t`Pause the app`, () => steerApp(app, true)),
-      button(t`Resume`, () => steerApp(app, false)),
-    ],
+    isPaused && h('.line', icon('paused'), t`Paused`),
+    may('operator') && button(isPaused ? t`Resume` : t`Pause the app`, () => steerApp(app, !isPaused)),
   );
 }
 

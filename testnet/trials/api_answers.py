@@ -2,6 +2,7 @@
 
 import json
 import re
+import time
 from typing import Any
 from urllib.parse import quote
 
@@ -133,7 +134,11 @@ def jobs(api: API) -> None:
     api("POST /v1/backfills/{id}:cancel", id=backfill)
     api("POST /v1/jobs/{name}:pause", {"reason": "wrong sums", "until": "2099-01-01T00:00:00Z"}, name="report")
     api("GET /v1/jobs/{name}", name="report")
-    assert api("GET /v1/agenda")["windows"]
+    assert api("GET /v1/agenda")["pauses"]
+    until = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 7200))
+    window = api("POST /v1/windows", {"jobs": ["hour*"], "until": until, "silence": True})["id"]
+    assert api("GET /v1/windows")["items"]
+    api("DELETE /v1/windows/{id}", id=window)
     api("POST /v1/jobs/{name}:resume", name="report")
     api("POST /v1/jobs/{name}:pause", {"reason": "for the lists"}, name="a/yearly")
 

@@ -70,6 +70,11 @@ def expect_stale_checks(tab: Tab) -> None:
     tab.expect_refusal("409|412")
 
 
+def lose_answer(route: Route) -> None:
+    assert route.fetch().ok
+    route.fulfill(status=502)
+
+
 def confirm(tab: Tab, words: str, verb: str) -> None:
     tab.sees(words, "dialog")
     tab.press(verb)
@@ -179,7 +184,12 @@ def edit_a_template_beside_its_preview_and_find_the_message(tab: Tab, team: Tena
     tab.press("Look at second", "link")
     tab.sees("By a colleague", ".letter")
     tab.press("Send again")
+    tab.expect_refusal(502)
+    tab.page.route(re.compile(":resend"), lose_answer, times=1)
+    tab.press("Send")
+    tab.sees("does not answer", "dialog")
     confirm(tab, "chat gets it as a new message", "Send")
+    assert len(team.ask("GET", "messages")["items"]) == 2
     assert ["Look at second" in call.text for call in providers.wait("chat", 2)] == [True, True]
 
 
@@ -261,6 +271,9 @@ def plan_a_window_and_see_the_starts_that_it_takes_out(tab: Tab, team: Tenant) -
     expect(tab.page.locator(".start")).to_have_count(9)
     quarters = tab.page.locator(".load i")
     quarters.nth(5 * 4).drag_to(quarters.nth(12 * 4 - 1))
+    tab.expect_refusal(404)
+    tab.type("Jobs", "db/cop")
+    tab.sees("No job is called db/cop")
     tab.type("Jobs", "db/copy")
     tab.sees("stop at a paused job: db/dump")
     tab.type("Jobs", "db/*, web")
@@ -269,9 +282,13 @@ def plan_a_window_and_see_the_starts_that_it_takes_out(tab: Tab, team: Tenant) -
     tab.sees("then db/copy")
     tab.type("Reason", "upgrade")
     tab.press(re.compile("^Also silence"), "checkbox")
+    tab.press("Catch up afterwards")
+    tab.sees("runs for its own due time")
     assert not planned()
     tab.press("Save")
-    tab.sees("Paused and silenced: db/copy, db/dump, web")
+    tab.sees("Paused and silenced: db/*, web · Catch up afterwards")
+    tab.open(team.page("edit/web"))
+    expect(tab.page.locator(".starts .chip")).to_have_text(["Paused"] * 2)
     tab.open(team.page("jobs"))
     tab.press("Select web", "checkbox")
     tab.press("Delete")
@@ -299,6 +316,7 @@ def start_a_worker_by_the_given_lines_and_drain_it(tab: Tab, team: Tenant) -> No
     team.add({"mail": {"worker": {"app": "shop", "handler": "send-mail"}}})
     with showcase.worker(settings):
         tab.sees("send-mail")
+        tab.sees("0 of 4")
         tab.press("Drain")
         confirm(tab, "take no more runs", "Drain")
         tab.sees("Draining")
@@ -309,6 +327,9 @@ def start_a_worker_by_the_given_lines_and_drain_it(tab: Tab, team: Tenant) -> No
         tab.press("Pause the app")
         confirm(tab, "All jobs of this app", "Pause")
         assert team.ask("GET", "jobs/mail")["status"]["paused"]
+        tab.press("Resume")
+        confirm(tab, "The pause of the app ends", "Resume")
+        tab.sees("Pause the app")
 
 
 @journey
@@ -371,7 +392,7 @@ def leave_a_tenant_while_a_plan_is_on_its_way(tab: Tab, team: Tenant) -> None:
 @journey
 def find_a_run_by_its_id_and_see_what_differs(tab: Tab, team: Tenant) -> None:
     shell = "echo began as $$; [ $region = eu ] || { echo no such region; exit 1; }"
-    team.add({"load": {"shell": shell, "parameters": {"region": {}}}})
+    team.add({"load": {"shell": shell, "parameters": {"region": {}}}, "mail": {"after": "load", "shell": "true"}})
     team.finish("load", region="eu")
     run = team.finish("load", region="mars")
     tab.open(team.page("jobs"))
@@ -382,8 +403,21 @@ def find_a_run_by_its_id_and_see_what_differs(tab: Tab, team: Tenant) -> None:
     tab.open(team.page("runs"))
     tab.press("Select this page", "checkbox")
     tab.press("Retry 1 run")
-    confirm(tab, "its own due time", "Retry 1 run")
+    confirm(tab, "These follow: mail", "Retry 1 run")
     eventually(lambda: team.states("load") == ["failed", "failed", "succeeded"])
+
+
+@journey
+def find_the_longest_run(tab: Tab, team: Tenant) -> None:
+    team.add({"slow": {"approval": {}}, "quick": {"shell": "true"}})
+    slow = team.start("slow")
+    team.finish("quick")
+    refusal = team.ask("POST", f"runs/{slow}:refuse", {"reason": "too late"})
+    assert refusal["reason_coded"]["code"] == "refused-for"
+    tab.open(team.page("runs"))
+    expect(tab.page.locator("tbody .name")).to_have_text(["quick", "slow"])
+    tab.page.get_by_label("Order").select_option("longest")
+    expect(tab.page.locator("tbody .name")).to_have_text(["slow", "quick"])
 
 
 @journey

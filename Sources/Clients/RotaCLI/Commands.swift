@@ -74,6 +74,8 @@ enum Commands {
         "incident ack": Incidents.acknowledge, "silence add": Silences.add,
         "silence list": Silences.list, "silence rm": Silences.remove,
         "silence show": Silences.show, "incident show": Incidents.show,
+        "window add": Windows.add, "window list": Windows.list, "window show": Windows.show,
+        "window rm": Windows.remove,
         "watchdog": Channels.watchdog,
         "whoami": Users.whoami,
         "audit list": Audit.list,

@@ -138,6 +138,7 @@ package struct StatedLimit: Equatable, Sendable {
         Self("run_messages", ChannelQueue.limit),
         Self("alert_bytes", AlertWords.byteLimit),
         Self("audience_bytes", Incident.audienceBytes),
+        Self("windows", TenantLimit.windows.count),
         Self("silences", TenantLimit.silences.count),
         Self("channel_body_bytes", Channel.bodyBytes),
         Self("channel_field_bytes", Channel.fieldBytes),

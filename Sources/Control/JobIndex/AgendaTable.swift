@@ -75,7 +75,7 @@ extension AgendaView.Job {
 }
 
 /// The pauses with an end that jobs have or will have, each with all jobs that share it.
-package struct PauseWindows {
+package struct SharedPauses {
     private struct Key: Hashable {
         /// `nil`: it has begun; jobs are paused one by one, so those beginnings differ.
         let from: Instant?
@@ -84,12 +84,17 @@ package struct PauseWindows {
     }
 
     /// The earliest first.
-    package private(set) var items: [AgendaView.Window] = []
-    /// Whether all windows and all their jobs are named.
+    package private(set) var items: [AgendaView.SharedPause] = []
+    /// Whether all pauses and all their jobs are named.
     package private(set) var isComplete = true
 
-    /// `nameLimit`: For all windows together.
-    package init(of jobs: [JobSummary], at now: Instant, nameLimit: Int = 10_000) {
+    /// `reasons`: Those of pauses to leave out. `nameLimit`: For all pauses together.
+    package init(
+        of jobs: [JobSummary],
+        besides reasons: Set<String> = [],
+        at now: Instant,
+        nameLimit: Int = 10_000
+    ) {
         var shared: [Key: [(name: String, since: Instant)]] = [:]
         for job in jobs {
             let present = job.pause.map { pause in
@@ -98,7 +103,9 @@ package struct PauseWindows {
                 }
             }
             for pause in (present ?? []) + job.plannedPauses {
-                guard let until = pause.until, until > now else { continue }
+                guard let until = pause.until, until > now, !reasons.contains(pause.reason) else {
+                    continue
+                }
                 let key = Key(
                     from: pause.since > now ? pause.since : nil,
                     until: until,
@@ -108,22 +115,22 @@ package struct PauseWindows {
             }
         }
         let all = shared.map { key, members in
-            AgendaView.Window { window in
-                window.from = members.map(\.since).min() ?? now
-                window.until = key.until
-                window.reason = key.reason
-                window.jobs = Set(members.map(\.name)).sorted()
+            AgendaView.SharedPause { item in
+                item.from = members.map(\.since).min() ?? now
+                item.until = key.until
+                item.reason = key.reason
+                item.jobs = Set(members.map(\.name)).sorted()
             }
         }
         var room = nameLimit
-        for var window in all.sorted(by: {
+        for var item in all.sorted(by: {
             ($0.from, $0.until, $0.reason) < ($1.from, $1.until, $1.reason)
         }) {
-            isComplete = window.jobs.count <= room && items.count < PageLimits.items
+            isComplete = item.jobs.count <= room && items.count < PageLimits.items
             guard room > 0, items.count < PageLimits.items else { break }
-            window.jobs = Array(window.jobs.prefix(room))
-            room -= window.jobs.count
-            items.append(window)
+            item.jobs = Array(item.jobs.prefix(room))
+            room -= item.jobs.count
+            items.append(item)
         }
     }
 }

@@ -4,7 +4,6 @@ internal import CronEval
 internal import Gossip
 package import LockLease
 internal import Manifests
-internal import Sealing
 package import Vocabulary
 
 /// What became of a wish to run instants of the past.
@@ -162,7 +161,7 @@ extension Operations {
             return id
         }
         guard case .change(let request) = intent else { return nil }
-        return String(Hashing.digest(Array(request.text.utf8)).description.prefix(10))
+        return Self.shortID(of: request.text)
     }
 
     /// What was due, as much of it as is wanted, and the first instant beyond that.

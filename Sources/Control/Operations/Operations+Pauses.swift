@@ -50,14 +50,8 @@ extension Operations {
                     guard let start, start > moment else {
                         return job.paused(reason: reason, until: end, at: moment)
                     }
-                    let planned = job.planning(
-                        Pause(reason: reason, since: start, until: end),
-                        at: moment
-                    )
-                    guard planned.plannedPauses.count <= Job.plannedPauseLimit else {
-                        throw Refusals.starts.tooManyPlannedPauses(name, Job.plannedPauseLimit)
-                    }
-                    return planned
+                    let pause = Pause(reason: reason, since: start, until: end)
+                    return try job.admitting(pause, as: name, at: moment)
                 }
             } catch {
                 throw error.moved(from: "#/pause", to: "#")
@@ -124,17 +118,23 @@ extension Operations {
         let paused = spans.last { $1.isPaused && $0 < now }
         // Several stretches may be one pause.
         let since = spans.last { !$1.isPaused && $0 < paused?.0 ?? now }?.1.through
-        return try await ask { store async throws(StoreError) in
-            let instants = try await store.stepInstants(of: record.uid)
-            let steps = try await store.steps(
-                of: instants.map { RunKey(job: record.uid, instant: $0) }
-            )
+        return try await instants(
+            of: record.uid,
+            cutIn: (since ?? .startOfTime)..<Instant.endOfTime
+        )
+    }
+
+    /// The instants that were cut at `job` in that time, and are still; oldest first.
+    func instants(of job: UID, cutIn span: Range<Instant>) async throws(Problem) -> [Instant] {
+        try await ask { store async throws(StoreError) in
+            let instants = try await store.stepInstants(of: job)
+            let steps = try await store.steps(of: instants.map { RunKey(job: job, instant: $0) })
             return zip(instants, steps).compactMap { instant, step in
                 guard let step, step.isCut else { return nil }
-                // The store's clock may be a little behind that of the edit.
-                let isOfLast =
-                    (step.cutAt ?? now).advanced(by: .seconds(1)) >= since ?? .startOfTime
-                return isOfLast ? instant : nil
+                // The store's clock may be a little off that of the edit.
+                let time = step.cutAt ?? clock.now
+                let near = time.advanced(by: .seconds(-1))...time.advanced(by: .seconds(1))
+                return span.overlaps(near) ? instant : nil
             }
         }
     }
@@ -185,5 +185,16 @@ extension Operations {
             !["#/pause", "#/planned_pauses", "#/eras"].contains { fault.pointer.hasPrefix($0) }
         }
         return try await editor.change(edit, as: caller, intent, knowing: known)
+    }
+}
+
+extension Job {
+    /// The job called `name` with one more planned pause, unless it has too many.
+    func admitting(_ pause: Pause, as name: String, at moment: Instant) throws(Problem) -> Job {
+        let planned = planning(pause, at: moment)
+        guard planned.plannedPauses.count <= Self.plannedPauseLimit else {
+            throw Refusals.starts.tooManyPlannedPauses(name, Self.plannedPauseLimit)
+        }
+        return planned
     }
 }

@@ -6,6 +6,7 @@ internal import Vocabulary
 package enum TenantLimit: String, CaseIterable, Sendable {
     /// Acknowledgements are among them.
     case silences
+    case windows
     case drains = "drained hosts and workers"
     case executors
     case apps = "apps that have declared jobs"
@@ -13,6 +14,7 @@ package enum TenantLimit: String, CaseIterable, Sendable {
     package var count: Int {
         switch self {
         case .silences, .drains, .apps: 1_000
+        case .windows: 100
         case .executors: 2_000
         }
     }
@@ -20,6 +22,7 @@ package enum TenantLimit: String, CaseIterable, Sendable {
     private var hint: String {
         switch self {
         case .silences: "rota silence list"
+        case .windows: "rota window list"
         case .drains, .executors: "rota worker list"
         case .apps: "Declare under the name of one of them, or delete the jobs of one that is gone"
         }

@@ -12,7 +12,7 @@ package enum Noun: Hashable, Sendable {
     /// A run by its id, or by the name of its job.
     case runOrJob(RunChoice)
     case node, key, worker, host, app, message, incident, silence, tenant, user, token, context
-    case backfill
+    case backfill, window
 
     static let job = Self.object(.job)
     static let run = Self.runOrJob(.newest)
@@ -20,7 +20,7 @@ package enum Noun: Hashable, Sendable {
     private static let all: [Self] =
         ManifestKind.allCases.map(object) + RunChoice.allCases.map(runOrJob) + [
             .node, .key, .worker, .host, .app, .message, .incident, .silence, .tenant, .user,
-            .token, .context, .backfill,
+            .token, .context, .backfill, .window,
         ]
     /// How many of the newest are looked at, of what is kept by the thousand.
     private static let recent = 50
@@ -37,7 +37,7 @@ package enum Noun: Hashable, Sendable {
         case .object(let kind): kind.rawValue
         case .runOrJob: "run"
         case .node, .key, .worker, .host, .app, .message, .incident, .silence, .tenant, .user,
-            .token, .context, .backfill:
+            .token, .context, .backfill, .window:
             "\(self)"
         }
     }
@@ -55,7 +55,7 @@ package enum Noun: Hashable, Sendable {
         case .incident: [word, Self.job.word]
         case .host: [Self.worker.word]
         case .object, .node, .key, .worker, .app, .message, .silence, .tenant, .user, .token,
-            .context, .backfill:
+            .context, .backfill, .window:
             [word]
         }
     }
@@ -64,7 +64,8 @@ package enum Noun: Hashable, Sendable {
     var hasChosenNames: Bool {
         switch self {
         case .object, .node, .app, .tenant, .user, .context: true
-        case .runOrJob, .key, .worker, .host, .message, .incident, .silence, .token, .backfill:
+        case .runOrJob, .key, .worker, .host, .message, .incident, .silence, .token, .backfill,
+            .window:
             false
         }
     }
@@ -75,7 +76,7 @@ package enum Noun: Hashable, Sendable {
         case .key: "rota cluster key list"
         case .host, .app: Self.worker.listCommand
         case .object, .runOrJob, .node, .worker, .message, .incident, .silence, .tenant, .user,
-            .token, .context, .backfill:
+            .token, .context, .backfill, .window:
             "rota \(word) list"
         }
     }
@@ -137,6 +138,8 @@ package enum Noun: Hashable, Sendable {
         case .backfill:
             let backfills = try await api.get(Endpoints.backfills()).items
             return backfills.map { CompletionWord($0.id, "\($0.job) \($0.state.text)") }
+        case .window:
+            return try await names(Endpoints.windows(), limit: limit) { ($0.id, $0.plan.reason) }
         case .tenant:
             return try await names(Endpoints.tenants(), limit: limit) { ($0.name, "") }
         case .user:

@@ -18,6 +18,7 @@ package enum RotaTable {
             CommandGroup("run", "What ran or is running, and its output"),
             CommandGroup("timer", "Single starts that applications set and cancel"),
             CommandGroup("backfill", "Runs for instants of the past"),
+            CommandGroup("window", "Maintenance: times in which jobs do not start"),
             CommandGroup("node", "The machines that run jobs"),
             CommandGroup("cluster", "The members, and what they trust one another by"),
             CommandGroup("cluster key", "The keys that gossip is sealed with"),
@@ -40,7 +41,7 @@ package enum RotaTable {
         let objects = ObjectNoun.all.map { $0.verbs.map(\.command) }
         let parts =
             [overview] + objects.prefix(1) + [
-                jobs, imports, runs, nodes, clusters, backups, flows, timers,
+                jobs, imports, runs, nodes, clusters, backups, flows, timers, Windows.commands,
             ]
             + objects.dropFirst() + [workers, messages, manifests, people, own]
         return parts.flatMap(\.self)

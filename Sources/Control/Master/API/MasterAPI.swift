@@ -48,6 +48,7 @@ enum MasterAPI {
             MessageRoutes(master: master).routes, MessageRuleRoutes(master: master).routes,
             IncidentRoutes(master: master).routes, WorkerRoutes(master: master).routes,
             RunSearchRoutes(master: master).routes, RunDiffRoutes(master: master).routes,
+            WindowRoutes(master: master).routes,
             AgendaRoutes(master: master).routes, AudienceRoutes(master: master).routes,
             ConsoleRoutes(sessions: master.sessions).routes,
             [MemberRoute.route(master.settings.name, master.keys.keys, master.gossip)],

@@ -49,10 +49,11 @@ struct AgendaRoutes: Sendable {
             table.add(record.key.name, job, schedule)
             read[record.key.name] = (record.uid, !job.links.followers.isEmpty)
         }
-        let windows = PauseWindows(of: jobs, at: now)
+        let windows = try await master.operations.windows(in: tenant)
+        let pauses = SharedPauses(of: jobs, besides: Set(windows.map(\.pause.reason)), at: now)
         view.items = table.items
-        view.windows = windows.items
-        view.isComplete = view.isComplete && table.isComplete && windows.isComplete
+        view.pauses = pauses.items
+        view.isComplete = view.isComplete && table.isComplete && pauses.isComplete
         try await addDetails(to: &view, of: read, in: tenant)
         return view
     }

@@ -195,10 +195,7 @@ extension Operations {
         guard (.seconds(1) ... .seconds(90 * 86_400)).contains(time) else {
             throw .field("for", Refusals.messages.silenceTermWrong())
         }
-        let present = try await messages.silences(at: clock.now).count {
-            $0.tenant == caller.tenant
-        }
-        try TenantLimit.silences.demandRoom(beside: present, in: caller.tenant)
+        try await demandRoom(forSilences: 1, in: caller.tenant)
         var silence = about
         silence.id = String(RequestID.random.text.suffix(10))
         silence.tenant = caller.tenant
@@ -206,14 +203,14 @@ extension Operations {
         silence.until = (silence.start ?? clock.now).advanced(by: time)
         silence.author = caller.name
         silence.reason = reason.cut(to: 500)
-        try await Ledger(store).post(
-            entry + [
-                .put(MessageKeys.silences + silence.id + ".", JSON.bytes(silence.written)),
-                .expire(MessageKeys.silences + silence.id, at: silence.until),
-            ]
-        )
+        try await Ledger(store).post(entry + silence.writes)
         await fleet.tellOfPost()
         return silence
+    }
+
+    func demandRoom(forSilences count: Int, in tenant: String) async throws(Problem) {
+        let present = try await messages.silences(at: clock.now).count { $0.tenant == tenant }
+        try TenantLimit.silences.demandRoom(beside: present + count - 1, in: tenant)
     }
 
     package func endSilence(_ id: String, as caller: Caller) async throws(Problem) -> Silence {
@@ -226,7 +223,7 @@ extension Operations {
             throw .noSuch("silence", id.cut(to: 40).plain)
         }
         try await Ledger(store).post(
-            audit("silence.delete", id, by: caller) + [.remove(MessageKeys.silences + id + ".")]
+            audit("silence.delete", id, by: caller) + [.remove(Silence.key(id))]
         )
         return silence
     }
@@ -256,5 +253,14 @@ extension Operations {
             until: clock.now,
             offset: editor.zones.offset
         )
+    }
+}
+
+extension Silence {
+    static func key(_ id: String) -> String { MessageKeys.silences + id + "." }
+
+    /// What stores it until its end.
+    var writes: [LedgerWrite] {
+        [.put(Self.key(id), JSON.bytes(written)), .expire(MessageKeys.silences + id, at: until)]
     }
 }

@@ -17,6 +17,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case flowStep = "local/flow/"
     case backfill = "local/backfill/"
     case backfilled = "backfilled/"
+    case window = "window/"
     case ping = "ping/"
     case pingUUID = "ping-uuid/"
     case origin = "origin/"
@@ -99,7 +100,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case .totals: .dayAndTenant
         case .poolLimit, .poolRate, .poolUse, .poolPace, .poolTimers: .tenantAnd(":")
         case .messageLog, .origin, .workerCode, .workerSets, .workerDrain, .executor,
-            .quotaReceipt, .backfill, .backfilled:
+            .quotaReceipt, .backfill, .backfilled, .window:
             .tenantAnd(" ")
         case .executorGroups, .settings, .addition, .runQuota, .starts, .editTurn, .graphTurn,
             .laterQuotas, .postedMessages, .runningTimers:

@@ -62,7 +62,7 @@ package struct AgendaView: Payload {
     }
 
     /// A pause that some jobs share.
-    package struct Window: Payload {
+    package struct SharedPause: Payload {
         package var from = Instant.epoch
         package var until = Instant.epoch
         package var reason = ""
@@ -79,14 +79,14 @@ package struct AgendaView: Payload {
     }
 
     package var items: [Job] = []
-    package var windows: [Window] = []
+    package var pauses: [SharedPause] = []
     package var isComplete = true
 
     package init() {}
 
     package static let table = FieldTable<Self>([
         .always("items", \.items, "At most 1,000, by their first start; those with none last."),
-        .always("windows", \.windows, "All pauses with an end to come, also beyond the stretch."),
+        .always("pauses", \.pauses, "All with an end to come, but for those of windows."),
         .always(
             "complete",
             \.isComplete,

@@ -43,6 +43,9 @@ static const struct {
     {"core/reasons.js", (text){
 #embed "../../../../console/core/reasons.js" suffix(, 0)
     }},
+    {"core/repeats.js", (text){
+#embed "../../../../console/core/repeats.js" suffix(, 0)
+    }},
     {"core/texts.js", (text){
 #embed "../../../../console/core/texts.js" suffix(, 0)
     }},

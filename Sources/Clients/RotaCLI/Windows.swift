@@ -1,0 +1,142 @@
+// Maintenance windows.
+
+internal import API
+internal import CommandTable
+internal import Vocabulary
+
+/// The commands under `rota window`.
+enum Windows {
+    private static let id = Argument("WINDOW", "Its id in window list", from: Noun.window.source)
+    private static let jobs = Argument(
+        "JOB",
+        "A job; a last * stands for any rest",
+        count: .several,
+        from: Noun.job.source
+    )
+    private static let term = TermOptions(isPlannable: true)
+    private static let reason = Option.text("reason", "TEXT", "Why")
+    private static let catchUp = Option.flag("catch-up", "Run afterwards what it takes out")
+    private static let noAlerts = Option.flag(
+        "no-alerts",
+        "Also silence the jobs and nodes that fit"
+    )
+    private static let plan = Option.flag("plan", "Only say what it would take out")
+
+    static let commands: [Command] = [
+        .list("window", "List maintenance windows"),
+        Command(
+            "window show",
+            "Show one window",
+            arguments: [id],
+            examples: [Example("rota window show 5be0c1d2a7", "")]
+        ),
+        Command(
+            "window add",
+            "Pause some jobs for a time, and skip or catch up their starts",
+            arguments: [jobs],
+            options: term.options + [reason, catchUp, noAlerts, plan],
+            examples: [Example("rota window add 'db/*' --from 22:00 --for 2h --catch-up", "")]
+        ),
+        Command(
+            "window rm",
+            "Take a window back, or end it now",
+            arguments: [id],
+            options: [RotaTable.confirmed],
+            examples: [Example("rota window rm 5be0c1d2a7", "")]
+        ),
+    ]
+
+    static func list(_ session: Session) async throws(Failure) -> ExitCode {
+        try session.list(
+            try await session.api.list(Endpoints.windows()),
+            as: \.title,
+            orSay: "No window is planned.",
+            columns: columns(session.times.near)
+        )
+        return .done
+    }
+
+    static func show(_ session: Session) async throws(Failure) -> ExitCode {
+        let window = try await named(session)
+        var facts = FactSheet(columns(session.times.inFull), of: window.content)
+        facts.add("by", window.author)
+        for silence in window.silences { facts.add("silence", silence) }
+        facts.add("behind", window.behind?.joined(separator: ", "))
+        facts.add("obstacle", window.obstacle)
+        session.print(window.value, as: window.title, facts: facts)
+        return .done
+    }
+
+    static func add(_ session: Session) async throws(Failure) -> ExitCode {
+        let given = session.invocation
+        var body = WindowRequest()
+        body.jobs = given.words(jobs)
+        body.from = try session.start(of: term)
+        guard let end = try session.end(of: term, from: body.from) else {
+            throw .usage("A window needs an end. Give --until or --for")
+        }
+        body.until = end
+        body.reason = given.text(reason) ?? ""
+        body.catchesUp = given.has(catchUp)
+        body.silencesAlerts = given.has(noAlerts)
+        let question = Endpoints.addWindow(query: TrialQuery(isTrial: given.has(plan)), body: body)
+        let window = try await session.api.change(question).answer
+        let names = window.paused ?? body.jobs
+        let times = [window.plan.from ?? end, end].map(session.times.absolute)
+        let effect =
+            "\(ObjectNoun(.job).titles(names)) from \(times[0]) until \(times[1]); "
+            + "\(window.starts.counted("start")) to \(body.catchesUp ? "catch up" : "skip")"
+        if given.has(plan) {
+            let text = session.settings.format.text(of: window.value, as: names.map { "job/\($0)" })
+            session.print(text ?? "It would pause \(effect.plain)\n")
+        } else {
+            let words = "\(window.title) pauses \(effect)"
+            session.report(words, revision: nil, object: window.value, as: [window.title])
+        }
+        return .done
+    }
+
+    static func remove(_ session: Session) async throws(Failure) -> ExitCode {
+        let window = try await named(session)
+        let (question, done) =
+            switch window.state.known {
+            case .open where window.plan.catchesUp: ("End and catch up", "ended; it catches up")
+            case .open: ("End", "ended")
+            case .catchingUp: ("Stop catching up", "catches up no further jobs")
+            case .planned, .over, nil: ("Delete", "deleted")
+            }
+        try session.confirm("\(question) \(window.title)")
+        session.report(
+            window.title,
+            done,
+            try await session.api.change(Endpoints.endWindow(window.id))
+        )
+        return .done
+    }
+
+    private static func named(_ session: Session) async throws(Failure) -> Written<WindowView> {
+        let id = session.invocation.word(id)
+        let windows = try await session.api.list(Endpoints.windows())
+        guard let window = windows.first(where: { $0.id == id }) else {
+            throw Noun.window.missing(id)
+        }
+        return window
+    }
+
+    private static func columns(_ time: @escaping TimeText.Writing) -> [ListColumn<WindowView>] {
+        [
+            ListColumn(.fixed("WINDOW")) { $0.id },
+            ListColumn(.fixed("STATE").of(WindowView.State.words)) { $0.state.text },
+            ListColumn(.fixed("FROM")) { $0.plan.from.map(time) },
+            ListColumn(.fixed("UNTIL")) { time($0.plan.until) },
+            ListColumn(.fixed("STARTS")) { $0.plan.catchesUp ? "catch up" : "skip" },
+            ListColumn(.elastic("JOBS")) { $0.plan.jobs.joined(separator: ", ") },
+            ListColumn(.elastic("REASON")) { $0.plan.reason },
+        ]
+    }
+}
+
+extension WindowView {
+    /// As `-o name` prints it.
+    fileprivate var title: String { "window/\(id)" }
+}

@@ -1,0 +1,118 @@
+// A time in which some jobs do not start, as the ledger keeps it; pure.
+
+package import API
+internal import CronEval
+internal import Documents
+package import Fields
+internal import LockLease
+internal import Manifests
+internal import Messages
+package import Vocabulary
+
+/// Ties together the planned pauses and silences that were made at once.
+///
+/// The scheduler knows only the pauses, so a window holds with every master down.
+package struct MaintenanceWindow: Equatable, Sendable {
+    static let nameLimit = 50
+    /// A backfill needs the record of a skip, which the store keeps for 30 days.
+    static let dayLimit = 28
+
+    package var id = ""
+    var tenant = ""
+    var plan = WindowRequest()
+    var author = ""
+    /// When the youngest of its jobs was made, by the store's clock; later ones are not its own.
+    var youngest = Instant.epoch
+    var starts = 0
+    var silences: [String] = []
+    /// The jobs still to be caught up; `nil` before the first try.
+    var behind: [String]?
+    var obstacle: String?
+
+    static func prefix(of tenant: String) -> String { LedgerKind.window.key(tenant + " ") }
+
+    var key: String { Self.prefix(of: tenant) + id }
+    var write: LedgerWrite { .put(key, JSON.bytes(written)) }
+    /// What is due in here is taken out.
+    package var span: Range<Instant> { min(plan.from ?? plan.until, plan.until)..<plan.until }
+
+    /// The id tells it from every other pause of a job, whatever reason that has.
+    package var pause: Pause {
+        let reason = plan.reason.isEmpty ? "window \(id)" : "\(plan.reason) (window \(id))"
+        return Pause(reason: reason, since: span.lowerBound, until: span.upperBound)
+    }
+
+    func names(_ job: String) -> Bool { plan.jobs.contains(where: job.fits) }
+
+    func state(at now: Instant) -> WindowView.State {
+        if now < span.upperBound { return now < span.lowerBound ? .planned : .open }
+        return plan.catchesUp ? .catchingUp : .over
+    }
+
+    /// How many starts it takes out that no other pause does.
+    func countStarts(in timeline: JobTimeline) -> Int {
+        let tick = Duration.milliseconds(1)
+        return timeline.spans.reduce(0) { sum, part in
+            let start = max(span.lowerBound, part.after.advanced(by: tick))
+            let end = part.through < plan.until ? part.through.advanced(by: tick) : plan.until
+            guard !part.stretch.isPaused, start < end else { return sum }
+            return sum + (part.schedule?.count(in: start..<end) ?? 0)
+        }
+    }
+
+    /// What runs the instants that it has taken out; `nil` if there were none.
+    func backfill(in timeline: JobTimeline) -> BackfillWish? {
+        let taken = timeline.instants(
+            from: span.lowerBound,
+            through: plan.until,
+            limit: BackfillWish.most
+        )
+        .filter { $0 < plan.until && timeline.span(at: $0)?.stretch.isPaused == true }
+        guard let first = taken.first, let last = taken.last else { return nil }
+        return BackfillWish(from: first, to: last, limit: BackfillWish.most)
+    }
+
+    /// The job without the window's pause; `nil` if it does not have that.
+    func releasing(_ job: Job, at moment: Instant) -> Job? {
+        let reason = pause.reason
+        guard
+            job.isPaused(for: reason) || job.plannedPauses.contains(where: { $0.reason == reason })
+        else { return nil }
+        return job.withoutPlannedPauses(for: reason, at: moment).with(
+            pause: false,
+            reason,
+            at: moment
+        )
+    }
+
+    /// As the API has it.
+    package func view(at now: Instant) -> WindowView {
+        var view = WindowView()
+        view.id = id
+        view.plan = plan
+        view.state = Word(state(at: now))
+        view.author = author
+        view.starts = starts
+        view.silences = silences
+        view.behind = behind
+        view.obstacle = obstacle
+        return view
+    }
+}
+
+extension MaintenanceWindow: Document {
+    package static let blank = Self()
+
+    /// As the ledger keeps it.
+    package static let table = FieldTable<Self>([
+        Field("id", \.id, .anyText, help: "By which it is taken back.").demanded,
+        Field("tenant", \.tenant, .anyText, help: "Whose it is.").demanded,
+        Field("plan", \.plan, .document(defaults: .blank), help: "What was asked for.").demanded,
+        Field("by", \.author, .anyText, help: "Who has asked for it.").demanded,
+        Field("youngest", \.youngest, .instant, help: "When its last job was made.").demanded,
+        Field("starts", \.starts, .anyInteger, help: "How many it takes out."),
+        Field("silences", \.silences, .anyTexts, help: "Their ids."),
+        Field("behind", \.behind, .anyTexts, help: "The jobs still to be caught up."),
+        Field("obstacle", \.obstacle, .anyText, help: "The last refusal."),
+    ])
+}

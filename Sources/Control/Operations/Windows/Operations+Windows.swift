@@ -1,0 +1,211 @@
+// Maintenance windows: planned, listed and taken back.
+
+package import API
+internal import Fields
+internal import JobList
+internal import LockLease
+internal import Manifests
+internal import Messages
+internal import Sealing
+package import Vocabulary
+
+extension Operations {
+    /// Those of `tenant` that are not over, the earliest first.
+    package func windows(in tenant: String) async throws(Problem) -> [MaintenanceWindow] {
+        try await Ledger(store).values(under: MaintenanceWindow.prefix(of: tenant))
+            .map { MaintenanceWindow(lenient: $0.value) }
+            .filter { $0.state(at: clock.now) != .over }
+            .sorted { ($0.span.lowerBound, $0.id) < ($1.span.lowerBound, $1.id) }
+    }
+
+    /// Plans the pauses and silences of a window in one commit; a repetition answers the same one.
+    ///
+    /// - Throws: What is wrong with the request, that a name fits no job, or that the jobs are more
+    ///   than one commit holds.
+    /// - Complexity: O(jobs of the tenant).
+    package func addWindow(
+        _ request: WindowRequest,
+        as caller: Caller,
+        _ intent: Intent = .once
+    ) async throws(Problem) -> WindowView {
+        try caller.demand(.pauseJob)
+        if request.catchesUp { try caller.demand(.backfillJob) }
+        if request.silencesAlerts { try caller.demand(.silenceIncidents) }
+        var window = MaintenanceWindow()
+        if case .change(let id) = intent { window.id = Self.shortID(of: id.text) }
+        window.tenant = caller.tenant
+        window.author = caller.name
+        window.plan = request
+        window.plan.reason = request.reason.plain
+        let present = try await windows(in: caller.tenant)
+        if let same = present.first(where: { $0.id == window.id }) {
+            return same.view(at: clock.now)
+        }
+        try TenantLimit.windows.demandRoom(beside: present.count, in: caller.tenant)
+        do throws(Problem) {
+            return try await rebased(.anything) { () async throws(Problem) in
+                try await Ledger.retrying { () async throws(Problem) in
+                    try await commit(window, as: caller, intent)
+                }
+            }
+        } catch {
+            throw error.kind == .tooLarge ? Refusals.windows.tooLarge() : error
+        }
+    }
+
+    /// Ends the pauses and silences of a window, and no others.
+    ///
+    /// One that is open still catches up, if it was to; one that is catching up gives that up. It
+    /// stays listed until all is done, so after a failure a second call does the rest.
+    package func endWindow(_ id: String, as caller: Caller) async throws(Problem) -> WindowView {
+        try caller.demand(.resumeJob)
+        guard var window = try await windows(in: caller.tenant).first(where: { $0.id == id }) else {
+            throw .noSuch("window", id.cut(to: 40).plain)
+        }
+        let wasOver = window.plan.until <= clock.now
+        let names = try await jobNames(of: window)
+        for start in stride(from: 0, to: names.count, by: 500) {
+            try await release(names[start...].prefix(500), from: window, as: caller)
+        }
+        let now = clock.now
+        let ends = window.silences.map { LedgerWrite.remove(Silence.key($0)) }
+        window.plan.catchesUp = window.plan.catchesUp && !wasOver && window.span.lowerBound <= now
+        window.plan.until = min(window.plan.until, now)
+        window.silences = []
+        let rest = window.plan.catchesUp ? window.write : .remove(window.key)
+        try await Ledger(store).post(audit("window.delete", id, by: caller) + ends + [rest])
+        return window.view(at: now)
+    }
+
+    /// The jobs that fit the names of `window` now.
+    func jobNames(of window: MaintenanceWindow) async throws(Problem) -> [String] {
+        try await editor.catchUp()
+        var names: [String] = []
+        try await editor.replica.forEach(.job, in: window.tenant) { record in
+            if window.names(record.key.name) { names.append(record.key.name) }
+        }
+        return names
+    }
+
+    static func shortID(of text: String) -> String {
+        String(Hashing.digest(Array(text.utf8)).description.prefix(10))
+    }
+
+    private func commit(
+        _ wanted: MaintenanceWindow,
+        as caller: Caller,
+        _ intent: Intent
+    ) async throws(Problem) -> WindowView {
+        var window = wanted
+        let records = try await jobs(toPauseBy: window)
+        let moment = await clock.moment()
+        window.plan.from = try beginning(of: window.plan, at: moment)
+        var edits: [ObjectEdit] = []
+        for record in records {
+            let job = try Editor.decode(record)
+            let starts = job.isPing ? 0 : window.countStarts(in: await timeline(of: record, job))
+            guard !window.plan.catchesUp || starts <= BackfillWish.unasked else {
+                throw Refusals.windows.tooManyStarts(record.key.name, starts, BackfillWish.unasked)
+            }
+            if window.plan.catchesUp, starts > 0 {
+                try await demandApprover(before: [record], caller)
+            }
+            window.starts += starts
+            window.youngest = max(window.youngest, record.createdAt)
+            let paused = try job.admitting(window.pause, as: record.key.name, at: moment)
+            edits.append(Editor.put(paused, as: record.key, expecting: .version(record.version)))
+        }
+        let silences = try await silences(for: window)
+        if intent != .trial {
+            window.silences = silences.map(\.id)
+            let diff = SpecDiff.lines(from: [:], to: window.plan.value)
+            let entry = audit("window.create", window.id, by: caller, diff: diff)
+            let writes = entry + silences.flatMap(\.writes) + [window.write]
+            _ = try await editor.change(edits, as: caller, intent, posting: writes)
+            if !silences.isEmpty { await fleet.tellOfPost() }
+        }
+        var view = window.view(at: clock.now)
+        view.paused = records.map(\.key.name)
+        return view
+    }
+
+    private func beginning(of plan: WindowRequest, at moment: Instant) throws(Problem) -> Instant {
+        let start = max(plan.from ?? moment, moment.advanced(by: .milliseconds(1)))
+        guard start < plan.until else {
+            throw .field("until", Refusals.starts.plannedPauseNeedsEnd(start))
+        }
+        guard start.duration(to: plan.until) <= .seconds(MaintenanceWindow.dayLimit * 86_400) else {
+            throw .field("until", Refusals.windows.tooLong(MaintenanceWindow.dayLimit))
+        }
+        try demandPlannable(start, for: plan.jobs.joined(separator: ", "))
+        return start
+    }
+
+    /// No more are held in memory than one commit could replace.
+    private func jobs(toPauseBy window: MaintenanceWindow) async throws(Problem) -> [ObjectRecord] {
+        guard (1...MaintenanceWindow.nameLimit).contains(window.plan.jobs.count) else {
+            throw .field("jobs", Refusals.windows.namesWrong(MaintenanceWindow.nameLimit))
+        }
+        try await editor.catchUp()
+        var records: [ObjectRecord] = []
+        var budget = CommitBudget()
+        var fits = true
+        try await editor.replica.forEach(.job, in: window.tenant) { record in
+            guard fits, window.names(record.key.name) else { return }
+            fits = budget.spend(record.body.count, replacing: record)
+            records.append(record)
+        }
+        guard fits else { throw Refusals.windows.tooLarge() }
+        for name in window.plan.jobs where !records.contains(where: { $0.key.name.fits(name) }) {
+            throw Refusals.windows.nameIdle(name.cut(to: 200).plain)
+        }
+        return records
+    }
+
+    private func silences(for window: MaintenanceWindow) async throws(Problem) -> [Silence] {
+        guard window.plan.silencesAlerts else { return [] }
+        let subjects = Set(window.plan.jobs).sorted()
+        try await demandRoom(forSilences: subjects.count, in: window.tenant)
+        return subjects.map { subject in
+            var silence = Silence(subject: subject)
+            silence.id = Self.shortID(of: window.id + subject)
+            silence.tenant = window.tenant
+            silence.since = clock.now
+            silence.start = window.span.lowerBound
+            silence.until = window.span.upperBound
+            silence.author = window.author
+            silence.reason = window.pause.reason
+            return silence
+        }
+    }
+
+    /// In one commit; in halves, if the jobs have outgrown that.
+    private func release(
+        _ names: ArraySlice<String>,
+        from window: MaintenanceWindow,
+        as caller: Caller
+    ) async throws(Problem) {
+        do throws(Problem) {
+            try await rebased(.anything) { () async throws(Problem) in
+                let moment = await clock.moment()
+                var budget = CommitBudget()
+                var edits: [ObjectEdit] = []
+                for name in names {
+                    guard let record = try await editor.current(caller.job(name)),
+                        let job = try? Editor.decode(record),
+                        let free = window.releasing(job, at: moment)
+                    else { continue }
+                    try budget.add(record.body.count, replacing: record)
+                    edits.append(
+                        Editor.put(free, as: record.key, expecting: .version(record.version))
+                    )
+                }
+                if !edits.isEmpty { _ = try await editor.change(edits, as: caller, .once) }
+            }
+        } catch {
+            guard error.kind == .tooLarge, names.count > 1 else { throw error }
+            try await release(names.prefix(names.count / 2), from: window, as: caller)
+            try await release(names.dropFirst(names.count / 2), from: window, as: caller)
+        }
+    }
+}

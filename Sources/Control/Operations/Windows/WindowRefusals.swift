@@ -1,0 +1,37 @@
+// Why a window is not planned.
+
+package import Vocabulary
+
+extension Refusals {
+    package static let windows = WindowRefusals()
+}
+
+/// The refusals of maintenance windows.
+package final class WindowRefusals: Catalogue {
+    package let namesWrong = Sentence<Int>(
+        "window-names-wrong",
+        "write 1 to {limit} names of jobs; a last * stands for any rest"
+    )
+    package let nameIdle = Refusal<String>(
+        "window-name-idle",
+        .notFound,
+        "No job is called {name}.",
+        hint: "A last * stands for any rest of a name. See them all: rota job list"
+    )
+    package let tooLong = Sentence<Int>(
+        "window-too-long",
+        "a window lasts at most {days} days; for longer, pause the jobs"
+    )
+    package let tooLarge = PlainRefusal(
+        "window-too-large",
+        .tooLarge,
+        "The store cannot change so many jobs at once, so nothing was planned.",
+        hint: "Plan several windows, each for some of the jobs"
+    )
+    package let tooManyStarts = Refusal<String, Int, Int>(
+        "window-too-many-starts",
+        .conflict,
+        "{job} would have {count} starts to catch up, and at most {limit} are.",
+        hint: "Give that job a window of its own, which skips them"
+    )
+}

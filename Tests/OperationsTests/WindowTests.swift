@@ -1,0 +1,217 @@
+import API
+import LockLease
+import Messages
+import Operations
+import Synchronization
+import Testing
+import Vocabulary
+
+extension Workshop {
+    fileprivate static func hour(_ number: Int) -> Instant {
+        start.advanced(by: .seconds(number * 3_600))
+    }
+
+    /// From 1:00 until 3:00, which takes two starts out of an hourly job.
+    @discardableResult
+    fileprivate func addWindow(
+        _ jobs: [String] = ["*"],
+        _ intent: Intent = .once,
+        change: (inout WindowRequest) -> Void = { _ in }
+    ) async throws -> WindowView {
+        var request = WindowRequest()
+        request.jobs = jobs
+        request.from = Self.hour(1)
+        request.until = Self.hour(3)
+        request.reason = "disk"
+        request.catchesUp = true
+        request.silencesAlerts = true
+        change(&request)
+        return try await operations.addWindow(request, as: .editor, intent)
+    }
+
+    fileprivate func windows() async throws -> [WindowView] {
+        try await operations.windows(in: "acme").map { $0.view(at: clock.now) }
+    }
+
+    fileprivate func silences() async throws -> [String?] {
+        try await operations.messages.silences(at: clock.now).map(\.subject)
+    }
+
+    /// The hours up to 4:00 at which the job is paused.
+    fileprivate func pausedHours(of name: String) async throws -> [Int] {
+        let job = try await operations.editor.job(name, tenant: "acme").job
+        return (1...4).filter { job.isPaused(at: Self.hour($0)) }
+    }
+
+    fileprivate func move(to hour: Int, skipping jobs: [String] = []) async throws {
+        clock.advance(by: clock.now.duration(to: Self.hour(hour)) + .seconds(5))
+        for job in jobs { try await skipUntilNow(job) }
+    }
+
+    /// What waits after one more look, each as job and hour.
+    fileprivate func catchUp() async throws -> [String] {
+        try await operations.catchUpWindows()
+        return await waiting().map {
+            "\($0.name.name) \(Self.start.duration(to: $0.key.instant).milliseconds / 3_600_000)"
+        }
+    }
+}
+
+@Suite struct `A window` {
+    private let shop: Workshop
+
+    init() async throws {
+        shop = try Workshop(storeFollowsClock: true)
+        for name in ["db/a", "db/b", "web"] { try await shop.make(name) }
+    }
+
+    @Test func `pauses and silences its jobs in one commit, and once`() async throws {
+        let trial = try await shop.addWindow(["db/*"], .trial)
+        #expect(trial.starts == 4 && trial.paused == ["db/a", "db/b"])
+        #expect(try await shop.windows() == [])
+        let first = try await shop.addWindow(["db/*"], .change(RequestID("one")))
+        #expect(try await shop.addWindow(["db/*"], .change(RequestID("one"))).id == first.id)
+        #expect(shop.fleet.words.dropFirst(3) == ["changed db/a db/b"])
+        #expect(try await shop.pausedHours(of: "db/b") == [1, 2])
+        #expect(try await shop.pausedHours(of: "web") == [])
+        #expect(try await shop.silences() == ["db/*"])
+        #expect(try await shop.addWindow(["*"], .trial).starts == 2)
+    }
+
+    @Test func `leaves nothing behind when it is refused`() async throws {
+        try await shop.make("tick", ["shell": "true", "schedule": "@every 1s"])
+        for _ in 0..<Job.plannedPauseLimit {
+            try await shop.addWindow(["web"]) { $0.silencesAlerts = false }
+        }
+        let cases: [(String, (inout WindowRequest) -> Void)] = [
+            ("write 1 to 50 names", { $0.jobs = [] }),
+            ("No job is called d*b", { $0.jobs.append("d*b") }),
+            ("needs an end after", { $0.until = Workshop.hour(1) }),
+            ("at most 28 days", { $0.until = Workshop.hour(700) }),
+            ("7200 starts", { $0.jobs.append("tick") }),
+            ("planned pauses already", { $0.jobs.append("web") }),
+            ("old1", { [shop] _ in shop.fleet.outdated.withLock { $0 = [NodeName("old1")] } }),
+        ]
+        for (words, change) in cases {
+            let problem = await #expect(throws: Problem.self) {
+                try await shop.addWindow(["db/*"], change: change)
+            }
+            #expect(problem?.detail.contains(words) == true, "\(problem?.detail ?? words)")
+        }
+        #expect(try await shop.pausedHours(of: "db/a") == [])
+        #expect(try await shop.silences() == [])
+    }
+
+    @Test func `keeps an edit that comes in between`() async throws {
+        shop.clock.interrupt { [shop] in
+            _ = try? await shop.operations.pause("web", reason: "hold", as: .editor)
+        }
+        try await shop.addWindow()
+        #expect(try await shop.pause(of: "web")?.reason == "hold")
+        #expect(try await shop.pausedHours(of: "db/a") == [1, 2])
+    }
+
+    @Test(arguments: [0, 1])
+    func `is taken back without another pause of the same reason`(at hour: Int) async throws {
+        let window = try await shop.addWindow { $0.catchesUp = hour == 0 }
+        try await shop.move(to: hour)
+        _ = try await shop.operations.pause("web", reason: "disk", as: .editor)
+        await #expect(throws: Problem.self) {
+            try await shop.operations.endWindow(window.id, as: .stranger)
+        }
+        _ = try await shop.operations.endWindow(window.id, as: .editor)
+        #expect(try await shop.pausedHours(of: "db/a") == [])
+        #expect(try await shop.pause(of: "web")?.reason == "disk")
+        #expect(try await shop.silences() == [])
+        #expect(try await shop.windows() == [])
+    }
+
+    @Test func `that skips is forgotten at its end`() async throws {
+        try await shop.addWindow { $0.catchesUp = false }
+        try await shop.move(to: 3, skipping: ["web"])
+        #expect(try await shop.catchUp() == [])
+        #expect(try await shop.store.ledger(under: LedgerKind.window.prefix).isEmpty)
+    }
+}
+
+@Suite struct `The catch-up of a window` {
+    private let shop: Workshop
+
+    init() async throws {
+        shop = try Workshop(storeFollowsClock: true)
+        try await shop.make("sync")
+    }
+
+    @Test func `waits for its end and for the skips, and runs each instant once`() async throws {
+        try await shop.addWindow()
+        try await shop.move(to: 2)
+        #expect(try await shop.catchUp() == [])
+        try await shop.move(to: 3)
+        #expect(try await shop.catchUp() == [])
+        #expect(try await shop.windows().map(\.behind) == [["sync"]])
+        let before = try await shop.store.ledger(under: LedgerKind.window.prefix)
+        try await shop.skipUntilNow("sync")
+        #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
+        #expect(try await shop.windows() == [])
+
+        // As if the node had died before it could say so, and somebody had cancelled the rest.
+        try await shop.pass(.succeeded)
+        for start in await shop.waiting() {
+            _ = try await shop.store.cancel(start.id, of: start.key.job)
+        }
+        try await shop.store.post(before.map { .put($0.key, $0.value) })
+        #expect(try await shop.catchUp() == [])
+    }
+
+    @Test func `begins when the window is ended early`() async throws {
+        let window = try await shop.addWindow()
+        try await shop.move(to: 1)
+        #expect(try await shop.operations.endWindow(window.id, as: .editor).state == .catchingUp)
+        try await shop.skipUntilNow("sync")
+        #expect(try await shop.catchUp() == ["sync 1"])
+    }
+
+    @Test func `can be given up`() async throws {
+        let window = try await shop.addWindow()
+        try await shop.move(to: 3, skipping: ["sync"])
+        _ = try await shop.operations.endWindow(window.id, as: .editor)
+        #expect(try await shop.catchUp() == [])
+    }
+
+    @Test func `leaves out jobs that came later, were let out, or are on hold`() async throws {
+        try await shop.make("held")
+        try await shop.addWindow()
+        try await shop.move(to: 0)
+        try await shop.make("later")
+        _ = try await shop.operations.pause("later", until: Workshop.hour(3), as: .editor)
+        _ = try await shop.operations.cancelPlannedPauses(of: "sync", as: .editor)
+        try await shop.move(to: 3, skipping: ["sync", "later", "held"])
+        _ = try await shop.operations.pause("held", as: .editor)
+        #expect(try await shop.catchUp() == [])
+        #expect(try await shop.windows() == [])
+    }
+
+    @Test func `goes on with a chain that was cut, once no other pause holds it`() async throws {
+        try await shop.make("load", ["shell": "true", "after": "sync"])
+        try await shop.addWindow(["load"])
+        try await shop.move(to: 2)
+        _ = try await shop.operations.start("sync", as: .editor)
+        try await shop.pass(.succeeded)
+        _ = try await shop.operations.pause("load", until: Workshop.hour(4), as: .editor)
+        try await shop.move(to: 3)
+        #expect(try await shop.catchUp() == [])
+        try await shop.move(to: 4)
+        #expect(try await shop.catchUp() == ["load 2"])
+    }
+
+    @Test func `has a job wait until its precondition is caught up`() async throws {
+        try await shop.make("pay", ["shell": "true", "schedule": "30 2 * * *", "after": "sync"])
+        try await shop.addWindow()
+        try await shop.move(to: 3, skipping: ["sync", "pay"])
+        #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
+        try await shop.pass(.succeeded)
+        #expect(try await shop.catchUp() == ["sync 2"])
+        try await shop.pass(.succeeded)
+        #expect(try await shop.catchUp() == ["pay 2"])
+    }
+}
