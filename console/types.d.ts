@@ -24,8 +24,8 @@ declare namespace API {
   interface Agenda {
     /** At most 1,000, by their first start; those with none last. */
     items: Array<AgendaJob>;
-    /** All pauses with an end to come, also beyond the stretch. */
-    windows: Array<AgendaWindow>;
+    /** All with an end to come, but for those of windows. */
+    pauses: Array<AgendaSharedPause>;
     /** False if something is left out for want of time or room. */
     complete: boolean;
   }
@@ -45,7 +45,7 @@ declare namespace API {
     /** The jobs that run after it if all succeeds. */
     followers: Array<string>;
   }
-  interface AgendaWindow {
+  interface AgendaSharedPause {
     /** When it begins, or has begun for the first of them. */
     from: string;
     /** When it ends. */
@@ -818,6 +818,10 @@ declare namespace API {
     claimed: string;
     /** From start to end. */
     duration_ms: number | null;
+    /** Of a part: when it was due. */
+    instant?: string;
+    /** Of a part: which one. */
+    shard?: string;
   }
   interface JobPageWithJobCount {
     /** Those of this page. */
@@ -839,6 +843,8 @@ declare namespace API {
     usual_ms: number | null;
     /** Null if there are too few runs, or little has changed. */
     trend: JobStatsTrend | null;
+    /** The job has timers, whose runs are not in it. */
+    omits_timers?: boolean;
   }
   interface JobStatsEdit {
     /** The version that it has made. */
@@ -1653,6 +1659,8 @@ declare namespace API {
     reached: string | null;
     /** How many of their logs are gone, or on a node that is away. */
     unread: number;
+    /** Of how many logs only a part is kept, and was searched. */
+    partial: number;
   }
   interface RunSearchItem {
     /** The run. */
@@ -2223,6 +2231,42 @@ declare namespace API {
     /** The cursor of the next page; null at the end. */
     next: string | null;
   }
+  interface Window {
+    /** By which it is taken back; empty in a dry run. */
+    id: string;
+    /** How far it has come. */
+    state: 'planned' | 'open' | 'catching-up' | 'over';
+    /** Who has planned it. */
+    by: string;
+    /** How many it took out when it was planned. */
+    starts: number;
+    /** The ids of its silences. */
+    silences: Array<string>;
+    /** Its jobs; only when it is planned. */
+    paused?: Array<string>;
+    /** The jobs still to be caught up. */
+    behind?: Array<string>;
+    /** Why the last try at that was refused. */
+    obstacle?: Reason;
+    /** Names; a last `*` stands for any rest. */
+    jobs: Array<string>;
+    /** When it begins, within a year; now by default. */
+    from?: string;
+    /** When it ends; what is due then starts. */
+    until: string;
+    /** Why. */
+    reason?: string;
+    /** Run afterwards what it has taken out. */
+    catch_up?: boolean;
+    /** Also silence the jobs and nodes that fit `jobs`. */
+    silence?: boolean;
+  }
+  interface WindowPage {
+    /** Those of this page. */
+    items: Array<Window>;
+    /** The cursor of the next page; null at the end. */
+    next: string | null;
+  }
   interface Worker {
     /** A worker, an executor of XXL-JOB, or a host that is drained. */
     kind: 'worker' | 'executor' | 'drain';
@@ -2240,6 +2284,10 @@ declare namespace API {
     handlers?: Array<string>;
     /** Those that a worker has under way. */
     runs?: Array<string>;
+    /** How many it can have at once, if it says so. */
+    slots?: number;
+    /** Whether its application is paused. */
+    app_paused?: boolean;
     /** When it was heard last. */
     seen?: string;
   }

@@ -142,10 +142,12 @@ extension Workshop {
         try await operations.setTenant(["quotas": ["jobs": 9]], as: admin)
         let now = workshop.clock.now
         let times = #""seen":"\#(now)","heard":"\#(now)""#
-        let value = #"{"tenant":"acme",\#(times),"until":"2030-01-01T00:00:00Z"}"#
+        let end = #""until":"2030-01-01T00:00:00Z""#
+        let value = #"{"tenant":"acme",\#(times),\#(end),"plan":{"jobs":[],\#(end)}}"#
         let prefix =
             switch limit {
             case .silences: MessageKeys.silences
+            case .windows: LedgerKind.window.key("acme ")
             case .drains: AppRegistry.drainKey("acme")
             case .executors: "local/executor/acme other "
             case .apps: LedgerKind.workerSets.key("acme ")
@@ -157,6 +159,12 @@ extension Workshop {
             switch limit {
             case .silences:
                 _ = try await operations.silence(name, for: .seconds(60), reason: "", as: caller)
+            case .windows:
+                _ = try await operations.addJob(name, ["shell": "true"], as: caller)
+                var request = WindowRequest()
+                request.jobs = [name]
+                request.until = now.advanced(by: .seconds(60))
+                _ = try await operations.addWindow(request, as: caller)
             case .drains: try await operations.setDrained(true, host: name, as: caller)
             case .apps:
                 _ = try await operations.declare(

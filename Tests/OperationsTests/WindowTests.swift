@@ -80,6 +80,9 @@ extension Workshop {
 
     @Test func `leaves nothing behind when it is refused`() async throws {
         try await shop.make("tick", ["shell": "true", "schedule": "@every 1s"])
+        try await shop.make("tock", ["shell": "true", "after": "tick"])
+        try await shop.make("gate", ["approval": ["by": ["ada"]]])
+        try await shop.make("ship", ["shell": "true", "after": "gate"])
         for _ in 0..<Job.plannedPauseLimit {
             try await shop.addWindow(["web"]) { $0.silencesAlerts = false }
         }
@@ -89,6 +92,8 @@ extension Workshop {
             ("needs an end after", { $0.until = Workshop.hour(1) }),
             ("at most 28 days", { $0.until = Workshop.hour(700) }),
             ("7200 starts", { $0.jobs.append("tick") }),
+            ("stop at tock 7200 times", { $0.jobs.append("tock") }),
+            ("only ada", { $0.jobs.append("ship") }),
             ("planned pauses already", { $0.jobs.append("web") }),
             ("old1", { [shop] _ in shop.fleet.outdated.withLock { $0 = [NodeName("old1")] } }),
         ]
@@ -167,6 +172,8 @@ extension Workshop {
         let window = try await shop.addWindow()
         try await shop.move(to: 1)
         #expect(try await shop.operations.endWindow(window.id, as: .editor).state == .catchingUp)
+        // As after a lost answer.
+        _ = try await shop.operations.endWindow(window.id, as: .editor)
         try await shop.skipUntilNow("sync")
         #expect(try await shop.catchUp() == ["sync 1"])
     }
@@ -174,7 +181,7 @@ extension Workshop {
     @Test func `can be given up`() async throws {
         let window = try await shop.addWindow()
         try await shop.move(to: 3, skipping: ["sync"])
-        _ = try await shop.operations.endWindow(window.id, as: .editor)
+        _ = try await shop.operations.endWindow(window.id, givingUp: true, as: .editor)
         #expect(try await shop.catchUp() == [])
     }
 
@@ -202,6 +209,55 @@ extension Workshop {
         #expect(try await shop.catchUp() == [])
         try await shop.move(to: 4)
         #expect(try await shop.catchUp() == ["load 2"])
+    }
+
+    @Test func `leaves out what another pause was to skip`() async throws {
+        _ = try await shop.operations.pause(
+            "sync",
+            from: Workshop.hour(2),
+            until: Workshop.hour(3),
+            as: .editor
+        )
+        #expect(try await shop.addWindow { $0.until = Workshop.hour(4) }.starts == 2)
+        try await shop.move(to: 4, skipping: ["sync"])
+        #expect(try await shop.catchUp() == ["sync 1", "sync 3"])
+    }
+
+    @Test func `sends nothing into a chain of which a later job is still paused`() async throws {
+        try await shop.make("load", ["shell": "true", "after": "sync"])
+        try await shop.addWindow(["sync"])
+        _ = try await shop.operations.pause("load", until: Workshop.hour(4), as: .editor)
+        try await shop.move(to: 3, skipping: ["sync"])
+        #expect(try await shop.catchUp() == [])
+        try await shop.move(to: 4)
+        #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
+    }
+
+    @Test(arguments: [2, 3]) func `is left to a person after a restore`(at hour: Int) async throws {
+        try await shop.addWindow()
+        try await shop.move(to: hour, skipping: hour == 3 ? ["sync"] : [])
+        _ = try await shop.store.acceptHistory()
+        try await shop.move(to: 3)
+        #expect(try await shop.catchUp() == [])
+        #expect(try await shop.windows().map(\.obstacle?.code) == ["window-in-doubt"])
+        let wish = BackfillWish(from: Workshop.hour(1), to: Workshop.hour(2), isAgain: true)
+        _ = try await shop.operations.backfill("sync", wish, as: .editor)
+        #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
+        #expect(try await shop.windows() == [])
+    }
+
+    @Test func `says that a serial chain has lost the data of a cut instant`() async throws {
+        try await shop.make("fetch", ["shell": "true", "serial": true])
+        try await shop.make("load", ["shell": "true", "after": "fetch"])
+        try await shop.addWindow(["load"])
+        for hour in 1...2 {
+            try await shop.move(to: hour)
+            _ = try await shop.operations.start("fetch", as: .editor)
+            try await shop.pass(.succeeded)
+        }
+        try await shop.move(to: 3)
+        #expect(try await shop.catchUp() == ["load 2"])
+        #expect(try await shop.windows().map(\.obstacle?.code) == [SteeredView.overtakenCode])
     }
 
     @Test func `has a job wait until its precondition is caught up`() async throws {

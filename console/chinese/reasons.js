@@ -1135,4 +1135,6 @@ export default {
   'window-too-long': '维护窗口最长 {days} 天；更久请暂停任务',
   'window-too-large': ['存储无法一次修改这么多任务，因此没有安排任何内容。', '请安排多个窗口，每个包含一部分任务'],
   'window-too-many-starts': ['{job} 将有 {count} 次启动需要补跑，最多只能补跑 {limit} 次。', '请为该任务单独安排一个跳过启动的窗口'],
+  'window-too-many-cuts': ['任务链会在 {job} 处停下 {count} 次，事后最多只能继续 {limit} 次。', '请把它的第一个任务也放进窗口：{first}'],
+  'window-in-doubt': '无法得知 {job} 是否已经运行。如果没有：rota job backfill {job} --from {from} --to {to} --again',
 };

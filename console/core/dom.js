@@ -47,18 +47,16 @@ export function redraw() {
 
 /**
  * @param {Child[]} children
- * @returns {[string, Tree | string][]} Each with a key that says where it stands.
+ * @param {Map<string, Tree | string>} found Gets each by a key that says where it stands.
  */
-function flatten(children, path = '') {
-  return children.flatMap((child, index) => {
-    if (Array.isArray(child)) return flatten(child, `${path}${index}.`);
-    if (child === null || child === undefined || child === false || child === '') return [];
-    return [
-      typeof child === 'object'
-        ? [`${path}${child.props.key ?? index} ${child.selector}`, child]
-        : [path + index, String(child)],
-    ];
+function flatten(children, found = new Map(), path = '') {
+  children.forEach((child, index) => {
+    if (child === null || child === undefined || child === false || child === '') return;
+    if (Array.isArray(child)) flatten(child, found, `${path}${index}.`);
+    else if (typeof child === 'object') found.set(`${path}${child.props.key ?? index} ${child.selector}`, child);
+    else found.set(path + index, String(child));
   });
+  return found;
 }
 
 /**
@@ -66,7 +64,9 @@ function flatten(children, path = '') {
  * @param {Child[]} children
  */
 function fill(parent, children) {
-  const [present, wanted] = [drawn.get(parent) ?? new Map(), new Map(flatten(children))];
+  if (!children.length && !parent.firstChild) return;
+  const present = drawn.get(parent) ?? new Map();
+  const wanted = flatten(children);
   drawn.set(parent, present);
   for (const [key, { node }] of present) if (!wanted.has(key) && present.delete(key)) node.remove();
   let place = parent.firstChild;
@@ -87,7 +87,7 @@ function create(child) {
   const node = ['svg', 'path'].includes(tag)
     ? document.createElementNS('http://www.w3.org/2000/svg', tag)
     : document.createElement(tag || 'div');
-  node.classList.add(...classes);
+  if (classes.length) node.setAttribute('class', classes.join(' '));
   const { mounted } = child.props;
   if (mounted instanceof Function) queueMicrotask(() => mounted(node));
   return node;
@@ -127,12 +127,14 @@ async function handle(node, handler, event) {
   const isCommand = ['click', 'submit'].includes(event.type);
   if (isCommand && node.ariaBusy) return;
   if (isCommand) node.ariaBusy = 'true';
+  let isDrawn = false;
   try {
     const work = handler(event);
     draw();
+    isDrawn = !(work instanceof Promise);
     await work;
   } finally {
     if (isCommand) node.ariaBusy = null;
-    redraw();
+    if (!isDrawn) redraw();
   }
 }

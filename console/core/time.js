@@ -7,19 +7,37 @@ export const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
 export const clock = { zone: 'UTC', skew: 0 };
 /** @type {Record<string, Intl.DateTimeFormat>} */
 const formats = {};
+/** @type {Map<string, any>} */
+const answers = new Map();
+const ANSWERS_KEPT = 2000;
 
 export const now = () => Date.now() + clock.skew;
 /** @param {number} time */
 export const iso = time => new Date(time).toISOString();
 
 /**
+ * Asks `Intl` once for each key: a list of jobs has a thousand times, and is described anew at every key press.
+ * @template Answer
+ * @param {string} key
+ * @param {() => Answer} ask
+ * @returns {Answer}
+ */
+function remembered(key, ask) {
+  if (answers.size > ANSWERS_KEPT) answers.clear();
+  if (!answers.has(key)) answers.set(key, ask());
+  return answers.get(key);
+}
+
+/**
  * What clocks in `zone` show, as `2026-12-01 06:00:00`.
- * @param {string | number} time
+ * @param {string | number} instant
  * @throws {RangeError} For an unknown zone.
  */
-export function wall(time, zone = clock.zone) {
-  formats[zone] ??= new Intl.DateTimeFormat('sv', { timeZone: zone, dateStyle: 'short', timeStyle: 'medium' });
-  return formats[zone].format(new Date(time));
+export function wall(instant, zone = clock.zone) {
+  const time = new Date(instant).getTime();
+  return iso(time + offset(time, zone))
+    .slice(0, 19)
+    .replace('T', ' ');
 }
 
 /** @param {string | null | undefined} zone */
@@ -35,8 +53,23 @@ export function isZone(zone) {
  * Milliseconds ahead of UTC.
  * @param {number} time
  */
-export const offset = (time, zone = clock.zone) =>
-  Date.parse(`${wall(time, zone).replace(' ', 'T')}Z`) - (time - (time % 1000));
+export function offset(time, zone = clock.zone) {
+  const day = Math.floor(time / DAY) * DAY;
+  const [first, last] = remembered(`${zone} ${day}`, () => [day, day + DAY].map(edge => exactOffset(edge, zone)));
+  return first === last ? first : exactOffset(time, zone);
+}
+
+/**
+ * @param {number} time
+ * @param {string} zone
+ */
+function exactOffset(time, zone) {
+  formats[zone] ??= new Intl.DateTimeFormat('sv', { timeZone: zone, dateStyle: 'short', timeStyle: 'medium' });
+  // Somebody who types a year passes through short ones.
+  const shown = formats[zone].format(time).padStart(19, '0').replace(' ', 'T');
+  return Date.parse(`${shown}Z`) - Math.floor(time / 1000) * 1000 || 0;
+}
+
 /** @param {number} shift */
 export const offsetText = shift => (shift < 0 ? '−' : '+') + iso(Math.abs(shift)).slice(11, 16);
 
@@ -70,7 +103,7 @@ export function timeText(instant, zone = clock.zone) {
   ));
   const shift = offset(time, zone);
   return [
-    !today.startsWith(day) && format.format(new Date(day)),
+    !today.startsWith(day) && remembered(`${language} ${hasYear} ${day}`, () => format.format(new Date(day))),
     hours.replace(/:00$/, ''),
     shift !== offset(now(), zone) && offsetText(shift),
   ]

@@ -5,8 +5,9 @@ const instantKey = run => `${run.job} ${run.instant}`;
 
 /**
  * The first of the runs with each key.
- * @param {Run[]} runs
- * @param {(run: Run) => string} keyOf
+ * @template Item
+ * @param {Item[]} runs
+ * @param {(run: Item) => string} keyOf
  */
 function firstOfEach(runs, keyOf) {
   const seen = new Set();
@@ -41,3 +42,22 @@ export const lastAttempts = runs =>
  * @param {Run} run
  */
 export const retriedID = run => run.parts?.failed_run ?? run.id;
+
+/**
+ * A job's last runs with the parts of each instant as one, which leads to a part that has gone wrong. An older
+ * instant of which some parts are not among them is left out, since those may have failed.
+ * @param {Pick<Job['status'], 'runs' | 'last'>} status
+ * @returns {BriefRun[]}
+ */
+export const foldedBriefs = ({ runs, last }) =>
+  firstOfEach(runs, run => run.instant ?? run.id).flatMap(run => {
+    if (!run.shard) return [run];
+    const parts = firstOfEach(
+      runs.filter(other => other.instant === run.instant),
+      part => part.shard ?? '',
+    );
+    if (last?.parts && last.instant === run.instant)
+      return [{ ...run, id: retriedID(last), state: /** @type {BriefRun['state']} */ (last.parts.state) }];
+    const odd = parts.find(part => !['succeeded', 'skipped'].includes(part.state));
+    return odd ?? (run.shard.endsWith(`/${parts.length}`) ? run : []);
+  });

@@ -3,7 +3,7 @@
 import { deepEqual, equal, notEqual, ok } from 'node:assert/strict';
 import { test } from 'node:test';
 import { RequestKeys } from '../core/repeats.js';
-import { DAY, clock, iso } from '../core/time.js';
+import { DAY, clock, iso, wall } from '../core/time.js';
 import objects from '../editor/described-objects.js';
 import { copyOf } from '../editor/spec.js';
 import { completions, factText } from '../editor/typing.js';
@@ -11,7 +11,7 @@ import { byHour, filterOfPatterns, floorTime, isPausedAt, namedStretch } from '.
 import { CHATS, chatType, kindText, policyTexts } from '../logic/alerting.js';
 import { hostOf, ownTags, sharedFindings } from '../logic/fleet.js';
 import { commonPrefix, edgePath, followersOf, stepSpans } from '../logic/graph.js';
-import { foldedParts, lastAttempts, oneForEachInstant, retriedID } from '../logic/shards.js';
+import { foldedBriefs, foldedParts, lastAttempts, oneForEachInstant, retriedID } from '../logic/shards.js';
 import { inboxRows } from '../logic/troubles.js';
 
 test('the inbox has approvals, the cluster, jobs and what somebody has; equal last lines share a row', () => {
@@ -221,4 +221,25 @@ test('a planned pause takes out its beginning, and not its end', () => {
   const days = status => [1, 2, 3, 4].filter(day => isPausedAt(status, iso(day * DAY)));
   deepEqual(days({ planned_pauses: [{ since: iso(2 * DAY), until: iso(4 * DAY) }] }), [2, 3]);
   deepEqual([days({ paused: { until: iso(DAY) } }), days({ paused: {} }).length, days({})], [[1], 4, []]);
+});
+
+test('remembered offsets give the times that Intl does, also around a change of the clocks', () => {
+  for (const timeZone of ['Europe/Berlin', 'Australia/Lord_Howe', 'America/Santiago', 'Asia/Kathmandu']) {
+    const format = new Intl.DateTimeFormat('sv', { timeZone, dateStyle: 'short', timeStyle: 'medium' });
+    for (let time = Date.parse('2026-03-27'); time < Date.parse('2026-04-07'); time += 899_123)
+      equal(wall(time, timeZone), format.format(time));
+  }
+  equal(wall('0002-01-01T06:00:00Z', 'UTC'), '0002-01-01 06:00:00');
+});
+
+test('the parts of an instant are one bar, which is green only if all are known to be', () => {
+  const runs = ['e 9/9', 'd 2/2', 'd 1/2 failed', 'c 1/2', 'c 2/2', 'c 1/2 failed', 'plain', 'a 2/2'].map(id => {
+    const [instant, shard, state = 'succeeded'] = id.split(' ');
+    return { id, state, shard, instant: shard && instant };
+  });
+  const last = { instant: 'e', parts: { state: 'failed', failed_run: 'e 3/9' } };
+  deepEqual(
+    foldedBriefs({ runs, last }).map(({ id, state }) => `${id}: ${state}`),
+    ['e 3/9: failed', 'd 1/2 failed: failed', 'c 1/2: succeeded', 'plain: succeeded'],
+  );
 });

@@ -7,6 +7,7 @@ import { stateTerm, withStateTerm } from '../core/filter.js';
 import { Live } from '../core/live.js';
 import { choice, may } from '../core/place.js';
 import { language, t } from '../core/texts.js';
+import { foldedBriefs } from '../logic/shards.js';
 import { bulkButtons } from '../parts/actions.js';
 import {
   button,
@@ -59,7 +60,7 @@ function jobTable(jobs, chosen, filterBy) {
         ),
     ],
     [t`Labels`, job => job.spec?.labels?.map(chip), '.wide'],
-    [t`Last runs`, job => bars(job.status.runs), '.wide'],
+    [t`Last runs`, job => bars(foldedBriefs(job.status)), '.wide'],
     [
       t`Next start`,
       ({ status: { next, paused } }) =>

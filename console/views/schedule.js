@@ -19,6 +19,7 @@ import {
   namesText,
   narrow,
   primaryLink,
+  sentence,
   switcher,
   table,
   time,
@@ -117,7 +118,7 @@ const takeBack = ({ id, state, jobs, catch_up, silences }) =>
             state === 'open' && catch_up && h('p', t`What it has taken out so far is caught up now.`),
           ],
     t`Take back`,
-    () => send('DELETE', path`windows/${id}`),
+    () => send('DELETE', path`windows/${id}`, undefined, { query: { give_up: state === 'catching-up' } }),
   );
 
 /** @param {API.AgendaSharedPause} pause */
@@ -135,8 +136,9 @@ const endPause = ({ from, reason, jobs }) =>
   );
 
 /** @param {API.Window} window */
-function windowEffect({ state, jobs, behind = jobs, catch_up, silences }) {
-  if (state === 'catching-up') return t`Still to catch up: ${namesText(behind)}`;
+function windowEffect({ state, jobs, behind = jobs, obstacle, catch_up, silences }) {
+  if (state === 'catching-up')
+    return [t`Still to catch up: ${namesText(behind)}`, obstacle && h('p.held', sentence(obstacle))];
   const held = silences.length ? t`Paused and silenced: ${namesText(jobs)}` : t`Paused: ${namesText(jobs)}`;
   return catch_up ? `${held} · ${t`Catch up afterwards`}` : held;
 }

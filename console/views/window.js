@@ -84,7 +84,7 @@ const planView = ({ asked, starts, jobs, items, cut, complete }) => [
   h(
     'p.quiet',
     asked.catch_up
-      ? t`After the window each of these starts runs for its own due time, and stopped chains go on.`
+      ? t`After the window each of these starts runs for its own due time, and stopped chains go on. A regular start that meets such a run may be skipped.`
       : t`The starts are skipped.`,
     ' ',
     t`Runs under way go on, and a chain stops at a paused job. Timers wait.`,

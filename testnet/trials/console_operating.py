@@ -242,6 +242,8 @@ def repair_a_chain_from_its_middle(tab: Tab, team: Tenant) -> None:
         "etl/report": {"after": "etl/load", "shell": "true"},
     })
     team.finish("etl/extract")
+    tab.open(team.page("jobs?filter=load"))
+    expect(tab.page.locator(".bars .mark")).to_have_class(["mark bad"])
     tab.open(team.page("runs?job=etl/load"))
     expect(tab.page.locator("tbody tr")).to_have_count(1)
     tab.press("1 of 3 parts failed", "link")

@@ -2,6 +2,7 @@
 
 internal import API
 internal import CommandTable
+internal import Manifests
 internal import Vocabulary
 
 /// The commands under `rota window`.
@@ -20,6 +21,7 @@ enum Windows {
         "no-alerts",
         "Also silence the jobs and nodes that fit"
     )
+    private static let giveUp = Option.flag("give-up", "Catch up no further jobs")
     private static let plan = Option.flag("plan", "Only say what it would take out")
 
     static let commands: [Command] = [
@@ -41,7 +43,7 @@ enum Windows {
             "window rm",
             "Take a window back, or end it now",
             arguments: [id],
-            options: [RotaTable.confirmed],
+            options: [giveUp, RotaTable.confirmed],
             examples: [Example("rota window rm 5be0c1d2a7", "")]
         ),
     ]
@@ -62,7 +64,7 @@ enum Windows {
         facts.add("by", window.author)
         for silence in window.silences { facts.add("silence", silence) }
         facts.add("behind", window.behind?.joined(separator: ", "))
-        facts.add("obstacle", window.obstacle)
+        facts.add("obstacle", window.obstacle?.text)
         session.print(window.value, as: window.title, facts: facts)
         return .done
     }
@@ -98,19 +100,17 @@ enum Windows {
 
     static func remove(_ session: Session) async throws(Failure) -> ExitCode {
         let window = try await named(session)
-        let (question, done) =
+        let question =
             switch window.state.known {
-            case .open where window.plan.catchesUp: ("End and catch up", "ended; it catches up")
-            case .open: ("End", "ended")
-            case .catchingUp: ("Stop catching up", "catches up no further jobs")
-            case .planned, .over, nil: ("Delete", "deleted")
+            case .open, .catchingUp: window.plan.catchesUp ? "End and catch up" : "End"
+            case .planned, .over, nil: "Delete"
             }
-        try session.confirm("\(question) \(window.title)")
-        session.report(
-            window.title,
-            done,
-            try await session.api.change(Endpoints.endWindow(window.id))
-        )
+        let query = WindowEndQuery { $0.givesUp = session.invocation.has(giveUp) }
+        try session.confirm("\(query.givesUp ? "Give up" : question) \(window.title)")
+        let change = try await session.api.change(Endpoints.endWindow(window.id, query: query))
+        let goesOn = change.answer.state == .catchingUp
+        session.report(window.title, goesOn ? "has ended, and catches up" : "deleted", change)
+        if goesOn { session.note("To stop that: rota window rm \(window.id) --give-up") }
         return .done
     }
 
@@ -126,7 +126,9 @@ enum Windows {
     private static func columns(_ time: @escaping TimeText.Writing) -> [ListColumn<WindowView>] {
         [
             ListColumn(.fixed("WINDOW")) { $0.id },
-            ListColumn(.fixed("STATE").of(WindowView.State.words)) { $0.state.text },
+            ListColumn(.fixed("STATE").of(WindowView.State.allCases.map(\.rawValue))) {
+                $0.state.text
+            },
             ListColumn(.fixed("FROM")) { $0.plan.from.map(time) },
             ListColumn(.fixed("UNTIL")) { time($0.plan.until) },
             ListColumn(.fixed("STARTS")) { $0.plan.catchesUp ? "catch up" : "skip" },

@@ -127,9 +127,7 @@ extension Operations {
         guard let since = near.map(\.orderedAt).min() else { return moved }
         let least = try await leastRetention(of: job, since: since, keeping: keep)
         let count = near.map { $0.keptRuns(under: least) }.max() ?? 0
-        let acceptance = try await ask { store async throws(StoreError) in
-            Acceptance(try await store.ledger(Acceptance.key)).at
-        }
+        let acceptance = try await acceptedAt()
         let claims: [Instant] = try await ask { store async throws(StoreError) in
             var filter = RunFilter()
             filter.job = job.uid
@@ -142,6 +140,13 @@ extension Operations {
                 || $0.mayBePruned(under: least, claims: claims, at: clock.now)
         }
         return moved + lost.map(\.instants)
+    }
+
+    /// When the store was last restored or accepted; the start of time if never.
+    func acceptedAt() async throws(Problem) -> Instant {
+        try await ask { store async throws(StoreError) in
+            Acceptance(try await store.ledger(Acceptance.key)).at
+        }
     }
 
     /// The same for a repetition of the request.

@@ -20,8 +20,10 @@ package final class CheckReasons: Catalogue {
     package let lacksZone = Sentence<Reason>("check-lacks-zone", "it {what}")
     package let runnerLags = Sentence<String?, Bool>(
         "check-runner-lags",
-        "its runner [[still goes by {path}||is of an older release]] until nothing runs"
-            + "[[{refuses}; new runs fail here, since it would not keep tenants apart]]"
+        """
+        its runner [[still goes by {path}||is of an older release]] until nothing runs\
+        [[{refuses}; new runs fail here, since it would not keep tenants apart]]
+        """
     )
     package let noServeLine = Sentence<String>(
         "check-no-serve-line",

@@ -20,7 +20,11 @@ struct WindowRoutes: Sendable {
                 )
             },
             Route(Endpoints.endWindow, .to(.resumeJob)) { request async throws(Problem) in
-                try await master.operations.endWindow(request.path, as: master.caller(request.call))
+                try await master.operations.endWindow(
+                    request.path,
+                    givingUp: request.query.givesUp,
+                    as: master.caller(request.call)
+                )
             },
         ]
     }

@@ -29,6 +29,32 @@ extension Operations {
         }
     }
 
+    /// Refuses, when a window is planned, what could not be caught up after it.
+    func demandCatchUp(
+        of starts: Int,
+        _ record: ObjectRecord,
+        _ job: Job,
+        after window: MaintenanceWindow,
+        _ caller: Caller
+    ) async throws(Problem) {
+        let name = record.key.name
+        guard starts <= BackfillWish.unasked else {
+            throw Refusals.windows.tooManyStarts(name, starts, BackfillWish.unasked)
+        }
+        if starts > 0 { try await demandApprover(before: [record], caller) }
+        // Otherwise the chain stops earlier.
+        guard job.spec.isFollower, !job.spec.flow.after.keys.allSatisfy(window.names),
+            let first = try await editor.graph(around: name, tenant: window.tenant).firsts[name],
+            !window.names(first)
+        else { return }
+        try await demandApprover(before: [record], caller)
+        let head = try await editor.job(first, tenant: window.tenant)
+        let cuts = window.countStarts(in: await timeline(of: head.record, head.job))
+        guard cuts <= MaintenanceWindow.cutLimit else {
+            throw Refusals.windows.tooManyCuts(name, cuts, MaintenanceWindow.cutLimit, first)
+        }
+    }
+
     /// Answers the window with the jobs that are still behind; `nil` if none is.
     private func catchUp(_ window: MaintenanceWindow) async throws(Problem) -> MaintenanceWindow? {
         let names = if let behind = window.behind { behind } else { try await jobNames(of: window) }
@@ -46,7 +72,8 @@ extension Operations {
                         behind.remove(name)
                         continue
                     }
-                    guard job.spec.isFollower == wantsFollowers, !job.isPaused(at: clock.now) else {
+                    guard job.spec.isFollower == wantsFollowers, try await !awaitsPause(record, job)
+                    else {
                         continue
                     }
                     if wantsFollowers {
@@ -58,7 +85,7 @@ extension Operations {
                     }
                     behind.remove(name)
                 } catch {
-                    rest.obstacle = error.detail
+                    rest.obstacle = error.reason
                 }
             }
         }
@@ -84,14 +111,26 @@ extension Operations {
         in window: MaintenanceWindow,
         _ caller: Caller
     ) async throws(Problem) {
-        for instant in try await instants(of: job.uid, cutIn: window.span) {
-            do throws(Problem) {
-                _ = try await retryChain(from: job.key.name, at: instant, as: caller)
-            } catch {
-                // Its data is gone, and only a person can say that the jobs before may run again.
-                guard error.reason.code == SteeredView.overtakenCode else { throw error }
+        var overtaken: Problem?
+        for span in window.spans(of: job.key.name) {
+            for instant in try await instants(of: job.uid, cutIn: span) {
+                do throws(Problem) {
+                    _ = try await retryChain(from: job.key.name, at: instant, as: caller)
+                } catch {
+                    // That takes a person, but a later instant may still have its data.
+                    guard error.reason.code == SteeredView.overtakenCode else { throw error }
+                    overtaken = error
+                }
             }
         }
+        if let overtaken { throw overtaken }
+    }
+
+    /// Whether the job or one that follows it has a pause that will end, and would cut its chain.
+    private func awaitsPause(_ record: ObjectRecord, _ job: Job) async throws(Problem) -> Bool {
+        let jobs: [Job?] =
+            job.links.followers.isEmpty ? [job] : try await chain(of: record).map(\.job)
+        return jobs.contains { $0?.pause(at: clock.now)?.until != nil }
     }
 
     /// Whether all jobs before it have been through the window's instants, by which it is judged.
@@ -132,12 +171,22 @@ extension Operations {
         after window: MaintenanceWindow,
         _ caller: Caller
     ) async throws(Problem) -> Bool {
-        guard let wish = window.backfill(in: await timeline(of: record, job)) else { return true }
         let name = record.key.name
-        let plan = try await backfill(name, wish, as: caller, .trial)
-        guard !plan.items.contains(where: { $0.verdict == .isToCome }) else { return false }
-        let id = RequestID("window \(window.id) \(record.uid)")
-        _ = try await backfill(name, wish, as: caller, .change(id))
+        let wishes = window.backfills(of: name, along: await timeline(of: record, job))
+        for wish in wishes {
+            let verdicts = try await backfill(name, wish, as: caller, .trial).items.map(\.verdict)
+            guard !verdicts.contains(.isToCome) else { return false }
+            // The cluster of a backup may have caught up after it was made.
+            let mayBeDone =
+                try await acceptedAt() >= window.plan.until && verdicts.contains(.starts)
+            guard !mayBeDone, !verdicts.contains(.isUnknown) else {
+                throw Refusals.windows.inDoubt(name, wish.from, wish.to)
+            }
+        }
+        for (number, wish) in wishes.enumerated() {
+            let id = RequestID("window \(window.id) \(record.uid) \(number)")
+            _ = try await backfill(name, wish, as: caller, .change(id))
+        }
         return true
     }
 }

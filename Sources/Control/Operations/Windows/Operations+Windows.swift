@@ -55,21 +55,25 @@ extension Operations {
 
     /// Ends the pauses and silences of a window, and no others.
     ///
-    /// One that is open still catches up, if it was to; one that is catching up gives that up. It
-    /// stays listed until all is done, so after a failure a second call does the rest.
-    package func endWindow(_ id: String, as caller: Caller) async throws(Problem) -> WindowView {
+    /// One that has begun still catches up, if it was to, unless the caller is `givingUp`. It stays
+    /// listed until all is done, so after a failure a second call does the rest.
+    package func endWindow(
+        _ id: String,
+        givingUp: Bool = false,
+        as caller: Caller
+    ) async throws(Problem) -> WindowView {
         try caller.demand(.resumeJob)
         guard var window = try await windows(in: caller.tenant).first(where: { $0.id == id }) else {
             throw .noSuch("window", id.cut(to: 40).plain)
         }
-        let wasOver = window.plan.until <= clock.now
+        guard givingUp || clock.now < window.plan.until else { return window.view(at: clock.now) }
         let names = try await jobNames(of: window)
         for start in stride(from: 0, to: names.count, by: 500) {
             try await release(names[start...].prefix(500), from: window, as: caller)
         }
         let now = clock.now
         let ends = window.silences.map { LedgerWrite.remove(Silence.key($0)) }
-        window.plan.catchesUp = window.plan.catchesUp && !wasOver && window.span.lowerBound <= now
+        window.plan.catchesUp = window.plan.catchesUp && !givingUp && window.span.lowerBound <= now
         window.plan.until = min(window.plan.until, now)
         window.silences = []
         let rest = window.plan.catchesUp ? window.write : .remove(window.key)
@@ -104,11 +108,9 @@ extension Operations {
         for record in records {
             let job = try Editor.decode(record)
             let starts = job.isPing ? 0 : window.countStarts(in: await timeline(of: record, job))
-            guard !window.plan.catchesUp || starts <= BackfillWish.unasked else {
-                throw Refusals.windows.tooManyStarts(record.key.name, starts, BackfillWish.unasked)
-            }
-            if window.plan.catchesUp, starts > 0 {
-                try await demandApprover(before: [record], caller)
+            if window.plan.catchesUp {
+                try await demandCatchUp(of: starts, record, job, after: window, caller)
+                window.noteOverlaps(of: record.key.name, job)
             }
             window.starts += starts
             window.youngest = max(window.youngest, record.createdAt)

@@ -28,10 +28,24 @@ package final class WindowRefusals: Catalogue {
         "The store cannot change so many jobs at once, so nothing was planned.",
         hint: "Plan several windows, each for some of the jobs"
     )
+    package let tooManyCuts = Refusal<String, Int, Int, String>(
+        "window-too-many-cuts",
+        .conflict,
+        "The chain would stop at {job} {count} times, and at most {limit} go on afterwards.",
+        hint: "Put its first job into the window too: {first}"
+    )
+    package let inDoubt = Refusal<String, Instant, Instant>(
+        "window-in-doubt",
+        .conflict,
+        """
+        Nobody knows whether {job} has run. If it has not: \
+        rota job backfill {job} --from {from} --to {to} --again
+        """
+    )
     package let tooManyStarts = Refusal<String, Int, Int>(
         "window-too-many-starts",
         .conflict,
-        "{job} would have {count} starts to catch up, and at most {limit} are.",
-        hint: "Give that job a window of its own, which skips them"
+        "{job} would have {count} starts to catch up, and the limit is {limit}.",
+        hint: "First give that job a window of its own, which skips them"
     )
 }

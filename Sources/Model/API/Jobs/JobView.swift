@@ -77,6 +77,8 @@ extension JobView {
         package var state = Word<RunState>(text: "")
         package var claimed = Instant.epoch
         package var durationMilliseconds: Int64?
+        package var instant: Instant?
+        package var shard: String?
 
         package init() {}
 
@@ -85,6 +87,9 @@ extension JobView {
             state = run.state
             claimed = run.claimed
             durationMilliseconds = run.durationMilliseconds
+            guard run.shard != Shard.whole.description else { return }
+            instant = run.instant
+            shard = run.shard
         }
 
         package static let table = FieldTable<Self>([
@@ -92,6 +97,8 @@ extension JobView {
             .always("state", \.state, "What has become of it.", as: "failed"),
             .always("claimed", \.claimed, "When it was started."),
             .always("duration_ms", \.durationMilliseconds, "From start to end.", as: 1_250),
+            .optional("instant", \.instant, "Of a part: when it was due."),
+            .optional("shard", \.shard, "Of a part: which one.", as: "2/4"),
         ])
     }
 }

@@ -15,7 +15,7 @@ extension Endpoints {
         "Plans a maintenance window, for all its jobs or for none",
         statuses: [201]
     )
-    package static let endWindow = Endpoint<String, Nothing, Nothing, WindowView>(
+    package static let endWindow = Endpoint<String, WindowEndQuery, Nothing, WindowView>(
         .delete,
         "/v1/windows/{id}",
         "Takes a window back, or ends it now"
@@ -24,6 +24,21 @@ extension Endpoints {
 
 /// A page of windows.
 package typealias WindowListing = Listing<WindowView, Nothing>
+
+/// What is to become of a window's catch-up.
+package struct WindowEndQuery: Payload {
+    package var givesUp = false
+
+    package init() {}
+
+    package static let table = FieldTable<Self>([
+        .standard(
+            "give_up",
+            \.givesUp,
+            "Catch up no further jobs; backfills that have begun go on."
+        )
+    ])
+}
 
 /// A window as somebody plans it.
 package struct WindowRequest: Payload {
@@ -63,7 +78,7 @@ package struct WindowView: Payload {
     package var silences: [String] = []
     package var paused: [String]?
     package var behind: [String]?
-    package var obstacle: String?
+    package var obstacle: Reason?
 
     package init() {}
 
@@ -76,7 +91,7 @@ package struct WindowView: Payload {
             .always("silences", \.silences, "The ids of its silences.", as: ["adfedd18d0"]),
             .optional("paused", \.paused, "Its jobs; only when it is planned.", as: ["db/dump"]),
             .optional("behind", \.behind, "The jobs still to be caught up.", as: ["db/dump"]),
-            .optional("obstacle", \.obstacle, "Why the last try at that was refused.", as: ""),
+            .optional("obstacle", \.obstacle, "Why the last try at that was refused."),
         ],
         .fields(of: \.plan)
     )

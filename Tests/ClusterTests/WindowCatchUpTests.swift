@@ -16,7 +16,7 @@ import Testing
         try await cluster.output(of: "window add tick --from \(due[0]) --for 3s --catch-up")
         await cluster.crash("m1")
         func counts() -> [Int] { due.map { cluster.read("ran").ranges(of: $0.dropLast()).count } }
-        try await eventually("all have run", within: .seconds(90)) { !counts().contains(0) }
+        await eventually("all have run", within: .seconds(90)) { !counts().contains(0) }
 
         try await cluster.start("m1")
         try await eventually("it is forgotten") {
