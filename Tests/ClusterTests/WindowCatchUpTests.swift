@@ -8,10 +8,11 @@ import Testing
         let cluster = try await TestCluster(nodes: 2, store: store)
         let jobs = """
             - {name: tick, spec: {schedule: '* * * * * *', overlap: allow(20), shell: 'true'}}
-            - {name: note, spec: {after: tick, shell: 'echo $ROTA_SCHEDULED_AT >>\(cluster.path("ran"))'}}
+            - name: note
+              spec: {after: tick, shell: 'echo $ROTA_SCHEDULED_AT >>\(cluster.path("ran"))'}
             """
         try await cluster.output(of: "apply --yes -f -", input: jobs)
-        let first = Date(timeIntervalSince1970: Date.now.timeIntervalSince1970.rounded() + 8)
+        let first = Date(timeIntervalSince1970: Date.now.timeIntervalSince1970.rounded() + 15)
         let due = (0..<3).map { first.addingTimeInterval(Double($0)).ISO8601Format() }
         try await cluster.output(of: "window add tick --from \(due[0]) --for 3s --catch-up")
         await cluster.crash("m1")

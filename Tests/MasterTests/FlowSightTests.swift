@@ -16,8 +16,9 @@ import Vocabulary
         return try await TestRuns(desk.yard, boot: BootIdentity.current)
     }
 
-    @Test func `is a grid that agrees with each instant's graph`() async throws {
-        try await Desk.with { desk in
+    @Test(arguments: YardStore.all)
+    func `is a grid that agrees with each instant's graph`(_ store: YardStore) async throws {
+        try await Desk.with(store) { desk in
             let node = try await chain(at: desk)
             #expect(try await desk.get("jobs/sum/grid")["instants"] == [])
             for ends in [[RunState.failed], [.succeeded, .failed, .succeeded], [.succeeded]] {
@@ -38,8 +39,9 @@ import Vocabulary
         }
     }
 
-    @Test func `counts the jobs that a failure has kept from running`() async throws {
-        try await Desk.with { desk in
+    @Test(arguments: YardStore.all)
+    func `counts the jobs that a failure has kept from running`(_ store: YardStore) async throws {
+        try await Desk.with(store) { desk in
             let node = try await chain(at: desk)
             try await node.finish(node.start(desk.get("jobs/load")), as: .failed)
             let item = try await desk.get("attention")["items"]?.array?.first {
@@ -49,8 +51,9 @@ import Vocabulary
         }
     }
 
-    @Test func `has the question that waits for a person`() async throws {
-        try await Desk.with { desk in
+    @Test(arguments: YardStore.all)
+    func `has the question that waits for a person`(_ store: YardStore) async throws {
+        try await Desk.with(store) { desk in
             try await desk.save("job", "ask", ["description": "Ship?", "approval": [:]])
             try await desk.runs(1, of: "ask", ending: nil)
             let incidents = try await desk.get("incidents")["items"]?.array
@@ -65,8 +68,11 @@ import Vocabulary
 }
 
 @Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `The use of a pool` {
-    @Test func `names those who wait in the order in which they get a place`() async throws {
-        try await Desk.with { desk in
+    @Test(arguments: YardStore.all)
+    func `names those who wait in the order in which they get a place`(
+        _ store: YardStore
+    ) async throws {
+        try await Desk.with(store) { desk in
             let node = try await TestRuns(desk.yard, boot: BootIdentity.current)
             for tenant in ["default", "shop"] {
                 try await desk.save("pool", "db", ["limit": 1], in: tenant)

@@ -18,6 +18,11 @@ struct TestRuns {
     init(_ yard: ClusterYard, boot: String = "b") async throws {
         self.yard = yard
         let node = NodeIdentity(name: NodeName("n9"), bootID: boot, processID: 1, address: "")
+        // Only SQLite sees that the last one's process is gone.
+        for last in try await yard.store.sessions()
+        where last.node.name == node.name && last.isLive && !last.isGone {
+            try await yard.store.closeSession(last.id)
+        }
         session = try await yard.store.openSession(node, term: .seconds(600))
     }
 

@@ -87,6 +87,7 @@ final class Workshop: Sendable {
             subject: .instants(from: from, to: clock.now, runs: [], skips: [skip])
         )
         let outcomes = try await store.claim(session, id: .random, items: [item])
+        try await store.closeSession(session)
         guard case .won? = outcomes.first else { throw Unclaimed(outcomes: outcomes) }
     }
 

@@ -8,6 +8,7 @@ import itertools
 import re
 import sys
 import traceback
+from datetime import datetime, timedelta, timezone
 
 import console_operating
 import showcase
@@ -96,6 +97,8 @@ def hostile_and_long_texts(tab, cluster):
     specs |= {"template": {"title": text}, "policy": {"when": "failed", "channel": name, "owner": text}}
     cluster.ask("POST", "apply", {"items": [{"kind": kind, "name": name, "spec": spec} for kind, spec in specs.items()]})
     message = cluster.ask("POST", "messages", {"channel": name, "title": text, "text": text}, wait="30s")["id"]
+    until = (datetime.now(timezone.utc) + timedelta(hours=1)).isoformat(timespec="seconds")
+    window = cluster.ask("POST", "windows", {"jobs": [name], "until": until, "reason": text[:150]})["id"]
     cluster.ask("POST", "silences", {"subject": name, "reason": text[:100]})
     cluster.ask("POST", "jobs/shop%2Fcancel-order/timers:batch", {"items": [{"key": text[:200], "in": "1d"}]})
     incident = eventually(lambda: [item["id"] for item in cluster.all("incidents") if item["subject"] == name])[0]
@@ -108,6 +111,7 @@ def hostile_and_long_texts(tab, cluster):
             phone.open(address)
             phone.sees(HOSTILE)
             phone.examine(f"{name_of(address)}-hostile")
+    cluster.ask("DELETE", f"windows/{window}")
     cluster.ask("DELETE", f"jobs/{name}")
 
 
