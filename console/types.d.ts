@@ -2244,6 +2244,8 @@ declare namespace API {
     silences: Array<string>;
     /** Its jobs; only when it is planned. */
     paused?: Array<string>;
+    /** What it does to other jobs; only then too. */
+    warnings?: Array<Reason>;
     /** The jobs still to be caught up. */
     behind?: Array<string>;
     /** Why the last try at that was refused. */

@@ -32,6 +32,21 @@ import Vocabulary
         }
     }
 
+    @Test func `are known to why, and to a job's history`() async throws {
+        try await ChainDesk.with { chain in
+            let desk = chain.desk
+            let next = try await desk.get("jobs/extract")["status"]?.text("next") ?? ""
+            let line = "window add extract --from \(next) --for 1h --catch-up -o json"
+            let id = await desk.done(line).document.text("id")
+            for job in ["extract", "load"] {
+                let why = await desk.done("why \(job) --at \(next)").output
+                #expect(why.contains("the window \(id) catches it up"), "\(why)")
+            }
+            let versions = try await desk.get("jobs/extract/versions").column("diff")
+            #expect(versions.first?.array?.contains { $0.string?.contains(id) == true } == true)
+        }
+    }
+
     @Test func `need an end, and jobs that are there`() async throws {
         try await ChainDesk.with { chain in
             #expect(await chain.desk.rota("window add load").code == .usage)

@@ -107,6 +107,17 @@ extension Workshop {
         #expect(try await shop.silences() == [])
     }
 
+    @Test func `warns of the chains that reach into it and out of it`() async throws {
+        try await shop.make("fetch", ["shell": "true", "schedule": "@hourly", "serial": true])
+        try await shop.make("load", ["shell": "true", "after": "fetch"])
+        try await shop.make("pay", ["shell": "true", "after": "load", "schedule": "@daily"])
+        let warnings = try await shop.addWindow(["load"], .trial) { $0.catchesUp = false }.warnings
+        #expect(warnings.map(\.code) == ["window-precondition-paused", "window-chain-stops"])
+        #expect(try await shop.addWindow(["*"], .trial).warnings == [])
+        let problem = await #expect(throws: Problem.self) { try await shop.addWindow(["load"]) }
+        #expect(problem?.reason.code == "window-too-many-cuts")
+    }
+
     @Test func `keeps an edit that comes in between`() async throws {
         shop.clock.interrupt { [shop] in
             _ = try? await shop.operations.pause("web", reason: "hold", as: .editor)
@@ -192,8 +203,8 @@ extension Workshop {
         try await shop.make("later")
         _ = try await shop.operations.pause("later", until: Workshop.hour(3), as: .editor)
         _ = try await shop.operations.cancelPlannedPauses(of: "sync", as: .editor)
-        try await shop.move(to: 3, skipping: ["sync", "later", "held"])
         _ = try await shop.operations.pause("held", as: .editor)
+        try await shop.move(to: 3, skipping: ["sync", "later", "held"])
         #expect(try await shop.catchUp() == [])
         #expect(try await shop.windows() == [])
     }
@@ -204,23 +215,58 @@ extension Workshop {
         try await shop.move(to: 2)
         _ = try await shop.operations.start("sync", as: .editor)
         try await shop.pass(.succeeded)
-        _ = try await shop.operations.pause("load", until: Workshop.hour(4), as: .editor)
         try await shop.move(to: 3)
+        _ = try await shop.operations.pause("load", until: Workshop.hour(4), as: .editor)
         #expect(try await shop.catchUp() == [])
+        #expect(try await shop.windows().map(\.obstacle?.code) == ["window-awaits-pause"])
         try await shop.move(to: 4)
         #expect(try await shop.catchUp() == ["load 2"])
     }
 
-    @Test func `leaves out what another pause was to skip`() async throws {
-        _ = try await shop.operations.pause(
+    enum Other: CaseIterable { case earlier, later, takenBack, catchingUp }
+
+    @Test(arguments: Other.allCases)
+    func `leaves out just what another window has skipped`(_ other: Other) async throws {
+        if other != .earlier { try await shop.addWindow { $0.until = Workshop.hour(4) } }
+        let inner = try await shop.addWindow { request in
+            request.from = Workshop.hour(2)
+            request.catchesUp = other == .catchingUp
+        }
+        if other == .earlier { try await shop.addWindow { $0.until = Workshop.hour(4) } }
+        try await shop.move(to: 1)
+        if other == .takenBack { _ = try await shop.operations.endWindow(inner.id, as: .editor) }
+        try await shop.move(to: 4, skipping: ["sync"])
+        // After an edit, only former versions know the pauses.
+        _ = try await shop.operations.patchJob(
             "sync",
-            from: Workshop.hour(2),
-            until: Workshop.hour(3),
+            with: ["timeout": "1m"],
+            expecting: .anything,
             as: .editor
         )
-        #expect(try await shop.addWindow { $0.until = Workshop.hour(4) }.starts == 2)
-        try await shop.move(to: 4, skipping: ["sync"])
-        #expect(try await shop.catchUp() == ["sync 1", "sync 3"])
+        let hours = [.earlier, .later].contains(other) ? [1, 3] : [1, 2, 3]
+        #expect(try await shop.catchUp() == hours.map { "sync \($0)" })
+    }
+
+    @Test func `leaves out what a person's pause has held until it was ended`() async throws {
+        _ = try await shop.operations.pause("sync", reason: "wrong sums", as: .editor)
+        try await shop.addWindow()
+        try await shop.move(to: 1)
+        _ = try await shop.operations.resume("sync", from: "wrong sums", as: .editor)
+        try await shop.move(to: 3, skipping: ["sync"])
+        #expect(try await shop.catchUp() == ["sync 2"])
+    }
+
+    @Test func `is not taken for done while a restore has yet to bring its jobs`() async throws {
+        try await shop.addWindow()
+        let admin = Caller(name: "root", tenant: "default", role: .admin, clusterRole: .admin)
+        let new = try Workshop(storeFollowsClock: true)
+        try await new.move(to: 3)
+        let backup = try shop.operations.backup(as: admin)
+        let restore = try new.operations.restore(as: admin)
+        try await restore.begin(backup.begin())
+        try await restore.add(backup.ledger(after: ""))
+        try await new.operations.catchUpWindows()
+        #expect(try await new.windows().count == 1)
     }
 
     @Test func `sends nothing into a chain of which a later job is still paused`() async throws {
@@ -257,7 +303,7 @@ extension Workshop {
         }
         try await shop.move(to: 3)
         #expect(try await shop.catchUp() == ["load 2"])
-        #expect(try await shop.windows().map(\.obstacle?.code) == [SteeredView.overtakenCode])
+        #expect(try await shop.windows().map(\.obstacle?.code) == ["window-overtaken"])
     }
 
     @Test func `has a job wait until its precondition is caught up`() async throws {

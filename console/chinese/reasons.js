@@ -603,7 +603,7 @@ export default {
   'token-unknown': '此处不认识该令牌；它已被撤销，或属于其他集群。',
   'token-expired': ['令牌已于 {end} 到期。', '请联系管理员：rota token create'],
   'rights-ended': '此请求等待期间，其令牌、会话或角色已失效。它所请求的修改可能已经生效。',
-  'token-for-app': ['此令牌属于应用 {app}：只能访问任务 {app}/… 及其运行。', '请指明其中之一；此类令牌不能列出或批量应用'],
+  'token-for-app': ['此令牌属于应用 {app}：只能访问任务 {app}/… 及其运行。', '请指明其中之一；此类令牌不能列出、批量应用或安排维护窗口'],
   'share-used-up': ['{who}在此成员上已有 {count} 个{use}，达到了其份额。', '请关闭一些，或改用其他成员'],
   'streams-open': '打开的订阅、日志、轮询或等待',
   'requests-under-way': '进行中的请求',
@@ -1137,4 +1137,9 @@ export default {
   'window-too-many-starts': ['{job} 将有 {count} 次启动需要补跑，最多只能补跑 {limit} 次。', '请为该任务单独安排一个跳过启动的窗口'],
   'window-too-many-cuts': ['任务链会在 {job} 处停下 {count} 次，事后最多只能继续 {limit} 次。', '请把它的第一个任务也放进窗口：{first}'],
   'window-in-doubt': '无法得知 {job} 是否已经运行。如果没有：rota job backfill {job} --from {from} --to {to} --again',
+  'window-chain-stops': '{first} 照常启动，它的任务链会在 {job} 处停下 {count} 次',
+  'window-precondition-paused': '{job} 不在窗口内，却依赖窗口内的任务：它的启动可能被永久跳过',
+  'window-awaits-pause': '{job} 暂停期间，补跑会等待。',
+  'window-overtaken': '{job} 所在的串行任务链已失去 {instant} 的数据。重新开始的方法见：rota job resume {job}',
+  'caught-up-later': '暂不运行：维护窗口 {window} 结束后会补跑',
 };

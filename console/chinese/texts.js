@@ -713,7 +713,7 @@ export default {
   'Started by': '触发方式',
   Starts: '启动次数',
   'Starts an hour': '每小时启动数',
-  'Starts taken out: {0}': '将跳过 {0} 次启动',
+  'Starts taken out: {0}': '涉及 {0} 次启动',
   'Starts: {0}. The most within {1} are {2}, from {3}.': '共启动 {0} 次。最繁忙的 {1}从 {3} 开始，有 {2} 次。',
   State: '状态',
   Statement: '语句',
@@ -788,7 +788,6 @@ export default {
   'These follow: {0}': '随后运行：{0}',
   'These roles end:': '以下角色将被收回：',
   'These run again: {0}': '将重新运行：{0}',
-  'These start, and their chains stop at a paused job: {0}': '这些任务照常启动，但其任务链会停在已暂停的任务处：{0}',
   'These tokens that {0} has made are taken back:': '{0} 创建的以下令牌已收回：',
   'These tokens that {0} has made still work:': '{0} 创建的以下令牌仍然有效：',
   'These workers take no more runs, and neither do new ones on that host:':
@@ -902,4 +901,5 @@ export default {
   '{0} gets it as a new message of its own. An alert may bring the end of its log.':
     '{0} 将单独收到一条新消息。告警可能附带日志末尾。',
   '{0} starts.': '{0} 将启动。',
+  '{0} is still paused. Resume it first.': '{0} 仍处于暂停状态，请先恢复。',
 };

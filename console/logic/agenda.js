@@ -65,3 +65,14 @@ export function isPausedAt({ paused, planned_pauses: planned = [] }, instant) {
   if (paused && (!paused.until || at <= Date.parse(paused.until))) return true;
   return planned.some(({ since, until }) => Date.parse(since) <= at && at < Date.parse(until ?? ''));
 }
+
+/**
+ * The reasons of the pauses that still hold; a job keeps the others until its next edit.
+ * @param {API.Pause} pause
+ * @param {number} present
+ */
+export const pauseReasons = ({ parts, reason }, present) =>
+  parts
+    ?.filter(part => part.reason && (!part.until || Date.parse(part.until) >= present))
+    .map(part => part.reason)
+    .join('; ') ?? reason;

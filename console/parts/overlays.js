@@ -96,7 +96,11 @@ function dialog(asked) {
       h('h2', asked.title),
       asked.content(),
       asked.problem && refusal(asked.problem),
-      h('.row', asked.verb && h('button.primary', asked.verb), button(asked.verb ? t`Cancel` : t`Close`, close)),
+      h(
+        '.row',
+        asked.verb && h('button.primary', asked.verb),
+        button(asked.verb && asked.verb !== t`Copy` ? t`Cancel` : t`Close`, close),
+      ),
     ),
   );
 }

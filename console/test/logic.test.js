@@ -7,7 +7,7 @@ import { DAY, clock, iso, wall } from '../core/time.js';
 import objects from '../editor/described-objects.js';
 import { copyOf } from '../editor/spec.js';
 import { completions, factText } from '../editor/typing.js';
-import { byHour, filterOfPatterns, floorTime, isPausedAt, namedStretch } from '../logic/agenda.js';
+import { byHour, filterOfPatterns, floorTime, isPausedAt, namedStretch, pauseReasons } from '../logic/agenda.js';
 import { CHATS, chatType, kindText, policyTexts } from '../logic/alerting.js';
 import { hostOf, ownTags, sharedFindings } from '../logic/fleet.js';
 import { commonPrefix, edgePath, followersOf, stepSpans } from '../logic/graph.js';
@@ -242,4 +242,16 @@ test('the parts of an instant are one bar, which is green only if all are known 
     foldedBriefs({ runs, last }).map(({ id, state }) => `${id}: ${state}`),
     ['e 3/9: failed', 'd 1/2 failed: failed', 'c 1/2: succeeded', 'plain: succeeded'],
   );
+});
+
+test('a pause that has ended is no reason any more', () => {
+  const parts = [
+    { reason: 'disk', until: iso(DAY) },
+    { reason: 'hold', until: null },
+  ];
+  deepEqual(
+    [0, 2 * DAY].map(time => pauseReasons({ parts }, time)),
+    ['disk; hold', 'hold'],
+  );
+  equal(pauseReasons({ reason: 'unread' }, 0), 'unread');
 });

@@ -66,7 +66,10 @@ const markDone = run =>
  * @param {string} at
  * @param {string[]} following
  */
-const goOn = (name, at, following) =>
+async function goOn(name, at, following) {
+  /** @type {Job} */
+  const { status } = await get(path`jobs/${name}`);
+  if (status.paused) return ask(t`Go on from here`, () => h('p', t`${name} is still paused. Resume it first.`));
   ask(
     t`Go on from here`,
     () => [
@@ -77,6 +80,7 @@ const goOn = (name, at, following) =>
     t`Start`,
     () => send('POST', path`jobs/${name}/graph:retry`, undefined, { query: { at } }),
   );
+}
 
 /**
  * @param {API.GraphStep} step

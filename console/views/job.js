@@ -7,10 +7,11 @@ import { Live } from '../core/live.js';
 import { itemsUntil } from '../core/pages.js';
 import { address, choice, go, may } from '../core/place.js';
 import { language, t } from '../core/texts.js';
-import { lengthText, timeText } from '../core/time.js';
+import { lengthText, now, timeText } from '../core/time.js';
 import { allFields } from '../editor/fields.js';
 import { difference, specFacts } from '../editor/form.js';
 import { changes, expanded } from '../editor/spec.js';
+import { pauseReasons } from '../logic/agenda.js';
 import { addressText } from '../logic/alerting.js';
 import { memberURL } from '../logic/fleet.js';
 import { foldedParts } from '../logic/shards.js';
@@ -140,7 +141,12 @@ function introduction(job, audience) {
     warnings(job.status),
     job.set && h('p.quiet', t`Applied from files, with the set ${job.set}`),
     paused &&
-      h('p.banner', h('b', paused.until ? t`Paused until ${timeText(paused.until)}` : t`Paused`), ' ', paused.reason),
+      h(
+        'p.banner',
+        h('b', paused.until ? t`Paused until ${timeText(paused.until)}` : t`Paused`),
+        ' ',
+        pauseReasons(paused, now()),
+      ),
     planned.map(({ since, until, reason }) =>
       h(
         'p.banner',

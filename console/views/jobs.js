@@ -7,6 +7,8 @@ import { stateTerm, withStateTerm } from '../core/filter.js';
 import { Live } from '../core/live.js';
 import { choice, may } from '../core/place.js';
 import { language, t } from '../core/texts.js';
+import { now } from '../core/time.js';
+import { pauseReasons } from '../logic/agenda.js';
 import { foldedBriefs } from '../logic/shards.js';
 import { bulkButtons } from '../parts/actions.js';
 import {
@@ -64,7 +66,11 @@ function jobTable(jobs, chosen, filterBy) {
     [
       t`Next start`,
       ({ status: { next, paused } }) =>
-        paused ? [t`Paused`, h('small.clipped', paused.reason)] : next ? [distance(next), h('small', time(next))] : '–',
+        paused
+          ? [t`Paused`, h('small.clipped', pauseReasons(paused, now()))]
+          : next
+            ? [distance(next), h('small', time(next))]
+            : '–',
       '.fixed',
     ],
   ]);

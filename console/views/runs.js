@@ -149,11 +149,12 @@ async function retryEffect(runs) {
   const all = (/** @type {'jobs' | 'following' | 'paused'} */ list) => [
     ...new Set(answers.flatMap(plan => (plan instanceof Problem ? [] : plan[list]))),
   ];
-  return [
+  const lines = [
     h('p', t`Each runs again for its own due time.`),
     planLines({ jobs: all('jobs'), following: all('following'), paused: all('paused') }),
     answers.map(answer => answer instanceof Problem && refusal(answer)),
   ];
+  return { lines, able: runs.filter((_, index) => !(answers[index] instanceof Problem)) };
 }
 
 /** @param {Map<string, Run>} chosen */
@@ -165,26 +166,26 @@ function selectionBar(chosen) {
   }));
   const open = all.filter(run => run.state === 'running');
   const query = { tenant: tenant() };
-  /** @type {(label: string, verb: string, runs: Run[], effect: (runs: Run[]) => Promise<Child>, done: (runs: string) => string) => Child} */
+  /** @type {(label: string, verb: string, runs: Run[], effect: (runs: Run[]) => Promise<{ lines: Child, able: Run[] }>, done: (runs: string) => string) => Child} */
   const action = (label, verb, runs, effect, done) => {
-    const steps = runs.map(run => () => send('POST', path`runs/${run.id}:${verb}`, {}, { query, once: true }));
-    const names = namesText(runs.map(run => `${run.job} ${timeText(run.instant)}`));
-    const act = () => perform(steps, done, runsText).then(() => chosen.clear());
     const confirm = async () => {
-      const lines = await effect(runs);
-      ask(label, () => [h('p.quiet', names), lines], label, act);
+      const { lines, able } = await effect(runs);
+      const steps = able.map(run => () => send('POST', path`runs/${run.id}:${verb}`, {}, { query, once: true }));
+      const names = namesText(able.map(run => `${run.job} ${timeText(run.instant)}`));
+      const act = () => perform(steps, done, runsText).then(() => chosen.clear());
+      ask(label, () => [h('p.quiet', names), lines], able.length ? label : undefined, act);
     };
     return runs.length > 0 && button(label, confirm);
   };
   return h(
     '.row.selection',
-    h('b', t`${runsText(chosen.size)} selected`),
+    h('b', t`${chosen.size} selected`),
     action(t`Retry ${runsText(failed.length)}`, 'retry', failed, retryEffect, runs => t`Retried ${runs}`),
     action(
       t`Kill ${runsText(open.length)}`,
       'kill',
       open,
-      async () => h('p', t`Their processes get TERM, and after the grace KILL.`),
+      async able => ({ able, lines: h('p', t`Their processes get TERM, and after the grace KILL.`) }),
       runs => t`Killing ${runs}`,
     ),
     button(t`Select none`, () => chosen.clear(), '.plain'),

@@ -4,6 +4,7 @@ import { get, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
 import { choice, choose, go } from '../core/place.js';
+import { said } from '../core/reasons.js';
 import { t } from '../core/texts.js';
 import { HOUR, iso, now, timeText } from '../core/time.js';
 import { listOf } from '../editor/typing.js';
@@ -45,22 +46,19 @@ async function loadPlan() {
     until: to,
     starts,
     paused: jobs = [],
+    warnings = [],
   } = await send('POST', 'windows', asked, { query: { dry_run: true } });
-  /** @type {[API.Agenda, API.Agenda]} */
-  const [agenda, all] = await Promise.all([
-    get('agenda', { from, to, filter: filterOfPatterns(asked.jobs) }),
-    get('agenda', { from, to }),
-  ]);
+  /** @type {API.Agenda} */
+  const agenda = await get('agenda', { from, to, filter: filterOfPatterns(asked.jobs) });
   const own = new Set(jobs);
   const items = agenda.items.filter(item => item.starts && own.has(item.job));
-  const cut = all.items.filter(item => item.starts && !own.has(item.job) && item.followers.some(name => own.has(name)));
-  return { asked, starts, jobs, items, cut, complete: agenda.complete && all.complete };
+  return { asked, starts, jobs, items, warnings, complete: agenda.complete };
 }
 
 /** @typedef {NonNullable<Awaited<ReturnType<typeof loadPlan>>>} Plan */
 
 /** @param {Plan} plan */
-const planView = ({ asked, starts, jobs, items, cut, complete }) => [
+const planView = ({ asked, starts, jobs, items, warnings, complete }) => [
   h('p.lead', { role: 'status' }, t`Starts taken out: ${starts}`),
   items.length > 0 &&
     table(items.slice(0, JOBS_SHOWN), [
@@ -69,7 +67,7 @@ const planView = ({ asked, starts, jobs, items, cut, complete }) => [
         ({ job, followers }) => [jobLink(job), followers.length > 0 && h('small', t`then ${namesText(followers)}`)],
       ],
       [
-        t`Starts`,
+        t`Due`,
         ({ instants, starts }) =>
           namesText(
             instants.slice(0, INSTANTS_SHOWN).map(at => timeText(at)),
@@ -77,8 +75,7 @@ const planView = ({ asked, starts, jobs, items, cut, complete }) => [
           ),
       ],
     ]),
-  cut.length > 0 &&
-    h('p.banner', t`These start, and their chains stop at a paused job: ${namesText(cut.map(item => item.job))}`),
+  warnings.map(warning => h('p.banner', said(warning))),
   (!complete || items.length > JOBS_SHOWN) && h('p.banner', t`This is not all. Narrow the filter, or the time.`),
   h('p.quiet', t`Paused: ${namesText(jobs)}`),
   h(

@@ -382,7 +382,7 @@ def invite_a_reader_who_is_offered_nothing_else(tab, cluster):
     tab.press("New token")
     tab.type("Name", "deploy", "Enter")
     tab.sees("rota_", "dialog pre")
-    tab.press("Cancel")
+    tab.press("Close")
     tab.press("Invite a user")
     tab.type("Name", "grace", "Enter")
     tab.page.goto(tab.page.locator("dialog pre").inner_text())

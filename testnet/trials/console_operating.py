@@ -261,6 +261,20 @@ def repair_a_chain_from_its_middle(tab: Tab, team: Tenant) -> None:
 
 
 @journey
+def go_on_with_a_chain_once_its_job_is_resumed(tab: Tab, team: Tenant) -> None:
+    team.add({"a": {"shell": "true"}, "b": {"after": "a", "shell": "true"}, "c": {"after": "b", "shell": "true"}})
+    team.ask("POST", "jobs/b:pause", {})
+    team.finish("a")
+    tab.open(team.page("chain/b"))
+    tab.press("Go on from here")
+    confirm(tab, "b is still paused", "Close")
+    team.ask("POST", "jobs/b:resume", {})
+    tab.press("Go on from here")
+    confirm(tab, "These follow: c", "Start")
+    eventually(lambda: team.states("c") == ["succeeded"])
+
+
+@journey
 def plan_a_window_and_see_the_starts_that_it_takes_out(tab: Tab, team: Tenant) -> None:
     def planned() -> list[str]:
         return [job["name"] for job in team.ask("GET", "jobs")["items"] if job["status"].get("planned_pauses")]
@@ -277,7 +291,7 @@ def plan_a_window_and_see_the_starts_that_it_takes_out(tab: Tab, team: Tenant) -
     tab.type("Jobs", "db/cop")
     tab.sees("No job is called db/cop")
     tab.type("Jobs", "db/copy")
-    tab.sees("stop at a paused job: db/dump")
+    tab.sees("db/dump goes on starting, and its chain stops at db/copy")
     tab.type("Jobs", "db/*, web")
     assert parse_qs(tab.page.url.split("?")[1])["until"] == [f"{day}T12:00:00.000Z"]
     tab.sees("Starts taken out: 4")
@@ -314,7 +328,7 @@ def start_a_worker_by_the_given_lines_and_drain_it(tab: Tab, team: Tenant) -> No
     tab.press("New worker")
     tab.type("Application", "shop", "Enter")
     settings = dict(re.findall(r"export (\w+)=(.*)", tab.page.locator("dialog pre").inner_text()))
-    tab.press("Cancel")
+    tab.press("Close")
     team.add({"mail": {"worker": {"app": "shop", "handler": "send-mail"}}})
     with showcase.worker(settings):
         tab.sees("send-mail")

@@ -95,6 +95,10 @@ enum Windows {
             let words = "\(window.title) pauses \(effect)"
             session.report(words, revision: nil, object: window.value, as: [window.title])
         }
+        for warning in window.warnings { session.warn(warning.text.plain) }
+        if body.catchesUp {
+            session.note("Where a regular start meets the catch-up, the job's overlap decides.")
+        }
         return .done
     }
 

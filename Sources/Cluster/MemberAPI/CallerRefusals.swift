@@ -59,7 +59,7 @@ package final class CallerRefusals: Catalogue {
         "token-for-app",
         .notAllowed,
         "This token is for the app {app}: it reaches the jobs {app}/… and their runs.",
-        hint: "Name one of them; such a token can neither list nor apply"
+        hint: "Name one of them; such a token cannot list, apply, or plan windows"
     )
     package let shareUsedUp = Refusal<Reason, Int, Reason>(
         "share-used-up",

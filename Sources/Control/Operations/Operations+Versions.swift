@@ -23,7 +23,7 @@ extension Operations {
             before: min(cursor, present),
             limit: limit
         )
-        let all = former.documents + (present < cursor ? [ObjectDocument.value(of: record)] : [])
+        let all = former.documents + (present < cursor ? [EditTrail.version(of: record)] : [])
         var page = ListPage<Written<JobVersionView>>(limit: limit)
         // The oldest of a part is shown by the next page, which has the one before it.
         for index in all.indices.dropFirst(former.isAll ? 0 : 1).reversed() {
@@ -125,7 +125,7 @@ extension Operations {
         return least
     }
 
-    private func formerVersions(of job: UID) -> FormerVersions {
+    func formerVersions(of job: UID) -> FormerVersions {
         FormerVersions(of: job) { range, limit async throws(Problem) in
             try await ask { store async throws(StoreError) in
                 try await store.ledger(in: range, limit: limit)

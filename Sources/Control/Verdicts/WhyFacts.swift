@@ -72,6 +72,8 @@ package struct WhyFacts: Sendable {
     package var newerRuns: Int?
     /// Whether it has no run, but may have had one in a backfill.
     package var mayBeBackfilled = false
+    /// The id of the window that will catch it up, if a pause takes it out.
+    package var window: String?
     /// Triggers that wait for this job.
     package var waiting: [Trigger] = []
     /// Sessions that are alive; an open run of any other is lost.

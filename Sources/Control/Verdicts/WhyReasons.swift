@@ -82,6 +82,10 @@ package final class WhyReasons: Catalogue {
         "unless-resumed",
         "unless the job is resumed before it"
     )
+    package let caughtUpLater = Sentence<String>(
+        "caught-up-later",
+        "for now: the window {window} catches it up after its end"
+    )
     package let pausedForGood = PlainSentence(
         "paused-for-good",
         "the job was paused then; it is skipped for good on resume"

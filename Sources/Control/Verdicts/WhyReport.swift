@@ -94,6 +94,11 @@ package struct WhyReport: Equatable, Sendable {
 
     private mutating func decide(_ facts: WhyFacts) {
         let isWaiting = facts.waiting.contains { $0.key.instant == facts.at }
+        if let window = facts.window, facts.calling == .due, facts.runs.isEmpty, !isWaiting {
+            verdict = .paused
+            say(.notRun, Reasons.why.caughtUpLater(window))
+            return remedies.append(.init(.look, "rota window show \(window)"))
+        }
         // A range of skips may reach over what a calendar took out; it was not among them.
         if let skip = facts.skip, facts.calling != .takenOut,
             facts.runs.isEmpty

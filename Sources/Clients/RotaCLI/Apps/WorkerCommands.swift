@@ -19,12 +19,16 @@ enum WorkerCommands {
 
     static func list(_ session: Session) async throws(Failure) -> ExitCode {
         let query = WorkersQuery { $0.app = session.invocation.argument("APP") }
+        let workers = try await session.api.list(Endpoints.workers(query: query))
         try session.list(
-            try await session.api.list(Endpoints.workers(query: query)),
+            workers,
             as: { "worker/\($0.name)" },
             orSay: "No worker is there. Make a token: rota token create --role worker --app APP",
             columns: columns
         )
+        for app in Set(workers.filter(\.isAppPaused).map(\.app.plain)).sorted() {
+            session.note("The app \(app) is paused. To end that: rota worker resume \(app)")
+        }
         return .done
     }
 

@@ -97,6 +97,7 @@ enum RunSearching {
 extension RunView {
     /// Its id, job, state and start, fit for a terminal.
     func headline(_ times: TimeText) -> String {
-        [id.text, job, stateWord, times.near(claimed)].joined(separator: " · ").plain
+        let part = shard == Shard.whole.description ? "" : " \(shard)"
+        return [id.text, job + part, stateWord, times.near(claimed)].joined(separator: " · ").plain
     }
 }

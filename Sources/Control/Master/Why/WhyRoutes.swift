@@ -71,6 +71,10 @@ struct WhyRoutes: Sendable {
             )
             facts.mayBeBackfilled = !forgotten.isEmpty
         }
+        if facts.runs.isEmpty, clock.isPaused || job.isPaused(at: facts.at) {
+            let held = clock.isPaused ? first.record : record
+            facts.window = try await master.operations.window(catchingUp: facts.at, of: held)
+        }
         if job.spec.isFollower {
             facts.first = (first.record.key.name, steps.contains(question.at))
         }

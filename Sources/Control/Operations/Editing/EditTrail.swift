@@ -24,6 +24,13 @@ package struct EditTrail {
 
     static func versions(of job: UID) -> String { "\(versionsPrefix)\(job)/" }
 
+    /// A job as its versions are kept: as it is shown, and with its planned pauses.
+    static func version(of job: ObjectRecord) -> Value {
+        let name = Job.name(of: \.plannedPauses)
+        let planned = (try? JSON.parse(job.body))?[name]
+        return ObjectDocument.value(of: job).with(planned.map { [name: $0] } ?? [:])
+    }
+
     /// The writes for `edit`, which replaces `old`.
     package func writes(for edit: ObjectEdit, replacing old: ObjectRecord?) -> [LedgerWrite] {
         let key = edit.key
@@ -100,7 +107,7 @@ package struct EditTrail {
     private func keep(_ old: ObjectRecord, isDeleted: Bool) -> [LedgerWrite] {
         let (prefix, version) = (Self.versions(of: old.uid), old.version.rawValue)
         var writes = [
-            LedgerWrite.put(prefix + version.ledgerKey, JSON.bytes(ObjectDocument.value(of: old)))
+            LedgerWrite.put(prefix + version.ledgerKey, JSON.bytes(Self.version(of: old)))
         ]
         if version > Self.keptVersions {
             writes.append(.remove(prefix + (version - Self.keptVersions).ledgerKey))

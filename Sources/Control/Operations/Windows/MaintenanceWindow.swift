@@ -13,28 +13,19 @@ package import Vocabulary
 ///
 /// The scheduler knows only the pauses, so a window holds with every master down.
 package struct MaintenanceWindow: Equatable, Sendable {
-    /// A time in which another pause holds one of the jobs; what that takes out is not caught up.
-    struct Overlap: Equatable, Sendable {
-        var job = ""
-        var from = Instant.epoch
-        var until = Instant.epoch
-    }
-
     /// A chain remembers its last 100 instants, and goes on while the cut ones wait.
     static let cutLimit = 50
     static let nameLimit = 50
     /// A backfill needs the record of a skip, which the store keeps for 30 days.
     static let dayLimit = 28
+    private static let catchUpMark = ", catches up)"
 
     package var id = ""
     var tenant = ""
     var plan = WindowRequest()
     var author = ""
-    /// When the youngest of its jobs was made, by the store's clock; later ones are not its own.
-    var youngest = Instant.epoch
     var starts = 0
     var silences: [String] = []
-    var overlaps: [Overlap] = []
     /// The jobs still to be caught up; `nil` before the first try.
     var behind: [String]?
     var obstacle: Reason?
@@ -48,9 +39,13 @@ package struct MaintenanceWindow: Equatable, Sendable {
 
     /// The id tells it from every other pause of a job, whatever reason that has.
     package var pause: Pause {
-        let reason = plan.reason.isEmpty ? "window \(id)" : "\(plan.reason) (window \(id))"
+        let label = "(window \(id)" + (plan.catchesUp ? Self.catchUpMark : ")")
+        let reason = plan.reason.isEmpty ? label : "\(plan.reason) \(label)"
         return Pause(reason: reason, since: span.lowerBound, until: span.upperBound)
     }
+
+    /// Whether that is the reason of any window that catches up, which may be forgotten by now.
+    static func catchesUp(pausedFor reason: String) -> Bool { reason.hasSuffix(catchUpMark) }
 
     func names(_ job: String) -> Bool { plan.jobs.contains(where: job.fits) }
 
@@ -67,42 +62,6 @@ package struct MaintenanceWindow: Equatable, Sendable {
             let end = part.through < plan.until ? part.through.advanced(by: tick) : plan.until
             guard !part.stretch.isPaused, start < end else { return sum }
             return sum + (part.schedule?.count(in: start..<end) ?? 0)
-        }
-    }
-
-    /// Notes the job's pauses that reach into it; one without an end may be over by then.
-    mutating func noteOverlaps(of name: String, _ job: Job) {
-        let tick = Duration.milliseconds(1)
-        for other in [job.pause].compactMap(\.self) + job.plannedPauses.map(\.begun) {
-            guard let end = other.until?.advanced(by: tick) else { continue }
-            let from = max(span.lowerBound, other.since.advanced(by: tick))
-            guard from < min(end, plan.until) else { continue }
-            overlaps.append(Overlap(job: name, from: from, until: end))
-        }
-    }
-
-    /// The times in which it alone has held the job, in order.
-    func spans(of name: String) -> [Range<Instant>] {
-        var spans: [Range<Instant>] = []
-        var start = span.lowerBound
-        for other in overlaps.filter({ $0.job == name }).sorted(by: { $0.from < $1.from }) {
-            spans.append(start..<max(start, min(other.from, plan.until)))
-            start = max(start, other.until)
-        }
-        return (spans + [start..<max(start, plan.until)]).filter { !$0.isEmpty }
-    }
-
-    /// What runs the instants that it has taken out of the job.
-    func backfills(of name: String, along timeline: JobTimeline) -> [BackfillWish] {
-        spans(of: name).compactMap { span in
-            let taken = timeline.instants(
-                from: span.lowerBound,
-                through: span.upperBound,
-                limit: BackfillWish.most
-            )
-            .filter { span.contains($0) && timeline.span(at: $0)?.stretch.isPaused == true }
-            guard let first = taken.first, let last = taken.last else { return nil }
-            return BackfillWish(from: first, to: last, limit: BackfillWish.most)
         }
     }
 
@@ -143,26 +102,9 @@ extension MaintenanceWindow: Document {
         Field("tenant", \.tenant, .anyText, help: "Whose it is.").demanded,
         Field("plan", \.plan, .document(defaults: .blank), help: "What was asked for.").demanded,
         Field("by", \.author, .anyText, help: "Who has asked for it.").demanded,
-        Field("youngest", \.youngest, .instant, help: "When its last job was made.").demanded,
         Field("starts", \.starts, .anyInteger, help: "How many it takes out."),
         Field("silences", \.silences, .anyTexts, help: "Their ids."),
-        Field(
-            "overlaps",
-            \.overlaps,
-            .list(of: .document(defaults: Overlap.blank), count: .max),
-            help: "Other pauses."
-        ),
         Field("behind", \.behind, .anyTexts, help: "The jobs still to be caught up."),
         Field("obstacle", \.obstacle, Reason.wireFormat, help: "The last refusal."),
-    ])
-}
-
-extension MaintenanceWindow.Overlap: Document {
-    static let blank = Self()
-
-    static let table = FieldTable<Self>([
-        Field("job", \.job, .anyText, help: "Its name.").demanded,
-        Field("from", \.from, .instant, help: "The first instant.").demanded,
-        Field("until", \.until, .instant, help: "The first one beyond.").demanded,
     ])
 }

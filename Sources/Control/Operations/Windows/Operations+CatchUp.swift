@@ -18,6 +18,8 @@ extension Operations {
         for (name, stored) in try await ledger.values(under: LedgerKind.window.prefix) {
             let window = MaintenanceWindow(lenient: stored)
             guard window.plan.until <= clock.now else { continue }
+            // A restore brings the windows before their jobs.
+            guard try await unfinishedRestore() == nil else { return }
             let rest = window.plan.catchesUp ? try await catchUp(window) : nil
             guard rest != window else { continue }
             do throws(Problem) {
@@ -29,36 +31,38 @@ extension Operations {
         }
     }
 
-    /// Refuses, when a window is planned, what could not be caught up after it.
-    func demandCatchUp(
-        of starts: Int,
-        _ record: ObjectRecord,
-        _ job: Job,
-        after window: MaintenanceWindow,
-        _ caller: Caller
-    ) async throws(Problem) {
-        let name = record.key.name
-        guard starts <= BackfillWish.unasked else {
-            throw Refusals.windows.tooManyStarts(name, starts, BackfillWish.unasked)
+    /// The id of the window that will catch up what a pause takes out of `job` at `instant`.
+    package func window(
+        catchingUp instant: Instant,
+        of job: ObjectRecord
+    ) async throws(Problem) -> String? {
+        for window in try await windows(in: job.key.tenant)
+        where window.plan.catchesUp && window.span.contains(instant)
+            && window.behind?.contains(job.key.name) != false
+        {
+            let spans = try await spans(of: job, owedBy: window)
+            if spans.contains(where: { $0.contains(instant) }) { return window.id }
         }
-        if starts > 0 { try await demandApprover(before: [record], caller) }
-        // Otherwise the chain stops earlier.
-        guard job.spec.isFollower, !job.spec.flow.after.keys.allSatisfy(window.names),
-            let first = try await editor.graph(around: name, tenant: window.tenant).firsts[name],
-            !window.names(first)
-        else { return }
-        try await demandApprover(before: [record], caller)
-        let head = try await editor.job(first, tenant: window.tenant)
-        let cuts = window.countStarts(in: await timeline(of: head.record, head.job))
-        guard cuts <= MaintenanceWindow.cutLimit else {
-            throw Refusals.windows.tooManyCuts(name, cuts, MaintenanceWindow.cutLimit, first)
+        return nil
+    }
+
+    private func spans(
+        of job: ObjectRecord,
+        owedBy window: MaintenanceWindow
+    ) async throws(Problem) -> [Range<Instant>] {
+        var history = PauseHistory()
+        if job.updatedAt > window.span.lowerBound {
+            try await formerVersions(of: job.uid).forEach { history.add($0) }
         }
+        history.add(EditTrail.version(of: job))
+        return history.spans(owedBy: window)
     }
 
     /// Answers the window with the jobs that are still behind; `nil` if none is.
     private func catchUp(_ window: MaintenanceWindow) async throws(Problem) -> MaintenanceWindow? {
         let names = if let behind = window.behind { behind } else { try await jobNames(of: window) }
-        let caller = Caller(name: window.author, tenant: window.tenant, role: .operator)
+        var caller = Caller(name: window.author, tenant: window.tenant, role: .operator)
+        caller.source = AuditSource(name: window.author, via: "window \(window.id)")
         let all = Set(names)
         var behind = all
         var rest = window
@@ -67,21 +71,20 @@ extension Operations {
         for wantsFollowers in [true, false] {
             for name in names where behind.contains(name) {
                 do throws(Problem) {
-                    guard let (record, job) = try await job(name, toCatchUpAfter: window, caller)
-                    else {
-                        behind.remove(name)
-                        continue
-                    }
-                    guard job.spec.isFollower == wantsFollowers, try await !awaitsPause(record, job)
-                    else {
-                        continue
-                    }
-                    if wantsFollowers {
-                        try await continueCutInstants(of: record, in: window, caller)
-                    } else {
-                        guard try await isFree(record, job, ofJobsBehind: all, in: window),
-                            try await backfill(record, job, after: window, caller)
-                        else { continue }
+                    if let record = try await editor.current(caller.job(name)) {
+                        let job = try Editor.decode(record)
+                        guard job.spec.isFollower == wantsFollowers else { continue }
+                        if wantsFollowers {
+                            try await continueCutInstants(of: record, job, in: window, caller)
+                        } else if try await !backfill(
+                            record,
+                            job,
+                            after: window,
+                            behind: all,
+                            caller
+                        ) {
+                            continue
+                        }
                     }
                     behind.remove(name)
                 } catch {
@@ -93,44 +96,36 @@ extension Operations {
         return behind.isEmpty ? nil : rest
     }
 
-    /// `nil` if it is gone, was made later, is only pinged, or is paused without an end.
-    private func job(
-        _ name: String,
-        toCatchUpAfter window: MaintenanceWindow,
-        _ caller: Caller
-    ) async throws(Problem) -> (ObjectRecord, Job)? {
-        guard let record = try await editor.current(caller.job(name)),
-            record.createdAt <= window.youngest
-        else { return nil }
-        let job = try Editor.decode(record)
-        return job.isPing || job.pause(at: clock.now)?.end == .endOfTime ? nil : (record, job)
-    }
-
     private func continueCutInstants(
-        of job: ObjectRecord,
+        of record: ObjectRecord,
+        _ job: Job,
         in window: MaintenanceWindow,
         _ caller: Caller
     ) async throws(Problem) {
-        var overtaken: Problem?
-        for span in window.spans(of: job.key.name) {
-            for instant in try await instants(of: job.uid, cutIn: span) {
+        var overtaken: Instant?
+        for span in try await spans(of: record, owedBy: window) {
+            for instant in try await instants(of: record.uid, cutIn: span) {
+                try await demandUnpaused(record, job)
                 do throws(Problem) {
-                    _ = try await retryChain(from: job.key.name, at: instant, as: caller)
+                    _ = try await retryChain(from: record.key.name, at: instant, as: caller)
                 } catch {
                     // That takes a person, but a later instant may still have its data.
                     guard error.reason.code == SteeredView.overtakenCode else { throw error }
-                    overtaken = error
+                    overtaken = overtaken ?? instant
                 }
             }
         }
-        if let overtaken { throw overtaken }
+        if let overtaken { throw Refusals.windows.overtaken(record.key.name, overtaken) }
     }
 
-    /// Whether the job or one that follows it has a pause that will end, and would cut its chain.
-    private func awaitsPause(_ record: ObjectRecord, _ job: Job) async throws(Problem) -> Bool {
-        let jobs: [Job?] =
-            job.links.followers.isEmpty ? [job] : try await chain(of: record).map(\.job)
-        return jobs.contains { $0?.pause(at: clock.now)?.until != nil }
+    /// Refuses while the job is paused, or a pause that will end would cut its chain.
+    private func demandUnpaused(_ record: ObjectRecord, _ job: Job) async throws(Problem) {
+        if job.isPaused(at: clock.now) { throw Refusals.windows.awaitsPause(record.key.name) }
+        guard !job.links.followers.isEmpty else { return }
+        for member in try await chain(of: record)
+        where member.job?.pause(at: clock.now)?.until != nil {
+            throw Refusals.windows.awaitsPause(member.name)
+        }
     }
 
     /// Whether all jobs before it have been through the window's instants, by which it is judged.
@@ -164,15 +159,20 @@ extension Operations {
         }
     }
 
-    /// Answers false while no node has recorded the skips, without which nothing would start.
+    /// Answers false while jobs before it are `behind`, or no node has recorded its skips.
     private func backfill(
         _ record: ObjectRecord,
         _ job: Job,
         after window: MaintenanceWindow,
+        behind: Set<String>,
         _ caller: Caller
     ) async throws(Problem) -> Bool {
         let name = record.key.name
-        let wishes = window.backfills(of: name, along: await timeline(of: record, job))
+        let timeline = await timeline(of: record, job)
+        let wishes = try await spans(of: record, owedBy: window).compactMap(timeline.backfill)
+        guard !job.isPing, !wishes.isEmpty else { return true }
+        try await demandUnpaused(record, job)
+        guard try await isFree(record, job, ofJobsBehind: behind, in: window) else { return false }
         for wish in wishes {
             let verdicts = try await backfill(name, wish, as: caller, .trial).items.map(\.verdict)
             guard !verdicts.contains(.isToCome) else { return false }

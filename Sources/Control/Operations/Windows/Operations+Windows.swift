@@ -104,16 +104,14 @@ extension Operations {
         let records = try await jobs(toPauseBy: window)
         let moment = await clock.moment()
         window.plan.from = try beginning(of: window.plan, at: moment)
+        var warnings: [Reason] = []
         var edits: [ObjectEdit] = []
         for record in records {
             let job = try Editor.decode(record)
             let starts = job.isPing ? 0 : window.countStarts(in: await timeline(of: record, job))
-            if window.plan.catchesUp {
-                try await demandCatchUp(of: starts, record, job, after: window, caller)
-                window.noteOverlaps(of: record.key.name, job)
-            }
+            if window.plan.catchesUp { try await demandCatchUp(of: starts, record, caller) }
+            warnings += try await effects(of: window, onChainOf: record, job, caller)
             window.starts += starts
-            window.youngest = max(window.youngest, record.createdAt)
             let paused = try job.admitting(window.pause, as: record.key.name, at: moment)
             edits.append(Editor.put(paused, as: record.key, expecting: .version(record.version)))
         }
@@ -127,6 +125,8 @@ extension Operations {
             if !silences.isEmpty { await fleet.tellOfPost() }
         }
         var view = window.view(at: clock.now)
+        var told: Set<String> = []
+        view.warnings = warnings.filter { told.insert($0.text).inserted }
         view.paused = records.map(\.key.name)
         return view
     }

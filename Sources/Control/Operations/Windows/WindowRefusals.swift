@@ -1,4 +1,4 @@
-// Why a window is not planned.
+// Why a window is not planned or caught up, and what it does to other jobs.
 
 package import Vocabulary
 
@@ -31,8 +31,29 @@ package final class WindowRefusals: Catalogue {
     package let tooManyCuts = Refusal<String, Int, Int, String>(
         "window-too-many-cuts",
         .conflict,
-        "The chain would stop at {job} {count} times, and at most {limit} go on afterwards.",
+        "The chain would stop at {job} {count} times, and at most {limit} could go on afterwards.",
         hint: "Put its first job into the window too: {first}"
+    )
+    package let chainStops = Sentence<String, String, Int>(
+        "window-chain-stops",
+        "{first} goes on starting, and its chain stops at {job}; times: {count}"
+    )
+    package let preconditionPaused = Sentence<String>(
+        "window-precondition-paused",
+        "{job} is not in the window, and needs a job that is: its starts may be skipped for good"
+    )
+    package let awaitsPause = Refusal<String>(
+        "window-awaits-pause",
+        .conflict,
+        "The catch-up waits while {job} is paused."
+    )
+    package let overtaken = Refusal<String, Instant>(
+        "window-overtaken",
+        .conflict,
+        """
+        The serial chain of {job} has lost the data of {instant}. \
+        This says how to begin it anew: rota job resume {job}
+        """
     )
     package let inDoubt = Refusal<String, Instant, Instant>(
         "window-in-doubt",

@@ -77,6 +77,7 @@ package struct WindowView: Payload {
     package var starts = 0
     package var silences: [String] = []
     package var paused: [String]?
+    package var warnings: [Reason] = []
     package var behind: [String]?
     package var obstacle: Reason?
 
@@ -90,6 +91,7 @@ package struct WindowView: Payload {
             .always("starts", \.starts, "How many it took out when it was planned."),
             .always("silences", \.silences, "The ids of its silences.", as: ["adfedd18d0"]),
             .optional("paused", \.paused, "Its jobs; only when it is planned.", as: ["db/dump"]),
+            .standard("warnings", \.warnings, "What it does to other jobs; only then too."),
             .optional("behind", \.behind, "The jobs still to be caught up.", as: ["db/dump"]),
             .optional("obstacle", \.obstacle, "Why the last try at that was refused."),
         ],

@@ -1,0 +1,48 @@
+// What a window would do beyond its own jobs, and what could not be caught up after it.
+
+internal import API
+internal import Manifests
+internal import Vocabulary
+
+extension Operations {
+    /// Refuses a catch-up of so many `starts` of `job` that would be refused when its time comes.
+    func demandCatchUp(of starts: Int, _ job: ObjectRecord, _ caller: Caller) async throws(Problem)
+    {
+        guard starts <= BackfillWish.unasked else {
+            throw Refusals.windows.tooManyStarts(job.key.name, starts, BackfillWish.unasked)
+        }
+        if starts > 0 { try await demandApprover(before: [job], caller) }
+    }
+
+    /// Warnings of a chain that reaches into `window` or out of it at `job`.
+    ///
+    /// - Throws: That the chain could not go on afterwards, if it is to.
+    func effects(
+        of window: MaintenanceWindow,
+        onChainOf record: ObjectRecord,
+        _ job: Job,
+        _ caller: Caller
+    ) async throws(Problem) -> [Reason] {
+        let name = record.key.name
+        let reachesIn = job.spec.isFollower && !job.spec.flow.after.keys.allSatisfy(window.names)
+        guard reachesIn || !job.links.followers.keys.allSatisfy(window.names) else { return [] }
+        let graph = try await editor.graph(around: name, tenant: window.tenant)
+        let warnings = graph.followers(of: name)
+            .filter { !window.names($0) && graph.members[$0]?.job.spec.isFollower == false }
+            .map { Refusals.windows.preconditionPaused($0) }
+        guard reachesIn, let first = graph.firsts[name], !window.names(first) else {
+            return warnings
+        }
+        let head = try await editor.job(first, tenant: window.tenant)
+        let cuts = window.countStarts(in: await timeline(of: head.record, head.job))
+        if window.plan.catchesUp {
+            try await demandApprover(before: [record], caller)
+            // In a serial chain each instant takes the data of the one before.
+            let limit = head.job.spec.flow.isSerial ? 1 : MaintenanceWindow.cutLimit
+            guard cuts <= limit else {
+                throw Refusals.windows.tooManyCuts(name, cuts, limit, first)
+            }
+        }
+        return warnings + (cuts > 0 ? [Refusals.windows.chainStops(first, name, cuts)] : [])
+    }
+}
