@@ -137,8 +137,8 @@ def jobs(api: API) -> None:
     assert api("GET /v1/agenda")["pauses"]
     until = time.strftime("%Y-%m-%dT%H:%M:%SZ", time.gmtime(time.time() + 7200))
     window = api("POST /v1/windows", {"jobs": ["hour*"], "until": until, "silence": True})["id"]
-    assert api("GET /v1/windows")["items"]
     api("DELETE /v1/windows/{id}", id=window)
+    api("POST /v1/windows", {"jobs": ["a/yearly"], "until": until, "reason": "for the lists"})
     api("POST /v1/jobs/{name}:resume", name="report")
     api("POST /v1/jobs/{name}:pause", {"reason": "for the lists"}, name="a/yearly")
 

@@ -88,7 +88,9 @@ package struct SharedPauses {
     /// Whether all pauses and all their jobs are named.
     package private(set) var isComplete = true
 
-    /// `reasons`: Those of pauses to leave out. `nameLimit`: For all pauses together.
+    /// `reasons`: Those of pauses to leave out.
+    ///
+    /// `nameLimit`: For all pauses together.
     package init(
         of jobs: [JobSummary],
         besides reasons: Set<String> = [],

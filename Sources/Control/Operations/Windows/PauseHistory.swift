@@ -5,7 +5,7 @@ internal import Fields
 internal import Manifests
 internal import Vocabulary
 
-/// A job's eras say only that it was paused. This says for which reasons.
+/// The reasons for which a job was paused, which its eras do not keep.
 struct PauseHistory {
     private struct Hold {
         let reason: String
