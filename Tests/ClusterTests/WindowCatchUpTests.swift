@@ -3,7 +3,8 @@ import TestSupport
 import Testing
 
 @Suite(.cleansUp, .tags(.integration), .timeLimit(.minutes(3))) struct `What a window takes out` {
-    @Test(arguments: ClusterStore.allCases)
+    /// Beside a node of an earlier release, windows are refused.
+    @Test(.enabled(if: TestCluster.otherBuild == nil), arguments: ClusterStore.allCases)
     func `runs once afterwards, though no master is up`(_ store: ClusterStore) async throws {
         let cluster = try await TestCluster(nodes: 2, store: store)
         let jobs = """
