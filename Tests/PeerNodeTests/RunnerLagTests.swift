@@ -126,10 +126,11 @@ final class RunnerLagTests: Sendable {
         let words = "its runner is of an older release until nothing runs"
         let mend = "rota node drain n1, and undrain it afterwards"
         let effect = "; new runs fail here, since it would not keep tenants apart"
-        let lag = RunnerLag.olderRelease
-        #expect(lag.finding(at: node, refusesRuns: false) == .warn(.runner, words, mend: mend))
-        #expect(
-            lag.finding(at: node, refusesRuns: true) == .fail(.runner, words + effect, mend: mend)
-        )
+        let findings = [false, true].map {
+            RunnerLag.olderRelease.finding(at: node, refusesRuns: $0)
+        }
+        #expect(findings.map(\.status) == [.warn, .fail])
+        #expect(findings.map(\.detail) == [words, words + effect])
+        #expect(findings.map(\.mend) == [mend, mend])
     }
 }

@@ -86,7 +86,7 @@ package struct WorkerView: Payload {
         .optional("handlers", \.handlers, "What a worker can run.", as: ["close-month"]),
         .optional("runs", \.runs, "Those that a worker has under way."),
         .optional("slots", \.slots, "How many it can have at once, if it says so.", as: 8),
-        .standard("app_paused", \.isAppPaused, "Whether its application is paused."),
+        .standard("app_paused", \.isAppPaused, "Whether its application is paused.", as: true),
         .optional("seen", \.seen, "When it was heard last."),
     ])
 }
