@@ -196,6 +196,50 @@ extension Workshop {
         #expect(try await shop.catchUp() == [])
     }
 
+    @Test func `stops in the middle when it is given up`() async throws {
+        try await shop.make("tidy")
+        let window = try await shop.addWindow()
+        try await shop.move(to: 3, skipping: ["sync", "tidy"])
+        shop.fleet.afterNextStarts.withLock { [shop] in
+            $0 = {
+                _ = try? await shop.operations.endWindow(window.id, givingUp: true, as: .editor)
+            }
+        }
+        #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
+        #expect(try await shop.windows() == [])
+    }
+
+    @Test func `is left to a person where the job's versions are gone`() async throws {
+        try await shop.addWindow()
+        try await shop.move(to: 3, skipping: ["sync"])
+        try await edit(["timeout": "1m"])
+        let versions = try await shop.store.ledger(under: LedgerKind.version.prefix)
+        try await shop.store.post(versions.map { .remove($0.key) })
+        #expect(try await shop.catchUp() == [])
+        #expect(try await shop.windows().map(\.obstacle?.code) == ["window-skips-unexplained"])
+        let wish = BackfillWish(from: Workshop.hour(1), to: Workshop.hour(2))
+        _ = try await shop.operations.backfill("sync", wish, as: .editor)
+        #expect(try await shop.catchUp() == ["sync 1", "sync 2"])
+        #expect(try await shop.windows() == [])
+    }
+
+    @Test func `drops none of the starts that an edit has added`() async throws {
+        try await shop.addWindow { $0.until = Workshop.hour(4) }
+        try await edit(["schedule": "@every 1s"])
+        try await shop.move(to: 4, skipping: ["sync"])
+        #expect(try await shop.catchUp() == [])
+        #expect(try await shop.windows().map(\.obstacle?.code) == ["window-outgrown"])
+    }
+
+    private func edit(_ patch: Value) async throws {
+        _ = try await shop.operations.patchJob(
+            "sync",
+            with: patch,
+            expecting: .anything,
+            as: .editor
+        )
+    }
+
     @Test func `leaves out jobs that came later, were let out, or are on hold`() async throws {
         try await shop.make("held")
         try await shop.addWindow()
@@ -237,12 +281,7 @@ extension Workshop {
         if other == .takenBack { _ = try await shop.operations.endWindow(inner.id, as: .editor) }
         try await shop.move(to: 4, skipping: ["sync"])
         // After an edit, only former versions know the pauses.
-        _ = try await shop.operations.patchJob(
-            "sync",
-            with: ["timeout": "1m"],
-            expecting: .anything,
-            as: .editor
-        )
+        try await edit(["timeout": "1m"])
         let hours = [.earlier, .later].contains(other) ? [1, 3] : [1, 2, 3]
         #expect(try await shop.catchUp() == hours.map { "sync \($0)" })
     }

@@ -175,6 +175,7 @@ final class ListeningFleet: Fleet {
     /// The members of release 0.2.0.
     let outdated = Mutex<[NodeName]>([])
 
+    let afterNextStarts = Mutex<(@Sendable () async -> Void)?>(nil)
     let removed = Mutex<Set<NodeName>>([])
     let keys = Mutex(Vault(.random()))
     var vault: Vault { keys.withLock { $0 } }
@@ -199,5 +200,8 @@ final class ListeningFleet: Fleet {
     }
 
     func tell(_ hint: TimerHint) async { heard.withLock { $0.append("timers") } }
-    func tellOfStarts() async { heard.withLock { $0.append("starts") } }
+    func tellOfStarts() async {
+        heard.withLock { $0.append("starts") }
+        await afterNextStarts.withLock { $0.take() }?()
+    }
 }

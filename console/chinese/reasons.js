@@ -1142,4 +1142,7 @@ export default {
   'window-awaits-pause': '{job} 暂停期间，补跑会等待。',
   'window-overtaken': '{job} 所在的串行任务链已失去 {instant} 的数据。重新开始的方法见：rota job resume {job}',
   'caught-up-later': '暂不运行：维护窗口 {window} 结束后会补跑',
+  'window-skips-unexplained': 'Rota 已无法确定 {job} 是否仅被此窗口暂停。如果是：rota job backfill {job} --from {from} --to {to}',
+  'window-cut-unexplained': 'Rota 已无法确定 {job} 在 {instant} 是否仅被此窗口中断。此命令可让它继续：rota job resume {job}',
+  'window-outgrown': '修改之后，{job} 需要补跑的次数过多。请放弃此窗口，再分批补跑：rota job backfill {job} --from {from} --to {to}',
 };

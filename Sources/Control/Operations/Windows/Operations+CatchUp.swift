@@ -40,22 +40,30 @@ extension Operations {
         where window.plan.catchesUp && window.span.contains(instant)
             && window.behind?.contains(job.key.name) != false
         {
-            let spans = try await spans(of: job, owedBy: window)
+            let spans = try await history(of: job, in: window).spans(owedBy: window)
             if spans.contains(where: { $0.contains(instant) }) { return window.id }
         }
         return nil
     }
 
-    private func spans(
+    private func history(
         of job: ObjectRecord,
-        owedBy window: MaintenanceWindow
-    ) async throws(Problem) -> [Range<Instant>] {
+        in window: MaintenanceWindow
+    ) async throws(Problem) -> PauseHistory {
         var history = PauseHistory()
         if job.updatedAt > window.span.lowerBound {
             try await formerVersions(of: job.uid).forEach { history.add($0) }
         }
         history.add(EditTrail.version(of: job))
-        return history.spans(owedBy: window)
+        return history
+    }
+
+    /// A pass through many jobs takes a while, in which somebody may give the window up.
+    private func demandKept(_ window: MaintenanceWindow) async throws(Problem) {
+        let kept = try await ask { store async throws(StoreError) in
+            try await store.ledger(window.key)
+        }
+        if kept == nil { throw .overtaken }
     }
 
     /// Answers the window with the jobs that are still behind; `nil` if none is.
@@ -103,9 +111,11 @@ extension Operations {
         _ caller: Caller
     ) async throws(Problem) {
         var overtaken: Instant?
-        for span in try await spans(of: record, owedBy: window) {
+        let history = try await history(of: record, in: window)
+        for span in history.spans(owedBy: window) {
             for instant in try await instants(of: record.uid, cutIn: span) {
                 try await demandUnpaused(record, job)
+                try await demandKept(window)
                 do throws(Problem) {
                     _ = try await retryChain(from: record.key.name, at: instant, as: caller)
                 } catch {
@@ -116,6 +126,10 @@ extension Operations {
             }
         }
         if let overtaken { throw Refusals.windows.overtaken(record.key.name, overtaken) }
+        let gap = history.gap(in: window)
+        if !gap.isEmpty, let first = try await instants(of: record.uid, cutIn: gap).first {
+            throw Refusals.windows.cutUnexplained(record.key.name, first)
+        }
     }
 
     /// Refuses while the job is paused, or a pause that will end would cut its chain.
@@ -169,22 +183,32 @@ extension Operations {
     ) async throws(Problem) -> Bool {
         let name = record.key.name
         let timeline = await timeline(of: record, job)
-        let wishes = try await spans(of: record, owedBy: window).compactMap(timeline.backfill)
-        guard !job.isPing, !wishes.isEmpty else { return true }
+        let history = try await history(of: record, in: window)
+        let wishes = history.spans(owedBy: window).compactMap(timeline.backfill)
+        let unexplained = timeline.backfill(ofPausedIn: history.gap(in: window))
+        guard !job.isPing, !wishes.isEmpty || unexplained != nil else { return true }
         try await demandUnpaused(record, job)
         guard try await isFree(record, job, ofJobsBehind: behind, in: window) else { return false }
-        for wish in wishes {
-            let verdicts = try await backfill(name, wish, as: caller, .trial).items.map(\.verdict)
+        for wish in wishes + [unexplained].compactMap(\.self) {
+            let trial = try await backfill(name, wish, as: caller, .trial)
+            let verdicts = trial.items.map(\.verdict)
             guard !verdicts.contains(.isToCome) else { return false }
+            guard trial.next == nil else {
+                throw Refusals.windows.outgrown(name, wish.from, wish.to)
+            }
             // The cluster of a backup may have caught up after it was made.
             let mayBeDone =
                 try await acceptedAt() >= window.plan.until && verdicts.contains(.starts)
             guard !mayBeDone, !verdicts.contains(.isUnknown) else {
                 throw Refusals.windows.inDoubt(name, wish.from, wish.to)
             }
+            guard wish != unexplained || !verdicts.contains(.starts) else {
+                throw Refusals.windows.skipsUnexplained(name, wish.from, wish.to)
+            }
         }
         for (number, wish) in wishes.enumerated() {
             let id = RequestID("window \(window.id) \(record.uid) \(number)")
+            try await demandKept(window)
             _ = try await backfill(name, wish, as: caller, .change(id))
         }
         return true

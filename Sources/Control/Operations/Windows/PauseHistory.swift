@@ -14,11 +14,17 @@ struct PauseHistory {
     }
 
     private var holds: [Hold] = []
+    private var lastNumber: Int64 = 0
+    /// Before this, versions are missing: only the last are kept, and none of a very large edit.
+    private var wholeSince = Instant.startOfTime
 
     /// Adds the next version, as ``EditTrail/version(of:)`` writes it.
     mutating func add(_ version: Value) {
         let tick = Duration.milliseconds(1)
-        let start = ObjectHead(lenient: version).updated
+        let head = ObjectHead(lenient: version)
+        let start = head.updated
+        if head.version > lastNumber + 1 { wholeSince = start }
+        lastNumber = head.version
         for index in holds.indices { holds[index].until = min(holds[index].until, start) }
         let planned = version[Job.name(of: \.plannedPauses)]?.array ?? []
         let present = version[Job.name(of: \.pause)].map { [Pause(lenient: $0)] } ?? []
@@ -33,6 +39,11 @@ struct PauseHistory {
         }
     }
 
+    /// The time of `window` of which it cannot tell; mostly empty.
+    func gap(in window: MaintenanceWindow) -> Range<Instant> {
+        (Instant.startOfTime..<wholeSince).clamped(to: window.span)
+    }
+
     /// The times of `window` in which no pause that skips has held the job too, in order.
     ///
     /// None if the job has never been in it.
@@ -43,7 +54,7 @@ struct PauseHistory {
             $0.from < $0.until && !MaintenanceWindow.catchesUp(pausedFor: $0.reason)
         }
         var spans: [Range<Instant>] = []
-        var start = window.span.lowerBound
+        var start = gap(in: window).upperBound
         for other in others.sorted(by: { $0.from < $1.from }) {
             spans.append(start..<max(start, min(other.from, end)))
             start = max(start, other.until)
@@ -55,13 +66,16 @@ struct PauseHistory {
 extension JobTimeline {
     /// What runs the instants that pauses have taken out of `span`; `nil` if there were none.
     func backfill(ofPausedIn span: Range<Instant>) -> BackfillWish? {
-        let taken = instants(
+        let due = instants(
             from: span.lowerBound,
             through: span.upperBound,
-            limit: BackfillWish.most
+            limit: BackfillWish.most + 1
         )
-        .filter { span.contains($0) && self.span(at: $0)?.stretch.isPaused == true }
+        let taken = due.filter { span.contains($0) && self.span(at: $0)?.stretch.isPaused == true }
         guard let first = taken.first, let last = taken.last else { return nil }
-        return BackfillWish(from: first, to: last, limit: BackfillWish.most)
+        // With all of it, so that the backfill says that it leaves some out.
+        let isCut = due.count > BackfillWish.most && due.last == last
+        let end = isCut ? span.upperBound.advanced(by: .milliseconds(-1)) : last
+        return BackfillWish(from: first, to: end, limit: BackfillWish.most)
     }
 }

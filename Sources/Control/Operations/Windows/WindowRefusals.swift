@@ -63,6 +63,30 @@ package final class WindowRefusals: Catalogue {
         rota job backfill {job} --from {from} --to {to} --again
         """
     )
+    package let skipsUnexplained = Refusal<String, Instant, Instant>(
+        "window-skips-unexplained",
+        .conflict,
+        """
+        Rota no longer knows whether only this window has paused {job}. If so: \
+        rota job backfill {job} --from {from} --to {to}
+        """
+    )
+    package let cutUnexplained = Refusal<String, Instant>(
+        "window-cut-unexplained",
+        .conflict,
+        """
+        Rota no longer knows whether only this window has stopped {job} at {instant}. \
+        This offers to go on: rota job resume {job}
+        """
+    )
+    package let outgrown = Refusal<String, Instant, Instant>(
+        "window-outgrown",
+        .conflict,
+        """
+        Since an edit, {job} has too many starts to catch up. Give the window up, and run them \
+        in parts: rota job backfill {job} --from {from} --to {to}
+        """
+    )
     package let tooManyStarts = Refusal<String, Int, Int>(
         "window-too-many-starts",
         .conflict,
