@@ -55,12 +55,14 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case plannedQuiet
     /// Timers, webhooks, and the rates of pools.
     case timers
+    /// The `fallbacks` of HTTP tasks.
+    case fallbacks
 
     package var since: Release {
         switch self {
         case .runEvents, .runQuotas, .flows: Release(0, 2, 0)
         case .jsonNames, .laterQuotas, .broughtFiles, .remadeTenants, .applySets, .storedSecrets,
-            .channelFields, .troubleKinds, .serialChains, .plannedQuiet, .timers:
+            .channelFields, .troubleKinds, .serialChains, .plannedQuiet, .timers, .fallbacks:
             Release(0, 3, 0)
         }
     }
@@ -73,7 +75,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
         case .storedSecrets: true
         case .runEvents, .runQuotas, .flows, .jsonNames, .laterQuotas, .broughtFiles,
             .remadeTenants, .applySets, .channelFields, .troubleKinds, .serialChains, .plannedQuiet,
-            .timers:
+            .timers, .fallbacks:
             false
         }
     }

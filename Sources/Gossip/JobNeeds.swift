@@ -42,6 +42,7 @@ extension ClusterFeature {
         case .flows: job.needsFlows
         case .serialChains: job.flow.isSerial
         case .timers: job.timers != nil
+        case .fallbacks: job.hasFallbacks
         case .jsonNames: job.hasJSONNames
         case .broughtFiles: !job.brought.isEmpty
         case .storedSecrets: !job.secrets.storedNames.isEmpty

@@ -96,6 +96,26 @@ import Vocabulary
         #expect(await shop.waiting().isEmpty)
     }
 
+    @Test func `waits with fallbacks for the last older member`() async throws {
+        let spec: Value = ["http": ["url": "http://a.example", "fallbacks": ["http://b.example"]]]
+        try await shop.make("a", spec)
+        shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
+        let problem = await #expect(throws: Problem.self) { try await shop.make("b", spec) }
+        #expect(problem?.detail.contains("n2") == true)
+    }
+
+    @Test(arguments: [
+        ("http://b.example", "write https"), ("https://b.example/v2", "only scheme, host and port"),
+    ])
+    func `refuses a fallback that would get another request`(
+        _ address: String,
+        _ words: String
+    ) async {
+        let spec: Value = ["http": ["url": "https://a.example", "fallbacks": [.string(address)]]]
+        let problem = await #expect(throws: Problem.self) { try await shop.make("a", spec) }
+        #expect(problem?.detail.contains(words) == true)
+    }
+
     @Test func `waits with serial chains and planned quiet for the last older member`()
         async throws
     {

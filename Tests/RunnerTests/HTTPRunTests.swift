@@ -45,6 +45,27 @@ import Vocabulary
         )
     }
 
+    @Test func `the same request goes to the first address that can be reached`() async throws {
+        let reached = "https://c.example:8443/x/nightly?a"
+        let http = RoutedHTTP([reached: (503, ""), "https://d.example/x/nightly?a": (200, "")])
+        let post = task("https://a.example/x/{{job}}?a") {
+            $0.method = "POST"
+            $0.credentials = .bearer(token: "t")
+            $0.fallbacks = ["https://b.example/", "https://c.example:8443", "https://d.example"]
+        }
+        #expect(try await HTTPTrial(post, http).ending() == .exit(.httpStatus(503)))
+        #expect(http.calls.dropFirst().map(\.url) == ["https://b.example/x/nightly?a", reached])
+        #expect(http.calls.allSatisfy { $0.header("Authorization") == "Bearer t" })
+        #expect(http.calls.allSatisfy { $0.needsNewConnection })
+    }
+
+    @Test func `no other address gets a request that one has redirected`() async throws {
+        let http = RoutedHTTP(["https://a.example/1": (302, "/gone")])
+        let get = task("https://a.example/1") { $0.fallbacks = ["https://b.example"] }
+        _ = try await HTTPTrial(get, http).ending()
+        #expect(http.calls.map(\.url) == ["https://a.example/1", "https://a.example/gone"])
+    }
+
     @Test func `a redirect on the same server keeps everything`() async throws {
         let http = RoutedHTTP([
             "https://a.example/1": (302, "/2?x"), "https://a.example/2?x": (200, ""),

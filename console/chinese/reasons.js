@@ -1145,4 +1145,5 @@ export default {
   'window-skips-unexplained': 'Rota 已无法确定 {job} 是否仅被此窗口暂停。如果是：rota job backfill {job} --from {from} --to {to}',
   'window-cut-unexplained': 'Rota 已无法确定 {job} 在 {instant} 是否仅被此窗口中断。此命令可让它继续：rota job resume {job}',
   'window-outgrown': '修改之后，{job} 需要补跑的次数过多。请放弃此窗口，再分批补跑：rota job backfill {job} --from {from} --to {to}',
+  'fallback-unencrypted': '发往 url 的内容是加密的，发往 {address} 却是明文；请写 https',
 };

@@ -6,6 +6,8 @@
 /// the credentials. Secrets may stand in all of these but the URL.
 package struct HTTPTask: Hashable, Sendable {
     package var url: String
+    /// Origins that stand in for that of ``url``, in order, while nothing has been sent.
+    package var fallbacks: [String] = []
     package var method = "GET"
     package var headers: [String: String] = [:]
     package var body: String?
@@ -25,9 +27,21 @@ package struct HTTPTask: Hashable, Sendable {
     package var isAsynchronous = false
 
     package static let standardConnectTimeout = Duration.seconds(10)
+    package static let fallbackLimit = 15
 
     package init(url: String) {
         self.url = url
+    }
+
+    /// What follows scheme, host and port in `url`.
+    package static func path(of url: String) -> Substring {
+        url.drop { $0 != "/" }.dropFirst(2).drop { !"/?#".contains($0) }
+    }
+}
+
+extension JobSpec {
+    package var hasFallbacks: Bool {
+        if case .http(let task) = task { !task.fallbacks.isEmpty } else { false }
     }
 }
 

@@ -29,6 +29,11 @@ struct EasyHandle: ~Copyable {
             set(CURLOPT_TIMEOUT_MS, max(1, timeout.wholeMilliseconds))
         }
         set(CURLOPT_TCP_KEEPALIVE, 1)
+        if call.needsNewConnection || call.identity.keyText != nil {
+            // libcurl shares connections by the certificate alone, which anybody may name.
+            set(CURLOPT_FRESH_CONNECT, 1)
+            set(CURLOPT_FORBID_REUSE, 1)
+        }
         // All that curl can unpack; `CURLOPT_ACCEPT_ENCODING(3)`.
         if call.unpacksBody { set(CURLOPT_ACCEPT_ENCODING, "") }
         unsafe ccurl_set_list(
@@ -90,9 +95,7 @@ struct EasyHandle: ~Copyable {
         }
         if let text = identity.keyText {
             unsafe ccurl_set_blob(pointer, CURLOPT_SSLKEY_BLOB, text)
-            // libcurl shares these by the certificate alone, which anybody may name.
-            set(CURLOPT_FRESH_CONNECT, 1)
-            set(CURLOPT_FORBID_REUSE, 1)
+            // It would share sessions as it would connections.
             set(CURLOPT_SSL_SESSIONID_CACHE, 0)
         } else if let file = identity.key ?? identity.certificate {
             set(CURLOPT_SSLKEY, file)
@@ -153,9 +156,8 @@ struct EasyHandle: ~Copyable {
 
     var status: Int { unsafe ccurl_status(pointer) }
     /// On a connection that was kept, connecting has taken no time.
-    var isConnected: Bool {
-        unsafe ccurl_connect_time(pointer) > 0 || ccurl_sent(pointer) > 0
-    }
+    var isConnected: Bool { unsafe ccurl_connect_time(pointer) > 0 || hasSent }
+    var hasSent: Bool { unsafe ccurl_sent(pointer) > 0 }
 
     /// Why the kernel did not connect, as `errno` has it.
     var connectError: Int32 { unsafe Int32(truncatingIfNeeded: ccurl_errno(pointer)) }

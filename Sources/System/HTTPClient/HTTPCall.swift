@@ -24,6 +24,8 @@ package struct HTTPCall: Sendable {
     package var addresses: AddressRule?
     /// Holds up the answer's body while it is closed.
     package var valve: TransferValve?
+    /// curl sends a request again if a kept connection ends without an answer; a new one never.
+    package var needsNewConnection = false
     package var mail: MailEnvelope?
 
     package init(

@@ -195,6 +195,14 @@ final class Transfer {
 
     private func problem(of code: CURLcode) -> HTTPClientError.Problem {
         let words = unsafe String(cString: curl_easy_strerror(code))
+        // curl has sent the request on a kept connection, lost that, and could not make another.
+        if [CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_CONNECT, CURLE_SSL_CONNECT_ERROR].contains(
+            code
+        ),
+            easy.hasSent, easy.status == 0, order.call.mail == nil
+        {
+            return .broken("no answer came, and then: \(words)")
+        }
         switch code {
         case CURLE_WRITE_ERROR where isTooLarge:
             return .tooLarge(limit: order.call.maximumResponse)

@@ -81,6 +81,9 @@ extension Editor {
         try holdBack("timers", from: fleet.lacking(.timers), whoCannot: "read", in: steps) {
             $0.timers != nil
         }
+        try holdBack("fallbacks", from: fleet.lacking(.fallbacks), whoCannot: "read", in: steps) {
+            $0.hasFallbacks
+        }
         try holdBackSets(in: steps)
         try holdBackChannelFields(in: steps)
         try await holdBackSecrets(in: steps)

@@ -53,6 +53,19 @@ extension HTTPTask: Document {
     ]
 
     private static let connection: [Field<Self>] = [
+        Field(
+            "fallbacks",
+            \.fallbacks,
+            .list(of: .origin, count: fallbackLimit),
+            help: "Other addresses of the service, tried in order while nothing has been sent.",
+            example: ["https://billing-2.example:8443"]
+        )
+        .checked { task, members in
+            guard task.url.lowercased().hasPrefix("https:"),
+                let plain = task.fallbacks.first(where: { $0.lowercased().hasPrefix("http:") })
+            else { return }
+            members.fault(\.fallbacks, Reasons.tasks.fallbackUnencrypted(plain))
+        },
         Field("tls", \.files, .document, help: "Files on the node for an encrypted connection."),
         Field(
             "redirects",
@@ -250,6 +263,12 @@ extension Format<String> {
                 }
                 place.checkPublicTemplate(url)
             }
+    }
+
+    fileprivate static var origin: Self {
+        url.only("only scheme, host and port, such as https://example.org:8443") {
+            ["", "/"].contains(HTTPTask.path(of: $0))
+        }
     }
 
     /// `nil` unless the scheme is HTTP's.

@@ -34,6 +34,10 @@ package final class TaskReasons: Catalogue {
         where nodes find it
         """
     )
+    package let fallbackUnencrypted = Sentence<String>(
+        "fallback-unencrypted",
+        "{address} would get in the clear what the url gets encrypted; write https"
+    )
     package let twoAuthorizations = PlainSentence(
         "two-authorizations",
         "headers has Authorization as well; write one of the two"

@@ -1,4 +1,4 @@
-// Which requests an HTTP task makes: the first, and where redirects lead.
+// Which requests an HTTP task makes: the first, its fallbacks, and where redirects lead.
 
 internal import Documents
 internal import HTTPClient
@@ -12,6 +12,7 @@ struct HTTPPlan {
 
     /// The request to make now.
     private(set) var call: HTTPCall
+    private var fallbacks: ArraySlice<String>
     private var redirectsLeft: Int
     private let redirectLimit: Int
     /// What a stranger may see: our own headers without the callback.
@@ -52,6 +53,7 @@ struct HTTPPlan {
         let isSafe = ["GET", "HEAD"].contains(task.method)
         redirectLimit = task.redirectLimit ?? (isSafe ? 5 : 0)
         redirectsLeft = redirectLimit
+        fallbacks = task.fallbacks[...]
         let body = if let payload { payload } else { try filled(task.body ?? "") }
         call = HTTPCall(
             method: task.method,
@@ -68,8 +70,18 @@ struct HTTPPlan {
             identity: identity
         )
         call.addresses = addresses
+        call.needsNewConnection = !fallbacks.isEmpty
         // Who asks for a coding wants to see it.
         call.unpacksBody = !headers.contains { $0.name.lowercased() == "accept-encoding" }
+    }
+
+    /// Aims the request at the next address, and answers that; `nil` if it may have been sent.
+    mutating func fallBack(after problem: HTTPClientError.Problem) -> String? {
+        guard problem.isBeforeSending, redirectsLeft == redirectLimit,
+            let origin = fallbacks.popFirst()
+        else { return nil }
+        call.url = "\(origin.dropLast(origin.hasSuffix("/") ? 1 : 0))\(HTTPTask.path(of: call.url))"
+        return origin
     }
 
     /// Whether an answer with `status` and `location` sends us on.

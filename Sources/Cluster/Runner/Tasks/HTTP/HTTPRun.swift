@@ -168,7 +168,11 @@ extension HTTPRun {
                 let rules = plan
                 try await http.stream(call) { self.receive($0, rules) }
             } catch {
-                return broken(error)
+                guard !Task.isCancelled, let next = plan.fallBack(after: error.problem) else {
+                    return broken(error)
+                }
+                note("\(error). Nothing was sent; trying \(next)")
+                continue
             }
             let (status, location) = state.withLock { ($0.status, $0.location) }
             guard let status else { return .failed("the answer had no status") }
@@ -180,6 +184,13 @@ extension HTTPRun {
             } catch {
                 return .judged(.httpStatus(status), failure: error.words)
             }
+        }
+    }
+
+    private func note(_ text: String) {
+        loop.call { [self] in
+            guard !state.withLock({ $0.isOver }) else { return }
+            receive(.output(.note, Array("\(text)\n".utf8)))
         }
     }
 
@@ -232,11 +243,7 @@ extension HTTPRun {
     ) async -> RunMachine.Ending? {
         let (count, head) = state.withLock { ($0.bodyBytes, $0.head) }
         let milliseconds = start.duration(to: SystemClock.monotonic) / .milliseconds(1)
-        let note = "HTTP \(status), \(count) bytes, \(Int(milliseconds)) ms"
-        loop.call { [self] in
-            guard !state.withLock({ $0.isOver }) else { return }
-            receive(.output(.note, Array("\(note)\n".utf8)))
-        }
+        note("HTTP \(status), \(count) bytes, \(Int(milliseconds)) ms")
         if task.isAsynchronous, status == 202 {
             let early = state.withLock { state in
                 state.waiting = plan
