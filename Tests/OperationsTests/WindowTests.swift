@@ -211,11 +211,12 @@ extension Workshop {
 
     @Test func `is left to a person where the job's versions are gone`() async throws {
         try await shop.addWindow()
-        try await shop.move(to: 3, skipping: ["sync"])
+        try await shop.move(to: 1)
         try await edit(["timeout": "1m"])
+        try await shop.move(to: 3, skipping: ["sync"])
         let versions = try await shop.store.ledger(under: LedgerKind.version.prefix)
         try await shop.store.post(versions.map { .remove($0.key) })
-        #expect(try await shop.catchUp() == [])
+        #expect(try await shop.catchUp() == ["sync 2"])
         #expect(try await shop.windows().map(\.obstacle?.code) == ["window-skips-unexplained"])
         let wish = BackfillWish(from: Workshop.hour(1), to: Workshop.hour(2))
         _ = try await shop.operations.backfill("sync", wish, as: .editor)
@@ -265,6 +266,22 @@ extension Workshop {
         #expect(try await shop.windows().map(\.obstacle?.code) == ["window-awaits-pause"])
         try await shop.move(to: 4)
         #expect(try await shop.catchUp() == ["load 2"])
+    }
+
+    @Test func `leaves a chain cut that a skipping window has cut in its first second`()
+        async throws
+    {
+        try await shop.make("load", ["shell": "true", "after": "sync"])
+        try await shop.addWindow(["load"])
+        try await shop.addWindow(["load"]) { request in
+            request.from = Workshop.hour(2).advanced(by: .milliseconds(4_800))
+            request.catchesUp = false
+        }
+        try await shop.move(to: 2)
+        _ = try await shop.operations.start("sync", as: .editor)
+        try await shop.pass(.succeeded)
+        try await shop.move(to: 3)
+        #expect(try await shop.catchUp() == [])
     }
 
     enum Other: CaseIterable { case earlier, later, takenBack, catchingUp }

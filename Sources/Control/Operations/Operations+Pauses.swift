@@ -125,7 +125,11 @@ extension Operations {
     }
 
     /// The instants that were cut at `job` in that time, and are still; oldest first.
-    func instants(of job: UID, cutIn span: Range<Instant>) async throws(Problem) -> [Instant] {
+    func instants(
+        of job: UID,
+        cutIn span: Range<Instant>,
+        butNotIn others: [Range<Instant>] = []
+    ) async throws(Problem) -> [Instant] {
         try await ask { store async throws(StoreError) in
             let instants = try await store.stepInstants(of: job)
             let steps = try await store.steps(of: instants.map { RunKey(job: job, instant: $0) })
@@ -134,7 +138,7 @@ extension Operations {
                 // The store's clock may be a little off that of the edit.
                 let time = step.cutAt ?? clock.now
                 let near = time.advanced(by: .seconds(-1))...time.advanced(by: .seconds(1))
-                return span.overlaps(near) ? instant : nil
+                return span.overlaps(near) && !others.contains { $0.contains(time) } ? instant : nil
             }
         }
     }

@@ -113,7 +113,8 @@ extension Operations {
         var overtaken: Instant?
         let history = try await history(of: record, in: window)
         for span in history.spans(owedBy: window) {
-            for instant in try await instants(of: record.uid, cutIn: span) {
+            let skipped = history.skippedSpans
+            for instant in try await instants(of: record.uid, cutIn: span, butNotIn: skipped) {
                 try await demandUnpaused(record, job)
                 try await demandKept(window)
                 do throws(Problem) {
@@ -189,6 +190,7 @@ extension Operations {
         guard !job.isPing, !wishes.isEmpty || unexplained != nil else { return true }
         try await demandUnpaused(record, job)
         guard try await isFree(record, job, ofJobsBehind: behind, in: window) else { return false }
+        var question: Problem?
         for wish in wishes + [unexplained].compactMap(\.self) {
             let trial = try await backfill(name, wish, as: caller, .trial)
             let verdicts = trial.items.map(\.verdict)
@@ -202,8 +204,8 @@ extension Operations {
             guard !mayBeDone, !verdicts.contains(.isUnknown) else {
                 throw Refusals.windows.inDoubt(name, wish.from, wish.to)
             }
-            guard wish != unexplained || !verdicts.contains(.starts) else {
-                throw Refusals.windows.skipsUnexplained(name, wish.from, wish.to)
+            if wish == unexplained, verdicts.contains(.starts) {
+                question = Refusals.windows.skipsUnexplained(name, wish.from, wish.to)
             }
         }
         for (number, wish) in wishes.enumerated() {
@@ -211,6 +213,7 @@ extension Operations {
             try await demandKept(window)
             _ = try await backfill(name, wish, as: caller, .change(id))
         }
+        if let question { throw question }
         return true
     }
 }

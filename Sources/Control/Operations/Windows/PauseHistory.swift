@@ -39,6 +39,13 @@ struct PauseHistory {
         }
     }
 
+    /// The times of the pauses that nothing catches up, by their beginnings.
+    var skippedSpans: [Range<Instant>] {
+        holds.filter { $0.from < $0.until && !MaintenanceWindow.catchesUp(pausedFor: $0.reason) }
+            .map { $0.from..<$0.until }
+            .sorted { $0.lowerBound < $1.lowerBound }
+    }
+
     /// The time of `window` of which it cannot tell; mostly empty.
     func gap(in window: MaintenanceWindow) -> Range<Instant> {
         (Instant.startOfTime..<wholeSince).clamped(to: window.span)
@@ -50,14 +57,11 @@ struct PauseHistory {
     func spans(owedBy window: MaintenanceWindow) -> [Range<Instant>] {
         guard holds.contains(where: { $0.reason == window.pause.reason }) else { return [] }
         let end = window.span.upperBound
-        let others = holds.filter {
-            $0.from < $0.until && !MaintenanceWindow.catchesUp(pausedFor: $0.reason)
-        }
         var spans: [Range<Instant>] = []
         var start = gap(in: window).upperBound
-        for other in others.sorted(by: { $0.from < $1.from }) {
-            spans.append(start..<max(start, min(other.from, end)))
-            start = max(start, other.until)
+        for other in skippedSpans {
+            spans.append(start..<max(start, min(other.lowerBound, end)))
+            start = max(start, other.upperBound)
         }
         return (spans + [start..<max(start, end)]).filter { !$0.isEmpty }
     }
