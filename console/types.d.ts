@@ -1531,6 +1531,8 @@ declare namespace API {
     lost: boolean;
     /** Of a single run: why it may still be at work. */
     unconfirmed?: RunDoubt | null;
+    /** Of a single run: the id of its trace. */
+    trace_id?: string;
     /** Of a single run: what `::progress` has said. */
     progress?: RunProgress;
     /** Of a single run: what `::set` has said. */

@@ -275,6 +275,8 @@ package struct Grant: Equatable, Sendable {
     package var inputs: [String: String] = [:]
     /// The results that it lacks although they may have been set.
     package var withheld: [String: ResultLoss] = [:]
+    /// Of a follower: the first job of its chain.
+    package var firstJob: UID?
 
     package init(run: RunID, key: RunKey, cause: Cause, fence: Fence, digest: Digest) {
         self.run = run

@@ -99,6 +99,7 @@ package struct Node: Sendable {
             { await Courier(parts).run(listeningTo: parts.courierBell) },
             { await parts.compat.watchPings() },
             { await parts.catchUpWindows() },
+            { await parts.spans?.run() },
         ]
     }
 
@@ -116,6 +117,7 @@ package struct Node: Sendable {
         await parts.sessions.close()
         await parts.runner.close()
         await parts.gossip.leave()
+        await parts.spans?.waitForLast()
         parts.newsQueue.close()
     }
 }
@@ -261,6 +263,7 @@ extension NodeParts {
         case .renewal(let renewal):
             for order in renewal.kills { await runner.kill(order) }
         case .tookOver(let lost):
+            spans?.add(lost.map(RunSpan.init))
             for run in lost {
                 log.warning(
                     "run.lost",

@@ -73,6 +73,7 @@ package enum NodeCommand {
             settings.session.term = term
         }
         settings.logStore = try logStore(invocation)
+        settings.collector = try collector(invocation)
         settings.host = try host(invocation)
         settings.startsRunner = invocation.text("runner") != "service"
         return settings
@@ -118,6 +119,16 @@ package enum NodeCommand {
         }
         guard let path = invocation.text("log-store-file") else { return nil }
         return try LogStoreURL(try MemberOptions.setting("log-store-file", in: path))
+    }
+
+    private static func collector(_ invocation: Invocation) throws -> Collector? {
+        guard let endpoint = invocation.text("otlp-endpoint") else { return nil }
+        let lines = try invocation.text("otlp-headers-file").map { path in
+            try MemberError.blaming("otlp-headers-file") {
+                try SavedText.read(try FileStore.read(path, limit: 16_384))
+            }
+        }
+        return try Collector(endpoint: endpoint, headerLines: lines ?? "")
     }
 
     private static func tags(_ words: [String]) throws(MemberError) -> [String: String] {

@@ -40,15 +40,8 @@ extension NodeParts {
         }
         let (copies, copier) = openCopies(settings, logs, gossip, client, log)
         let runner = runnerLink(settings, address, tenants, loop, newsQueue, log)
-        let completions = Completions(
-            loop: loop,
-            store: store,
-            log: log,
-            triggered: { newsQueue.post(.dispatcher(.triggered)) },
-            failed: { newsQueue.post(.post) },
-            timersEnded: { newsQueue.post(.timersEnded($0, TimerHint($1.soon, of: $0))) },
-            recorded: { run in runner.assumeIsolated { $0.recorded(run) } }
-        )
+        let spans = settings.collector.map { SpanExporter(to: $0, from: store, log: log) }
+        let completions = completions(store, runner, spans, loop, newsQueue, log)
         let zones = ZoneCatalog(release: ZoneInfoFiles.version, load: ZoneInfoFiles.bytes(named:))
         let operations = Operations(services, zones: zones, clock: EditClock(gossip))
         let broker = WorkerBroker(loop: loop, runner: runner, registry: operations.apps) {
@@ -74,6 +67,7 @@ extension NodeParts {
             copier: copier,
             runner: runner,
             completions: completions,
+            spans: spans,
             dispatcher: dispatcher,
             zones: zones,
             sessions: sessionKeeper(settings, address, loop, store, newsQueue, log),
@@ -84,6 +78,29 @@ extension NodeParts {
             operations: operations,
             compat: CompatAPI(settings.member, services, operations, client: client),
             tenants: tenants
+        )
+    }
+
+    private static func completions(
+        _ store: any LeaseStore,
+        _ runner: RunnerLink,
+        _ spans: SpanExporter?,
+        _ loop: EventLoop,
+        _ newsQueue: Mailbox<NodeNews>,
+        _ log: DaemonLog
+    ) -> Completions {
+        Completions(
+            loop: loop,
+            store: store,
+            log: log,
+            triggered: { newsQueue.post(.dispatcher(.triggered)) },
+            failed: { newsQueue.post(.post) },
+            timersEnded: { job, outcome in
+                spans?.add(outcome.spans)
+                newsQueue.post(.timersEnded(job, TimerHint(outcome.soon, of: job)))
+            },
+            runEnded: { spans?.add(ended: $0) },
+            recorded: { run in runner.assumeIsolated { $0.recorded(run) } }
         )
     }
 

@@ -29,6 +29,7 @@ struct NodeParts: Sendable {
     let copier: LogCopier?
     var runner: RunnerLink
     let completions: Completions
+    let spans: SpanExporter?
     let dispatcher: Dispatcher
     /// What its schedules go by.
     let zones: ZoneCatalog

@@ -20,6 +20,8 @@ package struct NodeSettings: Sendable {
     /// Where the output of runs is kept, such as `postgres://rota@db/rota`; `nil`: in a file here.
     package var logStore: LogStoreURL?
     package var scheduling = SchedulerSettings()
+    /// Where runs go as spans.
+    var collector: Collector?
 
     package init(_ member: MemberSettings) {
         self.member = member

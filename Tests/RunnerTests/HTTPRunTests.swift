@@ -59,6 +59,18 @@ import Vocabulary
         #expect(http.calls.allSatisfy { $0.needsNewConnection })
     }
 
+    @Test func `a request that a dying server has read does not count as unsent`() async throws {
+        let server = try SilentServer()
+        server.answerOnceAndDie()
+        let client = HTTPClient()
+        let call = HTTPCall(method: "DELETE", url: "http://127.0.0.1:\(server.port)/")
+        #expect(try await client.send(call).status == 204)
+        for isUnsent in [false, true] {
+            let error = await #expect(throws: HTTPClientError.self) { try await client.send(call) }
+            #expect(error?.problem.isBeforeSending == isUnsent)
+        }
+    }
+
     @Test func `no other address gets a request that one has redirected`() async throws {
         let http = RoutedHTTP(["https://a.example/1": (302, "/gone")])
         let get = task("https://a.example/1") { $0.fallbacks = ["https://b.example"] }

@@ -69,14 +69,18 @@ import Vocabulary
         #expect(
             call.headers.map { "\($0.name): \($0.value)" } == [
                 "X-Mine: 1", "User-Agent: rota/\(rotaVersion)",
+                "traceparent: \(order.grant.trace.traceparent)",
                 "Idempotency-Key: 00112233445566778899aabbccddeeff/2027-01-15T08:00:00Z",
                 "Rota-Fence: 41", "Rota-Run-ID: \(order.grant.run)",
             ]
         )
+        task.headers["TraceParent"] = "mine"
         let part = RunOrder.order(.http(task), shard: Shard(index: 2, of: 3))
         _ = try await world.run(part)
         let key = http.calls.last?.headers.first { $0.name == "Idempotency-Key" }?.value
         #expect(key?.hasSuffix("08:00:00Z/2/3") == true)
+        let traces = http.calls.last?.headers.filter { $0.name.lowercased() == "traceparent" }
+        #expect(traces?.map(\.value) == ["mine"])
     }
 
     @Test func `a status that does not count as success fails the run, body and all`() async throws

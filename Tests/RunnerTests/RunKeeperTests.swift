@@ -72,8 +72,11 @@ struct RunKeeperTests {
             "MINE=1", "LANG=de_DE", "ROTA_JOB=nightly", "ROTA_RUN_ID=\(order.grant.run)",
             "ROTA_SCHEDULED_AT=2027-01-15T08:00:00Z", "ROTA_ATTEMPT=2", "ROTA_FENCE=41",
             "ROTA_NODE=n1", "ROTA_SHARD=1/1", "ROTA_TENANT=default",
+            "TRACEPARENT=\(order.grant.trace.traceparent)",
         ] { #expect(lines.contains(expected)) }
-        let allowed: Set = ["HOME", "LANG", "MINE", "PATH", "PWD", "SHELL", "SHLVL", "_", "OLDPWD"]
+        let allowed: Set = [
+            "HOME", "LANG", "MINE", "PATH", "PWD", "SHELL", "SHLVL", "_", "OLDPWD", "TRACEPARENT",
+        ]
         for line in lines where !line.hasPrefix("ROTA_") {
             #expect(allowed.contains(String(line.prefix { $0 != "=" })), "\(line)")
         }

@@ -24,6 +24,20 @@ final class SilentServer: Sendable {
         port = Int(UInt16(bigEndian: address.sin_port))
     }
 
+    /// Answers one request, reads the next on the same connection, and stops without a word.
+    func answerOnceAndDie() {
+        Thread.detachNewThread { [self] in
+            let connection = accept(descriptor, nil, nil)
+            var request = [UInt8](repeating: 0, count: 4_096)
+            let answer = "HTTP/1.1 204 No Content\r\n\r\n"
+            _ = unsafe read(connection, &request, request.count)
+            _ = unsafe write(connection, answer, answer.utf8.count)
+            _ = unsafe read(connection, &request, request.count)
+            stop()
+            close(connection)
+        }
+    }
+
     /// Resets whoever is still connected or waiting.
     func stop() { close(descriptor) }
 }

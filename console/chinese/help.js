@@ -48,6 +48,7 @@ export default {
   'How many files each process may have open.': '每个进程最多可打开的文件数。',
   'How many processes the run may have; without cgroups, its user.':
     '一次运行的进程数上限；没有 cgroups 时按其用户计。',
+  'Other addresses of the service, tried in order while nothing has been sent.': '该服务的其他地址；只要请求尚未发出，就依次尝试。',
   'How many redirects are followed. If not given: 5 for GET and HEAD, else none.':
     '最多跟随几次重定向。默认：GET 和 HEAD 为 5 次，其他不跟随。',
   'How many rows are printed; further ones are only counted.': '最多输出的行数，其余只计数。',

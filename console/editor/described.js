@@ -49,6 +49,7 @@ export default {
   'http.credentials.user': { form: "text", example: "rota", help: "The user's name, a template." },
   'http.credentials.password': { form: "text", example: "{{secret.TOKEN}}", help: "The user's password, by the name of a secret." },
   'http.credentials.token': { form: "text", example: "{{secret.TOKEN}}", help: "The token, by the name of a secret." },
+  'http.fallbacks': { form: "lines", example: ["https://billing-2.example:8443"], help: "Other addresses of the service, tried in order while nothing has been sent." },
   'http.tls': { form: "group", help: "Files on the node for an encrypted connection." },
   'http.tls.authorities': { form: "text", example: "/etc/rota/ca.pem", help: "The authorities whose servers are trusted, as PEM, if not the system's." },
   'http.tls.certificate': { form: "text", example: "/etc/rota/me.pem", help: "The certificate that the request shows, as PEM." },

@@ -73,6 +73,7 @@ export const tasks = () => ({
       ['http.tls.certificate', t`Certificate file`],
       ['http.tls.key', t`Key file`],
       ['http.skip', t`Nothing to do on`],
+      ['http.fallbacks', t`Other addresses`],
       ['http.redirects', t`Redirects`],
       ['http.connect_timeout', t`Time to connect`],
       ['http.async', t`Ends by a callback`],

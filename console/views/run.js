@@ -109,7 +109,7 @@ function course(run, zone) {
 }
 
 /** @param {Run} run */
-function runValues({ parameters, given, results, dropped }) {
+function runValues({ parameters, given, results, dropped, trace_id }) {
   const pairs = (/** @type {Record<string, string>} */ values = {}) =>
     Object.keys(values).length > 0 &&
     h(
@@ -124,6 +124,7 @@ function runValues({ parameters, given, results, dropped }) {
       t`Dropped results`,
       dropped?.map(lost => h('p.held', h('code', lost.name), ' ', sentence(lost.why_coded ?? lost.why))),
     ],
+    [t`Trace ID`, trace_id && h('code', trace_id)],
   ]);
 }
 

@@ -7,7 +7,7 @@ public typealias On = Handler
 
 /// A function that jobs call by its name; a kill or a timeout cancels its task.
 ///
-/// One that returns after its task was cancelled has not succeeded: it may have stopped half way.
+/// One that returns has succeeded, so one that stops half way must throw.
 public struct Handler: Sendable {
     /// What a job writes as `worker.handler`.
     public let name: String

@@ -27,6 +27,9 @@ public final class Run: Sendable {
 
     private static let backlogBytes = 4 << 20
 
+    /// That of the handler whose task this is.
+    static let current = TaskLocal<Run?>(wrappedValue: nil)
+
     let offer: Offer
     private let state = Mutex(State())
 
@@ -51,6 +54,8 @@ public final class Run: Sendable {
     public var key: String { offer.key }
     /// The key of the timer that has started it, if one has.
     public var timer: String? { offer.timer }
+    /// Its W3C trace context; `nil` in a test, and from a node before 0.3.0.
+    public var traceparent: String? { offer.traceparent }
     /// For code that wants levels; ``log(_:)`` does the same without.
     public var logger: Logger { Logger(run: self) }
     /// What was logged and not sent yet; after ``Worker/test(_:_:)`` that is everything.

@@ -8,11 +8,21 @@ public import Foundation
 public struct Timers: Sendable {
     private let job: String
     private let connection: Connection
+    private var traceparent: String?
 
     /// `job` is the name that `rota job list` shows; a worker's token reaches its app's jobs.
     public init(of job: String, connection: Connection = Connection()) {
         self.job = job
         self.connection = connection
+    }
+
+    /// The same, but the spans of its timers link to `traceparent`.
+    ///
+    /// Inside a handler they link to its run without this.
+    public func linked(to traceparent: String) -> Self {
+        var timers = self
+        timers.traceparent = traceparent
+        return timers
     }
 
     /// Has the job start `delay` from now.
@@ -68,7 +78,10 @@ public struct Timers: Sendable {
 
     private func send(_ item: [String: JSON]) async throws -> String {
         let name = job.addingPercentEncoding(withAllowedCharacters: .alphanumerics) ?? ""
-        let headers = [(name: "Idempotency-Key", value: UUID().uuidString)]
+        var headers = [(name: "Idempotency-Key", value: UUID().uuidString)]
+        if let link = traceparent ?? Run.current.get()?.traceparent {
+            headers.append(("traceparent", link))
+        }
         var complaint = "no node is named"
         for url in connection.urls {
             let answer: JSON

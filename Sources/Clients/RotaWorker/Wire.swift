@@ -14,6 +14,7 @@ struct Offer: Decodable {
     let payload: JSON?
     var timer: String?
     var deaf: String?
+    var traceparent: String?
 }
 
 /// Any document; a payload stays one until its handler's type is known.

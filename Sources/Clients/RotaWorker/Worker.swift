@@ -92,7 +92,7 @@ public struct Worker: Sendable {
                 "there is no handler \(run.offer.handler); write one of \(handlers.keys.sorted())"
             )
         }
-        try await handler.body(run)
+        try await Run.current.withValue(run) { try await handler.body(run) }
     }
 }
 

@@ -45,6 +45,13 @@ extension MemberProgram {
             "A file with that URL, for one with a password",
             from: .files
         ),
+        .text("otlp-endpoint", "URL", "Where runs go as spans, by OTLP over HTTP (nowhere)"),
+        .text(
+            "otlp-headers-file",
+            "FILE",
+            "Headers for that collector, one in each line",
+            from: .files
+        ),
         .duration("session-term", "DURATION", "Life of an unrenewed session (10s)"),
         .duration("grace", "DURATION", "How long runs may finish on a stop (20s)"),
     ]

@@ -28,6 +28,8 @@ package enum Metric: String, CaseIterable, Sendable {
     case clockOff = "rota_clock_off"
     case diskFull = "rota_disk_full"
     case stale = "rota_stale"
+    case spans = "rota_spans_total"
+    case waitingSpans = "rota_spans_waiting"
 
     /// As Prometheus calls it.
     package enum Kind: String, Sendable { case gauge, counter }
@@ -67,6 +69,8 @@ package enum Metric: String, CaseIterable, Sendable {
         case .clockOff: "1 while its clock keeps it out."
         case .diskFull: "1 while there is no room for output."
         case .stale: "1 while its old list keeps it out."
+        case .spans: "Spans that were sent to the collector, or dropped."
+        case .waitingSpans: "Spans that wait for the collector."
         }
     }
 
@@ -79,11 +83,11 @@ package enum Metric: String, CaseIterable, Sendable {
         case .timers: ["tenant", "job", "state"]
         case .timerDelay: ["tenant", "job"]
         case .requests: ["code", "method"]
-        case .endedRuns: ["outcome"]
+        case .endedRuns, .spans: ["outcome"]
         case .revision, .storeUp, .slots, .activeRuns, .waitingCompletions, .endsLate, .sessionLost,
             .courierWakes, .jobs, .due, .catchingUp, .claims, .claimItems, .lostClaims, .stagger,
             .draining,
-            .clockOff, .diskFull, .stale:
+            .clockOff, .diskFull, .stale, .waitingSpans:
             []
         }
     }
@@ -95,7 +99,7 @@ package enum Metric: String, CaseIterable, Sendable {
         case .slots, .activeRuns, .endedRuns, .waitingCompletions, .endsLate, .sessionLost,
             .courierWakes, .jobs,
             .due, .catchingUp, .claims, .claimItems, .lostClaims, .stagger, .draining, .clockOff,
-            .diskFull, .stale:
+            .diskFull, .stale, .spans, .waitingSpans:
             .node
         }
     }

@@ -7,7 +7,7 @@ internal import Vocabulary
 
 extension RunOrder {
     private enum Key: String {
-        case run, cause, detail, fence, digest, tenant, name, body, inputs, node, session
+        case run, cause, detail, fence, digest, tenant, name, body, inputs, node, session, first
     }
 
     var value: Value {
@@ -23,6 +23,7 @@ extension RunOrder {
         if !grant.inputs.isEmpty {
             members[.inputs] = .object(grant.inputs.mapValues { .string($0) })
         }
+        members[.first] = grant.firstJob.map { .string($0.text) }
         members[.node] = .string(node.text)
         members[.session] = .integer(session.rawValue)
         return members.value
@@ -53,6 +54,7 @@ extension RunOrder {
             node: NodeName(node),
             session: SessionID(session)
         )
+        grant.firstJob = members[.first]?.string.map { UID($0) }
         grant.inputs = members[.inputs]?.object?.compactMapValues(\.string) ?? [:]
     }
 }

@@ -39,6 +39,7 @@ extension RunOrder {
             "shard": .string(key.shard.description), "payload": payload,
             "key": .string(idempotencyKey),
         ]
+        offer["traceparent"] = .string(grant.trace.traceparent)
         offer["timer"] = grant.cause.timer.map { .string($0.text) }
         if task.exitsIfDeaf { offer["deaf"] = "exit" }
         return .object(offer)

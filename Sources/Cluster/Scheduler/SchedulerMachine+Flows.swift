@@ -17,6 +17,7 @@ extension SchedulerMachine {
         var sight = ClaimSight()
         sight.needsInputs =
             !spec.flow.parameters.isEmpty || !spec.inputNames.isEmpty || spec.task.hasOwnInputs
+            || spec.isFollower
         if spec.flow.shards == .nodes, let slot = jobs.slot(of: item.job),
             let plan = jobs.plan(of: slot)
         {

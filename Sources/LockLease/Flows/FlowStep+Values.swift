@@ -131,6 +131,7 @@ extension FlowStep {
     /// Large inputs stand only with the first part: every commit has to fit every store.
     func values(for key: RunKey) -> RunValues {
         var values = RunValues()
+        values.origin = origin
         let given = inputs.filter { InputName.isOne($0.key) }
         let limit = key.shard.index == 1 ? 65_536 : 1_024
         guard given.byteCount + startParameters.byteCount <= limit else { return values }
@@ -148,6 +149,8 @@ extension FlowStep {
         let counted = runs[since...].filter { $0.cause.isPart == last.cause.isPart }
         let states = Dictionary(counted.map { ($0.key.shard.index, $0.state) }) { $1 }.values
         isRebuilt = true
+        origin = last.values.origin
+        lastRun = runs.last { !$0.values.isMark }?.id
         attempt = runs.map(\.key.attempt).max() ?? 0
         state = states.reduce(.skipped) { $0.worse($1) }
         phase = isWaiting || states.contains(.open) ? .begun : .ended

@@ -44,6 +44,10 @@ package struct FlowStep: Equatable, Sendable {
     var outdated: Set<String> = []
     /// Whether its chain works on no other instant meanwhile.
     var isSerial = false
+    /// Of a follower.
+    var origin: ChainOrigin?
+    /// Its run that has ended last; a mark is none.
+    var lastRun: RunID?
     /// Whether it is no longer kept itself, and was made of what its runs tell; never stored.
     var isRebuilt = false
 
@@ -158,6 +162,8 @@ extension FlowStep {
         for names in [parts.lostByFailed, outdated] {
             writer.put(each: names.sorted()) { $0.put($1) }
         }
+        writer.put(origin) { $0.put($1) }
+        writer.put(lastRun) { $0.put($1.text) }
         return writer.bytes
     }
 
@@ -191,6 +197,9 @@ extension FlowStep {
         }
         parts.lostByFailed = Set(try reader.texts())
         outdated = Set(try reader.texts())
+        guard !reader.isAtEnd else { return }
+        origin = try reader.flag() ? reader.chainOrigin() : nil
+        lastRun = try reader.flag() ? RunID(reader.text()) : nil
     }
 }
 
@@ -253,6 +262,7 @@ extension LeaseStore {
                 let step = found[grants[index].key] ?? nil
                 grants[index].inputs = step?.inputs ?? [:]
                 grants[index].withheld = step?.withheld ?? [:]
+                grants[index].firstJob = step?.origin?.first
             }
             return .won(grants)
         }

@@ -18,6 +18,7 @@ extension StoreModel {
         step.phase = .begun
         step.reason = ""
         step.cutAt = nil
+        if !job.flow.isFollower { step.origin = nil }
         step.attempt = max(step.attempt, key.attempt)
         step.isSerial = step.isSerial || job.flow.isSerial
         step.settleParameters(by: sight, at: key.instant)
@@ -53,6 +54,7 @@ extension StoreModel {
         _ key: RunKey,
         _ cause: Cause,
         as state: RunState,
+        by run: RunID? = nil,
         results: [String: String] = [:],
         dropped: [String: ResultLoss] = [:],
         at now: Instant
@@ -60,6 +62,7 @@ extension StoreModel {
         guard let job = jobs[key.job]?.cursor, !job.isDeleted, job.gate.flow != nil || cause.isPart
         else { return }
         var step = step(job.uid, key.instant)
+        step.lastRun = run ?? step.lastRun
         if cause.isPart { step.note(lost: dropped.keys, byPartThatWentWell: state.wentWell) }
         step.take(results, dropped: dropped, part: cause.isPart ? key.shard.index : nil)
         guard cause.isPart else {
@@ -158,7 +161,9 @@ extension StoreModel {
         at now: Instant
     ) {
         var step = step
-        (step.phase, step.state) = (.passed, .skipped)
+        step.phase = .passed
+        step.state = .skipped
+        step.lastRun = nil
         put(.single(instant, because: reason), of: job.uid, at: now)
         end(step, of: job, instant, at: now)
     }
@@ -209,6 +214,10 @@ extension StoreModel {
         if job.flow.isFollower {
             step.startParameters.merge(theirs.startParameters) { $1 }
             step.isSerial = step.isSerial || theirs.isSerial
+            step.origin = ChainOrigin(
+                first: theirs.origin?.first ?? need.job,
+                run: theirs.lastRun ?? theirs.origin?.run
+            )
         }
         let prefix = InputName.result("", of: need.name)
         for name in job.flow.inputNames where name.hasPrefix(prefix) {

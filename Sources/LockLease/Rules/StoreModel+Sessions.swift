@@ -222,6 +222,7 @@ extension StoreModel {
                 key,
                 run.record.cause,
                 as: state,
+                by: run.record.id,
                 results: ending.results,
                 dropped: ending.dropped,
                 at: now

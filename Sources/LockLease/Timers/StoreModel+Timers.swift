@@ -149,7 +149,9 @@ extension StoreModel {
         }
         // What became of it in the lost part of the history is unknown, and so of the next round.
         let isOfLostHistory = timer.epoch < call.acceptance.epoch
+        let link = timer.plan.link
         timer.end(completion, under: isOfLostHistory ? nil : gate, at: call.now)
+        if let span = RunSpan(lastOf: timer, link: link) { call.outcome.spans.append(span) }
         if isOfLostHistory, timer.state == .waiting, timer.plan.due <= call.acceptance.at {
             timer.doubt(at: call.now)
         }

@@ -110,6 +110,8 @@ package struct TimerSetting: Equatable, Sendable {
     package var replaces = false
     /// The same for a repetition of the request, and otherwise not.
     package var stamp: UInt64
+    /// The request, if it is traced.
+    package var link: TraceContext?
 
     package init(_ time: Time, stamp: UInt64) {
         self.time = time
@@ -202,6 +204,8 @@ package struct TimerOutcome: Equatable, Sendable {
     package var grants: [Grant] = []
     /// One for each end.
     package var ends: [FinishOutcome] = []
+    /// The runs that it has ended; a repetition has none.
+    package var spans: [RunSpan] = []
     /// How many timers it has made, and removed.
     package var added = 0
     package var removed = 0
@@ -224,6 +228,7 @@ package struct TimerOutcome: Equatable, Sendable {
         obstacle = obstacle ?? other.obstacle
         answers += other.answers
         ends += other.ends
+        spans += other.spans
         added += other.added
         hasChanged = hasChanged || other.hasChanged
         soon += other.soon

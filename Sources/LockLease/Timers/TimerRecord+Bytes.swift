@@ -35,7 +35,12 @@ extension TimerRecord {
         writer.put(isInDoubt)
         writer.put(stamp)
         writer.put(UInt64(epoch))
-        if !formerStamps.isEmpty { writer.put(each: formerStamps) { $0.put($1) } }
+        let hasLinks = plan.link != nil || next?.link != nil
+        if hasLinks || !formerStamps.isEmpty { writer.put(each: formerStamps) { $0.put($1) } }
+        if hasLinks {
+            writer.put(link: plan.link)
+            writer.put(link: next?.link)
+        }
         return writer.bytes
     }
 
@@ -62,6 +67,10 @@ extension TimerRecord {
             formerStamps = try reader.list { reader throws(UnreadableValue) in try reader.unsigned()
             }
         }
+        if !reader.isAtEnd {
+            plan.link = try reader.link()
+            next?.link = try reader.link()
+        }
         guard started >= 0, state != .running || run?.state == .open else {
             throw UnreadableValue()
         }
@@ -69,6 +78,12 @@ extension TimerRecord {
 }
 
 extension CompactWriter {
+    fileprivate mutating func put(link: TraceContext?) {
+        put(link) { writer, link in
+            for number in [link.trace.high, link.trace.low, link.span] { writer.put(number) }
+        }
+    }
+
     fileprivate mutating func put(_ plan: TimerPlan) {
         put(plan.due)
         put(plan.latest) { $0.put($1) }
@@ -96,6 +111,11 @@ extension CompactWriter {
 }
 
 extension CompactReader {
+    fileprivate mutating func link() throws(UnreadableValue) -> TraceContext? {
+        guard try flag() else { return nil }
+        return try TraceContext(trace: Digest(high: unsigned(), low: unsigned()), span: unsigned())
+    }
+
     fileprivate mutating func timerPlan() throws(UnreadableValue) -> TimerPlan {
         TimerPlan(
             due: try instant(),

@@ -148,5 +148,6 @@ extension TimerPlan {
         let latest = fixed ?? setting.latest?.instant(from: now)
         let due = setting.time.instant(from: now)
         self.init(due: min(due, latest ?? due), latest: latest, data: setting.data)
+        link = setting.link
     }
 }

@@ -10,6 +10,7 @@ extension RunValues {
         for texts in [inputs, startParameters, results] { writer.put(named: texts) { $0.put($1) } }
         writer.put(losses: dropped)
         writer.put(isMark)
+        if let origin { writer.put(origin) }
         return writer.bytes
     }
 
@@ -24,15 +25,25 @@ extension RunValues {
             results = try reader.namedTexts()
             dropped = try reader.losses()
             isMark = try reader.flag()
+            if !reader.isAtEnd { origin = try reader.chainOrigin() }
         } catch { self = Self() }
     }
 }
 
 extension CompactWriter {
+    mutating func put(_ origin: ChainOrigin) {
+        put(origin.first.text)
+        put(origin.run) { $0.put($1.text) }
+    }
+
     mutating func put(losses: [String: ResultLoss]) { put(named: losses) { $0.put($1.rawValue) } }
 }
 
 extension CompactReader {
+    mutating func chainOrigin() throws(UnreadableValue) -> ChainOrigin {
+        ChainOrigin(first: UID(try text()), run: try flag() ? RunID(text()) : nil)
+    }
+
     mutating func namedTexts() throws(UnreadableValue) -> [String: String] {
         try named { reader throws(UnreadableValue) in try reader.text() }
     }

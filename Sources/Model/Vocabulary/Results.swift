@@ -55,11 +55,13 @@ package struct RunValues: Equatable, Sendable {
     package var dropped: [String: ResultLoss] = [:]
     /// Whether a person has said how it ended, and nothing ran.
     package var isMark = false
+    package var origin: ChainOrigin?
 
     package init() {}
 
     package var isEmpty: Bool {
         inputs.isEmpty && startParameters.isEmpty && results.isEmpty && dropped.isEmpty && !isMark
+            && origin == nil
     }
 }
 

@@ -31,6 +31,10 @@ enum NodeMetrics {
         for (outcome, count) in node.counters.outcomes() {
             page.add(.endedRuns, count: count, outcome)
         }
+        let spans = node.spans?.counts ?? SpanExporter.Counts()
+        page.add(.spans, count: spans.sent, "sent")
+        page.add(.spans, count: spans.dropped, "dropped")
+        page.add(.waitingSpans, count: spans.waiting)
         return page.text
     }
 

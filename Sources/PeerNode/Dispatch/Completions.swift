@@ -44,6 +44,7 @@ package actor Completions {
     private let triggered: @Sendable () -> Void
     private let failed: @Sendable () -> Void
     private let timersEnded: @Sendable (UID, TimerOutcome) -> Void
+    private let runEnded: @Sendable (RunID) -> Void
     /// Since when each lane has been trying to deliver its present batch.
     private var tries: [Lane: MonotonicInstant] = [:]
     /// A lane is here for as long as it is being delivered.
@@ -61,6 +62,7 @@ package actor Completions {
         triggered: @escaping @Sendable () -> Void = {},
         failed: @escaping @Sendable () -> Void = {},
         timersEnded: @escaping @Sendable (UID, TimerOutcome) -> Void = { _, _ in },
+        runEnded: @escaping @Sendable (RunID) -> Void = { _ in },
         recorded: @escaping @Sendable (RunID) -> Void
     ) {
         self.loop = loop
@@ -70,6 +72,7 @@ package actor Completions {
         self.triggered = triggered
         self.failed = failed
         self.timersEnded = timersEnded
+        self.runEnded = runEnded
     }
 
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
@@ -159,6 +162,7 @@ package actor Completions {
         if batch.contains(where: { RunState.troubles.contains($0.completion.state) }) { failed() }
         for (item, outcome) in zip(batch, outcomes) {
             report(outcome, of: item.completion)
+            if outcome.closesSpan(after: item.completion) { runEnded(item.completion.run) }
             waiting.remove(item.completion.run)
             recorded(item.completion.run)
         }

@@ -199,7 +199,7 @@ final class Transfer {
         if [CURLE_COULDNT_RESOLVE_HOST, CURLE_COULDNT_CONNECT, CURLE_SSL_CONNECT_ERROR].contains(
             code
         ),
-            easy.hasSent, easy.status == 0, order.call.mail == nil
+            easy.hasSent, easy.status == 0, order.call.mail == nil, !order.call.needsNewConnection
         {
             return .broken("no answer came, and then: \(words)")
         }

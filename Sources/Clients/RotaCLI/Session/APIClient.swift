@@ -78,6 +78,9 @@ package final class APIClient: Sendable {
         var headers: [(name: String, value: String)] = []
         if let version { headers.append(("If-Match", "\"\(version)\"")) }
         if let key { headers.append(("Idempotency-Key", key)) }
+        if let trace = TraceContext(traceparent: world.environment[TraceContext.variable] ?? "") {
+            headers.append((TraceContext.header, trace.traceparent))
+        }
         return try await change(question, headers: headers)
     }
 

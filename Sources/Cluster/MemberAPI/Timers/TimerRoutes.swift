@@ -59,7 +59,8 @@ package struct TimerRoutes: Sendable {
             of: job,
             items,
             as: caller(call),
-            stamp: stamp ?? SecureRandom.seed()
+            stamp: stamp ?? SecureRandom.seed(),
+            link: call.request.header(TraceContext.header).flatMap(TraceContext.init(traceparent:))
         )
         return zip(answers, items).map { TimerChangeView($0, key: $1.key) }
     }

@@ -37,6 +37,7 @@ enum TaskVariables {
             variables["LOGNAME"] = user.name
             if case .program = task.form, !user.shell.isEmpty { variables["SHELL"] = user.shell }
         }
+        variables[TraceContext.variable] = order.grant.trace.traceparent
         variables.merge(task.environment) { _, own in own }
         variables.merge(secrets) { _, secret in secret }
         let key = order.grant.key
@@ -67,9 +68,12 @@ enum TaskVariables {
         let names = Set(ours.map { $0.name.lowercased() })
         let own = task.headers.sorted { $0.key < $1.key }
             .filter { !names.contains($0.key.lowercased()) }
-        // Some servers refuse who does not say; RFC 9110, section 10.1.5.
-        let hasAgent = own.contains { $0.key.lowercased() == "user-agent" }
-        let agent = hasAgent ? [] : [(name: "User-Agent", value: "rota/\(rotaVersion)")]
-        return own.map { (name: $0.key, value: $0.value) } + agent + ours
+        let defaults = [
+            // Some servers refuse who does not say; RFC 9110, section 10.1.5.
+            (name: "User-Agent", value: "rota/\(rotaVersion)"),
+            (name: TraceContext.header, value: order.grant.trace.traceparent),
+        ]
+        .filter { header in !own.contains { $0.key.lowercased() == header.name.lowercased() } }
+        return own.map { (name: $0.key, value: $0.value) } + defaults + ours
     }
 }

@@ -65,6 +65,7 @@ struct RunViewer {
         }
         view.parameters = values.inputs.under(InputName.parameterPrefix)
         view.givenResults = values.inputs.under(InputName.resultPrefix)
+        view.traceID = run.trace.traceID
         view.startParameters = values.startParameters
         view.results.merge(values.results) { $1 }
         // The log has what was set before a value that is dropped.

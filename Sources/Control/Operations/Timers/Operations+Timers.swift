@@ -18,6 +18,7 @@ extension Operations {
     ///   - items: What is wanted of each timer, in order.
     ///   - caller: Who wants it; retries and several cancels at once are in the audit log.
     ///   - stamp: Names the request, where a replacement that is sent again is to change nothing.
+    ///   - link: The request in its trace, to which the spans of the timers will link.
     /// - Returns: One answer for each item.
     /// - Throws: That there is no such job or that it takes no timers; a fault below `#/items/N`.
     /// - Complexity: One commit, which other callers share.
@@ -25,7 +26,8 @@ extension Operations {
         of name: String,
         _ items: [TimerItem],
         as caller: Caller,
-        stamp: UInt64 = SecureRandom.seed()
+        stamp: UInt64 = SecureRandom.seed(),
+        link: TraceContext? = nil
     ) async throws(Problem) -> [TimerAnswer] {
         if caller.role != .worker { try caller.demand(.changeTimers) }
         guard (1...TimerBatchRequest.limit).contains(items.count) else {
@@ -41,7 +43,13 @@ extension Operations {
             spec throws(Problem) in
             try items.enumerated().map { index, item throws(Problem) in
                 do throws(Problem) {
-                    return try item.change(of: name, spec, stamp: stamp &+ UInt64(index), at: now)
+                    return try item.change(
+                        of: name,
+                        spec,
+                        stamp: stamp &+ UInt64(index),
+                        link: link,
+                        at: now
+                    )
                 } catch { throw error.moved(from: "#", to: "#/items/\(index)") }
             }
         }

@@ -59,15 +59,15 @@ extension TimerItem {
         of name: String,
         _ spec: JobSpec,
         stamp: UInt64,
+        link: TraceContext?,
         at now: Instant
     ) throws(Problem) -> TimerChange {
         let key = try TimerKey(given: key)
         switch operation.known ?? .set {
         case .set:
-            return TimerChange(
-                .set(try request.setting(of: name, spec, stamp: stamp, at: now)),
-                key
-            )
+            var setting = try request.setting(of: name, spec, stamp: stamp, at: now)
+            setting.link = link
+            return TimerChange(.set(setting), key)
         case .cancel, .retry:
             if let field = request.value.object?.keys.min() {
                 throw .field(field, Refusals.timers.timerFieldOfSet())

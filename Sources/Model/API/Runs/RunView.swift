@@ -48,6 +48,7 @@ package struct RunView: Payload {
     package var approval: Approval?
     package var mark: Mark?
     package var lastLine: String?
+    package var traceID: String?
 
     package init() {}
 
@@ -104,6 +105,12 @@ package struct RunView: Payload {
         ],
         [
             .optional("unconfirmed", \.doubt, "Of a single run: why it may still be at work."),
+            .optional(
+                "trace_id",
+                \.traceID,
+                "Of a single run: the id of its trace.",
+                as: "5b8aa5a2d2c872e8321cf37308d69df2"
+            ),
             .optional("progress", \.progress, "Of a single run: what `::progress` has said."),
             .standard(
                 "results",

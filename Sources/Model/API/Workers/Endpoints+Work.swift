@@ -82,6 +82,7 @@ package struct OffersView: Payload {
         package var key = ""
         package var payload = Value.null
         package var timer: String?
+        package var traceparent: String?
         package var ifDeaf: Word<Remedy>?
 
         package init() {}
@@ -97,6 +98,12 @@ package struct OffersView: Payload {
             .always("key", \.key, "The same for all attempts at it.", as: "UID/INSTANT"),
             .always("payload", \.payload, "What the job gives its handler.", as: ["month": "last"]),
             .optional("timer", \.timer, "The key of the timer whose run it is.", as: "4711"),
+            .optional(
+                "traceparent",
+                \.traceparent,
+                "Its W3C trace context.",
+                as: "00-5b8aa5a2d2c872e8321cf37308d69df2-051581bf3cb55c13-01"
+            ),
             .optional("deaf", \.ifDeaf, "End the process if the handler outlasts its grace."),
         ])
     }

@@ -51,6 +51,8 @@ package struct TimerPlan: Equatable, Sendable {
     /// The time beyond which no replacement moves it.
     package var latest: Instant?
     package var data: TimerData
+    /// The request that has set it, if that was traced.
+    package var link: TraceContext?
 
     package init(due: Instant, latest: Instant? = nil, data: TimerData = TimerData()) {
         self.due = due

@@ -1,0 +1,50 @@
+// Where a run stands in a distributed trace.
+
+/// The ids of one span.
+///
+/// - SeeAlso: W3C Trace Context, section 3.2.
+package struct TraceContext: Hashable, Sendable {
+    /// The header that carries it, and the variable.
+    package static let header = "traceparent"
+    package static let variable = "TRACEPARENT"
+
+    package let trace: Digest
+    package let span: UInt64
+
+    package init(trace: Digest, span: UInt64) {
+        self.trace = trace
+        self.span = span
+    }
+
+    /// `nil` for what the standard says to ignore; of later versions it reads what it knows.
+    package init?(traceparent text: String) {
+        let parts = text.prefix(56).split(separator: "-", omittingEmptySubsequences: false)
+        guard parts.prefix(4).map(\.utf8.count) == [2, 32, 16, 2],
+            parts.joined().allSatisfy({ "0123456789abcdef".contains($0) }),
+            parts[0] != "ff", parts[0] != "00" || parts.count == 4,
+            let trace = Digest(String(parts[1])), trace != .zero,
+            let span = UInt64(parts[2], radix: 16), span != 0
+        else { return nil }
+        self.init(trace: trace, span: span)
+    }
+
+    /// 32 hexadecimal digits.
+    package var traceID: String { trace.description }
+    /// 16 hexadecimal digits.
+    package var spanID: String { String(Digest(high: span, low: 0).description.prefix(16)) }
+    /// Marked as sampled.
+    package var traceparent: String { "00-\(traceID)-\(spanID)-01" }
+}
+
+/// What has led to a follower's run; kept with it, so that no edit of its chain changes its trace.
+package struct ChainOrigin: Equatable, Sendable {
+    /// The first job of its chain.
+    package let first: UID
+    /// The last run that it has waited for; `nil` if all jobs before it were passed over.
+    package let run: RunID?
+
+    package init(first: UID, run: RunID?) {
+        self.first = first
+        self.run = run
+    }
+}

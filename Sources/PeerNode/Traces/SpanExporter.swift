@@ -1,0 +1,177 @@
+// The runs that this node has ended, on their way to a collector.
+
+internal import Documents
+internal import HTTPClient
+internal import LockLease
+internal import Platform
+internal import Synchronization
+internal import Vocabulary
+
+/// Sends spans in batches; nobody waits for it, and what does not fit into its queue is dropped.
+final class SpanExporter: Sendable {
+    typealias Read = @Sendable (RunID) async throws -> RunRecord?
+    typealias Send = @Sendable ([UInt8]) async throws -> HTTPAnswer
+
+    struct Counts: Equatable {
+        var waiting = 0
+        var sent = 0
+        var dropped = 0
+    }
+
+    private enum Item {
+        case span(RunSpan)
+        /// Its record is still to be read.
+        case unread(RunID)
+    }
+
+    private struct State {
+        /// Only the one sender takes from its front.
+        var queue: [Item] = []
+        var counts = Counts()
+        var trouble: String?
+    }
+
+    static let queueLimit = 20_000
+    private static let batchLimit = 500
+    /// - SeeAlso: OTLP 1.5, "Retryable Response Codes".
+    private static let retriedStatuses = [429, 502, 503, 504]
+
+    private let read: Read
+    private let send: Send
+    private let log: DaemonLog
+    private let state = Mutex(State())
+    private let errand = Errand<Void>()
+
+    init(log: DaemonLog, read: @escaping Read, send: @escaping Send) {
+        self.log = log
+        self.read = read
+        self.send = send
+    }
+
+    convenience init(to collector: Collector, from store: any LeaseStore, log: DaemonLog) {
+        let client = HTTPClient()
+        self.init(
+            log: log,
+            read: { try await store.run($0) },
+            send: { try await client.send(collector.call(with: $0)) }
+        )
+    }
+
+    var counts: Counts { state.withLock { $0.counts } }
+    /// Why the last batch has not arrived.
+    var trouble: String? { state.withLock { $0.trouble } }
+
+    func add(_ spans: [RunSpan]) { enqueue(spans.map(Item.span)) }
+    func add(ended run: RunID) { enqueue([.unread(run)]) }
+
+    /// Sends until the surrounding task is cancelled.
+    func run() async {
+        await errand.run { [self] in
+            // What ends at about the same time goes in one request.
+            var pause = Duration.milliseconds(200)
+            while (try? await Task.sleep(for: pause)) != nil, await !flush() {
+                pause = min(pause * 2, .seconds(10))
+            }
+        }
+    }
+
+    /// Gives what waits a second to leave, unless the collector is known to be away.
+    func waitForLast() async {
+        for _ in 0..<50 where counts.waiting > 0 && trouble == nil {
+            try? await Task.sleep(for: .milliseconds(20))
+        }
+    }
+
+    /// Sends what waits; answers `false` if some is left for later.
+    func flush() async -> Bool {
+        repeat {
+            do {
+                let (spans, count) = try await nextBatch()
+                guard let taken = try await deliver(spans) else { return false }
+                state.withLock { state in
+                    state.queue.removeFirst(count)
+                    state.counts.waiting -= count
+                    state.counts.sent += taken
+                    state.counts.dropped += count - taken
+                }
+            } catch {
+                note("\(error)")
+                return false
+            }
+        } while counts.waiting > 0
+        return true
+    }
+
+    private func enqueue(_ items: [Item]) {
+        guard !items.isEmpty else { return }
+        state.withLock { state in
+            let fitting = items.prefix(Self.queueLimit - state.queue.count)
+            state.queue += fitting
+            state.counts.waiting += fitting.count
+            state.counts.dropped += items.count - fitting.count
+        }
+        errand.wish(())
+    }
+
+    /// `count`: How many items it stands for; a record may be gone.
+    private func nextBatch() async throws -> (spans: [RunSpan], count: Int) {
+        let items = state.withLock { Array($0.queue.prefix(Self.batchLimit)) }
+        var spans: [RunSpan] = []
+        for (index, item) in items.enumerated() {
+            switch item {
+            case .span(let span): spans.append(span)
+            case .unread(let run):
+                guard let span = try await span(of: run) else { continue }
+                // A collector that is away does not cost the store a read at each try.
+                state.withLock { $0.queue[index] = .span(span) }
+                spans.append(span)
+            }
+        }
+        return (spans, items.count)
+    }
+
+    /// `nil` if its record is gone or damaged, or if another node has taken it over and sent it.
+    private func span(of id: RunID) async throws -> RunSpan? {
+        do {
+            guard let run = try await read(id),
+                run.reason != Reasons.endings.nodeLost(run.node).text
+            else { return nil }
+            return RunSpan(run)
+        } catch StoreError.corrupt { return nil }
+    }
+
+    /// Answers how many the collector has taken; `nil` if it wants them later.
+    private func deliver(_ spans: [RunSpan]) async throws -> Int? {
+        guard !spans.isEmpty else { return 0 }
+        let answer = try await send(JSON.bytes(SpanDocument.value(of: spans)))
+        guard (200...299).contains(answer.status) else {
+            note("the collector has answered HTTP \(answer.status)")
+            return Self.retriedStatuses.contains(answer.status) ? nil : 0
+        }
+        let rejected = SpanDocument.rejectedCount(in: (try? JSON.parse(answer.body)) ?? [:])
+        note(rejected > 0 ? "the collector has rejected some spans" : nil)
+        return max(0, spans.count - rejected)
+    }
+
+    /// Logs only what differs from the last time.
+    private func note(_ trouble: String?) {
+        guard state.withLock({ exchange(&$0.trouble, with: trouble) }) != trouble else { return }
+        if let trouble {
+            log.warning("spans.not-sent", ["error": trouble])
+        } else {
+            log.info("spans.sent")
+        }
+    }
+}
+
+extension FinishOutcome {
+    /// Whether the node that has reported `completion` is to send the run's span.
+    func closesSpan(after completion: Completion) -> Bool {
+        switch self {
+        case .recorded: true
+        // An approval is ended by the master that takes the answer, and masters send no spans.
+        case .stale(let state): !state.isOpen && state != .lost && completion.state != .lost
+        case .noSuchRun: false
+        }
+    }
+}

@@ -1,0 +1,104 @@
+import LockLease
+import Testing
+import Vocabulary
+
+/// What these are to catch: a task that is told another trace than its run shows, or a wrong tree.
+@Suite struct `The trace of a run` {
+    private func chain(_ backEnd: BackEnd, _ specs: [String: Value]) async throws -> FlowBench {
+        var flow = try await FlowBench(backEnd, specs)
+        flow.sight.needsInputs = true
+        return flow
+    }
+
+    private func spans(of grants: [Grant], _ flow: FlowBench) async throws -> [RunSpan] {
+        var spans: [RunSpan] = []
+        for grant in grants {
+            spans.append(RunSpan(try #require(try await flow.bench.other.run(grant.run))))
+        }
+        return spans
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `is one for an instant of a chain, also after an edit`(_ backEnd: BackEnd) async throws {
+        let specs: [String: Value] = [
+            "a": [:], "b": ["after": "a", "retries": 1], "c": ["after": "b"],
+        ]
+        var flow = try await chain(backEnd, specs)
+        var grants = try await flow.tick("a")
+        for state in [RunState.succeeded, .failed, .succeeded] {
+            try await flow.end(grants.suffix(1), as: state)
+            grants += try await flow.take()
+        }
+        let next = try await flow.tick("a", minute: 2)
+        try await flow.put(["a": [:], "b": [:], "c": ["after": "b"]])
+        let spans = try await spans(of: grants, flow)
+        #expect(spans.map(\.run.trace) == grants.map(\.trace))
+        #expect(Set(grants.map(\.trace.traceID)).count == 1)
+        #expect(Set(grants.map(\.trace.spanID)).count == 4)
+        #expect(spans.map(\.parent) == [nil] + grants.dropLast().map(\.run))
+        #expect(next.map(\.trace.traceID) != [grants[0].trace.traceID])
+
+        // A first job's claim reads no step.
+        flow.sight.needsInputs = false
+        try await flow.end(grants.suffix(1))
+        _ = try await flow.rerun("b", .again)
+        let again = try #require(try await flow.take("b").first)
+        #expect(try await self.spans(of: [again], flow).map(\.run.trace) == [again.trace])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `goes on below the last part, and past a mark`(_ backEnd: BackEnd) async throws {
+        let specs: [String: Value] = ["a": ["shards": 2], "b": ["after": "a"], "c": ["after": "b"]]
+        let flow = try await chain(backEnd, specs)
+        try await flow.tick("a")
+        let parts = try await flow.take()
+        try await flow.end(parts.reversed())
+        let middle = try await flow.take()
+        try await flow.end(middle, as: .failed)
+        _ = try await flow.mark("b")
+        let spans = try await spans(of: parts + middle + flow.take(), flow)
+        #expect(spans.map(\.parent) == [nil, nil, parts[0].run, middle[0].run])
+        #expect(Set(spans.map(\.run.trace.traceID)).count == 1)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `of a timer links to the request that has set its round`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd, ["retries": 1])
+        let links = [1, .max].map { TraceContext(trace: Digest(high: .max, low: 2), span: $0) }
+        func set(_ round: Int) async throws {
+            var setting = timers.setting(0, "\(round)", replacing: true)
+            setting.link = links[round]
+            try await timers.change(.set(setting))
+        }
+        try await set(0)
+        var grants: [Grant] = []
+        var spans: [RunSpan] = []
+        for number in 0..<3 {
+            let grant = try #require(try await timers.take().first)
+            if number == 1 { try await set(1) }
+            let end = Completion(
+                run: grant.run,
+                fence: grant.fence,
+                state: .failed,
+                exit: nil,
+                reason: "",
+                retryDelay: .zero
+            )
+            grants.append(grant)
+            // The second is a repetition.
+            for _ in 0..<2 {
+                spans += try await timers.order(.finish([TimerEnd(end, of: TimerKey("k"))])).spans
+            }
+        }
+        #expect(spans.map(\.run.trace) == grants.map(\.trace))
+        #expect(spans.map(\.link) == [links[0], links[0], links[1]])
+        #expect(spans.map(\.parent) == [nil, grants[0].run, nil])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `differs for timers that are due together`(_ backEnd: BackEnd) async throws {
+        let timers = try await TimerBench(backEnd)
+        for key in ["x", "y"] { try await timers.set(key) }
+        #expect(Set(try await timers.take().map(\.trace.traceID)).count == 2)
+    }
+}

@@ -1,0 +1,104 @@
+import HTTPClient
+import LockLease
+import Platform
+import Synchronization
+import Testing
+import Vocabulary
+
+@testable import PeerNode
+
+/// Store and collector of one exporter.
+private final class Surroundings: Sendable {
+    let reads = Mutex(0)
+    /// `nil`: the collector is away.
+    let answer = Mutex<(status: Int, body: String)?>(nil)
+
+    func exporter() -> SpanExporter {
+        SpanExporter(log: DaemonLog(name: "n1", lowest: .error)) { [self] id in
+            reads.withLock { $0 += 1 }
+            guard id != RunID("pruned") else { return nil }
+            guard id != RunID("damaged") else { throw StoreError.corrupt("a run") }
+            return RunRecord(
+                id: id,
+                key: RunKey(job: UID("u"), instant: .epoch),
+                name: ObjectKey(tenant: "acme", kind: .job, name: "sync"),
+                cause: .schedule,
+                fence: Fence(1),
+                revision: .zero,
+                node: NodeName("n1"),
+                session: SessionID(1),
+                state: .succeeded,
+                claimedAt: .epoch,
+                reason: id == RunID("taken over")
+                    ? Reasons.endings.nodeLost(NodeName("n1")).text : ""
+            )
+        } send: { [self] _ in
+            guard let answer = answer.withLock({ $0 }) else {
+                throw HTTPClientError(.cannotConnect("refused"), url: "http://collector.example")
+            }
+            return HTTPAnswer(status: answer.status, headers: [], body: Array(answer.body.utf8))
+        }
+    }
+}
+
+@Suite struct `The exporter of spans` {
+    private let world = Surroundings()
+
+    @Test func `keeps what a collector cannot take now, and reads each record once`() async {
+        let exporter = world.exporter()
+        for number in 0..<501 { exporter.add(ended: RunID("r\(number)")) }
+        for status in [nil, 503, 200] {
+            world.answer.withLock { $0 = status.map { ($0, "") } }
+            #expect(await exporter.flush() == (status == 200))
+            #expect((exporter.trouble == nil) == (status == 200))
+        }
+        #expect(exporter.counts == SpanExporter.Counts(sent: 501))
+        #expect(world.reads.withLock { $0 } == 501)
+    }
+
+    @Test(arguments: [
+        (400, "", 0), (200, #"{"partialSuccess": {"rejectedSpans": "1"}}"#, 1), (200, "{}", 2),
+    ])
+    func `counts what is refused or gone, and goes on`(
+        _ status: Int,
+        _ body: String,
+        _ sent: Int
+    ) async {
+        let exporter = world.exporter()
+        for name in ["a", "pruned", "damaged", "taken over", "b"] {
+            exporter.add(ended: RunID(name))
+        }
+        world.answer.withLock { $0 = (status, body) }
+        #expect(await exporter.flush())
+        #expect(exporter.counts == SpanExporter.Counts(sent: sent, dropped: 5 - sent))
+    }
+
+    @Test func `holds no more than its limit`() {
+        let exporter = world.exporter()
+        for _ in 0...SpanExporter.queueLimit { exporter.add(ended: RunID("a")) }
+        #expect(
+            exporter.counts == SpanExporter.Counts(waiting: SpanExporter.queueLimit, dropped: 1)
+        )
+    }
+}
+
+@Suite struct `A collector` {
+    @Test(arguments: ["", "/", "/v1/traces", "/v1/traces/"])
+    func `gets spans at the path of traces, with its headers`(_ path: String) throws {
+        let lines = "# ours\r\n\r\nAuthorization: Basic a:b \r\n"
+        let collector = try Collector(endpoint: "https://c.example/otlp" + path, headerLines: lines)
+        #expect(collector.call(with: []).url == "https://c.example/otlp/v1/traces")
+        #expect(collector.call(with: []).headers.map(\.value) == ["application/json", "Basic a:b"])
+    }
+
+    @Test(arguments: [
+        ("c.example:4317", "", "--otlp-endpoint"), ("http://c.example", "\nkey=secret", "line 2"),
+    ])
+    func `that is misspelt is refused`(_ endpoint: String, _ lines: String, _ place: String) throws
+    {
+        let error = try #require(throws: (any Error).self) {
+            try Collector(endpoint: endpoint, headerLines: lines)
+        }
+        #expect("\(error)".contains(place) && !"\(error)".contains("secret"))
+    }
+}
