@@ -1,0 +1,55 @@
+package rota;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Tells a handler, once, that it is to stop; whoever orders that waits for none of it. */
+final class Cancellation {
+    private final Set<Runnable> actions = ConcurrentHashMap.newKeySet();
+    private volatile boolean isOrdered;
+    private Thread handler;
+
+    boolean isOrdered() {
+        return isOrdered;
+    }
+
+    void order() {
+        isOrdered = true;
+        // An interrupt closes the channel that its thread is in, and waits for that.
+        WorkLoop.daemon("cancel", this::interrupt).start();
+        WorkLoop.daemon("cancel", () -> actions.forEach(this::fire)).start();
+    }
+
+    /** The calling thread is the one to interrupt. */
+    synchronized void enter() {
+        handler = Thread.currentThread();
+    }
+
+    /** If the calling thread has entered, no interrupt is pending or will come. */
+    synchronized void leave() {
+        if (handler == Thread.currentThread()) {
+            handler = null;
+            Thread.interrupted();
+        }
+    }
+
+    Run.Registration add(Runnable action) {
+        actions.add(action);
+        if (isOrdered) {
+            fire(action);
+        }
+        return () -> actions.remove(action);
+    }
+
+    private void fire(Runnable action) {
+        if (actions.remove(action)) {
+            action.run();
+        }
+    }
+
+    private synchronized void interrupt() {
+        if (handler != null) {
+            handler.interrupt();
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package rota;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** Turns an annotation into the job that it declares. */
+final class Declaration {
+    private Declaration() {}
+
+    /** Empty for a mere handler; throws {@code IllegalArgumentException} for a wrong one. */
+    static Optional<Wire.Job> of(RotaJob job) {
+        if (job.due().isEmpty() && !job.timers() && job.spec().isEmpty()) {
+            String others = job.zone() + job.job() + job.payload() + job.timeout();
+            if (!others.isEmpty() || job.retries() != 0) {
+                throw new IllegalArgumentException("it has settings of a job, but declares none; "
+                        + "add due, timers = true, or spec = \"{}\"");
+            }
+            return Optional.empty();
+        }
+        Map<String, Object> spec = object(job.spec().isEmpty() ? null : read("spec", job.spec()));
+        Map<String, Object> task = object(spec.get("worker"));
+        task.put("handler", job.value());
+        if (!job.payload().isEmpty()) {
+            task.put("payload", read("payload", job.payload()));
+        }
+        spec.put("worker", task);
+        putGiven(spec, "schedule", job.due());
+        putGiven(spec, "time_zone", job.zone());
+        putGiven(spec, "timeout", job.timeout());
+        if (job.retries() != 0) {
+            spec.put("retries", job.retries());
+        }
+        if (job.timers()) {
+            spec.putIfAbsent("timers", Map.of());
+        }
+        return Optional.of(new Wire.Job(job.job().isEmpty() ? job.value() : job.job(), spec));
+    }
+
+    private static void putGiven(Map<String, Object> spec, String field, String text) {
+        if (!text.isEmpty()) {
+            spec.put(field, text);
+        }
+    }
+
+    private static Object read(String element, String text) {
+        try {
+            return JsonReader.read(text);
+        } catch (IllegalArgumentException error) {
+            throw new IllegalArgumentException("in " + element + ", " + error.getMessage());
+        }
+    }
+
+    private static Map<String, Object> object(Object value) {
+        Map<String, Object> copy = new LinkedHashMap<>();
+        if (value instanceof Map<?, ?> members) {
+            members.forEach((name, member) -> copy.put((String) name, member));
+        } else if (value != null) {
+            throw new IllegalArgumentException("spec and its worker must be JSON objects");
+        }
+        return copy;
+    }
+}

@@ -1,0 +1,32 @@
+package rota;
+
+/**
+ * Hears how each handler has ended, in that handler's thread.
+ *
+ * <p>The end is already on its way to the node, so a listener cannot change it or add to the run's
+ * log. The run keeps its slot in the worker until the listeners have returned.
+ */
+public interface Listener {
+    /**
+     * The handler has returned.
+     *
+     * @param run its run
+     */
+    default void succeeded(Run run) {}
+
+    /**
+     * The handler has thrown {@link Skip}.
+     *
+     * @param run its run
+     * @param reason that of the skip
+     */
+    default void skipped(Run run, String reason) {}
+
+    /**
+     * The handler has thrown anything else.
+     *
+     * @param run its run; {@link Run#isCancelled} tells a kill or a timeout
+     * @param error what was thrown
+     */
+    default void failed(Run run, Throwable error) {}
+}

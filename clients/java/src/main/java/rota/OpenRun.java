@@ -1,0 +1,137 @@
+package rota;
+
+import java.util.List;
+import java.util.Objects;
+
+/** A run from its offer until it gives its slot back; any thread may use it. */
+final class OpenRun {
+    /** What a report says of it; {@code isAll} is false if more is to be said at once. */
+    record Told(OpenRun run, Wire.Item item, Output.Piece piece, boolean isAll) {}
+
+    static final long GRACE_MILLIS = 5_000;
+
+    final Run run;
+    private final Handler handler;
+    private final List<Listener> listeners;
+    /** Must not wait for anything. */
+    private final Runnable onNews;
+    private Deadline leaseEnd;
+    /** Null until it is cancelled. */
+    private Deadline graceEnd;
+    /** Null until a node has said go. */
+    private Thread thread;
+    private End end;
+    private boolean isBusy;
+    private boolean isOurs = true;
+
+    OpenRun(Wire.Offer offer, Handler handler, List<Listener> listeners, Runnable onNews) {
+        this.run = new Run(offer, this::checkLease);
+        this.handler = handler;
+        this.listeners = listeners;
+        this.onNews = onNews;
+    }
+
+    synchronized boolean isOurs() {
+        return isOurs;
+    }
+
+    synchronized boolean isOwnThread() {
+        return thread == Thread.currentThread();
+    }
+
+    synchronized boolean isOver() {
+        return !isOurs && !isBusy;
+    }
+
+    /** Whether its handler has outlasted its grace, and its job wants the process to end then. */
+    synchronized boolean demandsExit() {
+        return "exit".equals(run.offer.deaf()) && isRunning()
+                && graceEnd != null && graceEnd.hasPassed();
+    }
+
+    /** With at most {@code room} bytes of output; an end goes only with the last of that. */
+    synchronized Told tell(int room, boolean isLeaving) {
+        Output.Piece piece = run.output.unsent(room);
+        boolean isAll = piece.isAll() && room > 0;
+        Wire.State going = thread == null ? Wire.State.started : Wire.State.running;
+        End told = end != null && isAll ? end : new End(going, "", null);
+        String why = told.state() == Wire.State.cancelled && isLeaving ? "stop" : told.why();
+        Wire.Item item = new Wire.Item(run.id(), run.fence(), told.state(), piece.offset(),
+                piece.text(), why, told.retryMillis());
+        return new Told(this, item, piece, isAll);
+    }
+
+    synchronized void obey(Wire.Entry entry, Deadline newLeaseEnd) {
+        leaseEnd = newLeaseEnd;
+        if (!entry.go()) {
+            isOurs = false;
+            cancel(GRACE_MILLIS);
+        } else if (thread != null || end != null) {
+            if (entry.cancel() != null) {
+                cancel(Objects.requireNonNullElse(entry.grace_ms(), GRACE_MILLIS));
+            }
+        } else if (entry.cancel() != null) {
+            finish(new End(Wire.State.cancelled, "", null));
+        } else if (!leaseEnd.hasPassed()) {
+            begin();
+        }
+    }
+
+    synchronized void checkLease() {
+        if (isRunning() && leaseEnd.hasPassed()) {
+            giveUp("no node has renewed its lease in time");
+        }
+    }
+
+    /** Cancels for a cause that the node cannot know, and so writes it into the log. */
+    synchronized void giveUp(String cause) {
+        if (isRunning() && graceEnd == null) {
+            run.log("rota worker: giving this run up: " + cause);
+            cancel(GRACE_MILLIS);
+        }
+    }
+
+    private void begin() {
+        try {
+            thread = WorkLoop.daemon(run.job(), this::perform);
+            thread.start();
+            isBusy = true;
+        } catch (OutOfMemoryError noThread) {
+            finish(new End(Wire.State.failed, noThread.toString(), noThread));
+        }
+    }
+
+    private boolean isRunning() {
+        return thread != null && end == null;
+    }
+
+    /** Only once, since a second interrupt would hit the handler's cleanup. */
+    private void cancel(long graceMillis) {
+        if (isRunning() && graceEnd == null) {
+            graceEnd = Deadline.in(graceMillis);
+            run.cancellation.order();
+        }
+    }
+
+    private void perform() {
+        // Even describing an error may fail, as when memory is out.
+        End reached = new End(Wire.State.failed, "the handler's error cannot be described", null);
+        try {
+            run.cancellation.enter();
+            reached = End.of(handler, run);
+            finish(reached);
+            run.cancellation.leave();
+            reached.tell(listeners, run);
+        } finally {
+            synchronized (this) {
+                isBusy = false;
+                finish(reached);
+            }
+        }
+    }
+
+    private synchronized void finish(End reached) {
+        end = reached;
+        onNews.run();
+    }
+}

@@ -1,0 +1,47 @@
+package rota;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+
+/** The documents of docs/reference/worker-protocol.md; components are named as their fields. */
+final class Wire {
+    private Wire() {}
+
+    enum State { started, running, succeeded, skipped, failed, cancelled }
+
+    record Poll(
+            String app, long build, String worker, List<String> handlers, int free, int slots,
+            long wait_ms) {}
+
+    record Offers(List<Offer> runs) {}
+
+    record Offer(
+            String run, long fence, String job, String handler, String instant, int attempt,
+            String shard, String key, Object payload, String timer, String deaf,
+            String traceparent) {}
+
+    record Report(String app, long build, String worker, boolean leaving, List<Item> runs) {}
+
+    record Item(
+            String run, long fence, State state, long at, String text, String why, Long retry_ms) {}
+
+    record Answer(long beat_ms, long lease_ms, Map<String, Entry> runs) {}
+
+    record Entry(boolean go, String cancel, Long grace_ms, Boolean taken) {}
+
+    record Job(String name, Map<String, Object> spec) {}
+
+    record TimerChange(
+            String key, String op, String at, String in, Object payload, String if_exists) {}
+
+    record TimerResults(List<TimerResult> items) {}
+
+    record TimerResult(String result) {}
+
+    record Problem(String detail, String hint) {
+        String text() {
+            return (Objects.requireNonNull(detail) + " " + Objects.toString(hint, "")).strip();
+        }
+    }
+}

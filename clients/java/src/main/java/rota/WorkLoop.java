@@ -1,0 +1,336 @@
+package rota;
+
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Speaks docs/reference/worker-protocol.md, from a worker's start to its stop.
+ *
+ * <p>Polls, reports and declarations have a thread each. A fourth watches the deadlines, so that no
+ * request can hold up a cancellation.
+ */
+final class WorkLoop {
+    record Settings(
+            String app, long build, int slots, long graceMillis, Connection connection,
+            Map<String, Handler> handlers, List<Wire.Job> jobs, List<Listener> listeners) {}
+
+    private enum Request { POLL, REPORT, DECLARATION }
+
+    static final System.Logger LOG = System.getLogger("rota");
+    /** JSON may take six bytes for one, and a report has at most 1 MiB. */
+    private static final int REPORT_BYTES = 120_000;
+    private static final long RETRY_MILLIS = 300;
+
+    /** Done when the first declaration is accepted, or the loop is over. */
+    final CompletableFuture<Void> ready = new CompletableFuture<>();
+    final CompletableFuture<Void> over = new CompletableFuture<>();
+
+    private final Settings settings;
+    private final String name = uniqueName();
+    private final Map<String, OpenRun> open = new ConcurrentHashMap<>();
+    private final Map<Request, Thread> threads = new ConcurrentHashMap<>();
+    private final Set<Request> accepted = ConcurrentHashMap.newKeySet();
+    private final Set<String> complaints = ConcurrentHashMap.newKeySet();
+    /** Apart, so that refused polls never take reports from a node that renews their leases. */
+    private final AtomicInteger pollNode = new AtomicInteger();
+    private final AtomicInteger reportNode = new AtomicInteger();
+    private final Semaphore news = new Semaphore(0);
+    private final Semaphore freedSlots = new Semaphore(0);
+    private final CountDownLatch known = new CountDownLatch(1);
+    /** A new token takes a moment to reach every node. */
+    private final Deadline tokenPatience = Deadline.in(3_000);
+    private volatile Deadline leftAt;
+    private volatile boolean isLeaveHeard;
+    private volatile Refused refusal;
+
+    WorkLoop(Settings settings) {
+        this.settings = settings;
+    }
+
+    static Thread daemon(String name, Runnable work) {
+        Thread thread = new Thread(work, "rota-" + name);
+        thread.setDaemon(true);
+        return thread;
+    }
+
+    void start() {
+        for (Request request : Request.values()) {
+            threads.put(request, daemon(request.name(), () -> repeat(request)));
+        }
+        threads.values().forEach(Thread::start);
+        // It keeps the JVM alive, as a server's thread would.
+        Thread watcher = new Thread(this::watch, "rota-worker");
+        watcher.setDaemon(false);
+        watcher.start();
+    }
+
+    synchronized void leave() {
+        if (leftAt == null) {
+            leftAt = Deadline.in(0);
+            news.release();
+            freedSlots.release();
+        }
+    }
+
+    /** Whether the loop would wait for the calling thread. */
+    boolean isOwnThread() {
+        return open.values().stream().anyMatch(OpenRun::isOwnThread);
+    }
+
+    /** What has ended the loop; null if nothing but a stop. */
+    Refused refusal() {
+        return refusal;
+    }
+
+    private void watch() {
+        while (!isDone()) {
+            try {
+                open.values().forEach(this::enforceDeadlines);
+                freeSlots();
+            } catch (OutOfMemoryError ofAHandler) {
+                // Leases are looked at again in a moment.
+            }
+            LockSupport.parkNanos(MILLISECONDS.toNanos(50));
+        }
+        over.complete(null);
+        ready.complete(null);
+        threads.values().forEach(Thread::interrupt);
+    }
+
+    private void enforceDeadlines(OpenRun run) {
+        run.checkLease();
+        if (hasLeftFor(settings.graceMillis())) {
+            run.giveUp("the worker was told to stop, and its grace is over");
+        }
+        if (run.demandsExit()) {
+            // A logger may buffer, and shutdown hooks would wait for this very handler.
+            System.err.println("rota worker: run " + run.run.id()
+                    + " ignores its cancellation; the process ends");
+            Runtime.getRuntime().halt(70);
+        }
+    }
+
+    private void freeSlots() {
+        if (open.values().removeIf(OpenRun::isOver)) {
+            freedSlots.release();
+        }
+    }
+
+    private boolean isDone() {
+        boolean isSettled = isLeaveHeard && !threads.get(Request.POLL).isAlive()
+                || refusal != null && accepted.isEmpty()
+                || hasLeftFor(2_000);
+        return isSettled && open.isEmpty()
+                || hasLeftFor(settings.graceMillis() + OpenRun.GRACE_MILLIS);
+    }
+
+    private boolean hasLeftFor(long millis) {
+        return leftAt != null && leftAt.plus(millis).hasPassed();
+    }
+
+    private void repeat(Request request) {
+        long pauseMillis = 0;
+        while (request == Request.REPORT ? !over.isDone() : leftAt == null) {
+            try {
+                long wait = pauseMillis;
+                pauseMillis = 0;
+                awaitTurn(request, wait);
+                pauseMillis = request == Request.REPORT || leftAt == null ? attempt(request) : 0;
+            } catch (InterruptedException | OutOfMemoryError passing) {
+                // An interrupt says that the node has changed, or that all is over.
+            }
+        }
+    }
+
+    private void awaitTurn(Request request, long pauseMillis) throws InterruptedException {
+        switch (request) {
+            case REPORT -> {
+                news.tryAcquire(pauseMillis, MILLISECONDS);
+                news.drainPermits();
+            }
+            case POLL -> {
+                MILLISECONDS.sleep(pauseMillis);
+                freedSlots.drainPermits();
+                while (open.size() >= settings.slots() && leftAt == null) {
+                    freedSlots.acquire();
+                }
+            }
+            case DECLARATION -> {
+                MILLISECONDS.sleep(pauseMillis);
+                known.await();
+            }
+        }
+    }
+
+    /** Returns the milliseconds until the next request of its kind. */
+    private long attempt(Request request) throws InterruptedException {
+        int asked = (request == Request.POLL ? pollNode : reportNode).get();
+        try {
+            long pauseMillis = switch (request) {
+                case POLL -> poll(asked);
+                case REPORT -> report(asked);
+                case DECLARATION -> declare(asked);
+            };
+            accepted.add(request);
+            return pauseMillis;
+        } catch (IOException | RuntimeException | Error error) {
+            complain(request, error);
+            if (request == Request.DECLARATION) {
+                return 5_000;
+            }
+            leaveNode(asked, request);
+            return RETRY_MILLIS;
+        }
+    }
+
+    private void leaveNode(int asked, Request failed) {
+        int next = (asked + 1) % settings.connection().nodeCount();
+        boolean hasPollMoved = next != asked && pollNode.compareAndSet(asked, next);
+        if (failed == Request.REPORT) {
+            reportNode.compareAndSet(asked, next);
+            if (hasPollMoved) {
+                // A poll at a node that has gone silent would wait for half a minute.
+                threads.get(Request.POLL).interrupt();
+            }
+        }
+    }
+
+    private void complain(Request request, Throwable error) {
+        if (error instanceof Refused refused && isFinal(request, refused.status())) {
+            if (refusal == null) {
+                refusal = refused;
+                LOG.log(Level.ERROR, "the worker stops: " + refused.getMessage());
+            }
+            leave();
+        } else if (complaints.size() < 100 && complaints.add(String.valueOf(error.getMessage()))) {
+            LOG.log(Level.WARNING, error.getMessage() + "; trying again");
+        }
+    }
+
+    /** Only what has never worked is the application's own fault. */
+    private boolean isFinal(Request request, int status) {
+        boolean isFirst = !accepted.contains(request);
+        return switch (status) {
+            case 400, 413, 422 -> isFirst;
+            case 403, 404 -> request == Request.DECLARATION ? isFirst : accepted.isEmpty();
+            case 401 -> accepted.isEmpty() && tokenPatience.hasPassed();
+            default -> false;
+        };
+    }
+
+    private long declare(int asked) throws IOException, InterruptedException {
+        String query = "from=" + Connection.escaped(settings.app()) + "&build=" + settings.build();
+        send(asked, "apply?" + query, Map.of("items", settings.jobs()), 30_000, Object.class);
+        if (ready.complete(null)) {
+            LOG.log(Level.INFO, "worker " + name + " of " + settings.app() + " has the handlers "
+                    + settings.handlers().keySet());
+        }
+        complaints.clear();
+        // Again and again: after a rollback this build is the greatest once more.
+        return 60_000;
+    }
+
+    private long poll(int asked) throws IOException, InterruptedException {
+        Wire.Poll poll = new Wire.Poll(settings.app(), settings.build(), name,
+                List.copyOf(settings.handlers().keySet()), settings.slots() - open.size(),
+                settings.slots(), 25_000);
+        Deadline soon = Deadline.in(1_000);
+        List<Wire.Offer> offers = send(asked, "work:poll", poll, 35_000, Wire.Offers.class).runs();
+        if (offers.isEmpty()) {
+            // A node that stops answers at once.
+            return soon.hasPassed() ? 0 : RETRY_MILLIS;
+        }
+        reportNode.set(asked);
+        for (Wire.Offer offer : offers) {
+            Handler handler = settings.handlers().get(offer.handler());
+            open.putIfAbsent(
+                    offer.run(), new OpenRun(offer, handler, settings.listeners(), news::release));
+        }
+        news.release();
+        return 0;
+    }
+
+    private long report(int asked) throws IOException, InterruptedException {
+        boolean isLeaving = leftAt != null;
+        List<OpenRun.Told> all = tell(isLeaving);
+        Wire.Report report = new Wire.Report(settings.app(), settings.build(), name, isLeaving,
+                all.stream().map(OpenRun.Told::item).toList());
+        Deadline sentAt = Deadline.in(0);
+        Wire.Answer answer = send(asked, "work:report", report, 3_000, Wire.Answer.class);
+        long pauseMillis = answer.beat_ms();
+        for (OpenRun.Told told : all) {
+            Wire.Entry entry = answer.runs().get(told.item().run());
+            if (entry == null) {
+                pauseMillis = Math.min(pauseMillis, RETRY_MILLIS);
+            } else if (!over.isDone()) {
+                told.run().run.output.confirm(told.piece());
+                told.run().obey(entry, sentAt.plus(answer.lease_ms()));
+                pauseMillis = told.isAll() ? pauseMillis : 0;
+                if (Boolean.TRUE.equals(entry.taken())) {
+                    LOG.log(Level.DEBUG, () -> "run " + told.item().run()
+                            + " has its end recorded: " + told.item().state());
+                }
+            }
+        }
+        freeSlots();
+        isLeaveHeard = isLeaving;
+        known.countDown();
+        return pauseMillis;
+    }
+
+    private List<OpenRun.Told> tell(boolean isLeaving) {
+        List<OpenRun> runs = new ArrayList<>(open.values());
+        // So that no talker holds up the others for long.
+        Collections.shuffle(runs);
+        List<OpenRun.Told> all = new ArrayList<>();
+        int room = REPORT_BYTES;
+        for (OpenRun run : runs) {
+            if (run.isOurs()) {
+                OpenRun.Told told = run.tell(room, isLeaving);
+                room -= told.piece().size() + told.item().why().length();
+                all.add(told);
+            }
+        }
+        return all;
+    }
+
+    private <T> T send(int asked, String path, Object body, long timeoutMillis, Class<T> type)
+            throws IOException, InterruptedException {
+        Connection connection = settings.connection();
+        return connection.send(connection.post(asked, path, body), timeoutMillis, type);
+    }
+
+    private static String uniqueName() {
+        String chance = UUID.randomUUID().toString().substring(0, 8);
+        return hostName() + "/" + ProcessHandle.current().pid() + "/" + chance;
+    }
+
+    private static String hostName() {
+        // The JDK's own way needs a resolver that knows the name.
+        Path ofLinux = Path.of("/proc/sys/kernel/hostname");
+        try {
+            return Files.isReadable(ofLinux)
+                    ? Files.readAllLines(ofLinux).get(0)
+                    : InetAddress.getLocalHost().getHostName();
+        } catch (IOException error) {
+            return "localhost";
+        }
+    }
+}

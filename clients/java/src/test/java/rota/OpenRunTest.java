@@ -1,0 +1,140 @@
+package rota;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.nio.channels.spi.AbstractInterruptibleChannel;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What clients/conformance cannot ask of every language. */
+@Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class OpenRunTest {
+    private static final Wire.Entry GO = new Wire.Entry(true, null, null, null);
+    private static final Wire.Entry KILL = new Wire.Entry(true, "killed", 0L, null);
+    private static final Deadline FAR = Deadline.in(3_600_000);
+
+    private final Semaphore news = new Semaphore(0);
+    /** Released by the handler when it has come somewhere, and by the test to let it go on. */
+    private final Semaphore reached = new Semaphore(0);
+    private final Semaphore gate = new Semaphore(0);
+    private final CompletableFuture<Void> work = new CompletableFuture<>();
+
+    @RotaJob("stage")
+    CompletionStage<Void> stage(Run run) {
+        run.onCancel(reached::release);
+        reached.release();
+        return work;
+    }
+
+    private OpenRun begin(Handler handler, Listener... listeners) throws InterruptedException {
+        Wire.Offer offer = new Wire.Offer("r", 1, "j", "h", "", 1, "1/1", "k", null, null, "", "");
+        OpenRun open = new OpenRun(offer, handler, List.of(listeners), news::release);
+        open.obey(GO, FAR);
+        reached.acquire();
+        return open;
+    }
+
+    private Wire.Item end(OpenRun open) throws InterruptedException {
+        news.acquire();
+        return open.tell(1 << 20, false).item();
+    }
+
+    private void pause() {
+        reached.release();
+        gate.acquireUninterruptibly();
+    }
+
+    @Test
+    void aKilledStageKeepsItsRunUntilItsWorkHasEnded() throws Exception {
+        OpenRun open = begin(new Worker("a").register(this).settings(null).handlers().get("stage"));
+        open.obey(KILL, FAR);
+        reached.acquire();
+        work.completeExceptionally(new IllegalStateException("rolled back"));
+        Wire.Item end = end(open);
+        assertEquals(Wire.State.cancelled, end.state());
+        assertTrue(end.text().contains("rolled back"), end.text());
+    }
+
+    @Test
+    void checkTakesThePlaceOfTheInterrupt() throws Exception {
+        OpenRun open = begin(run -> {
+            reached.release();
+            while (!Thread.currentThread().isInterrupted()) {
+                LockSupport.park();
+            }
+            try {
+                run.check();
+            } finally {
+                run.log("interrupted: " + Thread.interrupted());
+            }
+        });
+        open.obey(KILL, FAR);
+        assertEquals("interrupted: false\n", end(open).text());
+    }
+
+    @Test
+    void aKillWaitsForNoChannel() throws Exception {
+        var stuck = new AbstractInterruptibleChannel() {
+            void write() {
+                begin();
+                pause();
+            }
+
+            @Override
+            protected void implCloseChannel() {
+                pause();
+            }
+        };
+        OpenRun open = begin(run -> stuck.write());
+        open.obey(KILL, FAR);
+        reached.acquire();
+        assertEquals(Wire.State.running, open.tell(1, false).item().state());
+        gate.release(2);
+    }
+
+    @Test
+    void checkSeesALeaseThatHasEndedDuringASuspend() throws Exception {
+        OpenRun open = begin(run -> {
+            pause();
+            run.check();
+        });
+        open.obey(GO, new Deadline(FAR.nanos(), 0));
+        gate.release();
+        assertEquals(Wire.State.cancelled, end(open).state());
+        assertTrue(new Deadline(System.nanoTime(), FAR.wallMillis()).hasPassed());
+    }
+
+    @Test
+    void aCancellationThatNobodyOrderedIsAFailureWithAShortReason() throws Exception {
+        Wire.Item end = end(begin(run -> {
+            reached.release();
+            throw new CancellationException("😀".repeat(500));
+        }));
+        assertEquals(Wire.State.failed, end.state());
+        assertEquals("java.util.concurrent.CancellationException: " + "😀".repeat(239), end.why());
+    }
+
+    @Test
+    void aSlowListenerHoldsTheSlotAndNotTheEnd() throws Exception {
+        OpenRun open = begin(run -> {}, new Listener() {
+            @Override
+            public void succeeded(Run run) {
+                pause();
+            }
+        });
+        assertEquals(Wire.State.succeeded, end(open).state());
+        open.obey(new Wire.Entry(false, null, null, true), FAR);
+        assertFalse(open.isOver());
+        gate.release();
+        news.acquire();
+        assertTrue(open.isOver());
+    }
+}

@@ -1,0 +1,196 @@
+package rota;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Date;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+class WorkerTest {
+    private record Month(int pages) {}
+
+    private record Dated(List<Date> dates) {}
+
+    private interface Tidy {
+        @RotaJob("tidy")
+        void tidy(Run run);
+    }
+
+    abstract static class Base<T> {
+        @RotaJob("inherited")
+        public void inherited() {}
+
+        @RotaJob("replaced")
+        abstract void close(T month, Run run);
+    }
+
+    public static final class Billing extends Base<Month> implements Tidy {
+        @Override
+        @RotaJob(value = "close", job = "billing/close", due = "@daily", zone = "Asia/Tokyo",
+                payload = "[1]", retries = 2, timeout = "1m",
+                spec = "{\"overlap\": \"queue\", \"worker\": {\"deaf\": \"exit\"}}")
+        void close(Month month, Run run) {
+            if (month.pages() == 0) {
+                throw new Skip("no pages");
+            }
+            run.set("month", month);
+        }
+
+        @Override
+        public void tidy(Run run) {
+            Run.current().orElseThrow().log("tidy " + run.payload());
+        }
+
+        @RotaJob(value = "later", timers = true)
+        private CompletionStage<Void> later(Month month, Run run) {
+            return CompletableFuture.runAsync(() -> close(month, run)).minimalCompletionStage();
+        }
+    }
+
+    private final Worker worker = new Worker("billing").register(new Billing());
+
+    private static void assertRefused(String words, Executable call) {
+        String message = assertThrows(IllegalArgumentException.class, call).getMessage();
+        assertTrue(message.contains(words), message);
+    }
+
+    @Test
+    void findsEachMethodOnce() throws Exception {
+        assertEquals(Set.of("close", "inherited", "later", "tidy"),
+                worker.settings(null).handlers().keySet());
+        assertEquals("tidy {}\n", worker.test("tidy", null).output());
+        assertEquals(Optional.empty(), Run.current());
+    }
+
+    @Test
+    void declaresWhatTheAnnotationsSay() {
+        Object wanted = JsonReader.read("""
+                [{"name": "billing/close", "spec": {"schedule": "@daily", "time_zone": "Asia/Tokyo",
+                  "retries": 2, "timeout": "1m", "overlap": "queue",
+                  "worker": {"handler": "close", "payload": [1], "deaf": "exit"}}},
+                 {"name": "later", "spec": {"timers": {}, "worker": {"handler": "later"}}}]""");
+        Object found = JsonReader.read(JsonWriter.write(worker.settings(null).jobs()));
+        assertEquals(Set.copyOf((List<?>) wanted), Set.copyOf((List<?>) found));
+    }
+
+    @Test
+    void aStageEndsItsRunAsAMethodWould() throws Exception {
+        for (String name : List.of("close", "later")) {
+            assertEquals(Map.of("month", "{\"pages\":3}"),
+                    worker.test(name, Map.of("pages", 3)).results());
+            assertThrows(Skip.class, () -> worker.test(name, new Month(0)));
+        }
+    }
+
+    @Test
+    void neitherFalseNorAMissingFutureIsASuccess() throws Exception {
+        worker.register(new Object() {
+            @RotaJob("pay")
+            CompletionStage<Boolean> pay(Boolean isPaid) {
+                return isPaid == null ? null : CompletableFuture.completedStage(isPaid);
+            }
+        }).test("pay", true);
+        assertThrows(Failed.class, () -> worker.test("pay", false));
+        assertThrows(Failed.class, () -> worker.test("pay", null));
+    }
+
+    @Test
+    void aWrongPayloadIsNotTriedAgain() {
+        Failed failed = assertThrows(Failed.class, () -> worker.test("close", null));
+        assertEquals("payload.pages is missing", failed.getMessage());
+        assertEquals(-1, failed.retryMillis());
+    }
+
+    @Test
+    void listenersHearEachEndThoughOneFails() throws Exception {
+        List<Object> heard = new ArrayList<>();
+        IOException full = new IOException("disk full");
+        worker.on("broken", run -> {
+            throw full;
+        }).listen(new Listener() {
+            @Override
+            public void succeeded(Run run) {
+                throw new AssertionError("on purpose");
+            }
+        }).listen(new Listener() {
+            @Override
+            public void succeeded(Run run) {
+                heard.add(run.job());
+            }
+
+            @Override
+            public void skipped(Run run, String reason) {
+                heard.add(reason);
+            }
+
+            @Override
+            public void failed(Run run, Throwable error) {
+                heard.add(error);
+                heard.add(run.output().contains("\tat rota.WorkerTest"));
+            }
+        });
+        worker.test("tidy", null);
+        assertThrows(Skip.class, () -> worker.test("close", new Month(0)));
+        assertSame(full, assertThrows(IOException.class, () -> worker.test("broken", null)));
+        assertEquals(List.of("tidy", "no pages", full, true), heard);
+    }
+
+    @Test
+    void refusesAtOnceWhatWouldFailAtNight() {
+        assertRefused("has no method", () -> worker.register("text"));
+        assertRefused("two handlers", () -> worker.register(new Billing()));
+        assertRefused("[close, inherited, later, tidy]", () -> worker.test("closed", null));
+        Map<String, Object> beans = Map.of(
+                ".pay: nothing would look at its boolean", new Object() {
+                    @RotaJob("a")
+                    boolean pay() {
+                        return false;
+                    }
+                },
+                "one payload", new Object() {
+                    @RotaJob("a")
+                    void pay(String who, int sum) {}
+                },
+                "java.util.Date cannot be", new Object() {
+                    @RotaJob("a")
+                    void pay(Dated dated) {}
+                },
+                "declares none", new Object() {
+                    @RotaJob(value = "a", retries = 3)
+                    void pay() {}
+                },
+                "in payload, JSON needs \" at character 2", new Object() {
+                    @RotaJob(value = "a", due = "@daily", payload = "{a: 1}")
+                    void pay() {}
+                });
+        beans.forEach((words, bean) -> assertRefused(words, () -> worker.register(bean)));
+    }
+
+    @Test
+    void readsItsEnvironmentAsPeopleSaveIt(@TempDir Path folder) throws IOException {
+        String file = Files.writeString(folder.resolve("token"), "\uFEFFsecret\r\n").toString();
+        var request = Connection
+                .from(Map.of("ROTA_TOKEN_FILE", file, "ROTA_URL", "http://a:1, https://b/rota/"))
+                .post(1, "x", null)
+                .build();
+        assertEquals("https://b/rota/v1/x", request.uri().toString());
+        assertEquals(List.of("Bearer secret"), request.headers().allValues("Authorization"));
+        assertRefused("rota token create", () -> Connection.from(Map.of()));
+        assertRefused("ROTA_URL has \"a:1\"", () -> new Connection("a:1", "t", null));
+        assertRefused("is no certificate", () -> new Connection("https://a", "t", Path.of(file)));
+    }
+}
