@@ -11,7 +11,7 @@ build: packages ; ./testnet/build-programs
 test-quick: packages ; ./testnet/test --quick
 # All tests and the short trials; it installs what they need.
 test: packages ; ./testnet/test
-# Swift's format, the types of the console and of the Python client, and the scripts.
+# Swift's format, the types of the console and of the Python client, all Java, and the scripts.
 lint: ; ./testnet/lint
 # The tests of the source tree's own rules.
 tidy: packages ; ./testnet/test --filter '^TidyTests'
@@ -28,7 +28,7 @@ down: ; ./testnet/down
 # Installs the Debian packages that a build needs, or names them if you are not root.
 packages: ; @./testnet/packages
 # Removes all that was built.
-clean: ; rm -rf .build .build-tsan .build-fuzz bin dist
+clean: ; rm -rf .build .build-tsan .build-fuzz bin dist clients/java/target
 
 ## Releases
 
@@ -38,6 +38,8 @@ release: packages ; ./testnet/build
 install: release ; ./packaging/install
 # A tar file for any Linux, with the programs and all that they load, into dist/.
 dist: ; ./packaging/dist
+# The Java library with its sources and Javadoc, into clients/java/target; it needs only a JDK.
+jar: ; ./clients/java/build jar && ./clients/java/build javadoc
 # The three Debian packages, into dist/.
 deb: ; ./packaging/deb
 # Images of node, master and a PostgreSQL for the compose file, by podman.
@@ -111,6 +113,8 @@ soak-overlap: packages ; ./testnet/trials/run runner_kills
 soak-retries: packages ; ./testnet/trials/run quick_retries
 # A thousand kills of workers, nodes and runners, and a worker that is frozen past its lease.
 soak-workers: packages ; ./testnet/trials/run workers_soak
+# Three hundred kills of Java workers, nodes and runners.
+soak-java: packages ; ./testnet/packages default-jdk-headless && ./testnet/trials/run workers_soak 300 sqlite 1 java
 # The memory of an overview that stays open for an hour.
 soak-console: packages ; ./testnet/trials/run console_soak
 
@@ -155,6 +159,6 @@ bench-messages: packages ; ./testnet/trials/run messages_figures
 # Inputs that multiply, up to and beyond their limits, with members capped at 512 MB.
 bench-limits: packages ; ./testnet/trials/run limits
 # How soon a job starts in a worker, and how many offers a node makes in a second.
-bench-workers: packages ; ./testnet/trials/run workers_figures
+bench-workers: packages ; ./testnet/packages default-jdk-headless && ./testnet/trials/run workers_figures
 # Timers beside Quartz and a bare table, and with millions waiting.
 bench-timers: packages ; ./Benchmarks/timers/race

@@ -478,6 +478,7 @@ let package = Package(
             on: ["CronEval", "Fields", "Gossip", "Manifests", "Messages", "Vocabulary", "Workers"]
         ),
         tests(of: "Workers", on: ["Vocabulary"]),
+        tool("protocol-worker", of: "RotaWorker", in: "clients/conformance"),
         tests(
             of: "RotaWorker",
             on: ["Documents", "Fields", "HTTPService", "Manifests", "Vocabulary"]

@@ -46,6 +46,7 @@ STALL_SECONDS = 0.25
 _STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
 _Object = dict[str, Any]
 _Handler = TypeVar("_Handler", bound=Callable[["Run"], object])
+_traceparent: contextvars.ContextVar[str | None] = contextvars.ContextVar("traceparent", default=None)
 
 
 class Skip(Exception):
@@ -100,14 +101,25 @@ def _connect(url: urllib.parse.SplitResult, timeout: float) -> http.client.HTTPC
     return http.client.HTTPSConnection(url.netloc, timeout=timeout, context=context)
 
 
+def _read(response: http.client.HTTPResponse) -> _Object:
+    """Raises ValueError for what no node has written, such as the error page of a proxy."""
+    with contextlib.suppress(ValueError):
+        answer = json.load(response)
+        if isinstance(answer, dict) and (response.status == 200 or "detail" in answer):
+            return answer
+    raise ValueError(f"HTTP {response.status}, and no answer of a node")
+
+
 class Timers:
     """The timers of one job, by the name that `rota job list` shows; any thread may use it.
 
     A call goes to each node in turn until one answers, and repeating it does no harm. It raises Refused for a wrong request, and
     ConnectionError if no node answers. `url` and `token` are as for `Worker.run`.
+    The timers' spans link to `traceparent`, which in a handler is that of its run by default.
     """
 
-    def __init__(self, job: str, url: str | None = None, token: str | None = None) -> None:
+    def __init__(self, job: str, url: str | None = None, token: str | None = None, traceparent: str | None = None) -> None:
+        self._traceparent = traceparent
         self._path = f"/v1/jobs/{urllib.parse.quote(job, safe='')}/timers:batch"
         self._urls, self._token = _find_nodes(url, token, "APP")
 
@@ -128,13 +140,15 @@ class Timers:
     def _send(self, item: _Object) -> str:
         body = json.dumps({"items": [item]}).encode()
         headers = {"Authorization": f"Bearer {self._token}", "Content-Type": "application/json", "Idempotency-Key": uuid.uuid4().hex}
+        if link := self._traceparent or _traceparent.get():
+            headers["traceparent"] = link
         complaint = ""
         for url in self._urls:
             try:
                 with contextlib.closing(_connect(url, 10)) as connection:
                     connection.request("POST", url.path.rstrip("/") + self._path, body, headers)
                     response = connection.getresponse()
-                    answer = json.load(response)
+                    answer = _read(response)
             except (OSError, http.client.HTTPException, ValueError) as error:
                 complaint = f"{url.netloc}: {error}"
                 continue
@@ -154,7 +168,7 @@ class Run:
     """One attempt at one instant of a job; any thread may use it.
 
     `fence` grows with each attempt: store it with an effect, and refuse lower ones. `key` is the same for all attempts.
-    `timer` is the key of its timer, if it has one.
+    `timer` is the key of its timer, if it has one. `traceparent` is its W3C trace context.
     `shard` is (index from 1, count). `cancelled` is an Event that a kill, a timeout or a lost lease sets.
     In a forked child it is only a copy: it hears of no cancellation, and what it is told goes to stderr.
     """
@@ -168,6 +182,7 @@ class Run:
         self.key: str = offer["key"]
         self.payload: Any = offer.get("payload")
         self.timer: str | None = offer.get("timer")
+        self.traceparent: str | None = offer.get("traceparent")
         self.shard = tuple(map(int, offer["shard"].split("/")))
         self.cancelled = threading.Event()
         self.results: dict[str, str] = {}
@@ -372,7 +387,10 @@ class Worker:
         self._left_at: float | None = None
         self._failure: Exception | None = None
         self._complaint = ""
-        self._node = 0
+        # Apart, so that refused polls never take reports from a node that renews their leases.
+        self._poll_node = 0
+        self._report_node = 0
+        self._poller = 0
         # By thread: where the connection leads, and when it was last used.
         self._connections: dict[int, tuple[http.client.HTTPConnection, urllib.parse.SplitResult, float]] = {}
         self._loop_thread: _LoopThread | None = None
@@ -503,12 +521,17 @@ class Worker:
             if run._task:
                 run._task.get_loop().call_soon_threadsafe(run._wait_for_lease)
 
-    def _repeat(self, step: Callable[[], None]) -> None:
+    def _repeat(self, step: Callable[[int], None]) -> None:
         has_worked = False
         while not self._is_over:
-            node = self._node
+            if step == self._poll:
+                with self._changed:
+                    self._changed.wait_for(lambda: len(self._open) < self._slots and not self._left_at)
+            elif step == self._declare:
+                self._is_known.wait()
+            node = self._poll_node if step == self._poll else self._report_node
             try:
-                step()
+                step(node)
                 has_worked = True
             except (OSError, ValueError, KeyError, http.client.HTTPException, Refused) as error:
                 status = getattr(error, "status", 0)
@@ -518,13 +541,26 @@ class Worker:
                     return self.stop()
                 self._say(f"{error}; trying again")
                 self._connections.pop(threading.get_ident(), None)
-                if step != self._declare and self._node == node:
-                    self._node += 1
+                if step != self._declare and len(self._urls) > 1:
+                    self._leave_node(node, by_report=step == self._report)
                 time.sleep(5 if step == self._declare else 0.3)
                 self._news.set()
 
-    def _post(self, path: str, body: _Object, timeout: float) -> _Object:
-        url = self._urls[self._node % len(self._urls)]
+    def _leave_node(self, node: int, by_report: bool) -> None:
+        following = (node + 1) % len(self._urls)
+        if by_report and self._report_node == node:
+            self._report_node = following
+        if self._poll_node != node:
+            return
+        self._poll_node = following
+        # A poll at a node that has gone silent would wait for half a minute.
+        if by_report and (poll := self._connections.pop(self._poller, None)) and (line := poll[0].sock):
+            with contextlib.suppress(OSError):
+                # That of an SSLSocket would take the encryption from under the thread that uses it.
+                socket.socket.shutdown(line, socket.SHUT_RDWR)
+
+    def _post(self, node: int, path: str, body: _Object, timeout: float) -> _Object:
+        url = self._urls[node]
         thread = threading.get_ident()
         connection, used_url, used_at = self._connections.get(thread, (None, None, 0.0))
         if not connection or used_url != url or used_at + 10 < _now():
@@ -533,34 +569,34 @@ class Worker:
         headers = {"Authorization": f"Bearer {self._token}", "Content-Type": "application/json"}
         connection.request("POST", f"{url.path.rstrip('/')}/v1/{path}", json.dumps(body).encode(), headers)
         response = connection.getresponse()
-        answer: _Object = json.load(response)
+        answer = _read(response)
         self._connections[thread] = (connection, url, _now())
         if response.status != 200:
             raise Refused(f"{answer.get('detail')} {answer.get('hint', '')}".strip(), response.status)
         return answer
 
-    def _declare(self) -> None:
-        self._is_known.wait()
+    def _declare(self, node: int) -> None:
         if not self._left_at:
-            self._post(f"apply?from={self._identity['app']}&build={self._identity['build']}", {"items": self._jobs}, 30)
+            self._post(node, f"apply?from={self._identity['app']}&build={self._identity['build']}", {"items": self._jobs}, 30)
         # Again and again: after a rollback this build is the greatest once more.
         time.sleep(60)
 
-    def _poll(self) -> None:
+    def _poll(self, node: int) -> None:
+        self._poller = threading.get_ident()
         with self._changed:
-            self._changed.wait_for(lambda: len(self._open) < self._slots and not self._left_at)
             wish = {"handlers": list(self._handlers), "free": self._slots - len(self._open), "slots": self._slots, "wait_ms": 25_000}
         sent_at = _now()
-        offers = self._post("work:poll", self._identity | wish, 35)["runs"]
+        offers = self._post(node, "work:poll", self._identity | wish, 35)["runs"]
         with self._changed:
             for offer in offers:
                 self._open.setdefault(offer["run"], Run(offer))
         if offers:
+            self._report_node = node
             self._news.set()
         elif _now() < sent_at + 1:
             time.sleep(0.3)  # A node that stops answers at once.
 
-    def _report(self) -> None:
+    def _report(self, node: int) -> None:
         self._news.clear()
         items = []
         sent = []
@@ -578,7 +614,7 @@ class Worker:
         sent_at = _now()
         words: _Object = {}
         try:
-            answer = self._post("work:report", self._identity | {"leaving": bool(self._left_at), "runs": items}, REPORT_SECONDS)
+            answer = self._post(node, "work:report", self._identity | {"leaving": bool(self._left_at), "runs": items}, REPORT_SECONDS)
             words = answer["runs"]
         finally:
             for run, _, _ in sent:
@@ -618,6 +654,7 @@ class Worker:
     def _perform(self, run: Run) -> None:
         end: _Object = {"state": "succeeded"}
         why = ""
+        _traceparent.set(run.traceparent)
         try:
             with _ending_forked_child(run):
                 self._call(run._offer["handler"], run)

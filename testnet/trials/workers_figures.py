@@ -1,12 +1,16 @@
 """How soon a job starts in a worker, beside a shell task; and how many offers one node makes in a second."""
 
+import atexit
 import http.client
 import json
+import os
+import subprocess
 import sys
 import threading
 import time
 from statistics import median
 
+import java_library
 from cluster import ROOT, Cluster, eventually
 
 sys.path.insert(0, str(ROOT / "clients/python"))
@@ -20,14 +24,26 @@ def lag(cluster):
     worker, moments, stamps = Worker("lag"), [], cluster.folder / "stamps"
     worker.on("stamp")(lambda run: moments.append(time.time()))
     threading.Thread(target=worker.run, args=[cluster.url_of("n1"), cluster.worker_token("lag")], daemon=True).start()
+    journal = cluster.folder / "journal"
+    command = java_library.application(ROOT / "testnet/trials/TrialWorker.java", cluster.folder, flags=())
+    variables = {"ROTA_URL": cluster.url_of("n1"), "ROTA_TOKEN": cluster.worker_token("jvm")}
+    jvm = subprocess.Popen([*command, "jvm", journal], env=os.environ | variables)
+    atexit.register(jvm.kill)
+    eventually(lambda: len(list(cluster.all("workers"))) == 2)
     first = int(time.time()) + 3
     shell = {"argv": ["/bin/bash", "-c", f"echo $EPOCHREALTIME >>{stamps}"]}
-    tasks = [{"worker": {"app": "lag", "handler": "stamp"}}, {"shell": shell}]
-    cluster.add({f"lag{n}": tasks[n % 2] | {"schedule": f"@at {first + n}"} for n in range(60)})
-    eventually(lambda: stamps.exists() and len(stamps.read_text().split()) == 30, 90)
+    tasks = [{"worker": {"app": app, "handler": "stamp"}} for app in ("lag", "jvm")] + [{"shell": shell}]
+    cluster.add({f"lag{n}": tasks[n % 3] | {"schedule": f"@at {first + n}"} for n in range(90)})
+    eventually(lambda: stamps.exists() and len(stamps.read_text().split()) == 30, 120)
     worker.stop()
-    ours, theirs = (median(float(moment) % 1 * 1000 for moment in found) for found in (moments, stamps.read_text().split()))
-    print(f"BENCH worker-start-lag {ours:.1f} {theirs:.1f} ms {theirs / ours:.2f}")
+    jvm.terminate()
+    of_java = [line.split()[1] for line in journal.read_text().splitlines() if line.startswith("stamp")]
+    python, java, theirs = (
+        median((float(moment) - first - turn - 3 * n) * 1000 for n, moment in enumerate(found))
+        for turn, found in enumerate([moments, of_java, stamps.read_text().split()])
+    )
+    for name, ours in ("worker", python), ("java-worker", java):
+        print(f"BENCH {name}-start-lag {ours:.1f} {theirs:.1f} ms {theirs / ours:.2f}")
 
 
 def offers(cluster):

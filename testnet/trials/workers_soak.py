@@ -1,4 +1,4 @@
-"""Kills workers, nodes and runners under 200 open runs, and freezes a worker. Words: kills (1000), store, seed (1)."""
+"""Kills workers, nodes and runners under 200 open runs, and freezes a worker. Words: kills (1000), store, seed (1), python or java."""
 
 import os
 import random
@@ -9,6 +9,7 @@ import sys
 import time
 from collections import Counter
 
+import java_library
 from cluster import ROOT, Cluster, check, eventually
 
 NODES = ["n1", "n2", "n3"]
@@ -53,10 +54,10 @@ def work():
     worker.run()
 
 
-def start_worker(cluster, token, nodes):
+def start_worker(cluster, token, nodes, command=(sys.executable, "-B", __file__, "work")):
     environment = {"FOLDER": str(cluster.folder), "ROTA_TOKEN": token, "ROTA_URL": ",".join(map(cluster.url_of, nodes))}
     with open(cluster.folder / "workers.log", "a") as log:
-        return subprocess.Popen([sys.executable, "-B", __file__, "work"], env=environment, stderr=log)
+        return subprocess.Popen(command, env=environment, stderr=log)
 
 
 def noted(cluster, word):
@@ -68,11 +69,11 @@ def is_at_rest(cluster):
     return not any(cluster.ask("GET", path, **query)["items"] for path, query in [("runs", {"state": "running"}), ("triggers", {})])
 
 
-def kill_all(cluster, workers, start, count, chance):
+def kill_all(cluster, workers, start, count, chance, pause):
     """Answers how many of each were killed, and how many runs were open meanwhile."""
     kills, open_runs = Counter(), []
     while kills.total() < count:
-        time.sleep(chance.uniform(0, 0.4))
+        time.sleep(chance.uniform(0, pause))
         kind, node = chance.choices(["worker", "node", "runner"], [70, 20, 10])[0], chance.choice(NODES)
         if kind == "worker":
             victim = workers.pop(chance.randrange(len(workers)))
@@ -93,17 +94,22 @@ def kill_all(cluster, workers, start, count, chance):
     return kills, open_runs
 
 
-def soak(cluster, workers, count, chance):
+def soak(cluster, workers, count, chance, language):
+    own = {}
+    if language == "java":
+        command = java_library.application(ROOT / "testnet/trials/TrialWorker.java", cluster.folder)
+        own["command"] = command + ["soak", cluster.folder / "journal"]
     token = cluster.worker_token("soak")
 
     def start():
-        return start_worker(cluster, token, chance.sample(NODES, 3))
+        return start_worker(cluster, token, chance.sample(NODES, 3), **own)
 
     workers += [start() for _ in range(16)]
     spec = {"schedule": "@every 1s", "jitter": "1s", "overlap": "allow", "node_loss": "retry(100)", "keep": {"runs": 100_000}}
     cluster.add({f"nap{n}": spec | {"worker": {"app": "soak", "handler": "nap"}} for n in range(80)})
     eventually(lambda: len(noted(cluster, "start")) > 400)
-    kills, open_runs = kill_all(cluster, workers, start, count, chance)
+    # A JVM needs a second of a core to start, and is to be killed at work.
+    kills, open_runs = kill_all(cluster, workers, start, count, chance, pause=1.6 if language == "java" else 0.4)
     # A pause would hold back the retries too.
     cluster.add({f"nap{n}": spec | {"schedule": "@yearly", "worker": {"app": "soak", "handler": "nap"}} for n in range(80)})
     eventually(lambda: is_at_rest(cluster) and is_at_rest(cluster), 240)
@@ -117,7 +123,7 @@ def soak(cluster, workers, count, chance):
     check("every start has one claim, with its fence", all(runs[id]["fence"] == int(fence) for id, fence, _ in starts))
     check("no claim has two starts", len({id for id, *_ in starts}) == len(starts))
     lost = [runs[id] for id, *_ in taken if id not in succeeded]
-    check(f"no end that a node has taken is lost {lost[:3] or ''}", not lost)
+    check(f"no end that a node has taken is lost {lost[:3] or ''}", taken and not lost)
     check("every success had its end", succeeded <= {id for id, *_ in ends})
     check("no run that went back had started", not any(runs[id]["state"] == "returned" for id, *_ in starts))
     successes = Counter((runs[id]["job"], runs[id]["instant"]) for id in succeeded)
@@ -144,8 +150,8 @@ def freeze(cluster, workers):
     check("the sink has one effect for each", sink.execute("SELECT count(*), count(DISTINCT key) FROM effects").fetchone() == (20, 20))
 
 
-def main(kills=1000, store="sqlite", seed=1):
-    for scene in freeze, lambda *given: soak(*given, int(kills), random.Random(int(seed))):
+def main(kills=1000, store="sqlite", seed=1, language="python"):
+    for scene in [freeze] * (language == "python") + [lambda *given: soak(*given, int(kills), random.Random(int(seed)), language)]:
         with Cluster(store, nodes=3) as cluster:
             for node in NODES:
                 cluster.restart(node, "--slots", 2000)

@@ -33,7 +33,9 @@ actor WorkLoop {
     private var notBefore: [Request: ContinuousClock.Instant] = [:]
     private var accepted: Set<Request> = []
     private var hasNews = false
-    private var node = 0
+    /// Apart, so that refused polls never take reports from a node that renews their leases.
+    private var pollNode = 0
+    private var reportNode = 0
     private var complaint = ""
     private var leftAt: ContinuousClock.Instant?
     private var failure: WorkerError?
@@ -119,7 +121,8 @@ actor WorkLoop {
     }
 
     private func send(_ request: Request) async {
-        let (asked, url) = (node, connection.urls[node % connection.urls.count] + "/v1/")
+        let asked = request == .poll ? pollNode : reportNode
+        let url = connection.urls[asked] + "/v1/"
         do {
             let pause =
                 switch request {
@@ -138,8 +141,10 @@ actor WorkLoop {
 
     private func failed(_ request: Request, _ error: any Error, at asked: Int) {
         notBefore[request] = .now + (request == .declaration ? .seconds(5) : .milliseconds(300))
-        if request != .declaration, node == asked, connection.urls.count > 1 {
-            node += 1
+        let next = (asked + 1) % connection.urls.count
+        if request == .report, reportNode == asked { reportNode = next }
+        if request != .declaration, pollNode == asked, next != asked {
+            pollNode = next
             underWay[.poll]?.cancel()
         }
         let status = (error as? Connection.Refusal)?.status ?? 0
@@ -178,6 +183,7 @@ actor WorkLoop {
             within: .seconds(35)
         )
         let offers: [Offer] = try (answer["runs"] ?? .null).decoded()
+        if !offers.isEmpty { reportNode = pollNode }
         for offer in offers where open[offer.run] == nil {
             (open[offer.run], hasNews) = (Open(run: Run(offer), leaseEnd: .now), true)
         }

@@ -16,10 +16,9 @@ import unittest
 from collections.abc import Iterator
 from pathlib import Path
 
-from fake_node import FakeNode, FakeRun, eventually
-
 HERE = Path(__file__).resolve().parent
-sys.path.insert(0, str(HERE.parent))
+sys.path[:0] = [str(HERE.parent), str(HERE.parents[1] / "conformance")]
+from fake_node import FakeNode, FakeRun, eventually  # noqa: E402
 from rota_worker import Run, Skip, Worker  # noqa: E402
 
 KILL = {"go": True, "cancel": "killed by li", "grace_ms": 600_000}
@@ -62,8 +61,8 @@ class WorkerCase(unittest.TestCase):
         self.assertIn(why, end["why"])
         self.assertIn(log, run.log)
 
-    def waiting(self, handler: str, payload: object = None, **more: object) -> FakeRun:
-        run = self.node.offer(handler, payload, **more)
+    def waiting(self, handler: str, payload: object = None, deaf: str | None = None) -> FakeRun:
+        run = self.node.offer(handler, payload, deaf=deaf)
         run.wait_for_log("waiting")
         return run
 
@@ -108,7 +107,7 @@ class Handlers(WorkerCase):
     def test_due_declares_a_job(self) -> None:
         self.start()
         spec = {"schedule": "0 0 29 2 *", "time_zone": "Asia/Tokyo", "retries": 2, "worker": {"handler": "plain", "payload": None}}
-        self.assertEqual(eventually(lambda: self.node.declared, "a declaration"), [{"name": "plain", "spec": spec}])
+        self.assertEqual(eventually(lambda: self.node.sent("apply"), "a declaration")[0].body["items"], [{"name": "plain", "spec": spec}])
 
     def test_a_wrong_token_ends_the_worker_with_the_reason(self) -> None:
         self.assertEqual(self.start(ROTA_TOKEN="wrong").wait(60), 1)
@@ -139,8 +138,7 @@ class Cancellation(WorkerCase):
         run = self.waiting("async-sleep", str(self.folder / "done"))
         run.word = KILL
         run.wait_for_log("cleaning")
-        before = run.reports
-        eventually(lambda: run.end or run.reports > before + 5, "further reports")
+        run.wait_for_reports()
         self.assertIsNone(run.end)
         (self.folder / "done").touch()
         self.assert_ends(run, "cancelled", log="cleaned")
@@ -150,8 +148,7 @@ class Cancellation(WorkerCase):
         run = self.waiting("to-thread", str(self.folder / "done"))
         run.word = KILL
         run.wait_for_log("no longer awaited")
-        before = run.reports
-        eventually(lambda: run.end or run.reports > before + 5, "further reports")
+        run.wait_for_reports()
         self.assertIsNone(run.end)
         (self.folder / "done").touch()
         self.assert_ends(run, "cancelled")

@@ -1,0 +1,97 @@
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import rota.Failed;
+import rota.RotaJob;
+import rota.Run;
+import rota.Skip;
+import rota.Timers;
+import rota.Worker;
+
+/** The application that suite.py holds the Java library against. */
+final class ProtocolWorker {
+    record Talk(String line, int times) {}
+
+    record Mail(int build) {
+        @RotaJob(value = "mail", due = "0 0 29 2 *", zone = "Asia/Tokyo")
+        void mail(Run run) {
+            run.set("build", build);
+        }
+    }
+
+    record Sync(int build) {
+        @RotaJob(value = "sync", due = "0 0 29 2 *", zone = "Asia/Tokyo")
+        void sync(Run run) {
+            run.set("build", build);
+        }
+    }
+
+    public static void main(String[] words) {
+        Map<String, String> variables = System.getenv();
+        int build = Integer.parseInt(variables.getOrDefault("BUILD", "0"));
+        long grace = Long.parseLong(variables.getOrDefault("GRACE_MS", "20000"));
+        Worker worker = new Worker("shop").build(build).grace(Duration.ofMillis(grace));
+        String own = variables.get("OWN");
+        if (own != null) {
+            worker.register(own.equals("mail") ? new Mail(build) : new Sync(build));
+        }
+        worker.on("wait", run -> await(run, false)).on("deaf", run -> await(run, true));
+        worker.register(new ProtocolWorker()).run();
+    }
+
+    @RotaJob("end")
+    void end(String how, Run run) {
+        note("began", run);
+        switch (how) {
+            case "skip" -> throw new Skip("nothing to do");
+            case "fail" -> throw new Failed("busy").retryAfter(Duration.ofMillis(1_500));
+            case "never" -> throw new Failed("hopeless").withoutRetry();
+            case "throw" -> throw new AssertionError("out of stock");
+            default -> {}
+        }
+    }
+
+    @RotaJob("facts")
+    void facts(Run run) {
+        run.progress(40, "two\nlines");
+        run.set("facts", "%s %d %d %d/%d %s".formatted(run.job(), run.attempt(), run.fence(),
+                run.shard().index(), run.shard().count(), run.key()));
+        run.set("more", run.timer().orElseThrow() + " " + run.traceparent().orElseThrow());
+    }
+
+    @RotaJob("talk")
+    void talk(Run run, Talk talk) {
+        for (int time = 0; time < talk.times(); time++) {
+            run.log(talk.line());
+        }
+        run.set("said", talk.times());
+    }
+
+    @RotaJob("timers")
+    void timers(Run run, String key) {
+        Timers timers = new Timers("shop/later");
+        run.set("set", timers.set(key, Duration.ofSeconds(90), Map.of("order", 7)));
+        run.set("cancelled", timers.cancel(key));
+    }
+
+    private static void await(Run run, boolean isDeaf) throws InterruptedException {
+        note("began", run);
+        while (!Files.exists(Path.of(run.payload(String.class)))) {
+            try {
+                Thread.sleep(10);
+            } catch (InterruptedException interrupt) {
+                if (!isDeaf) {
+                    note("cancelled", run);
+                    throw interrupt;
+                }
+            }
+        }
+        note("ended", run);
+    }
+
+    /** Tells the suite what a handler does, whatever becomes of the run's reports. */
+    private static void note(String word, Run run) {
+        System.out.println(word + " " + run.id());
+    }
+}

@@ -1,0 +1,218 @@
+"""A node's side of docs/reference/worker-protocol.md on loopback, whose answers a test chooses."""
+
+from __future__ import annotations
+
+import contextlib
+import json
+import math
+import select
+import socket
+import sys
+import threading
+import time
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from typing import Any, TypeVar
+
+Object = dict[str, Any]
+Answer = TypeVar("Answer")
+REPORT_LIMIT = 1 << 20
+
+
+def eventually(condition: Callable[[], Answer | None], what: str, seconds: float = 60) -> Answer:
+    """What `condition` answers once that is true."""
+    deadline = time.monotonic() + seconds
+    while not (answer := condition()):
+        assert time.monotonic() < deadline, f"not within {seconds} s: {what}"
+        time.sleep(0.01)
+    return answer
+
+
+@dataclass
+class FakeRun:
+    """What the nodes know of one run. `word` is what they answer for it; with None they leave the run out, and take no output."""
+
+    offer: Object
+    word: Object | None
+    least_build: int
+    worker: str = ""
+    output: bytearray = field(default_factory=bytearray)
+    end: Object | None = None
+    reports: int = 0
+
+    @property
+    def log(self) -> str:
+        return self.output.decode()
+
+    def wait_for_end(self) -> Object:
+        return eventually(lambda: self.end, f"an end after {self.log[-200:]!r}")
+
+    def wait_for_log(self, text: str) -> None:
+        eventually(lambda: text in self.log, f"{text} in the log")
+
+    def wait_for_reports(self, count: int = 5) -> None:
+        """Or for its end."""
+        before = self.reports
+        eventually(lambda: self.end or self.reports >= before + count, "further reports")
+
+    def hear(self, item: Object, worker: str) -> Object | None:
+        assert (worker, item["fence"]) == (self.worker, self.offer["fence"]), "a report has another worker or fence than the offer"
+        assert item.get("at", 0) <= len(self.output), "a report leaves a gap in the output"
+        self.reports += 1
+        is_final = item["state"] not in ("started", "running")
+        if self.end:
+            return {"go": False}
+        if is_final or self.word:
+            self.output += item.get("text", "").encode()[len(self.output) - item.get("at", 0) :]
+        if is_final:
+            self.end = item
+        return {"go": False, "taken": True} if is_final else self.word
+
+
+@dataclass
+class Request:
+    path: str
+    headers: dict[str, str]
+    body: Object
+
+
+@dataclass
+class Book:
+    """What all nodes of one cluster share."""
+
+    lock: threading.Lock = field(default_factory=threading.Lock)
+    runs: dict[str, FakeRun] = field(default_factory=dict)
+    leavers: set[str] = field(default_factory=set)
+    # What no worker may do, whatever the test is about.
+    violations: list[str] = field(default_factory=list)
+
+
+class FakeNode(ThreadingHTTPServer):
+    """Serves from its making until `close`."""
+
+    request_queue_size = 64
+
+    def __init__(self, book: Book | None = None) -> None:
+        super().__init__(("127.0.0.1", 0), Connection)
+        self.book = book or Book()
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        self.lease_ms = 600_000
+        # How long each answer is on its way.
+        self.delay_seconds = 0.0
+        # While this is clear, reports are read and get no answer, and polls no offer.
+        self.is_answering = threading.Event()
+        self.is_answering.set()
+        # Called at a report that comes after the lease of the one before has ended, before it is answered.
+        self.on_late_report: Callable[[], None] = lambda: None
+        # A status and a body in place of the node's work.
+        self.refuses: Callable[[Request], tuple[int, object] | None] = lambda request: None
+        # Whether the connection ends after the node's work, before the answer.
+        self.loses: Callable[[Request], bool] = lambda request: False
+        self._reported_at = math.inf
+        self.workers: set[str] = set()
+        self.requests: list[Request] = []
+        self.open_polls: list[Connection] = []
+        self._sockets: list[socket.socket] = []
+        threading.Thread(target=self.serve_forever, args=[0.01], daemon=True).start()
+
+    def close(self) -> None:
+        """As the death of its process would."""
+        self.shutdown()
+        self.server_close()
+        for connection in self._sockets:
+            with contextlib.suppress(OSError):
+                connection.shutdown(socket.SHUT_RDWR)
+        self.is_answering.set()
+
+    def process_request(self, request: Any, client_address: Any) -> None:
+        self._sockets.append(request)
+        super().process_request(request, client_address)
+
+    def handle_error(self, request: Any, client_address: Any) -> None:
+        # Tests kill their workers in the middle of requests.
+        if not isinstance(error := sys.exc_info()[1], ConnectionError):
+            self.book.violations.append(repr(error))
+
+    def sent(self, verb: str) -> list[Request]:
+        return [request for request in self.requests if verb in request.path]
+
+    def offer(self, handler: str, payload: object = None, is_held: bool = False, least_build: int = 0, **more: object) -> FakeRun:
+        with self.book.lock:
+            name = f"run{len(self.book.runs)}"
+            offer: Object = {"run": name, "job": handler, "instant": "2026-01-01T00:00:00Z", "attempt": 1, "fence": 7, "key": name}
+            offer |= {"shard": "1/1", "handler": handler, "payload": payload, "of_a_later_release": [1]} | more
+            self.book.runs[name] = FakeRun(offer, None if is_held else {"go": True}, least_build)
+            return self.book.runs[name]
+
+    def answer(self, request: Request, connection: Connection) -> tuple[int, object]:
+        self.requests.append(request)
+        if request.headers["authorization"] != "Bearer right":
+            return 403, {"detail": "this token is another app's"}
+        if refusal := self.refuses(request):
+            return refusal
+        if request.path == "/v1/work:poll":
+            return 200, {"runs": self.poll(request, connection)}
+        if request.path == "/v1/work:report":
+            return 200, self.report(request.body)
+        if request.path.endswith("/timers:batch"):
+            return 200, {"items": [{"result": "started" if item.get("op") == "cancel" else "created"} for item in request.body["items"]]}
+        return 200, {"results": []}
+
+    def poll(self, request: Request, connection: Connection) -> list[Object]:
+        """Stays open until there is an offer, the worker leaves or closes, or the node begins to refuse."""
+        wish = request.body
+        assert 1 <= wish["free"] <= 1000, "a poll has no free slot"
+        self.open_polls.append(connection)
+        try:
+            while not select.select([connection.request], [], [], 0.01)[0]:
+                with self.book.lock:
+                    if wish["worker"] in self.book.leavers or self.refuses(request):
+                        break
+                    runs = [run for run in self.book.runs.values() if not run.worker and run.offer["handler"] in wish["handlers"]]
+                    runs = [run for run in runs if run.least_build <= wish.get("build", 0)][: wish["free"]]
+                    if runs and self.is_answering.is_set():
+                        for run in runs:
+                            run.worker = wish["worker"]
+                        return [run.offer for run in runs]
+            return []
+        finally:
+            self.open_polls.remove(connection)
+
+    def report(self, body: Object) -> Object:
+        is_late = time.monotonic() - self._reported_at > self.lease_ms / 1000
+        self._reported_at = time.monotonic()
+        if is_late:
+            self.on_late_report()
+        self.is_answering.wait()
+        with self.book.lock:
+            self.workers.add(body["worker"])
+            if body.get("leaving"):
+                self.book.leavers.add(body["worker"])
+            words = {item["run"]: self.book.runs[item["run"]].hear(item, body["worker"]) for item in body["runs"]}
+            return {"beat_ms": 50, "lease_ms": self.lease_ms, "runs": {run: word for run, word in words.items() if word}}
+
+
+class Connection(BaseHTTPRequestHandler):
+    protocol_version = "HTTP/1.1"
+    disable_nagle_algorithm = True
+    server: FakeNode
+
+    def do_POST(self) -> None:
+        size = int(self.headers.get("Content-Length", 1))
+        assert size <= REPORT_LIMIT, "a request is larger than 1 MiB"
+        if len(body := self.rfile.read(size)) < size:
+            raise ConnectionResetError
+        request = Request(self.path, {name.lower(): value for name, value in self.headers.items()}, json.loads(body.decode()))
+        status, answer = self.server.answer(request, self)
+        if self.server.loses(request):
+            raise ConnectionResetError
+        time.sleep(self.server.delay_seconds)
+        data = answer if isinstance(answer, bytes) else json.dumps(answer).encode()
+        self.send_response(status)
+        self.send_header("Content-Length", str(len(data)))
+        self.end_headers()
+        self.wfile.write(data)
+
+    def log_message(self, format: str, *args: Any) -> None:
+        pass

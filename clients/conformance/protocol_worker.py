@@ -1,0 +1,65 @@
+"""The application that suite.py holds the Python library against."""
+
+import os
+import time
+
+from rota_worker import Cancelled, Failed, Run, Skip, Timers, Worker
+
+build = int(os.environ.get("BUILD", 0))
+worker = Worker("shop", build=build)
+
+
+def note(word: str, run: Run) -> None:
+    """Tells the suite what a handler does, whatever becomes of the run's reports."""
+    os.write(1, f"{word} {run.id}\n".encode())
+
+
+def wait(run: Run, is_deaf: bool) -> None:
+    note("began", run)
+    while not os.path.exists(run.payload):
+        if run.cancelled.is_set() and not is_deaf:
+            note("cancelled", run)
+            raise Cancelled
+        time.sleep(0.01)
+    note("ended", run)
+
+
+@worker.on("end")
+def end(run: Run) -> None:
+    note("began", run)
+    errors = {
+        "skip": Skip("nothing to do"),
+        "fail": Failed("busy", retry=1.5),
+        "never": Failed("hopeless", retry=False),
+        "throw": RuntimeError("out of stock"),
+    }
+    if run.payload in errors:
+        raise errors[run.payload]
+
+
+@worker.on("facts")
+def facts(run: Run) -> None:
+    run.progress(40, "two\nlines")
+    run.set("facts", f"{run.job} {run.attempt} {run.fence} {run.shard[0]}/{run.shard[1]} {run.key}")
+    run.set("more", f"{run.timer} {run.traceparent}")
+
+
+@worker.on("talk")
+def talk(run: Run) -> None:
+    for _ in range(run.payload["times"]):
+        run.log(run.payload["line"])
+    run.set("said", run.payload["times"])
+
+
+@worker.on("timers")
+async def set_timers(run: Run) -> None:
+    timers = Timers("shop/later")
+    run.set("set", timers.set(run.payload, 90, {"order": 7}))
+    run.set("cancelled", timers.cancel(run.payload))
+
+
+worker.on("wait")(lambda run: wait(run, is_deaf=False))
+worker.on("deaf")(lambda run: wait(run, is_deaf=True))
+if own := os.environ.get("OWN"):
+    worker.on(own, due="0 0 29 2 *", zone="Asia/Tokyo")(lambda run: run.set("build", build))
+worker.run(grace=int(os.environ.get("GRACE_MS", 20_000)) / 1000)
