@@ -53,7 +53,9 @@ public struct Connection: Sendable {
             identity: HTTPIdentity(authorities: authorityFile)
         )
         let answer = try await client.send(call)
-        let document = try JSONDecoder().decode(JSON.self, from: Data(answer.body))
+        guard let document = try? JSONDecoder().decode(JSON.self, from: Data(answer.body)),
+            case .object = document, answer.status == 200 || document["detail"] != nil
+        else { throw WorkerError("HTTP \(answer.status), and no answer of a node") }
         guard answer.status == 200 else {
             throw Refusal(
                 status: answer.status,
