@@ -16,6 +16,8 @@ HERE = Path(__file__).resolve().parent
 TESTNET = HERE.parent
 # Most of a trial is waiting, but Chromium and a cluster can each keep a core busy.
 AT_ONCE = 2
+# These only wait, for minutes, and so take none of those places.
+IDLE = {"monitoring"}
 # Only for a trial that hangs; each has deadlines of its own.
 LIMIT_SECONDS = 1800
 # These are installed by their scripts, which keep Debian from starting a server of its own.
@@ -106,7 +108,7 @@ def run_all(trials: list[Trial]) -> list[bool]:
     outcomes = []
     try:
         while waiting or running:
-            while waiting and len(running) < AT_ONCE:
+            while waiting and sum(attempt.trial.name not in IDLE for attempt in running) < AT_ONCE:
                 running.append(Attempt(waiting.pop(0)))
             time.sleep(0.1)
             for attempt in [attempt for attempt in running if attempt.is_over()]:
