@@ -86,6 +86,10 @@ final class Binding {
             return raw.isRecord() ? record(members, raw, path) : map(members, type, path);
         } else if (value instanceof List<?> items) {
             return collection(items, type, path);
+        } else if (value instanceof String text && (text.startsWith("[") || text.startsWith("{"))
+                && (raw.isRecord() || CONTAINERS.contains(raw))) {
+            // That is how a template brings in the result of another job.
+            return bind(JsonReader.read(text), type, path);
         }
         return parse(value.toString(), raw).orElseThrow(() -> misfit(path, type));
     }

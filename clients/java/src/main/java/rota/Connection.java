@@ -139,12 +139,20 @@ public final class Connection {
             throw failure(request, "no answer within " + timeoutMillis + " ms", error);
         } catch (ExecutionException wrapper) {
             Throwable error = wrapper.getCause();
-            String words = error instanceof ConnectException ? "cannot connect" : error.toString();
-            boolean isTls = error instanceof SSLHandshakeException;
-            throw failure(request, words + (isTls ? "; check ROTA_AUTHORITY_FILE" : ""), error);
+            throw failure(request, inWords(error), error);
         } finally {
             exchange.cancel(true);
         }
+    }
+
+    private static String inWords(Throwable error) {
+        if (error instanceof ConnectException) {
+            return "cannot connect";
+        } else if (error instanceof SSLHandshakeException) {
+            return error + "; check ROTA_AUTHORITY_FILE";
+        }
+        return "the connection broke (" + error.getMessage()
+                + "); if it always does, check http or https in ROTA_URL";
     }
 
     private static IOException failure(HttpRequest request, String words, Throwable cause) {

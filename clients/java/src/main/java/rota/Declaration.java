@@ -1,6 +1,7 @@
 package rota;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -35,6 +36,15 @@ final class Declaration {
             spec.putIfAbsent("timers", Map.of());
         }
         return Optional.of(new Wire.Job(job.job().isEmpty() ? job.value() : job.job(), spec));
+    }
+
+    /** With the job's name in place of its number in the request. */
+    static Refused naming(List<Wire.Job> jobs, Refused refusal) {
+        String words = refusal.getMessage();
+        for (int index = 0; index < jobs.size(); index++) {
+            words = words.replace("#/items/" + index + "/", "job " + jobs.get(index).name() + ", ");
+        }
+        return new Refused(refusal.status(), words);
     }
 
     private static void putGiven(Map<String, Object> spec, String field, String text) {

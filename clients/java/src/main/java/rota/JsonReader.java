@@ -7,7 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads RFC 8259 into maps, lists, strings, booleans, {@code Long} and {@code BigDecimal}. */
+/** Reads RFC 8259 into maps, lists, strings, booleans, {@code Long} and {@code Double}. */
 final class JsonReader {
     static final int DEPTH_LIMIT = 200;
 
@@ -100,7 +100,7 @@ final class JsonReader {
         try {
             BigDecimal number = new BigDecimal(text.substring(start, position));
             boolean isLong = number.scale() == 0 && number.unscaledValue().bitLength() < Long.SIZE;
-            return isLong ? Long.valueOf(number.longValue()) : number;
+            return isLong ? Long.valueOf(number.longValue()) : (Number) number.doubleValue();
         } catch (NumberFormatException error) {
             throw expected("a value");
         }

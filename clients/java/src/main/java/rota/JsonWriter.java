@@ -1,5 +1,7 @@
 package rota;
 
+import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.Map;
@@ -21,6 +23,9 @@ final class JsonWriter {
     private void value(Object value, int depth) {
         if (depth > JsonReader.DEPTH_LIMIT) {
             throw new IllegalArgumentException("the value contains itself, or is nested too deep");
+        } else if (value instanceof BigDecimal || value instanceof BigInteger) {
+            // Nodes keep a number as a long or a double.
+            string(value.toString());
         } else if (value instanceof Number number && !Double.isFinite(number.doubleValue())) {
             throw new IllegalArgumentException("JSON has no " + number);
         } else if (value == null || value instanceof Boolean || value instanceof Number) {

@@ -23,10 +23,10 @@ public interface Listener {
     default void skipped(Run run, String reason) {}
 
     /**
-     * The handler has thrown anything else.
+     * The handler has thrown anything else, or has returned only after a kill or a timeout.
      *
      * @param run its run; {@link Run#isCancelled} tells a kill or a timeout
-     * @param error what was thrown
+     * @param error what was thrown, or else a {@code CancellationException}
      */
     default void failed(Run run, Throwable error) {}
 }

@@ -2,6 +2,7 @@ package rota;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CancellationException;
 
 /** A run from its offer until it gives its slot back; any thread may use it. */
 final class OpenRun {
@@ -22,6 +23,8 @@ final class OpenRun {
     private Thread thread;
     private End end;
     private boolean isBusy;
+    /** Why a node wants it no more, so that even a return is no success; or null. */
+    private volatile String overruling;
     private boolean isOurs = true;
 
     OpenRun(Wire.Offer offer, Handler handler, List<Listener> listeners, Runnable onNews) {
@@ -63,6 +66,9 @@ final class OpenRun {
 
     synchronized void obey(Wire.Entry entry, Deadline newLeaseEnd) {
         leaseEnd = newLeaseEnd;
+        if (isRunning()) {
+            overruling = entry.go() ? entry.cancel() : "the run is no longer this worker's";
+        }
         if (!entry.go()) {
             isOurs = false;
             cancel(GRACE_MILLIS);
@@ -121,7 +127,10 @@ final class OpenRun {
             reached = End.of(handler, run);
             finish(reached);
             run.cancellation.leave();
-            reached.tell(listeners, run);
+            End heard = overruling == null || reached.state() != Wire.State.succeeded
+                    ? reached
+                    : new End(Wire.State.cancelled, "", new CancellationException(overruling));
+            heard.tell(listeners, run);
         } finally {
             synchronized (this) {
                 isBusy = false;

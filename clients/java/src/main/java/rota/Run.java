@@ -94,7 +94,7 @@ public final class Run {
 
     /**
      * {@return the payload as a map, empty if there is none} Whole numbers in it are {@code Long},
-     * and others {@code BigDecimal}.
+     * and others {@code Double}.
      *
      * @throws Failed without a retry, if it is no JSON object
      */
@@ -153,13 +153,18 @@ public final class Run {
      *
      * @param name as later jobs write it in {@code {{after.JOB.NAME}}}
      * @param value a record, a map or a collection is written as JSON
+     * @throws IllegalArgumentException for a name that a node would drop
      */
     public void set(String name, Object value) {
+        if (!name.matches("[a-z0-9_.-]{1,64}")) {
+            throw new IllegalArgumentException("no result can be called \"" + name
+                    + "\"; write at most 64 small letters, digits, _, . and -");
+        }
         boolean isJson =
                 value instanceof Record || value instanceof Map || value instanceof Collection;
         String text = oneLine(isJson ? JsonWriter.write(value) : value);
         results.put(name, text);
-        output.add("::set " + oneLine(name) + "=" + text);
+        output.add("::set " + name + "=" + text);
     }
 
     /** {@return what {@link #set} was given} */

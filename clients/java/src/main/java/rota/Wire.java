@@ -39,9 +39,14 @@ final class Wire {
 
     record TimerResult(String result) {}
 
-    record Problem(String detail, String hint) {
+    record Problem(String detail, String hint, List<Fault> errors) {
         String text() {
-            return (Objects.requireNonNull(detail) + " " + Objects.toString(hint, "")).strip();
+            String sentence = detail.endsWith(".") ? detail : detail + ".";
+            String place = errors == null || errors.isEmpty() ? null : errors.get(0).pointer();
+            return (place == null ? "" : place + ": ")
+                    + (sentence + " " + Objects.toString(hint, "")).strip();
         }
     }
+
+    record Fault(String pointer) {}
 }

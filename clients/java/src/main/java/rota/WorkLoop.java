@@ -237,7 +237,11 @@ final class WorkLoop {
 
     private long declare(int asked) throws IOException, InterruptedException {
         String query = "from=" + Connection.escaped(settings.app()) + "&build=" + settings.build();
-        send(asked, "apply?" + query, Map.of("items", settings.jobs()), 30_000, Object.class);
+        try {
+            send(asked, "apply?" + query, Map.of("items", settings.jobs()), 30_000, Object.class);
+        } catch (Refused refused) {
+            throw Declaration.naming(settings.jobs(), refused);
+        }
         if (ready.complete(null)) {
             LOG.log(Level.INFO, "worker " + name + " of " + settings.app() + " has the handlers "
                     + settings.handlers().keySet());

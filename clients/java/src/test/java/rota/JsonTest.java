@@ -36,7 +36,7 @@ class JsonTest {
             case 0 -> null;
             case 1 -> random.nextBoolean();
             case 2 -> random.nextLong();
-            case 3 -> BigDecimal.valueOf(random.nextLong(), 1 + random.nextInt(40));
+            case 3 -> random.nextGaussian() * 1e-3;
             case 4 -> text(random);
             case 5 -> Stream.generate(() -> drawn(random, depth + 1))
                     .limit(random.nextInt(4))
@@ -66,7 +66,7 @@ class JsonTest {
 
     @Test
     void readsWhatOnlyOthersWrite() {
-        assertEquals(List.of("/\b\f\n\r\t😀", new BigDecimal("9223372036854775808")),
+        assertEquals(List.of("/\b\f\n\r\t😀", 0x1p63),
                 JsonReader.read(" [\"\\/\\b\\f\\n\\r\\t\\uD83D\\ude00\" ,\n9223372036854775808] "));
     }
 
@@ -99,6 +99,7 @@ class JsonTest {
     void takesTheTextsOfTemplatesAndIgnoresUnknownFields() {
         assertEquals(order("{'lines': [{'count': 1200, 'isGift': false}]}"),
                 order("{'lines': [{'count': '1200', 'isGift': 'false'}], 'later': 1}"));
+        assertEquals(order("{'lines': [], 'former': {}}"), order("{'lines': '[]', 'former': '{}'}"));
     }
 
     @ParameterizedTest

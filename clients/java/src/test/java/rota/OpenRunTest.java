@@ -123,6 +123,19 @@ class OpenRunTest {
     }
 
     @Test
+    void aReturnAfterAKillIsHeardAsAFailure() throws Exception {
+        CompletableFuture<Throwable> heard = new CompletableFuture<>();
+        begin(run -> pause(), new Listener() {
+            @Override
+            public void failed(Run run, Throwable error) {
+                heard.complete(error);
+            }
+        }).obey(KILL, FAR);
+        gate.release();
+        assertEquals("killed", heard.get().getMessage());
+    }
+
+    @Test
     void aSlowListenerHoldsTheSlotAndNotTheEnd() throws Exception {
         OpenRun open = begin(run -> {}, new Listener() {
             @Override

@@ -109,6 +109,15 @@ class WorkerTest {
     }
 
     @Test
+    void aRefusedDeclarationNamesItsJob() {
+        var problem =
+                new Wire.Problem("no", "Why", List.of(new Wire.Fault("#/items/1/spec/timeout")));
+        List<Wire.Job> jobs = List.of(new Wire.Job("a", null), new Wire.Job("b", null));
+        assertEquals("job b, spec/timeout: no. Why",
+                Declaration.naming(jobs, new Refused(422, problem.text())).getMessage());
+    }
+
+    @Test
     void aWrongPayloadIsNotTriedAgain() {
         Failed failed = assertThrows(Failed.class, () -> worker.test("close", null));
         assertEquals("payload.pages is missing", failed.getMessage());
@@ -152,6 +161,7 @@ class WorkerTest {
     @Test
     void refusesAtOnceWhatWouldFailAtNight() {
         assertRefused("has no method", () -> worker.register("text"));
+        assertRefused("small letters", () -> worker.test("tidy", null).set("rowCount", 1));
         assertRefused("two handlers", () -> worker.register(new Billing()));
         assertRefused("[close, inherited, later, tidy]", () -> worker.test("closed", null));
         Map<String, Object> beans = Map.of(
