@@ -56,6 +56,8 @@ extension NodeParts {
         flags[.runnerSilent] = doubts.isRunnerSilent
         flags[.sessionLost] = doubts.hasLostSession(at: SystemClock.monotonic)
         await gossip.setFlags(flags)
+        let isOut = flags[.draining] || flags[.runnerSilent] || flags[.sessionLost]
+        await broker.setOpen(!isOut, as: name)
     }
 
     /// Lets the dispatcher know who takes part in the race.

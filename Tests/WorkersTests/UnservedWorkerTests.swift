@@ -41,3 +41,16 @@ import Workers
         #expect(states == ["draining"] && machine.builds.isEmpty)
     }
 }
+
+@Suite struct `A worker at a node that takes no runs` {
+    @Test func `loses its poll, and still reports there`() throws {
+        var machine = OfferMachine()
+        machine.open(try poll("a"), as: 1, at: at(0))
+        machine.setOpen(false, as: NodeName("n1"))
+        #expect(machine.step(at: at(0)) == [.answer(poll: 1, offers: [])])
+        #expect(machine.refusal(of: try poll("a"))?.kind == .unavailable)
+        #expect(machine.refusal(of: try report("a", "running")) == nil)
+        machine.setOpen(true, as: NodeName("n1"))
+        #expect(machine.refusal(of: try poll("a")) == nil)
+    }
+}

@@ -6,6 +6,7 @@ import sys
 from typing import Any
 
 from cluster import ROOT, Cluster, check, eventually
+from watched import scrape
 
 # Beyond a lease, which is at most the 6 s of a node's trust, and well within the 30 s after which a node gives a run away.
 HOLD_SECONDS = 8
@@ -38,6 +39,17 @@ def handlers(cluster: Cluster) -> None:
     check(f"a run outlives {HOLD_SECONDS} s under the interpreter's lock", end_of(cluster, held)["state"] == "succeeded")
 
 
+def drains(cluster: Cluster) -> None:
+    run = start(cluster, "sleep")
+    wait_for_log(cluster, run, "waiting")
+    first = cluster.ask("GET", f"runs/{run}")["node"]
+    cluster.ask("POST", f"nodes/{first}:drain")
+    eventually(lambda: scrape(cluster, first)["rota_draining"])
+    check("it takes its runs from another node while its own is drained", end_of(cluster, start(cluster, "async"))["node"] != first)
+    cluster.rota("kill", run, "--yes", "--wait")
+    check("its run at the drained node has gone on", end_of(cluster, run)["state"] == "killed")
+
+
 def cancellations(cluster: Cluster, worker: subprocess.Popen[bytes]) -> None:
     run = start(cluster, "async-sleep")
     wait_for_log(cluster, run, "waiting")
@@ -53,11 +65,13 @@ def cancellations(cluster: Cluster, worker: subprocess.Popen[bytes]) -> None:
 
 def main() -> None:
     library = ROOT / "clients/python"
-    with Cluster() as cluster:
-        settings = {"ROTA_URL": cluster.url_of("n1"), "ROTA_TOKEN": cluster.worker_token("shop"), "PYTHONPATH": str(library), "GRACE": "0"}
+    with Cluster(nodes=2) as cluster:
+        urls = ",".join(map(cluster.url_of, ["n1", "n2"]))
+        settings = {"ROTA_URL": urls, "ROTA_TOKEN": cluster.worker_token("shop"), "PYTHONPATH": str(library), "GRACE": "0"}
         with subprocess.Popen([sys.executable, "-B", library / "tests/application.py"], env=os.environ | settings) as worker:
             try:
                 handlers(cluster)
+                drains(cluster)
                 cancellations(cluster, worker)
             finally:
                 worker.kill()

@@ -50,6 +50,8 @@ package struct OfferMachine: Sendable {
     private var actions: [Action] = []
     /// `nil`: it serves all tenants.
     private var host: (node: NodeName, served: ServedTenants)?
+    /// Why the node starts nothing at present.
+    private var closure: Problem?
     /// Hosts and processes that get no offers, by tenant.
     package var drained: [String: Set<String>] = [:]
 
@@ -61,6 +63,12 @@ package struct OfferMachine: Sendable {
     package mutating func serve(_ tenants: ServedTenants, as node: NodeName) {
         host = (node, tenants)
         for id in workers.keys where !isServed(id) { answer(id, with: []) }
+    }
+
+    /// Says whether `node` can start runs; while it cannot, polls go to other nodes.
+    package mutating func setOpen(_ isOpen: Bool, as node: NodeName) {
+        closure = isOpen ? nil : Refusals.workers.nodeTakesNoRuns(node)
+        for id in workers.keys where !isOpen { answer(id, with: []) }
     }
 
     /// Poll `number` has come; it takes the place of the worker's former one.
@@ -186,9 +194,9 @@ package struct OfferMachine: Sendable {
 
     package var isIdle: Bool { workers.isEmpty && offers.isEmpty }
 
-    /// Why the worker of `poll` is to go to another node: its tenant is not served, or has no room.
+    /// Why the worker of `poll` is to go to another node.
     package func refusal(of poll: WorkPoll) -> Problem? {
-        if let refusal = refusal(ofTenant: poll.worker.app.tenant) { return refusal }
+        if let refusal = refusal(ofTenant: poll.worker.app.tenant) ?? closure { return refusal }
         let needed = WorkerPlaces.needed(for: poll.slots.handlers)
         return places.refusal(
             of: needed - (workers[poll.worker]?.places ?? 0),

@@ -8,6 +8,12 @@ extension Refusals {
 
 /// The refusals of the worker protocol.
 package final class WorkerRefusals: Catalogue {
+    package let nodeTakesNoRuns = Refusal<NodeName>(
+        "node-takes-no-runs",
+        .unavailable,
+        "Node {node} takes no runs now: it is drained, or has lost its store or its runner.",
+        hint: "Name several nodes in ROTA_URL"
+    )
     package let tenantNotServed = Refusal<NodeName, String>(
         "tenant-not-served",
         .unavailable,

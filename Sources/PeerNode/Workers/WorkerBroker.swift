@@ -43,6 +43,12 @@ actor WorkerBroker {
         if !machine.isIdle { stepSoon() }
     }
 
+    /// While the node starts nothing, workers would wait here in vain.
+    func setOpen(_ isOpen: Bool, as node: NodeName) {
+        machine.setOpen(isOpen, as: node)
+        if !isOpen, !machine.isIdle { stepSoon() }
+    }
+
     /// Opens a poll; nothing is offered in a tenant before its drains are known.
     func open(_ poll: WorkPoll) async throws(Problem) -> PollBody {
         if machine.drained[poll.worker.app.tenant] == nil {
