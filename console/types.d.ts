@@ -585,7 +585,7 @@ declare namespace API {
     /** Where; empty for the cluster as a whole. */
     member: string;
     /** What was checked. */
-    check: 'settings' | 'members' | 'versions' | 'ports' | 'clock' | 'tzdata' | 'store' | 'replica' | 'certificate' | 'session' | 'runner' | 'cgroups' | 'disk' | 'courier';
+    check: 'settings' | 'members' | 'versions' | 'ports' | 'clock' | 'tzdata' | 'store' | 'replica' | 'certificate' | 'session' | 'runner' | 'cgroups' | 'disk' | 'courier' | 'traces';
     /** With `WARN` jobs run, but somebody should look. */
     status: 'OK' | 'WARN' | 'FAIL';
     /** What was found. */

@@ -30,7 +30,21 @@ extension NodeParts {
                 Reasons.checks.noSession(),
                 mend: "journalctl -u rota-node"
             )
-        return [session, await runnerFinding(), cgroupFinding()] + ruleFindings()
+        return [session, await runnerFinding(), cgroupFinding()] + ruleFindings() + traceFindings()
+    }
+
+    private func traceFindings() -> [Finding] {
+        guard let spans else { return [] }
+        guard let trouble = spans.trouble else {
+            return [.ok(.traces, "spans sent: \(spans.counts.sent)")]
+        }
+        return [
+            .warn(
+                .traces,
+                Reasons.checks.spansNotSent(trouble),
+                mend: Reasons.checks.checkCollector()
+            )
+        ]
     }
 
     /// Only what is wrong with the host's rule as it is now.

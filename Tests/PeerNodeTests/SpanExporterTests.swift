@@ -59,7 +59,7 @@ private final class Surroundings: Sendable {
     @Test(arguments: [
         (400, "", 0), (200, #"{"partialSuccess": {"rejectedSpans": "1"}}"#, 1), (200, "{}", 2),
     ])
-    func `counts what is refused or gone, and goes on`(
+    func `counts what is refused, and passes over what is gone`(
         _ status: Int,
         _ body: String,
         _ sent: Int
@@ -70,7 +70,8 @@ private final class Surroundings: Sendable {
         }
         world.answer.withLock { $0 = (status, body) }
         #expect(await exporter.flush())
-        #expect(exporter.counts == SpanExporter.Counts(sent: sent, dropped: 5 - sent))
+        #expect(exporter.counts == SpanExporter.Counts(sent: sent, dropped: 2 - sent))
+        #expect(exporter.trouble?.hasSuffix("\(status) \(body)") == (sent < 2 ? true : nil))
     }
 
     @Test func `holds no more than its limit`() {

@@ -8,6 +8,7 @@ from __future__ import annotations
 import argparse
 import contextlib
 import os
+import shutil
 import signal
 import subprocess
 import sys
@@ -336,8 +337,15 @@ def main() -> bool:
     parser.add_argument("command", nargs=argparse.REMAINDER)
     given = parser.parse_args()
     cases = [function for function in CASES if given.only.replace(" ", "_") in function.__name__]
-    if not given.command or not cases:
-        parser.error(f"no case is called {given.only}" if given.command else "name the command that starts your application")
+    if not given.command or not shutil.which(given.command[0]):
+        parser.error("name the command that starts your application")
+    if not cases:
+        parser.error(f"no case is called {given.only}")
+    with Scene(given.command) as scene:
+        process = scene.start()
+        eventually(lambda: scene.node.requests or process.poll() is not None, "the application calls a node")
+        if not scene.node.requests:
+            sys.exit(f"The application has ended with {process.returncode} before it called a node.\n{scene.errors}")
     return all([passes(function, given.command) for function in cases])
 
 

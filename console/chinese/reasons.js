@@ -1146,4 +1146,7 @@ export default {
   'window-cut-unexplained': 'Rota 已无法确定 {job} 在 {instant} 是否仅被此窗口中断。此命令可让它继续：rota job resume {job}',
   'window-outgrown': '修改之后，{job} 需要补跑的次数过多。请放弃此窗口，再分批补跑：rota job backfill {job} --from {from} --to {to}',
   'fallback-unencrypted': '发往 url 的内容是加密的，发往 {address} 却是明文；请写 https',
+  'node-takes-no-runs': ['节点 {node} 目前不接受运行：它已排空，或与存储或 runner 失去联系。', '请在 ROTA_URL 中写上多个节点'],
+  'check-spans-not-sent': '最近的 span 未送达：{why}',
+  'check-collector': '请检查收集器，以及 otlp-endpoint 和 otlp-headers-file',
 };

@@ -826,6 +826,7 @@ export default {
   Tonight: '今晚',
   'Too long after': '多久后算耗时过长',
   'Trace ID': '链路 ID',
+  Traces: '链路追踪',
   'Try it once': '试运行',
   turn: '顺序',
   Type: '类型',

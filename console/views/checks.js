@@ -27,6 +27,7 @@ const checkTexts = () => ({
   runner: t`Runner`,
   cgroups: t`Control groups`,
   disk: t`Disk`,
+  traces: t`Traces`,
   courier: t`Sending of alerts`,
 });
 

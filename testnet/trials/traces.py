@@ -136,6 +136,7 @@ def a_collector_that_hangs(cluster: Cluster, server: Server) -> None:
     cluster.rota("job", "run", "first")
     eventually(lambda: list(cluster.all("runs", job="second", state="succeeded")))
     check("a chain runs while its spans wait", eventually(lambda: counted(cluster, "rota_spans_waiting") == 21))
+    check("the doctor says so", eventually(lambda: "spans have not arrived" in cluster.rota("doctor", codes=range(9))))
     server.is_up.set()
     eventually(lambda: counted(cluster, "rota_spans_waiting") == 0)
     parts = [span.span_id for span in server.named("first")]

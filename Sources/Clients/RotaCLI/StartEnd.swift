@@ -40,7 +40,7 @@ enum StartEnd {
         let isGood = run.wentWell
         var line = session.settings.errorPaint.apply(isGood ? .good : .bad, isGood ? "✓" : "✕")
         line += " \(lead)\(run.state.text.plain) in \(run.took)"
-        if !isGood { line += ", \(run.exitWords.plain)" }
+        if !isGood, run.exit != nil { line += ", \(run.exitWords.plain)" }
         session.note(line + (run.reason.isEmpty ? "" : ": \(run.reason.plain)"))
         if let doubt = EndInDoubt(run) { session.note(doubt.warning) }
     }

@@ -92,7 +92,7 @@ final class SpanExporter: Sendable {
                     state.queue.removeFirst(count)
                     state.counts.waiting -= count
                     state.counts.sent += taken
-                    state.counts.dropped += count - taken
+                    state.counts.dropped += spans.count - taken
                 }
             } catch {
                 note("\(error)")
@@ -144,12 +144,14 @@ final class SpanExporter: Sendable {
     private func deliver(_ spans: [RunSpan]) async throws -> Int? {
         guard !spans.isEmpty else { return 0 }
         let answer = try await send(JSON.bytes(SpanDocument.value(of: spans)))
+        let said = String(decoding: answer.body.prefix(200), as: UTF8.self).plain
+        let words = "the collector has answered HTTP \(answer.status) \(said)"
         guard (200...299).contains(answer.status) else {
-            note("the collector has answered HTTP \(answer.status)")
+            note(words)
             return Self.retriedStatuses.contains(answer.status) ? nil : 0
         }
         let rejected = SpanDocument.rejectedCount(in: (try? JSON.parse(answer.body)) ?? [:])
-        note(rejected > 0 ? "the collector has rejected some spans" : nil)
+        note(rejected > 0 ? words : nil)
         return max(0, spans.count - rejected)
     }
 

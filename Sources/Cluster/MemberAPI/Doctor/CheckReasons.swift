@@ -18,6 +18,14 @@ package final class CheckReasons: Catalogue {
     )
     package let ofTenant = Sentence<String, Reason>("check-of-tenant", "tenant {tenant}: {what}")
     package let lacksZone = Sentence<Reason>("check-lacks-zone", "it {what}")
+    package let spansNotSent = Sentence<String>(
+        "check-spans-not-sent",
+        "its last spans have not arrived: {why}"
+    )
+    package let checkCollector = PlainSentence(
+        "check-collector",
+        "look at the collector, and at otlp-endpoint and otlp-headers-file"
+    )
     package let runnerLags = Sentence<String?, Bool>(
         "check-runner-lags",
         """
