@@ -48,6 +48,17 @@ import Workers
         )
     }
 
+    @Test func `that has done its work is not lost with its node, but a kill stands`() {
+        let done = RunMachine.Event.ended(.told(.succeeded, ""))
+        #expect(
+            end(after: [.sessionLost(grace: nil), done]) == .finish(.succeeded, nil, reason: "")
+        )
+        #expect(
+            end(after: [.kill(author: "li", grace: nil), done])
+                == .finish(.killed, nil, reason: "killed by li")
+        )
+    }
+
     @Test func `is killed without a doubt when its worker says that it has stopped`() async throws {
         let fixture = try RunFixture()
         let order = RunOrder.order(.worker(WorkerTask(app: "billing", handler: "close")))

@@ -98,6 +98,24 @@ import Workers
         try await requireEventually { next.journal.isEmpty }
     }
 
+    @Test func `that is completed after its runner's death is not lost`() async throws {
+        _ = try await say("started", "::progress 50\n")
+        let next = try await nextLife()
+        #expect(try await say("succeeded", "::set rows=12\n", to: next)?["taken"] == true)
+        let report = try await next.report(of: order)
+        #expect(report.state == .succeeded && report.results == ["rows": "12"])
+    }
+
+    @Test(arguments: ["::set rows=12\n", "::se"])
+    func `is no success without the results that have died with its runner`(
+        _ text: String
+    ) async throws {
+        _ = try await say("started", text)
+        let next = try await nextLife()
+        #expect(try await say("succeeded", to: next) == ["go": false])
+        #expect(try await next.report(of: order).state == .lost)
+    }
+
     @Test func `is not begun after its runner's death, nor ordered again`() async throws {
         let next = try await nextLife()
         await next.keeper.start(order)

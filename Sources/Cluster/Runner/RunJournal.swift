@@ -13,7 +13,7 @@ package final class RunJournal {
     /// What one line says.
     fileprivate typealias Step = KeyedMapping<Key>
 
-    fileprivate enum Key: String { case boot, order, pid, start, report }
+    fileprivate enum Key: String { case boot, order, pid, start, results, report }
 
     /// What is known of a run of a previous life.
     package struct Entry: Equatable {
@@ -23,6 +23,8 @@ package final class RunJournal {
         /// `nil`: the runner died between the decision to start and the start's being noted.
         var processID: Int32?
         var startTime: UInt64?
+        /// Of a run in a worker; runners before 0.3.0 do not say.
+        var mayHaveResults = true
         /// How it ended, if that was noted.
         var report: RunReport?
     }
@@ -38,7 +40,8 @@ package final class RunJournal {
             // These hold the executors' access tokens, and a next life calls no executor.
             order.grant.inputs[ExecutorTask.executorsInput] = nil
             run = order.grant.run
-            let step: Step = [.boot: .string(RunJournal.bootID), .order: order.value]
+            var step: Step = [.boot: .string(RunJournal.bootID), .order: order.value]
+            if case .worker = order.spec.task { step[.results] = false }
             line = RunJournal.line(step, of: run)
         }
     }
@@ -79,6 +82,9 @@ package final class RunJournal {
             of: run
         )
     }
+
+    /// Notes that a worker may have set results of `run`, which die with this runner.
+    func recordResults(of run: RunID) throws(SystemError) { try record([.results: true], of: run) }
 
     /// Notes how a run has ended; it may have been ended before it was intended.
     func conclude(_ report: RunReport, of order: RunOrder) throws(SystemError) {
@@ -153,6 +159,7 @@ extension RunJournal.Entry {
         }
         if let number = step[.pid]?.integer { processID = Int32(truncatingIfNeeded: number) }
         if let start = step[.start]?.integer { startTime = UInt64(clamping: start) }
+        if let results = step[.results] { mayHaveResults = results != false }
         if let report = step[.report].flatMap(RunReport.init) { self.report = report }
     }
 }

@@ -9,6 +9,8 @@ extension RunKeeper {
     private static let orphanGrace = Duration.seconds(2)
     private static let orphanPatience = Duration.seconds(10)
 
+    static let survivorNote = "the runner was started again meanwhile; some output may be missing"
+
     /// The last line of the log of a run that a previous life began, and that ends with `reason`.
     static func orphanNote(for reason: String) -> String {
         "the runner was started again; "
@@ -68,7 +70,8 @@ extension RunKeeper {
         if case .worker(let task) = order.spec.task {
             let death = isOfThisBoot ? SystemClock.monotonic : MonotonicInstant(sinceBoot: .zero)
             if SystemClock.monotonic < death.advanced(by: WorkerLease.longest) {
-                return inherit(order, task, diedBy: death)
+                let hasLostResults = entry.mayHaveResults || !isOfThisBoot
+                return inherit(order, task, diedBy: death, hasLostResults: hasLostResults)
             }
         }
         var reason =

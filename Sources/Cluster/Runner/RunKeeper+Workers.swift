@@ -20,7 +20,12 @@ extension RunKeeper {
     /// Keeps a run of a former life open until its handler has stopped, or its lease has run out.
     ///
     /// Closed at once, it would make room for a successor beside that handler.
-    func inherit(_ order: RunOrder, _ task: WorkerTask, diedBy death: MonotonicInstant) {
+    func inherit(
+        _ order: RunOrder,
+        _ task: WorkerTask,
+        diedBy death: MonotonicInstant,
+        hasLostResults: Bool
+    ) {
         let run = order.grant.run
         var entry = Active(order: order, machine: RunMachine(RunMachine.Rules(order.spec)))
         entry.lease = WorkerLease(
@@ -28,7 +33,9 @@ extension RunKeeper {
             fence: order.grant.fence,
             inheritedAt: death
         )
+        entry.hasLostResults = hasLostResults
         runs[run] = entry
+        logs[run] = RunLog(continuing: order)
         handle(.inherited, for: run)
         armLeaseCheck()
     }
@@ -56,17 +63,31 @@ extension RunKeeper {
                 note("runs in \(owner.name), build \(owner.build)", in: run)
             }
             if !outcome.output.isEmpty { collect(outcome.output, from: .out, of: run) }
-            if let end = outcome.end, end.state == .lost {
+            let isVoid = outcome.end?.state.wentWell == true && runs[run]?.hasLostResults == true
+            if let end = outcome.end, end.state == .lost || isVoid {
                 handle(.ended(.cancelled(end.reason)), for: run)
             } else if let end = outcome.end {
                 close(run, end)
+            } else {
+                noteResults(in: outcome.output, of: run)
             }
-            answer.runs[run.text] = outcome.answer
+            answer.runs[run.text] = isVoid ? WorkAnswer.refusal : outcome.answer
             if outcome.answer != WorkAnswer.refusal, outcome.end == nil, let trust {
                 cancelledBy = trust.until.advanced(by: WorkerLease.reaction)
             }
         }
         return answer
+    }
+
+    /// A worker forgets `output` once it is answered; a line that is cut may become a result.
+    private func noteResults(in output: [UInt8], of run: RunID) {
+        guard runs[run]?.hasResults == false, let last = output.last,
+            last != LogLine.newline || output.firstRange(of: Array("::set ".utf8)) != nil
+        else { return }
+        do throws(SystemError) {
+            try journal.recordResults(of: run)
+            runs[run]?.hasResults = true
+        } catch { log.warning("run.results-not-noted", ["run": run.text, "error": "\(error)"]) }
     }
 
     /// Ends a run that no worker has started; one that has started goes on.

@@ -23,6 +23,10 @@ package actor RunKeeper {
         var isPaused = false
         /// Of a run in a worker, which has no task here.
         var lease: WorkerLease?
+        /// Whether the journal says that its worker may have set results.
+        var hasResults = false
+        /// Whether such results have died with a former runner, so that no success counts.
+        var hasLostResults = false
         var retry: Duration?
         /// When its machine asked to be woken.
         var wakes: [MonotonicInstant] = []
@@ -360,8 +364,7 @@ package actor RunKeeper {
         let reason = logs[run]?.covered(words) ?? words
         log.debug("run.finished", ["run": run.text, "state": state.rawValue, "reason": reason])
         var report = RunReport(entry.order.grant, state, exit, reason)
-        report.isSilent =
-            state.wentWell && logs[run]?.isHeldBack == true && entry.lease?.isInherited != true
+        report.isSilent = state.wentWell && logs[run]?.isHeldBack == true
         if report.isSilent { logs[run] = nil }
         if let results = logs[run]?.results(at: SystemClock.wall) {
             report.results = results.travelling
@@ -374,10 +377,9 @@ package actor RunKeeper {
         if [.failed, .returned].contains(state) { report.retry = entry.retry }
         conclude(report, of: entry.order)
         if entry.lease?.isInherited == true {
-            endLog(leftOpenBy: entry.order, saying: Self.orphanNote(for: reason))
-        } else {
-            endLog(of: run)
+            note(state.wentWell ? Self.survivorNote : Self.orphanNote(for: reason), in: run)
         }
+        endLog(of: run)
         releaseStopWaiters()
     }
 

@@ -71,6 +71,12 @@ struct RunLog {
         self.keep = keep
     }
 
+    /// Goes on where a previous life has stopped writing.
+    init(continuing order: RunOrder) {
+        self.init(job: order.grant.key.job, keep: order.spec.keep)
+        end = nil
+    }
+
     /// The log of a run of a previous life: `text` and its end are all that is left to be written,
     /// unless it is complete.
     ///
@@ -81,8 +87,7 @@ struct RunLog {
         at now: MonotonicInstant,
         _ wall: Instant
     ) {
-        self.init(job: order.grant.key.job, keep: order.spec.keep)
-        end = nil
+        self.init(continuing: order)
         note(text, at: wall)
         finish(at: now, wall)
     }

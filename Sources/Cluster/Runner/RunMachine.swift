@@ -326,9 +326,11 @@ extension RunMachine {
     }
 
     private var verdict: (RunState, String) {
-        // What never began is not lost with its node.
-        if case .told(.returned, let why) = ending, stop.map(state) == .lost {
-            return (.returned, why)
+        // Neither what never began is lost with its node, nor what a handler has completed.
+        if case .told(let told, let why) = ending, told == .returned || told.wentWell,
+            stop.map(state) == .lost
+        {
+            return (told, why)
         }
         if let stop {
             if state(for: stop) == .timedOut, let fallback = rules.unanswered {
