@@ -5,6 +5,8 @@ import { redraw } from './dom.js';
 import { listen } from './feed.js';
 import { place } from './place.js';
 
+const BURST_MS = 30;
+
 /** @template Value */
 export class Live {
   /**
@@ -39,6 +41,13 @@ export class Live {
     const turn = ++this.#turn;
     this.#isAsking = false;
     this.#timer = setTimeout(() => this.#ask(turn), delayMs);
+  }
+
+  /** The same before the page is drawn, so that the master works meanwhile, unless it still does. */
+  reloadAtOnce() {
+    if (this.#isAsking) return this.reload(BURST_MS);
+    clearTimeout(this.#timer);
+    this.#ask(++this.#turn);
   }
 
   #outdate() {

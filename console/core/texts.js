@@ -17,11 +17,15 @@ export async function speak(wanted) {
   Object.assign(masters, { reasons: theirs.default, words: theirs.words });
 }
 
+// `toLocaleString` makes one of these at each call, and a list of jobs has a thousand numbers.
+const numbers = new Intl.NumberFormat();
+const shown = (/** @type {{}} */ value) => (typeof value === 'number' ? numbers.format(value) : value.toLocaleString());
+
 /**
  * @param {string} pattern
  * @param {unknown[]} values
  */
-const fill = (pattern, values) => pattern.replace(/\{(\d)\}/g, (_, place) => (values[place] ?? '').toLocaleString());
+const fill = (pattern, values) => pattern.replace(/\{(\d)\}/g, (_, place) => shown(values[place] ?? ''));
 
 /**
  * Translates a text of the console.

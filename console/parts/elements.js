@@ -210,7 +210,8 @@ export function loaded({ value, problem }, show) {
  */
 export function narrow(list, choices, delayMs = 0) {
   choose({ cursor: '', ...choices });
-  list.reload(delayMs);
+  if (delayMs) list.reload(delayMs);
+  else list.reloadAtOnce();
 }
 
 /**
@@ -219,7 +220,7 @@ export function narrow(list, choices, delayMs = 0) {
  * @param {string} name
  * @param {string} label
  */
-export const filterBox = (list, name, label, placeholder = label, delayMs = 30) =>
+export const filterBox = (list, name, label, placeholder = label, delayMs = 0) =>
   h('input', {
     type: 'search',
     'aria-label': label,
