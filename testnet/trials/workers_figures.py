@@ -8,6 +8,7 @@ import subprocess
 import sys
 import threading
 import time
+from pathlib import Path
 from statistics import median
 
 import java_library
@@ -17,6 +18,24 @@ sys.path.insert(0, str(ROOT / "clients/python"))
 from rota_worker import Worker  # noqa: E402
 
 COUNT = 20_000
+
+
+def stamps_in(journal: Path) -> list[float]:
+    return [float(line.split()[1]) for line in journal.read_text().splitlines() if line.startswith("stamp")]
+
+
+def warm_lag(cluster: Cluster, task: dict[str, object], journal: Path) -> float:
+    """In milliseconds, after 500 runs: in the first ones a JVM still interprets its HTTP client."""
+    count = len(stamps_in(journal)) + 500
+    cluster.add({"warming": task | {"overlap": "allow"}})
+    for _ in range(500):
+        cluster.ask("POST", "jobs/warming/runs")
+        time.sleep(0.02)
+    eventually(lambda: len(stamps_in(journal)) == count)
+    first = int(time.time()) + 3
+    cluster.add({f"warm{n}": task | {"schedule": f"@at {first + n}"} for n in range(30)})
+    eventually(lambda: len(stamps_in(journal)) == count + 30)
+    return median((moment - first - n) * 1000 for n, moment in enumerate(stamps_in(journal)[count:]))
 
 
 def lag(cluster):
@@ -36,14 +55,15 @@ def lag(cluster):
     cluster.add({f"lag{n}": tasks[n % 3] | {"schedule": f"@at {first + n}"} for n in range(90)})
     eventually(lambda: stamps.exists() and len(stamps.read_text().split()) == 30, 120)
     worker.stop()
-    jvm.terminate()
-    of_java = [line.split()[1] for line in journal.read_text().splitlines() if line.startswith("stamp")]
     python, java, theirs = (
         median((float(moment) - first - turn - 3 * n) * 1000 for n, moment in enumerate(found))
-        for turn, found in enumerate([moments, of_java, stamps.read_text().split()])
+        for turn, found in enumerate([moments, stamps_in(journal), stamps.read_text().split()])
     )
     for name, ours in ("worker", python), ("java-worker", java):
         print(f"BENCH {name}-start-lag {ours:.1f} {theirs:.1f} ms {theirs / ours:.2f}")
+    ours = warm_lag(cluster, tasks[1], journal)
+    print(f"BENCH warm-java-worker-start-lag {ours:.1f} {theirs:.1f} ms {theirs / ours:.2f}")
+    jvm.terminate()
 
 
 def offers(cluster):

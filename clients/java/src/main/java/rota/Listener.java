@@ -23,7 +23,7 @@ public interface Listener {
     default void skipped(Run run, String reason) {}
 
     /**
-     * The handler has thrown anything else, or has returned only after a kill or a timeout.
+     * The handler has thrown anything else, or has returned only after a node has cancelled it.
      *
      * @param run its run; {@link Run#isCancelled} tells a kill or a timeout
      * @param error what was thrown, or else a {@code CancellationException}

@@ -23,7 +23,7 @@ final class OpenRun {
     private Thread thread;
     private End end;
     private boolean isBusy;
-    /** Why a node wants it no more, so that even a return is no success; or null. */
+    /** Why a node wants it no more, so that a return may not count; or null. */
     private volatile String overruling;
     private boolean isOurs = true;
 
