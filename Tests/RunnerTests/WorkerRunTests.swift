@@ -116,6 +116,17 @@ import Workers
         #expect(try await next.report(of: order).state == .lost)
     }
 
+    @Test(arguments: [true, false])
+    func `that is killed is no success after its runner's death`(isBefore: Bool) async throws {
+        _ = try await say("started")
+        if isBefore { await fixture.keeper.kill(order.kill(grace: .seconds(60))) }
+        _ = try await say("running")
+        let next = try await nextLife()
+        if !isBefore { await next.keeper.kill(order.kill(grace: .seconds(60))) }
+        _ = try await say("succeeded", to: next)
+        #expect(try await next.report(of: order).state == .lost)
+    }
+
     @Test func `is not begun after its runner's death, nor ordered again`() async throws {
         let next = try await nextLife()
         await next.keeper.start(order)

@@ -43,6 +43,15 @@ import Workers
 }
 
 @Suite struct `A worker at a node that takes no runs` {
+    @Test func `stays until its runs have ended, if its library is older`() throws {
+        var machine = OfferMachine()
+        machine.setOpen(false, as: NodeName("n1"))
+        for state in ["running", "succeeded"] {
+            machine.hear(try report("a", state), at: at(0))
+            #expect((machine.refusal(of: try poll("a")) == nil) == (state == "running"))
+        }
+    }
+
     @Test func `loses its poll, and still reports there`() throws {
         var machine = OfferMachine()
         machine.open(try poll("a"), as: 1, at: at(0))

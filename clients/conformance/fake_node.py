@@ -83,7 +83,6 @@ class Book:
 
     lock: threading.Lock = field(default_factory=threading.Lock)
     runs: dict[str, FakeRun] = field(default_factory=dict)
-    leavers: set[str] = field(default_factory=set)
     # What no worker may do, whatever the test is about.
     violations: list[str] = field(default_factory=list)
 
@@ -111,6 +110,7 @@ class FakeNode(ThreadingHTTPServer):
         self.loses: Callable[[Request], bool] = lambda request: False
         self._reported_at = math.inf
         self.workers: set[str] = set()
+        self.leavers: set[str] = set()
         self.requests: list[Request] = []
         self.open_polls: list[Connection] = []
         self._sockets: list[socket.socket] = []
@@ -167,7 +167,7 @@ class FakeNode(ThreadingHTTPServer):
         try:
             while not select.select([connection.request], [], [], 0.01)[0]:
                 with self.book.lock:
-                    if wish["worker"] in self.book.leavers or self.refuses(request):
+                    if wish["worker"] in self.leavers or self.refuses(request):
                         break
                     runs = [run for run in self.book.runs.values() if not run.worker and run.offer["handler"] in wish["handlers"]]
                     runs = [run for run in runs if run.least_build <= wish.get("build", 0)][: wish["free"]]
@@ -188,7 +188,7 @@ class FakeNode(ThreadingHTTPServer):
         with self.book.lock:
             self.workers.add(body["worker"])
             if body.get("leaving"):
-                self.book.leavers.add(body["worker"])
+                self.leavers.add(body["worker"])
             words = {item["run"]: self.book.runs[item["run"]].hear(item, body["worker"]) for item in body["runs"]}
             return {"beat_ms": 50, "lease_ms": self.lease_ms, "runs": {run: word for run, word in words.items() if word}}
 

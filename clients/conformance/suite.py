@@ -217,6 +217,25 @@ def refused_polls_leave_the_reports_where_they_are(scene: Scene) -> None:
 
 
 @case
+def a_stop_closes_a_poll_at_another_node(scene: Scene) -> None:
+    process = scene.start(has_both=True, GRACE_MS="600000")
+    run = scene.begin()
+    first, second = scene.by_poll()
+    first.refuses = lambda request: (503, {"detail": "it is drained"}) if "poll" in request.path else None
+    eventually(lambda: second.open_polls, "a poll at the other node")
+    process.terminate()
+    eventually(lambda: not second.open_polls, "its end, before its own timeout", 20)
+    scene.complete(run)
+
+
+@case
+def jobs_are_declared_past_a_node_without_its_store(scene: Scene) -> None:
+    scene.node.refuses = lambda request: None if "report" in request.path else (503, {"detail": "the store is away"})
+    scene.start(has_both=True, OWN="sync")
+    eventually(lambda: scene.other.sent("apply"), "a declaration at the other node", 30)
+
+
+@case
 def a_kill_ends_its_own_run_only(scene: Scene) -> None:
     scene.start()
     killed, taken, spared = [scene.begin() for _ in range(3)]
@@ -263,7 +282,7 @@ def a_rolling_deploy_loses_no_run(scene: Scene) -> None:
     eventually(lambda: len({request.path for request in scene.node.sent("apply")}) == 2, "both have declared")
     equal({request.path for request in scene.node.sent("apply")}, {f"/v1/apply?from=shop&build={build}" for build in (1, 2)})
     old.terminate()
-    eventually(lambda: scene.node.book.leavers == {run.worker}, "the old one leaves")
+    eventually(lambda: scene.node.leavers == {run.worker}, "the old one leaves")
     equal(ends(scene.node.offer("sync"), "succeeded").log, "::set build=2\n")
     run.wait_for_reports(15)
     scene.complete(run)

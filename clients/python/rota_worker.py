@@ -508,6 +508,8 @@ class Worker:
                         os._exit(70)
                 if self._left_at:
                     self._news.set()
+                    if self._poll_node != self._report_node:
+                        self._close_poll()  # That node does not hear of the leave.
                     # Half a second lets the node hear of the leave, and answer the open poll.
                     if not self._open and self._left_at + 0.5 < now:
                         return
@@ -529,7 +531,7 @@ class Worker:
                     self._changed.wait_for(lambda: len(self._open) < self._slots and not self._left_at)
             elif step == self._declare:
                 self._is_known.wait()
-            node = self._poll_node if step == self._poll else self._report_node
+            node = self._report_node if step == self._report else self._poll_node
             try:
                 step(node)
                 has_worked = True
@@ -554,7 +556,11 @@ class Worker:
             return
         self._poll_node = following
         # A poll at a node that has gone silent would wait for half a minute.
-        if by_report and (poll := self._connections.pop(self._poller, None)) and (line := poll[0].sock):
+        if by_report:
+            self._close_poll()
+
+    def _close_poll(self) -> None:
+        if (poll := self._connections.pop(self._poller, None)) and (line := poll[0].sock):
             with contextlib.suppress(OSError):
                 # That of an SSLSocket would take the encryption from under the thread that uses it.
                 socket.socket.shutdown(line, socket.SHUT_RDWR)

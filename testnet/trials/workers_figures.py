@@ -85,7 +85,7 @@ def offers(cluster):
                 words = post("report", runs=[{"run": run["run"], "fence": run["fence"], "state": state} for run in runs])
             ended.extend([time.time()] * sum("taken" in word for word in words.values()))
 
-    due = int(time.time()) + 12
+    due = int(time.time()) + 25
     cluster.add({f"many{n}": {"schedule": f"@at {due}", "worker": {"app": "many", "handler": "none"}} for n in range(COUNT)})
     assert time.time() < due, "the jobs came too late"
     threads = [threading.Thread(target=work, args=[f"w{n}"], daemon=True) for n in range(4)]

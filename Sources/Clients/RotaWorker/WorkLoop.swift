@@ -108,7 +108,8 @@ actor WorkLoop {
             if accepted.contains(.report) { begin(.declaration) }
             return
         }
-        // A poll at another node than the report's is not answered soon.
+        // That node does not hear of the leave.
+        if pollNode != reportNode { underWay[.poll]?.cancel() }
         let isDone = open.isEmpty && (underWay.isEmpty || leftAt + .seconds(2) < .now)
         if isDone || leftAt + grace + .seconds(5) < .now { waiter.take()?.resume() }
     }
@@ -121,7 +122,7 @@ actor WorkLoop {
     }
 
     private func send(_ request: Request) async {
-        let asked = request == .poll ? pollNode : reportNode
+        let asked = request == .report ? reportNode : pollNode
         let url = connection.urls[asked] + "/v1/"
         do {
             let pause =

@@ -13,7 +13,7 @@ package final class RunJournal {
     /// What one line says.
     fileprivate typealias Step = KeyedMapping<Key>
 
-    fileprivate enum Key: String { case boot, order, pid, start, results, report }
+    fileprivate enum Key: String { case boot, order, pid, start, barred, report }
 
     /// What is known of a run of a previous life.
     package struct Entry: Equatable {
@@ -23,8 +23,8 @@ package final class RunJournal {
         /// `nil`: the runner died between the decision to start and the start's being noted.
         var processID: Int32?
         var startTime: UInt64?
-        /// Of a run in a worker; runners before 0.3.0 do not say.
-        var mayHaveResults = true
+        /// Whether a success of its worker must not count; runners before 0.3.0 do not say.
+        var isSuccessBarred = true
         /// How it ended, if that was noted.
         var report: RunReport?
     }
@@ -41,7 +41,7 @@ package final class RunJournal {
             order.grant.inputs[ExecutorTask.executorsInput] = nil
             run = order.grant.run
             var step: Step = [.boot: .string(RunJournal.bootID), .order: order.value]
-            if case .worker = order.spec.task { step[.results] = false }
+            if case .worker = order.spec.task { step[.barred] = false }
             line = RunJournal.line(step, of: run)
         }
     }
@@ -83,8 +83,8 @@ package final class RunJournal {
         )
     }
 
-    /// Notes that a worker may have set results of `run`, which die with this runner.
-    func recordResults(of run: RunID) throws(SystemError) { try record([.results: true], of: run) }
+    /// Notes that `run` has results, a kill or a timeout, of which a next life knows nothing.
+    func barSuccess(of run: RunID) throws(SystemError) { try record([.barred: true], of: run) }
 
     /// Notes how a run has ended; it may have been ended before it was intended.
     func conclude(_ report: RunReport, of order: RunOrder) throws(SystemError) {
@@ -159,7 +159,7 @@ extension RunJournal.Entry {
         }
         if let number = step[.pid]?.integer { processID = Int32(truncatingIfNeeded: number) }
         if let start = step[.start]?.integer { startTime = UInt64(clamping: start) }
-        if let results = step[.results] { mayHaveResults = results != false }
+        if let barred = step[.barred] { isSuccessBarred = barred != false }
         if let report = step[.report].flatMap(RunReport.init) { self.report = report }
     }
 }

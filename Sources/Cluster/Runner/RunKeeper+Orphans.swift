@@ -70,8 +70,8 @@ extension RunKeeper {
         if case .worker(let task) = order.spec.task {
             let death = isOfThisBoot ? SystemClock.monotonic : MonotonicInstant(sinceBoot: .zero)
             if SystemClock.monotonic < death.advanced(by: WorkerLease.longest) {
-                let hasLostResults = entry.mayHaveResults || !isOfThisBoot
-                return inherit(order, task, diedBy: death, hasLostResults: hasLostResults)
+                let isSuccessBarred = entry.isSuccessBarred || !isOfThisBoot
+                return inherit(order, task, diedBy: death, isSuccessBarred: isSuccessBarred)
             }
         }
         var reason =

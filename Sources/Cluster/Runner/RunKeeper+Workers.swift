@@ -24,7 +24,7 @@ extension RunKeeper {
         _ order: RunOrder,
         _ task: WorkerTask,
         diedBy death: MonotonicInstant,
-        hasLostResults: Bool
+        isSuccessBarred: Bool
     ) {
         let run = order.grant.run
         var entry = Active(order: order, machine: RunMachine(RunMachine.Rules(order.spec)))
@@ -33,7 +33,7 @@ extension RunKeeper {
             fence: order.grant.fence,
             inheritedAt: death
         )
-        entry.hasLostResults = hasLostResults
+        entry.isSuccessBarred = isSuccessBarred
         runs[run] = entry
         logs[run] = RunLog(continuing: order)
         handle(.inherited, for: run)
@@ -63,13 +63,13 @@ extension RunKeeper {
                 note("runs in \(owner.name), build \(owner.build)", in: run)
             }
             if !outcome.output.isEmpty { collect(outcome.output, from: .out, of: run) }
-            let isVoid = outcome.end?.state.wentWell == true && runs[run]?.hasLostResults == true
+            let isVoid = outcome.end?.state.wentWell == true && runs[run]?.isSuccessBarred == true
             if let end = outcome.end, end.state == .lost || isVoid {
                 handle(.ended(.cancelled(end.reason)), for: run)
             } else if let end = outcome.end {
                 close(run, end)
             } else {
-                noteResults(in: outcome.output, of: run)
+                barSuccessIfNeeded(of: run, after: outcome.output)
             }
             answer.runs[run.text] = isVoid ? WorkAnswer.refusal : outcome.answer
             if outcome.answer != WorkAnswer.refusal, outcome.end == nil, let trust {
@@ -79,15 +79,17 @@ extension RunKeeper {
         return answer
     }
 
-    /// A worker forgets `output` once it is answered; a line that is cut may become a result.
-    private func noteResults(in output: [UInt8], of run: RunID) {
-        guard runs[run]?.hasResults == false, let last = output.last,
-            last != LogLine.newline || output.firstRange(of: Array("::set ".utf8)) != nil
+    /// Called before a worker is answered, which then forgets `output` and hears of a kill.
+    private func barSuccessIfNeeded(of run: RunID, after output: [UInt8]) {
+        // A line that is cut may become a result.
+        if runs[run]?.hasResults == false, let last = output.last {
+            runs[run]?.hasResults =
+                last != LogLine.newline || output.firstRange(of: Array("::set ".utf8)) != nil
+        }
+        guard let entry = runs[run], !entry.isBarNoted, entry.hasResults || entry.machine.isUnwanted
         else { return }
-        do throws(SystemError) {
-            try journal.recordResults(of: run)
-            runs[run]?.hasResults = true
-        } catch { log.warning("run.results-not-noted", ["run": run.text, "error": "\(error)"]) }
+        // On a full disk, the next report tries again.
+        runs[run]?.isBarNoted = (try? journal.barSuccess(of: run)) != nil
     }
 
     /// Ends a run that no worker has started; one that has started goes on.

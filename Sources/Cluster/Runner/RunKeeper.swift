@@ -23,10 +23,11 @@ package actor RunKeeper {
         var isPaused = false
         /// Of a run in a worker, which has no task here.
         var lease: WorkerLease?
-        /// Whether the journal says that its worker may have set results.
+        /// Whether its worker may have set results.
         var hasResults = false
-        /// Whether such results have died with a former runner, so that no success counts.
-        var hasLostResults = false
+        /// Whether the journal bars its success in a next life, and whether a former life has.
+        var isBarNoted = false
+        var isSuccessBarred = false
         var retry: Duration?
         /// When its machine asked to be woken.
         var wakes: [MonotonicInstant] = []

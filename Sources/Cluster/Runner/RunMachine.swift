@@ -42,6 +42,8 @@ package struct RunMachine: Equatable, Sendable {
     private var phase = Phase.idle
     /// The first cause; set only while the main process was still there.
     private var stop: Stop?
+    /// Whether a kill or a timeout has come, also behind another cause.
+    private(set) var isUnwanted = false
     /// How long the task was given between TERM and KILL.
     private var givenGrace: Duration?
     /// The grace of a stop that came while the task was being started.
@@ -166,6 +168,7 @@ package struct RunMachine: Equatable, Sendable {
         at now: MonotonicInstant
     ) -> [Action] {
         if ending == nil, stop == nil { stop = cause }
+        if state(for: cause) != .lost { isUnwanted = true }
         switch phase {
         case .idle:
             return [.note(words(for: cause))] + finish()
@@ -327,7 +330,8 @@ extension RunMachine {
 
     private var verdict: (RunState, String) {
         // Neither what never began is lost with its node, nor what a handler has completed.
-        if case .told(let told, let why) = ending, told == .returned || told.wentWell,
+        if case .told(let told, let why) = ending,
+            told == .returned || told.wentWell && !isUnwanted,
             stop.map(state) == .lost
         {
             return (told, why)

@@ -67,6 +67,7 @@ package struct OfferMachine: Sendable {
 
     /// Says whether `node` can start runs; while it cannot, polls go to other nodes.
     package mutating func setOpen(_ isOpen: Bool, as node: NodeName) {
+        guard isOpen != (closure == nil) else { return }
         closure = isOpen ? nil : Refusals.workers.nodeTakesNoRuns(node)
         for id in workers.keys where !isOpen { answer(id, with: []) }
     }
@@ -196,7 +197,10 @@ package struct OfferMachine: Sendable {
 
     /// Why the worker of `poll` is to go to another node.
     package func refusal(of poll: WorkPoll) -> Problem? {
-        if let refusal = refusal(ofTenant: poll.worker.app.tenant) ?? closure { return refusal }
+        if let refusal = refusal(ofTenant: poll.worker.app.tenant) { return refusal }
+        // Libraries of 0.2.0, which tell no capacity, would take their reports away with the poll.
+        let isBound = poll.capacity == nil && workers[poll.worker]?.runs.isEmpty == false
+        if let closure, !isBound { return closure }
         let needed = WorkerPlaces.needed(for: poll.slots.handlers)
         return places.refusal(
             of: needed - (workers[poll.worker]?.places ?? 0),

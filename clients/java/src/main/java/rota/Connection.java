@@ -57,8 +57,6 @@ public final class Connection {
         }
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
-                // Nothing of ours runs in it, and each further thread delays a start.
-                .executor(Runnable::run)
                 .connectTimeout(Duration.ofSeconds(2));
         if (authorityFile != null) {
             builder.sslContext(trusting(authorityFile));

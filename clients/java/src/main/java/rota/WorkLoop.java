@@ -86,6 +86,10 @@ final class WorkLoop {
             leftAt = Deadline.in(0);
             news.release();
             freedSlots.release();
+            if (pollNode.get() != reportNode.get()) {
+                // That node does not hear of the leave.
+                threads.get(Request.POLL).interrupt();
+            }
         }
     }
 
@@ -181,7 +185,7 @@ final class WorkLoop {
 
     /** Returns the milliseconds until the next request of its kind. */
     private long attempt(Request request) throws InterruptedException {
-        int asked = (request == Request.POLL ? pollNode : reportNode).get();
+        int asked = (request == Request.REPORT ? reportNode : pollNode).get();
         try {
             long pauseMillis = switch (request) {
                 case POLL -> poll(asked);
