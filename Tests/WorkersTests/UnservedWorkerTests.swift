@@ -48,7 +48,8 @@ import Workers
         machine.setOpen(false, as: NodeName("n1"))
         for state in ["running", "succeeded"] {
             machine.hear(try report("a", state), at: at(0))
-            #expect((machine.refusal(of: try poll("a")) == nil) == (state == "running"))
+            let refusal = machine.refusal(of: try poll("a", build: 0))
+            #expect((refusal == nil) == (state == "running"))
         }
     }
 
