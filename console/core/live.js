@@ -19,6 +19,8 @@ export class Live {
   #timer = 0;
   #turn = 0;
   #isAsking = false;
+  /** Also those whose answers no longer count. */
+  #requestCount = 0;
   #isOutdated = false;
   #restsUntil = 0;
 
@@ -45,7 +47,7 @@ export class Live {
 
   /** The same before the page is drawn, so that the master works meanwhile, unless it still does. */
   reloadAtOnce() {
-    if (this.#isAsking) return this.reload(BURST_MS);
+    if (this.#requestCount) return this.reload(BURST_MS);
     clearTimeout(this.#timer);
     this.#ask(++this.#turn);
   }
@@ -61,10 +63,12 @@ export class Live {
     if (this.signal.aborted || (document.hidden && this.value)) return;
     const start = performance.now();
     this.#isAsking = true;
+    this.#requestCount++;
     const outcome = await this.load().then(
       value => ({ value, problem: undefined }),
       error => ({ problem: problemOf(error) }),
     );
+    this.#requestCount--;
     if (turn !== this.#turn) return;
     Object.assign(this, outcome);
     // However many events come, one page takes a fifth of a master's time at most.
