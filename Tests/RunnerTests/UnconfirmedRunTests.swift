@@ -48,6 +48,15 @@ import Workers
         )
     }
 
+    @Test func `that has failed by itself is not lost with its runner`() {
+        var rules = RunMachine.Rules()
+        rules.isRemote = true
+        var machine = RunMachine(rules)
+        let events: [RunMachine.Event] = [.inherited, .ended(.told(.failed, "no such month"))]
+        let actions = events.flatMap { machine.handle($0, at: MonotonicInstant(sinceBoot: .zero)) }
+        #expect(actions.last == .finish(.failed, nil, reason: "no such month"))
+    }
+
     @Test func `that has done its work is not lost with its node, but a kill stands`() {
         let done = RunMachine.Event.ended(.told(.succeeded, ""))
         #expect(

@@ -45,6 +45,15 @@ import Workers
         #expect(try say("cancelled", to: &lease, at: 4).end?.state == .lost)
     }
 
+    @Test func `a failure counts unless the handler was told to stop before it`() throws {
+        var untold = WorkerLease(app: app, fence: Fence(1), inheritedAt: time(0))
+        untold.cancel(because: "gone", grace: .zero)
+        var told = untold
+        _ = try say("running", to: &told, at: 1)
+        #expect(try say("failed", to: &untold, at: 2).end?.state == .failed)
+        #expect(try say("failed", to: &told, at: 2).end?.state == .lost)
+    }
+
     @Test func `once revoked it ends with what was last granted, whatever the worker says`() throws
     {
         var lease = WorkerLease(app: app, fence: Fence(1), at: time(0))

@@ -148,6 +148,22 @@ def lost_answers_double_and_lose_nothing(scene: Scene) -> None:
 
 
 @case
+def a_run_with_a_lease_of_its_own_outlasts_the_others(scene: Scene) -> None:
+    scene.start()
+    kept = scene.begin()
+    cut_off = scene.begin()
+    kept.word = {"go": True, "lease_ms": 600_000}
+    scene.node.lease_ms = 1000
+    kept.wait_for_reports(2)
+    kept.word = None
+    cut_off.wait_for_reports(2)
+    cut_off.word = None
+    ends(cut_off, "cancelled")
+    kept.wait_for_reports(2)
+    equal(scene.notes(kept), ["began"])
+
+
+@case
 def a_lease_that_ends_cancels_the_handler(scene: Scene) -> None:
     scene.start()
     left_out = scene.begin()

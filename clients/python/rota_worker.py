@@ -633,7 +633,7 @@ class Worker:
                     with run._lock:
                         del run._unsent[:size]
                         run._offset += size
-                    self._obey(run, word, sent_at + answer["lease_ms"] / 1000)
+                    self._obey(run, word, sent_at + word.get("lease_ms", answer["lease_ms"]) / 1000)
                 pause = min(pause, 0.3 if not word else pause if is_all else 0)
             self._changed.notify_all()
         self._news.wait(pause)

@@ -221,7 +221,8 @@ actor WorkLoop {
             }
             open[id]?.run.confirm(part.bytes)
             if !part.isAll { pause = .zero }
-            obey(word, for: id, until: sentAt + (answer["lease_ms"]?.duration ?? .zero))
+            let lease = (word["lease_ms"] ?? answer["lease_ms"])?.duration ?? .zero
+            obey(word, for: id, until: sentAt + lease)
         }
         return pause
     }

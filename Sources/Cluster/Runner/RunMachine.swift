@@ -336,6 +336,9 @@ extension RunMachine {
         {
             return (told, why)
         }
+        if case .told(.failed, let why) = ending, case .runnerEnded = stop, !isUnwanted {
+            return (.failed, why)
+        }
         if let stop {
             if state(for: stop) == .timedOut, let fallback = rules.unanswered {
                 return fallback.verdict

@@ -37,6 +37,7 @@ package struct WorkerLease: Sendable {
     /// The latest that any lease of this run ends.
     private var grantedUntil: MonotonicInstant
     private var isRevoked = false
+    private var hasToldCancellation = false
     /// Whether a runner that has died may have let a worker start.
     package private(set) var isInherited = false
     package private(set) var owner: WorkerID?
@@ -102,6 +103,7 @@ package struct WorkerLease: Sendable {
         var outcome = Outcome(end: end(of: item, worker))
         outcome.output = Array(item.text.utf8.dropFirst(max(0, received - item.offset)))
         if !outcome.output.isEmpty { received = item.offset + item.text.utf8.count }
+        hasToldCancellation = !cancellation.isEmpty
         if outcome.end != nil {
             outcome.answer = ["go": false, "taken": true]
         } else if !isRevoked {
@@ -121,6 +123,9 @@ package struct WorkerLease: Sendable {
             let words =
                 item.why == Self.stop ? Reasons.endings.workerStopped : Reasons.endings.workerGaveUp
             return End(state: .lost, reason: words(worker.name).text)
+        // The cancellation may be what it has failed of.
+        case .failed where isInherited && hasToldCancellation:
+            return End(state: .lost, reason: Reasons.endings.workerGaveUp(worker.name).text)
         case .failed:
             let why = item.why.isEmpty ? Reasons.endings.handlerFailed().text : item.why
             return End(

@@ -135,19 +135,29 @@ package struct WorkAnswer: Sendable {
     package var runs: [String: Value] = [:]
     package var lease = WorkerLease.longest
 
+    /// Of the runs that go on, where the answer is merged from those of several runners.
+    private var leases: [String: Duration] = [:]
+
     package init() {}
 
-    /// Adds the ``value`` of another answer; the shorter lease counts.
+    /// Adds the ``value`` of another answer; the shorter lease is that of the whole.
     package mutating func merge(_ other: Value?) {
         guard let words = other?["runs"]?.object else { return }
         runs.merge(words) { $1 }
-        if words.values.contains(where: { $0["go"] == true }) {
-            lease = min(lease, .milliseconds(other?["lease_ms"]?.integer ?? 0))
+        let granted = Duration.milliseconds(other?["lease_ms"]?.integer ?? 0)
+        for (run, word) in words where word["go"] == true {
+            leases[run] = granted
+            lease = min(lease, granted)
         }
     }
 
+    /// A run with a longer lease says so, lest one node's trouble cancel the runs of another.
     package var value: Value {
-        [
+        var runs = runs
+        for (run, own) in leases where own > lease {
+            runs[run] = runs[run]?.with(["lease_ms": .integer(own.milliseconds)])
+        }
+        return [
             "beat_ms": .integer(min(2_000, max(50, lease.milliseconds / 3))),
             "lease_ms": .integer(lease.milliseconds), "runs": .object(runs),
         ]

@@ -169,6 +169,7 @@ package struct LeasesView: Payload {
         package var goesOn = false
         package var cancellation: String?
         package var graceMilliseconds: Int64?
+        package var leaseMilliseconds: Int64?
         package var hasTakenEnd = false
 
         package init() {}
@@ -177,6 +178,7 @@ package struct LeasesView: Payload {
             .always("go", \.goesOn, "Whether the run is the worker's; if not, it forgets it."),
             .optional("cancel", \.cancellation, "Why the handler is to stop.", as: "killed by ada"),
             .optional("grace_ms", \.graceMilliseconds, "How long it has for that.", as: 10_000),
+            .optional("lease_ms", \.leaseMilliseconds, "Its own, if that is longer.", as: 5_900),
             .standard("taken", \.hasTakenEnd, "True if this very report has ended the run."),
         ])
     }

@@ -28,7 +28,7 @@ final class Wire {
 
     record Answer(long beat_ms, long lease_ms, Map<String, Entry> runs) {}
 
-    record Entry(boolean go, String cancel, Long grace_ms, Boolean taken) {}
+    record Entry(boolean go, String cancel, Long grace_ms, Boolean taken, Long lease_ms) {}
 
     record Job(String name, Map<String, Object> spec) {}
 

@@ -289,7 +289,8 @@ final class WorkLoop {
                 pauseMillis = Math.min(pauseMillis, RETRY_MILLIS);
             } else if (!over.isDone()) {
                 told.run().run.output.confirm(told.piece());
-                told.run().obey(entry, sentAt.plus(answer.lease_ms()));
+                long leaseMillis = entry.lease_ms() == null ? answer.lease_ms() : entry.lease_ms();
+                told.run().obey(entry, sentAt.plus(leaseMillis));
                 pauseMillis = told.isAll() ? pauseMillis : 0;
                 if (Boolean.TRUE.equals(entry.taken())) {
                     LOG.log(Level.DEBUG, () -> "run " + told.item().run()

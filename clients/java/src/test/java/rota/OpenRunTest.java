@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Timeout;
 /** What clients/conformance cannot ask of every language. */
 @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OpenRunTest {
-    private static final Wire.Entry GO = new Wire.Entry(true, null, null, null);
-    private static final Wire.Entry KILL = new Wire.Entry(true, "killed", 0L, null);
+    private static final Wire.Entry GO = new Wire.Entry(true, null, null, null, null);
+    private static final Wire.Entry KILL = new Wire.Entry(true, "killed", 0L, null, null);
     private static final Deadline FAR = Deadline.in(3_600_000);
 
     private final Semaphore news = new Semaphore(0);
@@ -144,7 +144,7 @@ class OpenRunTest {
             }
         });
         assertEquals(Wire.State.succeeded, end(open).state());
-        open.obey(new Wire.Entry(false, null, null, true), FAR);
+        open.obey(new Wire.Entry(false, null, null, true, null), FAR);
         assertFalse(open.isOver());
         gate.release();
         news.acquire();

@@ -1,0 +1,21 @@
+import Testing
+import Vocabulary
+import Workers
+
+@Suite struct `An answer for the runs of several nodes` {
+    @Test(arguments: [false, true])
+    func `gives each run the lease of its own node`(isReversed: Bool) {
+        let parts: [Value] = [
+            ["lease_ms": 5_400, "runs": ["well": ["go": true], "over": ["go": false]]],
+            ["lease_ms": 90, "runs": ["cut-off": ["go": true]]],
+            ["lease_ms": 0, "runs": ["refused": ["go": false]]],
+        ]
+        var answer = WorkAnswer()
+        for part in isReversed ? parts.reversed() : parts { answer.merge(part) }
+        let runs: Value = [
+            "well": ["go": true, "lease_ms": 5_400], "cut-off": ["go": true],
+            "over": ["go": false], "refused": ["go": false],
+        ]
+        #expect(answer.value == ["beat_ms": 50, "lease_ms": 90, "runs": runs])
+    }
+}
