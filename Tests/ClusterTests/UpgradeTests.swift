@@ -50,6 +50,21 @@ struct `A node that is updated in the middle of its work` {
         }
     }
 
+    @Test(.tags(.integration), .timeLimit(.minutes(3)), arguments: ClusterStore.allCases)
+    func `shares a chain with a node and a master that are not`(_ store: ClusterStore) async throws
+    {
+        let cluster = try await TestCluster(nodes: 2, store: store, old: ["m1", "n1"])
+        for (step, node) in ["n2", "n2", "n1", "n2", "n1"].enumerated() {
+            let after = step == 0 ? "" : " --after step\(step - 1)"
+            try await cluster.output(
+                of: "job add step\(step) --shell true --on-node \(node)" + after
+            )
+        }
+        try await cluster.output(of: "job run step0")
+        try await eventually("all have run") { try await endings(cluster, state: "succeeded") == 5 }
+        #expect(try await runs(cluster).count == 5)
+    }
+
     /// The jobs whose runs have ended, each with its exit code.
     private func endings(_ cluster: TestCluster) async throws -> Set<String> {
         Set(

@@ -18,6 +18,19 @@ import Vocabulary
         return spans
     }
 
+    /// The expected ids are by Python's `hashlib.blake2b`, of `job/60000/` and of `run`.
+    @Test func `keeps its ids from release to release`() {
+        let grant = Grant(
+            run: RunID("run"),
+            key: RunKey(job: UID("job"), instant: Instant(unixSeconds: 60)),
+            cause: .schedule,
+            fence: Fence(1),
+            digest: .zero
+        )
+        #expect(grant.trace.traceID == "6f4f8163b4b4e291605c600739e159e2")
+        #expect(grant.trace.spanID == "f0ebc31c61313b70")
+    }
+
     @Test(arguments: BackEnd.allCases)
     func `is one for an instant of a chain, also after an edit`(_ backEnd: BackEnd) async throws {
         let specs: [String: Value] = [
