@@ -71,7 +71,7 @@ package protocol LeaseStore: Sendable {
     /// Meant to be called every few minutes: what takes long is done once a day by itself.
     ///
     /// - Throws: ``StoreError/corrupt(_:)`` if the store is damaged.
-    func examine() async throws(StoreError) -> [String]
+    func examine() async throws(StoreError) -> [Reason]
 
     // MARK: Sessions
 
@@ -335,7 +335,7 @@ extension LeaseStore {
     package func holdFile(of session: SessionID) async -> String? { nil }
 
     /// For a store whose health is somebody else's business.
-    package func examine() async throws(StoreError) -> [String] { [] }
+    package func examine() async throws(StoreError) -> [Reason] { [] }
 
     /// For a store that cannot tell when something moves.
     package func pulse(

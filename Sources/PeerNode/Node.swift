@@ -285,7 +285,7 @@ extension NodeParts {
         while !Task.isCancelled {
             do {
                 for warning in try await store.examine() {
-                    log.warning("store.health", ["warning": warning])
+                    log.warning("store.health", ["warning": warning.text])
                 }
             } catch {
                 log.warning("store.examine-failed", ["error": "\(error)"])

@@ -167,7 +167,7 @@ import Vocabulary
         let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
         #expect(try await store.examine() == [])
         var error = ""
-        var warnings: [String] = []
+        var warnings: [Reason] = []
         for number in 0..<100 where error.isEmpty {
             do {
                 let body = [UInt8](repeating: 7, count: 200_000)
@@ -181,7 +181,7 @@ import Vocabulary
             }
         }
         #expect(error.contains("database space exceeded"))
-        #expect(warnings.first?.contains("of its quota of 8 MiB") == true)
+        #expect(warnings.first?.text.contains("of its quota of 8 MiB") == true)
         // What only reads still works, and a full store has not been away.
         #expect(try await store.snapshot(after: nil, limit: 1).records.count == 1)
         await #expect(throws: StoreError.self) { try await store.renew(session) }

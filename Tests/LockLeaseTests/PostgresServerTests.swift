@@ -140,7 +140,7 @@ import Vocabulary
         try set("nobody")
         await eventually("it is remarked upon") {
             let remarks = try? await bench.other.examine()
-            return remarks?.contains { $0.contains("no standby") } == true
+            return remarks?.contains { $0.code == "store-no-standby" } == true
         }
         // The deadline passes while the server waits for the standby.
         await expectFailure(\.isUnknown) {

@@ -232,9 +232,9 @@ extension Workshop {
         #expect(try await shop.windows().map(\.obstacle?.code) == ["window-outgrown"])
     }
 
-    private func edit(_ patch: Value) async throws {
+    private func edit(_ patch: Value, of job: String = "sync") async throws {
         _ = try await shop.operations.patchJob(
-            "sync",
+            job,
             with: patch,
             expecting: .anything,
             as: .editor
@@ -252,6 +252,20 @@ extension Workshop {
         try await shop.move(to: 3, skipping: ["sync", "later", "held"])
         #expect(try await shop.catchUp() == [])
         #expect(try await shop.windows() == [])
+    }
+
+    @Test func `leaves a cut chain to a person where the job's versions are gone`() async throws {
+        try await shop.make("load", ["shell": "true", "after": "sync"])
+        try await shop.addWindow(["load"])
+        try await shop.move(to: 2)
+        _ = try await shop.operations.start("sync", as: .editor)
+        try await shop.pass(.succeeded)
+        try await shop.move(to: 3)
+        try await edit(["timeout": "1m"], of: "load")
+        let versions = try await shop.store.ledger(under: LedgerKind.version.prefix)
+        try await shop.store.post(versions.map { .remove($0.key) })
+        #expect(try await shop.catchUp() == [])
+        #expect(try await shop.windows().map(\.obstacle?.code) == ["window-cut-unexplained"])
     }
 
     @Test func `goes on with a chain that was cut, once no other pause holds it`() async throws {

@@ -58,6 +58,8 @@ export default {
   '30 days': '30 天',
   '7 days': '7 天',
   '90 days': '90 天',
+  '(window {0})': '（窗口 {0}）',
+  '(window {0}, catches up)': '（窗口 {0}，事后补跑）',
   'A backfill': '补跑',
   'A calendar keeps jobs to workdays, or away from holidays.': '日历可让任务只在工作日运行，或避开节假日。',
   'A calendar took it out': '被日历排除',

@@ -1,6 +1,6 @@
 // The master's reasons in the reader's language: translated by their codes, and filled with their values.
 
-import { masters } from './texts.js';
+import { masters, t } from './texts.js';
 import { DAY, HOUR, MINUTE, lengthText } from './time.js';
 
 /**
@@ -8,14 +8,23 @@ import { DAY, HOUR, MINUTE, lengthText } from './time.js';
  * @typedef {{ code?: string, values?: Mapping, text?: string, detail?: string }} Coded
  */
 
-/** A value's place: its name, then `:length` or `:word` for how to show it, or `/` and a list's separator. */
-export const PLACE = /\{([a-z_]+)(?::(length|word))?(?:\/([^}]*))?\}/g;
+/** A value's place: its name, then `:length`, `:word` or `:pause` for how to show it, or `/` and a list's separator. */
+export const PLACE = /\{([a-z_]+)(?::(length|word|pause))?(?:\/([^}]*))?\}/g;
 /** @type {Record<string, number>} */
 const UNITS = { d: DAY, h: HOUR, m: MINUTE, s: 1000, ms: 1 };
 
 /** @param {string} duration As in `1h30m`. */
 export const milliseconds = duration =>
   [...duration.matchAll(/(\d+)([a-z]+)/g)].reduce((sum, [, count, unit]) => sum + Number(count) * UNITS[unit], 0);
+
+/**
+ * The reason of a pause: a person's words, and the label that a window has put behind them.
+ * @param {string} [reason]
+ */
+export const pauseText = reason =>
+  (reason ?? '').replace(/\(window (\w+)(, catches up)?\)/g, (_, id, catchesUp) =>
+    catchesUp ? t`(window ${id}, catches up)` : t`(window ${id})`,
+  );
 
 /**
  * @param {any} value
@@ -27,6 +36,7 @@ function shown(value, form, separator = '、') {
   if (Array.isArray(value)) return value.map(entry => shown(entry, form)).join(separator);
   if (typeof value === 'object') return said(value);
   if (form === 'length') return lengthText(milliseconds(value), 4);
+  if (form === 'pause') return pauseText(value);
   return form === 'word' && Object.hasOwn(masters.words, value) ? masters.words[value] : String(value);
 }
 

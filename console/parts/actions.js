@@ -3,6 +3,7 @@
 import { Problem, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { may, tenant } from '../core/place.js';
+import { pauseText } from '../core/reasons.js';
 import { t } from '../core/texts.js';
 import { fromWall, now } from '../core/time.js';
 import { listOf } from '../editor/typing.js';
@@ -164,7 +165,7 @@ export function resume(jobs) {
     checkbox(
       h(
         'div',
-        reason || t`No reason given`,
+        pauseText(reason) || t`No reason given`,
         jobs.length > 1 && h('div.quiet', jobNames(jobs.filter(job => pausesFor(job, [reason]).length))),
       ),
       { name: String(index) },

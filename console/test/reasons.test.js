@@ -67,3 +67,12 @@ test('what has no known code stays English', async () => {
   equal(said({ detail: 'There is no job report.' }), 'There is no job report.');
   equal(said('only by hand'), 'only by hand');
 });
+
+test("a window's label is translated, and a person's words are not", async () => {
+  await speak('zh');
+  const note = 'a window broke (window 7k2, catches up); (window 9x)';
+  equal(
+    said({ code: 'skipped-in-pause', values: { note } }),
+    '当时任务已暂停（a window broke （窗口 7k2，事后补跑）; （窗口 9x））',
+  );
+});

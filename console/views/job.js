@@ -6,6 +6,7 @@ import { refresh } from '../core/feed.js';
 import { Live } from '../core/live.js';
 import { itemsUntil } from '../core/pages.js';
 import { address, choice, go, may } from '../core/place.js';
+import { pauseText } from '../core/reasons.js';
 import { language, t } from '../core/texts.js';
 import { lengthText, now, timeText } from '../core/time.js';
 import { allFields } from '../editor/fields.js';
@@ -145,14 +146,14 @@ function introduction(job, audience) {
         'p.banner',
         h('b', paused.until ? t`Paused until ${timeText(paused.until)}` : t`Paused`),
         ' ',
-        pauseReasons(paused, now()),
+        pauseText(pauseReasons(paused, now())),
       ),
     planned.map(({ since, until, reason }) =>
       h(
         'p.banner',
         link(t`A pause is planned from ${timeText(since)} to ${until && timeText(until)}`, 'schedule'),
         ' ',
-        reason,
+        pauseText(reason),
       ),
     ),
   ];

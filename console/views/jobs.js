@@ -6,6 +6,7 @@ import { listen } from '../core/feed.js';
 import { stateTerm, withStateTerm } from '../core/filter.js';
 import { Live } from '../core/live.js';
 import { choice, may } from '../core/place.js';
+import { pauseText } from '../core/reasons.js';
 import { language, t } from '../core/texts.js';
 import { now } from '../core/time.js';
 import { pauseReasons } from '../logic/agenda.js';
@@ -67,7 +68,7 @@ function jobTable(jobs, chosen, filterBy) {
       t`Next start`,
       ({ status: { next, paused } }) =>
         paused
-          ? [t`Paused`, h('small.clipped', pauseReasons(paused, now()))]
+          ? [t`Paused`, h('small.clipped', pauseText(pauseReasons(paused, now())))]
           : next
             ? [distance(next), h('small', time(next))]
             : '–',

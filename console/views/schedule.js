@@ -4,6 +4,7 @@ import { get, getAll, path, send } from '../core/api.js';
 import { h } from '../core/dom.js';
 import { Live } from '../core/live.js';
 import { choice, go, may, tenant } from '../core/place.js';
+import { pauseText } from '../core/reasons.js';
 import { t } from '../core/texts.js';
 import { HOUR, MINUTE, iso, lengthText, now, timeText, wall } from '../core/time.js';
 import { byHour, floorTime, namedStretch } from '../logic/agenda.js';
@@ -158,7 +159,7 @@ function windowCard({ windows, pauses, silences }) {
       t`Windows`,
       table(rows, [
         [t`Time`, ({ from, until }) => [from ? time(from) : t`now`, ' – ', time(until)], '.fixed'],
-        [t`Reason`, ({ reason, effect }) => [h('b', reason), h('small', effect)]],
+        [t`Reason`, ({ reason, effect }) => [h('b', pauseText(reason)), h('small', effect)]],
         may('operator') && ['', ({ end }) => button(t`Take back`, end), '.tight'],
       ]),
     )

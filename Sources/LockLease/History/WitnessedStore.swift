@@ -153,7 +153,7 @@ extension WitnessedStore {
         await store.holdFile(of: session)
     }
 
-    package func examine() async throws(StoreError) -> [String] {
+    package func examine() async throws(StoreError) -> [Reason] {
         try await reading { store async throws(StoreError) in
             try await store.examine()
         }

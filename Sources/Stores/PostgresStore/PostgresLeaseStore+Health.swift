@@ -2,46 +2,27 @@
 
 package import LockLease
 internal import Postgres
+package import Vocabulary
 
 extension PostgresLeaseStore {
     /// What wears a server down or will stop it, as far as the store's user may see it.
-    package func examine() async throws(StoreError) -> [String] {
+    package func examine() async throws(StoreError) -> [Reason] {
         let rows = try link.read([
             Step(Self.longTransactions), Step(Self.forgotten), Step(Self.standbys), Step(Self.age),
         ])
-        var remarks: [String] = []
-        for row in rows[0].map({ $0 }) {
-            let name = row.text(0) ?? ""
-            remarks.append(
-                """
-                \(name.isEmpty ? "a program" : name) (server process \(row.integer(1) ?? 0)) has \
-                had a transaction open for \((row.integer(2) ?? 0) / 60) minutes: what the store \
-                writes over piles up meanwhile and slows it down. End it
-                """
-            )
+        let words = Reasons.store
+        var warnings = rows[0].map { row in
+            let minutes = Int(row.integer(2) ?? 0) / 60
+            return words.longTransaction(row.text(0) ?? "", Int(row.integer(1) ?? 0), minutes)
         }
-        for row in rows[1].map({ $0 }) {
-            remarks.append(
-                "\(row.text(0) ?? "something") holds back the server's tidying up. Remove it"
-            )
+        warnings += rows[1].map { row in
+            (row.flag(1) == true ? words.preparedTransaction : words.unusedSlot)(row.text(0) ?? "")
         }
-        if rows[2].first?.flag(0) == true {
-            remarks.append(
-                """
-                no standby of synchronous_standby_names is connected: every write waits for one. \
-                Bring one back, or take it off that list
-                """
-            )
-        }
+        if rows[2].first?.flag(0) == true { warnings.append(words.noStandby()) }
         if let share = rows[3].first?.integer(0), share >= 50 {
-            remarks.append(
-                """
-                the server has used \(share) % of its transaction numbers without freezing any: \
-                at 100 % it takes no writes. See that autovacuum is on and gets through
-                """
-            )
+            warnings.append(words.wraparound(Int(share)))
         }
-        return remarks
+        return warnings
     }
 
     private static let longTransactions = """
@@ -51,9 +32,9 @@ extension PostgresLeaseStore {
         ORDER BY xact_start LIMIT 5
         """
     private static let forgotten = """
-        SELECT 'the prepared transaction ' || gid FROM pg_prepared_xacts
+        SELECT gid, true FROM pg_prepared_xacts
         WHERE prepared < now() - interval '10 minutes'
-        UNION ALL SELECT 'the unused replication slot ' || slot_name FROM pg_replication_slots
+        UNION ALL SELECT slot_name::text, false FROM pg_replication_slots
         WHERE NOT active LIMIT 5
         """
     /// Without `pg_read_all_stats` a user sees that there are standbys, and NULL for what they are.

@@ -85,7 +85,7 @@ package actor SQLiteLeaseStore: LeaseStore {
     }
 
     /// Looks through the whole file once a day.
-    package func examine() async throws(StoreError) -> [String] {
+    package func examine() async throws(StoreError) -> [Reason] {
         try await upkeep.checkDaily()
         return []
     }

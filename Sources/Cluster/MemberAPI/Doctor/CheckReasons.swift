@@ -141,6 +141,7 @@ package final class CheckReasons: Catalogue {
     package let noCertificate = PlainSentence("check-no-certificate", "it has no certificate yet")
     package let ranOut = Sentence<String, Instant>("check-ran-out", "{what} ran out at {end}")
     package let runsOut = Sentence<String, Instant>("check-runs-out", "{what} runs out at {end}")
+    package let storeFailed = Sentence<String>("check-store-failed", "{error}")
     package let seeStore = PlainSentence(
         "check-see-store",
         "look at the store's server, and at /etc/rota/store.url"

@@ -111,7 +111,7 @@ extension Finding {
         } catch {
             return .fail(
                 .store,
-                "\(error)",
+                Reasons.checks.storeFailed("\(error)"),
                 mend: Reasons.checks.seeStore()
             )
         }

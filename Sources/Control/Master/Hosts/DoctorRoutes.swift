@@ -113,7 +113,7 @@ struct DoctorRoutes: Sendable {
             }
             return findings.isEmpty ? [.ok(.store, "the store reports no trouble")] : findings
         } catch {
-            return [.fail(.store, "\(error)", mend: mend)]
+            return [.fail(.store, Reasons.checks.storeFailed("\(error)"), mend: mend)]
         }
     }
 }

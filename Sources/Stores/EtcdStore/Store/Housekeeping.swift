@@ -2,7 +2,7 @@
 
 package import LockLease
 internal import Platform
-internal import Vocabulary
+package import Vocabulary
 
 /// When to compact and up to where; a value without clock.
 struct Housekeeping {
@@ -12,16 +12,12 @@ struct Housekeeping {
     private var lookedAt: MonotonicInstant?
     /// Revisions with when they were the newest, oldest first, a minute apart.
     private var marks: [(at: MonotonicInstant, revision: Int64)] = []
-    private var fullness: String?
+    private var fullness: Reason?
     /// Etcd lets only root compact; nobody who is not needs to be told more than once.
     private(set) var mayCompact = true
 
-    var warnings: [String] {
-        let compaction = """
-            etcd does not let this user compact it, which newer releases leave to root. Start etcd \
-            with --auto-compaction-mode=periodic --auto-compaction-retention=10m, or its room ends
-            """
-        return (mayCompact ? [] : [compaction]) + (fullness.map { [$0] } ?? [])
+    var warnings: [Reason] {
+        [mayCompact ? nil : Reasons.store.compactionRefused(), fullness].compactMap(\.self)
     }
 
     mutating func noteCompaction(isAllowed: Bool) { mayCompact = isAllowed }
@@ -57,17 +53,13 @@ struct Housekeeping {
         fullness =
             percent < 50
             ? nil
-            : """
-            etcd has used \(percent) % of its quota of \(quota >> 20) MiB \
-            (\(status.sizeInUse >> 20) MiB hold something). At 100 % it takes no more writes: \
-            defragment it, keep less, or raise --quota-backend-bytes
-            """
+            : Reasons.store.quotaNear(Int(percent), Int(quota >> 20), Int(status.sizeInUse >> 20))
     }
 }
 
 extension EtcdLeaseStore {
     /// Compacts what is old, forgets requests of old, and looks how full etcd is.
-    package func examine() async throws(StoreError) -> [String] {
+    package func examine() async throws(StoreError) -> [Reason] {
         try await ready()
         do throws(GatewayError) {
             housekeeping.measure(try await gateway.status(), quota: settings.quotaBytes)
