@@ -10,13 +10,17 @@ final class Restriction: Sendable {
     let delay: Duration
     /// Of a list of schedules: its fires are theirs, and the timing says nothing.
     let alternatives: [Schedule]
+    /// For words: the closures have what lies beyond them.
+    let bounds: ScheduleBounds
 
     init(
         calendar: CalendarRule?,
         closures: Closures,
         delay: Duration,
-        alternatives: [Schedule] = []
+        alternatives: [Schedule] = [],
+        bounds: ScheduleBounds = ScheduleBounds()
     ) {
+        self.bounds = bounds
         self.alternatives = alternatives
         self.calendar = calendar
         self.closures = closures
@@ -43,7 +47,28 @@ final class Restriction: Sendable {
             calendar: other?.calendar,
             closures: other?.closures ?? Closures(),
             delay: delay,
-            alternatives: other?.alternatives ?? []
+            alternatives: other?.alternatives ?? [],
+            bounds: other?.bounds ?? ScheduleBounds()
+        )
+    }
+
+    /// The same, or nothing, closed before and after `bounds`.
+    convenience init(
+        like other: Restriction?,
+        within bounds: ScheduleBounds,
+        in zone: TimeZoneRules
+    ) {
+        let ever: Range<Int64> = -100_000..<Grid.last / 500
+        let start = bounds.first?.seconds(in: zone).lowerBound ?? ever.lowerBound
+        let end = bounds.last?.seconds(in: zone).upperBound ?? ever.upperBound
+        var closures = other?.closures ?? Closures()
+        closures.add([(.min..<start).clamped(to: ever), (end..<Int64.max).clamped(to: ever)])
+        self.init(
+            calendar: other?.calendar,
+            closures: closures,
+            delay: other?.delay ?? .zero,
+            alternatives: other?.alternatives ?? [],
+            bounds: bounds
         )
     }
 
@@ -123,5 +148,17 @@ extension Restriction: Equatable {
         lhs === rhs
             || lhs.calendar == rhs.calendar && lhs.closures == rhs.closures
                 && lhs.delay == rhs.delay && lhs.alternatives == rhs.alternatives
+    }
+}
+
+extension ScheduleBounds.Bound {
+    fileprivate func seconds(in zone: TimeZoneRules) -> Range<Int64> {
+        switch self {
+        case .instant(let instant): return instant.unixSeconds..<instant.unixSeconds + 1
+        case .day(let date):
+            let midnight = date.daysSinceEpoch * 86_400
+            let start = zone.second(ofWall: midnight)
+            return start..<max(start, zone.second(ofWall: midnight + 86_400))
+        }
     }
 }

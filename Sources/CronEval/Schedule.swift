@@ -220,12 +220,22 @@ package struct Schedule: Equatable, Sendable {
         guard let delay = try? Spread.delay(upTo: jitter, seed: seed), delay > .zero else {
             return self
         }
-        return Self(
+        return restricted(by: Restriction(like: restriction, delay: delay))
+    }
+
+    /// The same schedule without its fires before and after `bounds`.
+    package func within(_ bounds: ScheduleBounds) -> Self {
+        guard !bounds.isOpen else { return self }
+        return restricted(by: Restriction(like: restriction, within: bounds, in: clock.zone))
+    }
+
+    private func restricted(by restriction: Restriction) -> Self {
+        Self(
             text: text,
             zoneName: zoneName,
             timing: timing,
             clock: clock,
-            restriction: Restriction(like: restriction, delay: delay),
+            restriction: restriction,
             warningSet: warningSet
         )
     }

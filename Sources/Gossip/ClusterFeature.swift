@@ -57,12 +57,15 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case timers
     /// The `fallbacks` of HTTP tasks.
     case fallbacks
+    /// `first_day`, `last_day` and `cooldown`.
+    case boundsAndCooldowns
 
     package var since: Release {
         switch self {
         case .runEvents, .runQuotas, .flows: Release(0, 2, 0)
         case .jsonNames, .laterQuotas, .broughtFiles, .remadeTenants, .applySets, .storedSecrets,
-            .channelFields, .troubleKinds, .serialChains, .plannedQuiet, .timers, .fallbacks:
+            .channelFields, .troubleKinds, .serialChains, .plannedQuiet, .timers, .fallbacks,
+            .boundsAndCooldowns:
             Release(0, 3, 0)
         }
     }
@@ -75,7 +78,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
         case .storedSecrets: true
         case .runEvents, .runQuotas, .flows, .jsonNames, .laterQuotas, .broughtFiles,
             .remadeTenants, .applySets, .channelFields, .troubleKinds, .serialChains, .plannedQuiet,
-            .timers, .fallbacks:
+            .timers, .fallbacks, .boundsAndCooldowns:
             false
         }
     }

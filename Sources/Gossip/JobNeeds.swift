@@ -43,6 +43,7 @@ extension ClusterFeature {
         case .serialChains: job.flow.isSerial
         case .timers: job.timers != nil
         case .fallbacks: job.hasFallbacks
+        case .boundsAndCooldowns: job.hasBoundsOrCooldown
         case .jsonNames: job.hasJSONNames
         case .broughtFiles: !job.brought.isEmpty
         case .storedSecrets: !job.secrets.storedNames.isEmpty

@@ -237,4 +237,7 @@ export default {
   'With token: the header that has it. By default it follows Bearer in Authorization.':
     '用于 token：携带令牌的请求头。默认取 Authorization 中 Bearer 之后的内容。',
   'Words to find it by, in lists and policies.': '用于在列表和告警策略中查找任务的词。',
+  'It is not due before this day of its time zone, or before this exact time.': '在其时区的这一天之前，或在这一确切时间之前，不会到期。',
+  'It is not due after this day of its time zone, or after this exact time.': '在其时区的这一天之后，或在这一确切时间之后，不会到期。',
+  'How long after the end of a run the next one starts at the earliest.': '一次运行结束后，至少再过多久才启动下一次。',
 };

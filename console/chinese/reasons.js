@@ -1157,4 +1157,9 @@ export default {
   'store-compaction-refused': 'etcd 不允许此用户压缩，新版本只允许 root。请用 --auto-compaction-mode=periodic --auto-compaction-retention=10m 启动 etcd，否则空间会耗尽',
   'store-quota-near': 'etcd 已用掉 {quota} MiB 配额的 {percent}%（其中 {used} MiB 存有数据）。达到 100% 时将拒绝写入：请整理碎片、减少保留，或提高 --quota-backend-bytes',
   'check-store-failed': '存储报告了错误：{error}',
+  'needs-schedule': '此项用于有调度计划的任务；请添加调度计划，或删除此项',
+  'bounds-empty': 'first_day 到 last_day 之间没有时间；请把较早的日期写在前面，且早于 2200 年',
+  'cooldown-not-here': 'cooldown 要求 overlap 为 forbid 或 queue，且不能与 after 或 timers 同用',
+  'awaits-cooldown': '等待冷却时间在 {end} 结束',
+  'cooling-down': '更早的一次启动当时正在运行，或在等待 {cooldown:length} 的冷却时间',
 };

@@ -196,6 +196,8 @@ export const sections = () => [
   [
     t`Calendars and clock changes`,
     [
+      ['first_day', t`First day`],
+      ['last_day', t`Last day`],
       ['calendar.only', t`Only on days of calendar`, { names: 'calendars' }],
       ['calendar.except', t`Except on days of calendars`, { names: 'calendars' }],
       ['calendar.shift', t`Move other days`],
@@ -213,6 +215,7 @@ export const sections = () => [
       ['retries.backoff', t`First delay`],
       ['retries.backoff_limit', t`Longest delay`],
       ['overlap', t`When the last run still goes on`],
+      ['cooldown', t`Wait after the last end`],
       ['misfire', t`When starts were missed`],
       ['start_deadline', t`Missed after`],
       ['catch_up_window', t`Catch up within`],

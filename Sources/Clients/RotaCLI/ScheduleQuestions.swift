@@ -38,6 +38,8 @@ enum ScheduleQuestions {
         "DURATION",
         "Delay the job by a fixed time, shorter than this"
     )
+    static let firstDayOption = Option.text("first-day", "DATE", "It is not due before this day")
+    static let lastDayOption = Option.text("last-day", "DATE", "It is not due after this day")
     static let gapOption = Option.text(
         "dst-gap",
         "POLICY",
@@ -105,12 +107,17 @@ enum ScheduleQuestions {
     }
 
     /// Options that say how an expression is read; a job has its own.
-    static let ruleOptions = [jitterOption, gapOption, overlapOption]
+    static let ruleOptions = [
+        firstDayOption, lastDayOption, jitterOption, gapOption, overlapOption,
+    ]
 
     /// The schedule that an expression and its options describe.
     static func schedule(_ text: String, _ session: Session) throws(Failure) -> Schedule {
         let given = session.invocation
         let jitter = try jitter(given)
+        var bounds = ScheduleBounds()
+        bounds.first = try bound(firstDayOption, given)
+        bounds.last = try bound(lastDayOption, given)
         let cron = try ScheduleSentence.demandCron(of: text)
         do throws(ScheduleError) {
             // With a fixed seed H can be tried out; a real job's depends on the job.
@@ -121,7 +128,7 @@ enum ScheduleQuestions {
                 seed: "example",
                 clockChanges: policy(given),
                 jitter: jitter
-            )
+            ).within(bounds)
         } catch {
             throw Failure(
                 .failed,
@@ -166,6 +173,17 @@ enum ScheduleQuestions {
         )
     }
 
+    private static func bound(
+        _ option: Option,
+        _ given: Invocation
+    ) throws(Failure) -> ScheduleBounds.Bound? {
+        guard let text = given.text(option) else { return nil }
+        guard let bound = ScheduleBounds.Bound(text) else {
+            throw .usage("--\(option.name) is \(text.quoted). Write \(ScheduleBounds.Bound.form)")
+        }
+        return bound
+    }
+
     private static func jitter(_ given: Invocation) throws(Failure) -> Duration {
         let jitter = given.duration(jitterOption) ?? .zero
         guard jitter <= ScheduleRules.jitterLimit else {
@@ -184,7 +202,14 @@ enum ScheduleQuestions {
         let found = try await session.api.get(question).items
         if found.isEmpty { session.note("Nothing is due.") }
         let job = try await session.job(name)
-        let zone = session.invocation.text(zoneOption) ?? job.spec.read().timeZone
+        let spec = job.spec.read()
+        if found.count < query.count ?? 0, let last = spec.rules.bounds.last {
+            session.note("Its last day is \(last).")
+        }
+        if let cooldown = spec.flow.cooldown.map(DurationText.format) {
+            session.note("Each start waits until \(cooldown) after the last run's end.")
+        }
+        let zone = session.invocation.text(zoneOption) ?? spec.timeZone
         print(found, session.times(in: zone), session)
     }
 

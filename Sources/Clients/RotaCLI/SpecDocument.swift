@@ -69,6 +69,12 @@ enum SpecDocument {
         return policies.members
     }
 
+    static let cooldownOption = Option.duration(
+        "cooldown",
+        "DURATION",
+        "Start no sooner than this after the last run's end"
+    )
+
     /// The member `where`, by `--on-tag` and `--on-node`.
     static func selector(_ given: Invocation) throws(Failure) -> Value? {
         var selector = WrittenFields<NodeSelector>()
@@ -112,6 +118,8 @@ enum SpecDocument {
         clockChanges[\.overlap] = given.textValue("dst-overlap")
         var rules = WrittenFields<ScheduleRules>()
         rules[\.jitter] = given.durationValue("jitter")
+        rules[\.bounds.first] = given.textValue(ScheduleQuestions.firstDayOption.name)
+        rules[\.bounds.last] = given.textValue(ScheduleQuestions.lastDayOption.name)
         rules[\.clockChanges] = clockChanges.value
         return rules.members
     }
@@ -120,6 +128,7 @@ enum SpecDocument {
         var flow = WrittenFields<FlowSpec>()
         flow[\.after] = given.listValue("after")
         flow[\.shards] = given.textValue("shards")
+        flow[\.cooldown] = given.durationValue(cooldownOption.name)
         flow[\.pool] = given.textValue("pool")
         return flow.members
     }

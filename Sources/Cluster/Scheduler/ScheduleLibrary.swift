@@ -15,6 +15,7 @@ struct ScheduleLibrary: Sendable {
         let zone: String
         let clockChanges: ClockChangePolicy
         let jitter: Duration
+        let bounds: ScheduleBounds
         /// Which state of which calendars; `nil`: it uses none.
         let calendar: RuleKey?
     }
@@ -131,6 +132,7 @@ struct ScheduleLibrary: Sendable {
             zone: zone,
             clockChanges: rules.clockChanges,
             jitter: rules.jitter,
+            bounds: rules.bounds,
             calendar: calendar?.key
         )
         if let index = indexes[key] {
@@ -167,7 +169,7 @@ struct ScheduleLibrary: Sendable {
             seed: seed,
             clockChanges: key.clockChanges,
             calendar: rule
-        )
+        ).within(key.bounds)
     }
 
     mutating func release(_ index: Index) {

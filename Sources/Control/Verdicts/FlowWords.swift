@@ -60,6 +60,7 @@ extension Trigger {
         hindrance: Hindrance? = nil
     ) -> Reason {
         if isPaused, cause.waitsInPause { return Reasons.waits.awaitsResume() }
+        if cause.isOfSchedule, notBefore > now { return Reasons.waits.awaitsCooldown(notBefore) }
         if isDue, let hindrance, hindrance != .busyChain(key.instant) { return hindrance.wait }
         return switch cause {
         case .after where notBefore > now: Reasons.waits.awaitsPrecondition(notBefore)

@@ -10,6 +10,7 @@ package enum Hindrance: Equatable, Sendable {
     case noWorker(app: String)
     /// Its chain has one instant at a time, and has this one now.
     case busyChain(Instant)
+    case cooldown(until: Instant)
     case fullPool(String, limit: Int)
     /// Nothing else is in its way, and its pool has a rate.
     case pacedPool(String, rate: String)
@@ -24,6 +25,7 @@ package enum Hindrance: Equatable, Sendable {
         case .noNode(let nodes): Reasons.waits.awaitsAbleNode(nodes)
         case .noWorker(let app): Reasons.waits.awaitsWorker(app)
         case .busyChain(let instant): Reasons.waits.awaitsChain(instant)
+        case .cooldown(let end): Reasons.waits.awaitsCooldown(end)
         case .fullPool(let name, let limit): Reasons.waits.awaitsPool(name, limit)
         case .pacedPool(let name, let rate): Reasons.waits.awaitsRate(name, rate)
         case .usedUp(let quota, let limit): Reasons.waits.awaitsQuota(quota.rawValue, limit)

@@ -81,6 +81,10 @@ package final class SkipReasons: Catalogue {
         "rival-awaited-pool",
         "the start that was due {due} still waited for the pool {pool}"
     )
+    package let coolingDown = Sentence<Duration>(
+        "cooling-down",
+        "an earlier start was running, or waited for the cooldown of {cooldown}"
+    )
     package let chainUnderWay = PlainSentence(
         "chain-under-way",
         "its serial chain was busy with another instant"

@@ -42,6 +42,14 @@ struct SkipWords: Equatable, Sendable {
     }
 
     private static func overlap(_ facts: WhyFacts) -> Self {
+        if let length = facts.job.spec.flow.cooldown {
+            let setting = "cooldown=" + DurationText.format(length)
+            return Self(
+                verdict: .skipped,
+                reason: Reasons.skips.coolingDown(length),
+                setting: setting
+            )
+        }
         let policy = facts.job.spec.overlap
         let pooled = poolWait(facts)
         let rival =

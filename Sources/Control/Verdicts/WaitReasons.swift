@@ -42,6 +42,10 @@ package final class WaitReasons: Catalogue {
         "awaits-worker",
         "for a worker of {app}; none is there, or all are drained"
     )
+    package let awaitsCooldown = Sentence<Instant>(
+        "awaits-cooldown",
+        "for its cooldown to end, at {end}"
+    )
     package let awaitsChain = Sentence<Instant>(
         "awaits-chain",
         "for its chain to be done with {instant}"

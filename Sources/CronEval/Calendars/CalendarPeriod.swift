@@ -41,7 +41,12 @@ struct Closures: Equatable, Sendable {
     init() {}
 
     init(_ periods: [CalendarPeriod], in zone: TimeZoneRules) {
-        let sorted = periods.map { $0.seconds(in: zone) }.filter { !$0.isEmpty }
+        add(periods.map { $0.seconds(in: zone) })
+    }
+
+    /// Closes these UTC seconds too.
+    mutating func add(_ more: [Range<Int64>]) {
+        let sorted = (exchange(&ranges, with: []) + more).filter { !$0.isEmpty }
             .sorted { $0.lowerBound < $1.lowerBound }
         for range in sorted {
             if let last = ranges.last, range.lowerBound <= last.upperBound {

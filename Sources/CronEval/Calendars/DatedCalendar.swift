@@ -112,5 +112,6 @@ extension Schedule {
             calendar: calendar,
             jitter: rules.jitter
         )
+        self = within(rules.bounds)
     }
 }

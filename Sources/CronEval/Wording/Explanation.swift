@@ -28,6 +28,7 @@ extension Schedule {
         var text = words(by: phrases)
         if case .fields = timing { text = Phrases.fill(phrases.inZone, text, zoneName) }
         guard let restriction else { return text }
+        text = addingBounds(to: text, by: phrases)
         if let calendar = restriction.calendar {
             let phrase =
                 switch calendar.shift {

@@ -64,6 +64,9 @@ struct Phrases: Sendable {
     var allowedDays = "{0}, on days that its calendar allows"
     var movedToNext = "{0}, moved to the next day that its calendar allows"
     var movedToPrevious = "{0}, moved to the last day before that its calendar allows"
+    var fromDay = "{0}, from {1}"
+    var throughDay = "{0}, through {1}"
+    var cooledDown = "{0}, at least {1} after its last end"
     var delayed = "{0}, and {1} later, since its jitter says so"
 
     // MARK: Clock changes

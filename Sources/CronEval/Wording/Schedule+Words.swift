@@ -9,8 +9,19 @@ extension Schedule {
     /// calendar, jitter or clock changes make of it is mentioned: that is ``explanation(at:)``.
     package var words: String { words(in: .english) }
 
-    /// The same in another language.
-    package func words(in language: Language) -> String { words(by: language.phrases) }
+    /// The same in another language, and with the `cooldown` of its job.
+    package func words(in language: Language, cooldown: Duration? = nil) -> String {
+        let phrases = language.phrases
+        let text = addingBounds(to: words(by: phrases), by: phrases)
+        guard let length = cooldown?.milliseconds else { return text }
+        return Phrases.fill(phrases.cooledDown, text, phrases.duration(milliseconds: length))
+    }
+
+    func addingBounds(to words: String, by phrases: Phrases) -> String {
+        let bounds = restriction?.bounds
+        let text = bounds?.first.map { Phrases.fill(phrases.fromDay, words, "\($0)") } ?? words
+        return bounds?.last.map { Phrases.fill(phrases.throughDay, text, "\($0)") } ?? text
+    }
 
     func words(by phrases: Phrases) -> String {
         guard alternatives.isEmpty else {

@@ -58,7 +58,10 @@ package struct JobSight: Sendable {
             return (scheduled + times).filter { $0 < now }.min()
         }
         due = first(free)
-        overdue = first(free.filter { !$0.cause.waitsItsTurn })
+        let coolsDown = job.spec.flow.cooldown != nil
+        overdue = first(
+            free.filter { !$0.cause.waitsItsTurn && !(coolsDown && $0.cause == .catchUp) }
+        )
         isMissed =
             !isPaused && unclaimed.map { $0.advanced(by: job.spec.startDeadline) < now } == true
     }

@@ -27,6 +27,7 @@ package struct JobFlow: Equatable, Sendable {
     var pausedUntil: Instant?
     var plannedPauses: [Pause] = []
     var isSerial = false
+    var cooldown: Duration?
 
     init() {}
 
@@ -47,11 +48,14 @@ package struct JobFlow: Equatable, Sendable {
         pausedUntil = job.pause?.end
         plannedPauses = job.plannedPauses.map { Pause(reason: "", since: $0.since, until: $0.end) }
         isSerial = flow.isSerial
+        cooldown = flow.cooldown
     }
 
     var isFollower: Bool { !needs.isEmpty && within == nil }
     /// Whether the claim of an instant starts nothing, and leaves triggers instead.
-    var defers: Bool { within != nil || shards != nil || pool != nil || isSerial }
+    var defers: Bool {
+        within != nil || shards != nil || pool != nil || isSerial || cooldown != nil
+    }
 
     func isPaused(at now: Instant) -> Bool {
         now <= pausedUntil ?? .startOfTime
@@ -79,6 +83,7 @@ extension JobFlow {
             for instant in [pause.since, pause.end] { writer.put(instant) }
         }
         writer.put(isSerial)
+        if let cooldown { writer.put(cooldown) }
         return writer.bytes
     }
 
@@ -105,6 +110,7 @@ extension JobFlow {
             Pause(reason: "", since: try reader.instant(), until: try reader.instant())
         }
         isSerial = try reader.flag()
+        cooldown = reader.isAtEnd ? nil : try reader.duration()
     }
 }
 

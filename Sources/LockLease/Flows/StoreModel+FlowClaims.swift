@@ -7,7 +7,12 @@ extension StoreModel {
     mutating func overlapping(_ job: JobCursor) -> JobCursor {
         guard job.gate.flow?.defers == true else { return job }
         var job = job
-        job.open = instantsUnderWay(of: job.uid) { $0.isPart || $0 == .schedule }.count
+        // With a cooldown any start may wait for long, and further ones would pile up behind it.
+        let countsAll = job.flow.cooldown != nil
+        job.open =
+            instantsUnderWay(of: job.uid) { cause in
+                cause.isPart || cause == .schedule || countsAll && !cause.isBackfill
+            }.count
         if job.flow.isSerial, job.open == 0, busyInstant(inChainOf: job) != nil { job.open = 1 }
         return job
     }
@@ -20,8 +25,9 @@ extension StoreModel {
         _ sight: ClaimSight?,
         at now: Instant
     ) {
-        guard !divert(key, cause, of: job, sight, at: now) else { return }
-        _ = add(key, of: job.name, cause, Lineage(), notBefore: now)
+        let end = cooldownEnd(of: job, at: now)
+        guard end != nil || !divert(key, cause, of: job, sight, at: now) else { return }
+        _ = add(key, of: job.name, cause, Lineage(), notBefore: end ?? now)
     }
 
     /// What the claim of `trigger` comes to instead of a run; `nil`: it may start.
@@ -45,6 +51,7 @@ extension StoreModel {
         {
             return .taken(cursor: job.at)
         }
+        if let refusal = cooldownRefusal(of: trigger, job, at: now) { return refusal }
         guard !awaitsChain(trigger, of: job) else { return .taken(cursor: job.at) }
         guard divert(trigger.key, trigger.cause, of: job, sight, at: now) else {
             return poolRefusal(of: trigger, job, at: now)

@@ -91,6 +91,7 @@ extension StoreModel {
                 let killed = killOpenRuns(of: job.uid, author: KillOrder.replacer, at: claim.now)
                 hasKilled = killed || hasKilled
             }
+            shortenCooldown(of: job, at: claim.now)
             jobs[job.uid]?.cursor.at = to
             return .won(settle(Array(zip(runs, plan.verdicts)), of: job, item.sight, for: claim))
         case .trigger(let id, let run):

@@ -91,5 +91,6 @@ package enum Limits {
     package static let catchUpWindow = Duration.zero...Duration.seconds(366 * 86_400)
     /// For other jobs, and for a person's answer.
     package static let flowWait = Duration.seconds(1)...Duration.seconds(30 * 86_400)
+    package static let cooldown = Duration.seconds(1)...Duration.seconds(366 * 86_400)
     package static let keptAge = Duration.seconds(60)...Duration.seconds(10 * 366 * 86_400)
 }

@@ -11,6 +11,8 @@ package struct FlowSpec: Hashable, Sendable {
     package var within = standardWait
     /// Whether its chain works on one instant at a time.
     package var isSerial = false
+    /// How long after the end of a run the next may start.
+    package var cooldown: Duration?
     package var shards: Sharding?
     package var pool: String?
     /// Inside its pool; the higher goes first.
@@ -108,6 +110,9 @@ package struct ApprovalTask: Hashable, Sendable {
 extension JobSpec {
     /// Whether it is due when the jobs before it have ended, and at no time of its own.
     package var isFollower: Bool { schedule == nil && !flow.after.isEmpty }
+
+    /// Release 0.2.0 can read neither.
+    package var hasBoundsOrCooldown: Bool { !rules.bounds.isOpen || flow.cooldown != nil }
 
     /// Whether the store keeps a step for each of its instants; release 0.1.0 knows no such job.
     package var needsFlows: Bool {

@@ -11,6 +11,7 @@ package struct ScheduleRules: Hashable, Sendable {
     package var jitter = Duration.zero
     /// The days on which it may be due; `nil`: any.
     package var calendar: CalendarUse?
+    package var bounds = ScheduleBounds()
 
     /// As the text says, and on time.
     package static let standard = Self()

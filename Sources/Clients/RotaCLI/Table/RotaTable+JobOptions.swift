@@ -8,7 +8,8 @@ internal import Vocabulary
 extension RotaTable {
     /// Those of `job add`.
     static let jobOptions =
-        scheduleOptions + ScheduleQuestions.ruleOptions + shellOptions + httpOptions + sqlOptions
+        scheduleOptions + ScheduleQuestions.ruleOptions + [SpecDocument.cooldownOption]
+        + shellOptions + httpOptions + sqlOptions
         + policyOptions
 
     private static let scheduleOptions: [Option] = [

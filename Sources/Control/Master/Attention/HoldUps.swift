@@ -38,7 +38,8 @@ struct HoldUps: Sendable {
             job.spec.overlap == .forbid, job.pause(at: now) == nil
         else { return false }
         // Most runs end before the next one is due, so that the store need not be asked.
-        let next = await master.schedule(of: record, job)?.next(after: run.claimedAt)
+        let start = run.claimedAt.advanced(by: job.spec.flow.cooldown ?? .zero)
+        let next = await master.schedule(of: record, job)?.next(after: start)
         guard let next, next <= now else { return false }
         let skips = try await master.ask { store async throws(StoreError) in
             try await store.skips(

@@ -11,7 +11,7 @@ extension JobSpec {
     /// or its time zone.
     func words(for schedule: Schedule?, in language: Language = .english) -> String {
         if let reason = reasonInPlace(of: schedule) { return reason.text }
-        let words = schedule?.words(in: language) ?? ""
+        let words = schedule?.words(in: language, cooldown: flow.cooldown) ?? ""
         guard let use = rules.calendar else { return words }
         return switch language {
         case .english: "\(words), \(use.words)"

@@ -44,7 +44,8 @@ struct StartRoutes: Sendable {
         let id = try request.call.requestID()
         let name = "unsaved/\(id.text.prefix(8))"
         var spec = request.body.spec.value.object ?? [:]
-        for field in ["schedule", "calendar", "jitter", "dst", "after", "within", "shards"] {
+        let rules = ScheduleRules.table.fields.map(\.name)
+        for field in rules + ["schedule", "after", "within", "shards", "cooldown"] {
             spec[field] = nil
         }
         spec["retries"] = 0

@@ -93,6 +93,7 @@ struct HindranceSight {
         let placement = Placement(of: uid, spec, tenant: key.tenant, among: members)
         guard placement.able.isEmpty else {
             if let busy = try await chain(of: uid, spec) { return busy }
+            if let cooling = try await cooldown(of: uid, spec) { return cooling }
             guard let paced = await rate(of: spec, in: key.tenant) else { return nil }
             if case .allow = spec.overlap { return paced }
             return try await isIdle(uid) || spec.flow.shards != nil ? paced : nil
@@ -113,6 +114,14 @@ struct HindranceSight {
         }
         let share = TimerUse.share(of: limit)
         return TimerUse.count(use) < share ? nil : Reasons.waits.awaitsTimerShare(share, limit)
+    }
+
+    private func cooldown(of job: UID, _ spec: JobSpec) async throws(Problem) -> Hindrance? {
+        guard let length = spec.flow.cooldown else { return nil }
+        let entry = try await master.ask { store async throws(StoreError) in
+            try await store.ledger(Cooldown.key(job))
+        }
+        return Cooldown.end(of: length, by: entry, at: master.clock.now).map(Hindrance.cooldown)
     }
 
     private func chain(of job: UID, _ spec: JobSpec) async throws(Problem) -> Hindrance? {

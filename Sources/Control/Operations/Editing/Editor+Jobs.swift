@@ -84,6 +84,13 @@ extension Editor {
         try holdBack("fallbacks", from: fleet.lacking(.fallbacks), whoCannot: "read", in: steps) {
             $0.hasFallbacks
         }
+        try holdBack(
+            "first_day, last_day or cooldown",
+            from: fleet.lacking(.boundsAndCooldowns),
+            whoCannot: "read",
+            in: steps,
+            isUsed: \.hasBoundsOrCooldown
+        )
         try holdBackSets(in: steps)
         try holdBackChannelFields(in: steps)
         try await holdBackSecrets(in: steps)

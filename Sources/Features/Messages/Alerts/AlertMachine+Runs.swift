@@ -259,6 +259,8 @@ extension AlertMachine {
         let instant = skip.range.through
         switch skip.range.reason {
         case .superseded: return nil
+        // Its runs drift against its schedule, so even short ones meet an instant now and then.
+        case .overlap where job.flow.cooldown != nil: return nil
         case .after: return troubleOfChain(in: skip, job)
         case .paused:
             guard job.isFollower else { return nil }

@@ -35,6 +35,15 @@ extension FlowSpec: Document {
             example: true
         ),
         Field(
+            "cooldown",
+            \.cooldown,
+            .duration(in: Limits.cooldown),
+            [.declarableByCode],
+            help: "How long after the end of a run the next one starts at the earliest.",
+            example: "10m"
+        )
+        .known(as: "fixed_delay"),
+        Field(
             "shards",
             \.shards,
             .sharding,

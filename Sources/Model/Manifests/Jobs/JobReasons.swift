@@ -33,6 +33,18 @@ package final class JobReasons: Catalogue {
         "calendar-of-follower",
         "this job has the instants of its first job; write it there"
     )
+    package let needsSchedule = PlainSentence(
+        "needs-schedule",
+        "this is for a job with a schedule; give it one, or remove this"
+    )
+    package let boundsEmpty = PlainSentence(
+        "bounds-empty",
+        "no time is left from first_day to last_day; write the earlier day first, and before 2200"
+    )
+    package let cooldownNotHere = PlainSentence(
+        "cooldown-not-here",
+        "a cooldown needs overlap forbid or queue, and goes with neither after nor timers"
+    )
     package let serialOfFollower = PlainSentence(
         "serial-of-follower",
         "serial is for the first job of a chain; write it there"

@@ -29,6 +29,7 @@ extension JobSpec {
         } else if flow.isSerial, overlap != .forbid, overlap != .queue {
             members.fault(\.isSerial, Reasons.jobs.serialNeedsOverlap())
         }
+        if flow.cooldown != nil { checkCooldown(members) }
         if flow.priority != 0, flow.pool == nil {
             members.fault(\.priority, Reasons.jobs.priorityNeedsPool())
         }
@@ -39,6 +40,14 @@ extension JobSpec {
                 \.parameters,
                 Reasons.jobs.parameterNeedsDefault(name)
             )
+        }
+    }
+
+    private func checkCooldown(_ members: Members<FlowSpec>) {
+        if !flow.after.isEmpty || timers != nil || overlap != .forbid && overlap != .queue {
+            members.fault(\.cooldown, Reasons.jobs.cooldownNotHere())
+        } else if schedule == nil {
+            members.fault(\.cooldown, Reasons.jobs.needsSchedule())
         }
     }
 

@@ -29,6 +29,7 @@ struct ScheduleCheck {
         let isKnown =
             !members.isRead(\.timeZone)
             || Self(zones: zones, place: members.place(of: \.timeZone)).isZone(written.timeZone)
+        if isKnown { checkBounds(of: spec, in: zones, Members(members)) }
         guard let text = written.schedule, let body = spec.schedule else { return }
         Self(zones: zones, place: members.place(of: \.schedules))
             .check(text, zone: isKnown ? written.timeZone : "UTC")
@@ -55,6 +56,22 @@ struct ScheduleCheck {
         } catch {
             place.fault(error.fault)
             return false
+        }
+    }
+
+    private static func checkBounds(
+        of spec: JobSpec,
+        in zones: ZoneCatalog,
+        _ members: Members<ScheduleRules>
+    ) {
+        let bounds = spec.rules.bounds
+        guard !bounds.isOpen else { return }
+        let place = members.place(of: bounds.last == nil ? \.bounds.first : \.bounds.last)
+        guard spec.schedule != nil else { return place.fault(Reasons.jobs.needsSchedule()) }
+        // Not the job's own schedule: where `H` and calendars put that is not known here.
+        let always = try? Schedule(parsing: "@every 1s", zone: spec.timeZone, in: zones)
+        if let always, always.within(bounds).next(after: .epoch) == nil {
+            place.fault(Reasons.jobs.boundsEmpty())
         }
     }
 

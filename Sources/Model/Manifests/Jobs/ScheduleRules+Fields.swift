@@ -34,7 +34,38 @@ extension ScheduleRules: Document {
             help: "The calendars that say on which days it may be due."
         )
         .known(as: "calendars"),
+        Field(
+            "first_day",
+            \.bounds.first,
+            .bound,
+            traits,
+            help: "It is not due before this day of its time zone, or before this exact time.",
+            example: "2027-03-01"
+        )
+        .known(as: "starts_at", "start_date"),
+        Field(
+            "last_day",
+            \.bounds.last,
+            .bound,
+            traits,
+            help: "It is not due after this day of its time zone, or after this exact time.",
+            example: "2027-10-31"
+        )
+        .known(as: "expires_at", "end_date"),
     ])
+}
+
+extension Format<ScheduleBounds.Bound> {
+    fileprivate static var bound: Self {
+        parsed(
+            .phrase(forms: ["YYYY-MM-DD"], pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}"),
+            advice: ScheduleBounds.Bound.form
+        ) {
+            ScheduleBounds.Bound($0)
+        } text: {
+            $0.description
+        }
+    }
 }
 
 extension ClockChangePolicy: Document {

@@ -1,0 +1,72 @@
+import CronEval
+import Platform
+import TestSupport
+import Testing
+import Vocabulary
+
+@Suite struct `A schedule with a first and a last day` {
+    private let zones = ZoneCatalog(load: ZoneInfoFiles.bytes(named:))
+
+    private func schedule(
+        _ text: String,
+        _ first: String,
+        _ last: String,
+        jitter: Duration = .zero
+    ) throws -> Schedule {
+        var rules = ScheduleRules()
+        rules.bounds.first = .init(first)
+        rules.bounds.last = .init(last)
+        rules.jitter = jitter
+        return try Schedule(
+            parsing: text,
+            zone: "Europe/Berlin",
+            in: zones,
+            seed: "a",
+            rules: rules
+        )
+    }
+
+    private func fires(of schedule: Schedule) -> [Instant] {
+        Array(sequence(first: .epoch, next: schedule.next(after:)).dropFirst().prefix(100))
+    }
+
+    @Test(arguments: [
+        ("0 * * * *", "2027-03-28", "2027-03-28", 23),
+        ("@every 1h", "2027-10-31", "2027-10-31", 25),
+        ("0 0 * * *", "2027-01-01", "2027-01-03", 3),
+        ("59 59 23 * * *", "2027-01-01", "2027-01-01", 1),
+        ("0 * * * *", "2027-01-01T09:00:00Z", "2027-01-01T12:00:00+01:00", 3),
+        ("0 0 * * *", "2027-01-02", "2027-01-01", 0), ("@yearly", "2198-01-01", "9999-12-31", 2),
+        ("@at 1893456000", "2031-01-01", "", 0), ("0 12 * * *", "", "1970-01-02", 2),
+    ])
+    func `has the same fires forwards, backwards and counted`(
+        text: String,
+        first: String,
+        last: String,
+        count: Int
+    ) throws {
+        let schedule = try schedule(text, first, last)
+        let backwards = sequence(first: .endOfTime, next: schedule.previous(before:)).dropFirst()
+        #expect(fires(of: schedule).count == count)
+        #expect(Array(backwards.prefix(100)).reversed() == fires(of: schedule))
+        #expect(schedule.count(in: .epoch ..< .endOfTime) == count)
+    }
+
+    @Test func `keeps a fire that its jitter moves beyond the last day`() throws {
+        let late = try schedule("59 23 * * *", "2027-01-01", "2027-01-01", jitter: .seconds(86_400))
+        try #require(late.delay > .seconds(60))
+        let named = try #require(Instant(rfc3339: "2027-01-01T23:59:00+01:00"))
+        #expect(fires(of: late) == [named.advanced(by: late.delay)])
+        let shared = try schedule("59 23 * * *", "2027-01-01", "2027-01-01")
+        #expect(shared.delayed(upTo: .seconds(86_400), seed: "a") == late)
+    }
+
+    @Test func `says so in its words`() throws {
+        let schedule = try schedule("0 3 * * *", "2027-01-01", "2027-02-01")
+        #expect(schedule.words == "at 03:00 every day, from 2027-01-01, through 2027-02-01")
+        #expect(schedule.explanation(at: .epoch, in: .chinese).sentence.hasSuffix("2027-02-01 止"))
+    }
+
+    @Test(arguments: ["", "2027-02-30", "1969-12-31", "2027-01-01T09:00", "tomorrow"])
+    func `takes nothing else for a day`(text: String) { #expect(ScheduleBounds.Bound(text) == nil) }
+}

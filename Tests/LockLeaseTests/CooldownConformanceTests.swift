@@ -1,0 +1,94 @@
+import LockLease
+import Testing
+import Vocabulary
+
+/// What these are to catch: a start that comes too soon after an end, or that never comes.
+@Suite struct `A job with a cooldown` {
+    private static let spec: Value = ["schedule": "* * * * *", "cooldown": "100s"]
+
+    /// Its first run has ended at 70 s.
+    private func bench(
+        _ backEnd: BackEnd,
+        _ more: [String: Value] = [:],
+        ending state: RunState = .succeeded
+    ) async throws -> FlowBench {
+        let flow = try await FlowBench(backEnd, ["a": Self.spec.with(more)])
+        try await flow.tick("a")
+        let first = try await flow.take()
+        flow.bench.advance(to: 70)
+        try await flow.end(first, as: state)
+        return flow
+    }
+
+    /// A claim may only move a start or divide it, so there are two.
+    private func starts(at seconds: Int64, _ flow: FlowBench) async throws -> [Grant] {
+        flow.bench.advance(to: seconds)
+        return try await flow.take() + flow.take()
+    }
+
+    @Test(arguments: BackEnd.allCases, [1, 2])
+    func `starts an instant when the cooldown ends`(_ backEnd: BackEnd, parts: Int) async throws {
+        let flow = try await bench(backEnd, parts == 1 ? [:] : ["shards": .of(parts)])
+        #expect(try await flow.tick("a", minute: 2) == [])
+        #expect(try await starts(at: 169, flow) == [])
+        let labels = try await starts(at: 170, flow).map(flow.label)
+        #expect(labels == Array(repeating: "a 120", count: parts))
+    }
+
+    @Test(arguments: BackEnd.allCases, [RunState.failed, .lost])
+    func `has further attempts wait too, and no instant behind them`(
+        _ backEnd: BackEnd,
+        state: RunState
+    ) async throws {
+        let flow = try await bench(backEnd, ["retries": 1, "node_loss": "retry(1)"], ending: state)
+        #expect(try await starts(at: 71, flow) == [])
+        #expect(try await flow.due() == [], "nodes would ask for it all the time")
+        try await flow.tick("a", minute: 2)
+        #expect(try await flow.skips("a") == [.overlap])
+        let second = try await starts(at: 170, flow)
+        #expect(second.map(\.key.attempt) == [2])
+        try await flow.end(second, as: state)
+        #expect(try await starts(at: 300, flow) == [], "the count of attempts was lost")
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `does not count a run that nobody began`(_ backEnd: BackEnd) async throws {
+        let flow = try await bench(backEnd, ending: .returned)
+        #expect(try await starts(at: 71, flow).count == 1)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `lets a person start it, and counts from that end`(_ backEnd: BackEnd) async throws {
+        let flow = try await bench(backEnd)
+        try await flow.tick("a", minute: 2)
+        _ = try await flow.bench.store.trigger(
+            Bench.key("a"),
+            id: flow.bench.request(),
+            author: "li"
+        )
+        try await flow.end(starts(at: 130, flow))
+        #expect(try await starts(at: 229, flow) == [])
+        #expect(try await starts(at: 230, flow).map(flow.label) == ["a 120"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `spaces a backfill out, in its order`(_ backEnd: BackEnd) async throws {
+        let flow = try await bench(backEnd)
+        try await flow.backfill("a", [-120, -60])
+        for (time, label) in [(Int64(170), "a -120"), (270, "a -60")] {
+            #expect(try await starts(at: time - 1, flow) == [])
+            let grants = try await starts(at: time, flow)
+            #expect(grants.map(flow.label) == [label])
+            try await flow.end(grants)
+        }
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `goes by a shorter one from its next instant on`(_ backEnd: BackEnd) async throws {
+        var flow = try await bench(backEnd, ["cooldown": "1d"])
+        try await flow.tick("a", minute: 2)
+        try await flow.put(["a": Self.spec])
+        try await flow.tick("a", minute: 3)
+        #expect(try await flow.take().map(flow.label) == ["a 120"])
+    }
+}
