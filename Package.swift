@@ -254,7 +254,8 @@ let package = Package(
             "Compat",
             in: .features,
             on: [
-                "API", "CronEval", "Documents", "Gossip", "HTTPClient", "HTTPService", "Imports",
+                "API", "CronEval", "Documents", "Fields", "Gossip", "HTTPClient", "HTTPService",
+                "Imports",
                 "LockLease", "Manifests", "MemberAPI", "Membership", "Operations", "Platform",
                 "Sealing", "Vocabulary",
             ]

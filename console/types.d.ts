@@ -875,6 +875,8 @@ declare namespace API {
     cut?: Array<string>;
     /** How many of its runs are under way. */
     open_runs: number;
+    /** When a ping told of a start that has no end yet. */
+    ping_started?: string;
     /** Its newest run; of parts, one that says why they failed. */
     last: Run | null;
     /** With the parameter `runs`: the newest, newest first. */

@@ -17,7 +17,7 @@ func fuzzImports(_ bytes: [UInt8]) {
         wishes.apps = ["*": "shop"]
     }
     func read() throws(Problem) -> [ImportedJob] {
-        try kind.jobs(in: text, named: "a.timer", wishes, zones: SystemZones.catalog) { _ in nil }
+        try kind.plan(of: text, at: "a.timer", wishes, zones: SystemZones.catalog).jobs
     }
     let jobs: [ImportedJob]
     do throws(Problem) {

@@ -59,13 +59,15 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case fallbacks
     /// `first_day`, `last_day` and `cooldown`.
     case boundsAndCooldowns
+    /// `\b` and `*?` in patterns.
+    case laterPatterns
 
     package var since: Release {
         switch self {
         case .runEvents, .runQuotas, .flows: Release(0, 2, 0)
         case .jsonNames, .laterQuotas, .broughtFiles, .remadeTenants, .applySets, .storedSecrets,
             .channelFields, .troubleKinds, .serialChains, .plannedQuiet, .timers, .fallbacks,
-            .boundsAndCooldowns:
+            .boundsAndCooldowns, .laterPatterns:
             Release(0, 3, 0)
         }
     }
@@ -78,7 +80,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
         case .storedSecrets: true
         case .runEvents, .runQuotas, .flows, .jsonNames, .laterQuotas, .broughtFiles,
             .remadeTenants, .applySets, .channelFields, .troubleKinds, .serialChains, .plannedQuiet,
-            .timers, .fallbacks, .boundsAndCooldowns:
+            .timers, .fallbacks, .boundsAndCooldowns, .laterPatterns:
             false
         }
     }

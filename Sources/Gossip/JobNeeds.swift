@@ -44,6 +44,7 @@ extension ClusterFeature {
         case .timers: job.timers != nil
         case .fallbacks: job.hasFallbacks
         case .boundsAndCooldowns: job.hasBoundsOrCooldown
+        case .laterPatterns: job.hasLaterPatterns
         case .jsonNames: job.hasJSONNames
         case .broughtFiles: !job.brought.isEmpty
         case .storedSecrets: !job.secrets.storedNames.isEmpty

@@ -12,13 +12,17 @@ struct `A node that speaks other protocols` {
     private final class Listener: Sendable {
         let heard = Mutex<[(path: String, body: Value, token: String?)]>([])
 
-        func serve() throws -> HTTPServer {
+        /// `other`: What it answers at a path instead.
+        func serve(
+            _ other: @escaping @Sendable (String) -> HTTPResponse? = { _ in nil }
+        ) throws -> HTTPServer {
             try HTTPServer(settings: HTTPServerSettings()) { request in
                 let body = (try? JSON.parse(request.body)) ?? .null
                 self.heard.withLock {
                     $0.append((request.path, body, request.header("xxl-job-access-token")))
                 }
-                return HTTPResponse(status: 200, body: .bytes(Array(#"{"code": 200}"#.utf8)))
+                return other(request.path)
+                    ?? HTTPResponse(status: 200, body: .bytes(Array(#"{"code": 200}"#.utf8)))
             }
         }
 
@@ -86,6 +90,10 @@ struct `A node that speaks other protocols` {
                 let answer = try await json(cluster, "POST \(base)/\(call)Task?task_id=\(old)")
                 #expect(answer.count("code") == code)
             }
+            // A request that reaches into the next second is rightly refused.
+            try await eventually("the present second is taken") {
+                try await create("\(Int(Date().timeIntervalSince1970))")["code"] == 0
+            }
             #expect(try await cluster.ask("POST /compat/xcron/xcron/createTask").status == 401)
             #expect(
                 try await cluster.ask("GET /compat/dkron/\(key)/v1").text.contains("--compat dkron")
@@ -122,6 +130,9 @@ struct `A node that speaks other protocols` {
                 try await json(cluster, "GET \(jobs)/tidy/executions").text(at: "0.output")
                     == "a b\n"
             }
+            let cut = try await json(cluster, "GET \(jobs)/tidy/executions?output_size_limit=2")
+                .array?.first
+            #expect(cut?["output"] == "b\n" && cut?["output_truncated"] == true)
             #expect(try await json(cluster, "POST \(jobs)/tidy/toggle")["disabled"] == true)
             #expect(
                 try await cluster.ask("POST \(jobs)", #"{"name": "b", "executor": "kafka"}"#).status
@@ -176,6 +187,71 @@ struct `A node that speaks other protocols` {
             try await eventually("both incidents", within: .seconds(60)) {
                 let incidents = try await cluster.output(of: "incident list")
                 return incidents.contains(/failed +beat/) && incidents.contains(/late +slow/)
+            }
+        }
+    }
+
+    @Test func `measures a run from the ping of its start`() async throws {
+        try await with("ping") { cluster, key in
+            try await cluster.ask("GET /ping/\(key)/night/start?create=1")
+            let started = Date()
+            await eventually("the work takes a second") { started.timeIntervalSinceNow < -1 }
+            try await cluster.ask("GET /ping/\(key)/night/7")
+            try await eventually("it is a run") {
+                try await cluster.states(of: "night") == ["failed"]
+            }
+            let run = try JSON.parse(Array(await cluster.output(of: "run show night -o json").utf8))
+            #expect(run["exit"]?["value"] == 7)
+            let claimed = try #require(run["claimed"]?.instant, "\(run)")
+            #expect(try claimed.duration(to: #require(run["finished"]?.instant)) >= .seconds(1))
+        }
+    }
+
+    @Test func `calls an executor that was entered by hand, and has no beats`() async throws {
+        try await with("xxl-job") { cluster, key in
+            let base = "POST /compat/xxl-job/\(key)"
+            let executor = Listener()
+            let server = try executor.serve { path in
+                if path == "/log" {
+                    return HTTPResponse(
+                        status: 200,
+                        body: .bytes(Array(repeating: 32, count: 17 << 20))
+                    )
+                }
+                return path == "/run" ? nil : HTTPResponse(status: 404, body: .bytes([]))
+            }
+            defer { server.stop() }
+            let manifests = """
+                - {kind: secret, name: xxl-job-access-token, spec: {value: open-sesame}}
+                - {name: a, spec: {executor: {app: shop, handler: a, param: own, id: 7}}}
+                """
+            try await cluster.output(of: "apply -f -", input: manifests)
+            try await cluster.ask(
+                "\(base)/jobgroup/save",
+                "appname=shop&addressType=1&addressList=http://127.0.0.1:\(server.port)"
+            )
+            try await cluster.ask("\(base)/jobinfo/trigger", "id=7")
+            try await requireEventually { !executor.bodies("/log").isEmpty }
+            #expect(executor.bodies("/run").map { $0["executorParams"] } == [""])
+            #expect(executor.heard.withLock { $0.allSatisfy { $0.token == "open-sesame" } })
+            let trace =
+                "java.lang.reflect.InvocationTargetException\n\tat a\nCaused by: Oops: 3\n\tat b"
+            let end = executor.bodies("/run")[0].with([
+                "handleCode": 500, "handleMsg": .string(trace),
+            ])
+            try await cluster.ask(
+                "\(base)/api/callback",
+                String(decoding: JSON.bytes([end]), as: UTF8.self)
+            )
+            try await eventually("the cause is the reason") {
+                try await json(cluster, "\(base)/joblog/pageList").text(at: "data.0.handleMsg")
+                    == "Oops: 3"
+            }
+            try await eventually("the log says what it lacks") {
+                let log = try await cluster.rota("run", "logs", "a")
+                return (log.out + log.err).contains(
+                    "from line 1 on, its log is only at the executor"
+                )
             }
         }
     }

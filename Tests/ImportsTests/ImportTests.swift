@@ -15,30 +15,17 @@ import Vocabulary
     ).standardized.path
     private let zones = ZoneCatalog(load: ZoneInfoFiles.bytes(named:))
 
-    private func jobs(
-        _ kind: ImportKind,
-        _ text: String,
-        _ wishes: ImportKind.Wishes = .init()
-    ) throws -> [ImportedJob] {
-        try kind.jobs(in: text, named: "a.timer", wishes, zones: zones) { _ in nil }
-    }
-
     @Test(arguments: ImportKind.allCases)
     func `of the examples is as reviewed, and a master takes every job`(kind: ImportKind) throws {
         let folder = "\(Self.folder)/\(kind.rawValue)/"
-        func read(_ name: String) -> String? {
-            try? String(contentsOfFile: folder + name, encoding: .utf8)
+        let names = try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
+        var files: [String: String?] = [:]
+        for name in names {
+            files["/" + name] = try String(contentsOfFile: folder + name, encoding: .utf8)
         }
         var text = ""
-        for file in try FileManager.default.contentsOfDirectory(atPath: folder).sorted()
-        where !file.hasSuffix(".service") {
-            for job in try kind.jobs(
-                in: try #require(read(file)),
-                named: file,
-                .init(),
-                zones: zones,
-                sibling: read
-            ) {
+        for file in names where !file.hasSuffix(".service") {
+            for job in try kind.plan(at: "/" + file, files).jobs {
                 text += "== \(file): \(job.title)\n"
                 if job.refusal == nil {
                     text += YAML.text(job.manifest, keyOrder: .ofManifests)
@@ -50,19 +37,15 @@ import Vocabulary
         try expectGolden(text, named: "\(kind.rawValue).txt")
     }
 
-    @Test func `names a field that no rule knows, however deep it stands`() throws {
-        let text =
-            "- {name: a, executor: shell, odd: 0, executor_config: {command: x, deep: {er: 1}}}"
-        let left = try jobs(.dkron, text)[0].fields.filter { $1 == .left(Translation.unknown) }
-        #expect(left.keys.sorted() == ["executor_config.deep", "odd"])
-    }
-
     @Test(arguments: [
         ("daily", "0 0 * * *"), ("weekly", "0 0 * * 1"), ("*:0/15", "0/15 * * * *"),
         ("quarterly", "0 0 1 1,4,7,10 *"), ("Sat,Sunday 8..10:05:30", "30 5 8-10 * * 6,0"),
         ("Fri *-*-13", "0 0 13 * +5"), ("2030-01-31 09:00", "0 0 9 31 1 * 2030"),
         ("*-02~03", "0 0 L-2 2 *"), ("*-*~5/2", "0 0 L-4,L-2,L * *"),
-        ("12-24 18:00 UTC", "0 18 24 12 *"),
+        ("12-24 18:00 UTC", "0 18 24 12 *"), ("semi-annually", "0 0 1 1,7 *"),
+        ("biannually", "0 0 1 1,7 *"),
+        ("27-03-05", "0 0 0 5 3 * 2027"), ("4:00:00.000", "0 4 * * *"),
+        ("@1830000000", "@at 1830000000"),
     ])
     func `reads the calendar events of systemd`(event: String, cron: String) throws {
         #expect(try SystemdTime.schedule(event).cron == cron)
@@ -81,28 +64,18 @@ import Vocabulary
         #expect(try XXLJob.schedule(ofQuartz: "0 0 1 ? * \(theirs)") == "0 0 1 ? * \(ours)")
     }
 
-    @Test func `lets no shell read what systemd would pass as it is`() throws {
-        let unit =
-            "[Timer]\nOnCalendar=daily\n[Service]\nExecStart=/bin/echo a;b `id` $$HOME * x${A}y $B"
-        #expect(
-            try jobs(.systemd, unit)[0].spec.text(at: "shell.command")
-                == #"/bin/echo 'a;b' '`id`' '$HOME' '*' x"${A}"y $B"#
-        )
-    }
-
     @Test func `prefixes parents too, and refuses the children of what it refuses`() throws {
         var wishes = ImportKind.Wishes()
         (wishes.prefix, wishes.zone) = ("old/", "Asia/Shanghai")
         let task = "executor: shell, executor_config: {command: x}"
-        let found = try jobs(
-            .dkron,
-            """
-            - {name: a, schedule: "@daily", \(task)}
-            - {name: b, parent_job: a, \(task)}
-            - {name: c, schedule: "0 61 * * * *", \(task)}
-            - {name: d, parent_job: c, \(task)}
-            - {name: a, \(task)}
-            """,
+        let found = try ImportKind.dkron.jobs(
+            in: """
+                - {name: a, schedule: "@daily", \(task)}
+                - {name: b, parent_job: a, \(task)}
+                - {name: c, schedule: "0 61 * * * *", \(task)}
+                - {name: d, parent_job: c, \(task)}
+                - {name: a, \(task)}
+                """,
             wishes
         )
         #expect(found.map { $0.refusal == nil } == [true, true, false, false, false])
@@ -120,7 +93,7 @@ import Vocabulary
                 var text = whole
                 let place = Int.random(in: text.indices, using: &chance)
                 text[place] = "0-:~/ %$\\\"9".randomElement(using: &chance) ?? " "
-                for job in (try? jobs(kind, String(text))) ?? [] {
+                for job in (try? kind.jobs(in: String(text))) ?? [] {
                     #expect(job.refusal != nil || ObjectKey.isValid(name: job.name))
                 }
             }

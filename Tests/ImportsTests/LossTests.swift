@@ -1,23 +1,10 @@
-import CronEval
-import Manifests
-import Platform
 import Testing
 import Vocabulary
 
 @testable import Imports
 
 @Suite struct `An import that leaves something out` {
-    private let zones = ZoneCatalog(load: ZoneInfoFiles.bytes(named:))
     private let secret = "{name: DIR, valueFrom: {secretKeyRef: {name: shop, key: dir}}}"
-
-    private func job(
-        _ kind: ImportKind,
-        _ text: String,
-        _ wishes: ImportKind.Wishes = .init()
-    ) throws -> ImportedJob {
-        let jobs = try kind.jobs(in: text, named: "a.timer", wishes, zones: zones) { _ in nil }
-        return try #require(jobs.first)
-    }
 
     private func cronJob(
         _ container: String,
@@ -32,11 +19,11 @@ import Vocabulary
               suspend: \(suspend)
               jobTemplate: {spec: {template: {spec: {containers: [{\(container)}]}}}}
             """
-        return try job(.kubernetes, text, wishes)
+        return try ImportKind.kubernetes.job(in: text, wishes)
     }
 
     private func timer(_ service: String) throws -> ImportedJob {
-        try job(.systemd, "[Timer]\nOnCalendar=daily\n[Service]\n" + service)
+        try ImportKind.systemd.job(in: "[Timer]\nOnCalendar=daily\n[Service]\n" + service)
     }
 
     @Test(arguments: [
@@ -93,24 +80,17 @@ import Vocabulary
         let job = try cronJob("image: 'shop:4', command: [sh, -c, 'rm $APP'], env: [\(secret)]")
         #expect(job.refusal == nil)
         let reason = try #require(job.manifest["pause"]?["reason"]?.string)
-        #expect(reason.hasPrefix("imported without its image shop:4; resume it"))
+        #expect(reason.hasPrefix("imported with changes (image);"))
         let fate = job.fields["spec.jobTemplate.spec.template.spec.containers.0.image"]
         #expect("\(fate as Any)".contains("does not set APP"))
         #expect(try cronJob("command: [tidy]").manifest["pause"] != nil)
-    }
-
-    @Test func `gives a reason that a master takes, however long the image's name is`() throws {
-        let image = String(repeating: "𝒳", count: 2_000)
-        let job = try cronJob("image: \(image), command: [tidy]", suspend: true)
-        let pause = try JobDocument.decodePause(try #require(job.manifest["pause"]), from: .epoch)
-        #expect(pause?.reason.hasPrefix("disabled, and imported without its image 𝒳") == true)
     }
 
     @Test func `sets a job loose without its image if it is told to, unless it is suspended`()
         throws
     {
         var wishes = ImportKind.Wishes()
-        wishes.runsWithoutImage = true
+        wishes.accepted = [.image]
         #expect(try cronJob("image: shop, command: [tidy]", wishes).manifest["pause"] == nil)
         let suspended = try cronJob("image: shop, command: [tidy]", suspend: true, wishes)
         #expect(suspended.manifest["pause"] == ["reason": "disabled"])
@@ -139,12 +119,12 @@ import Vocabulary
 
     @Test(arguments: ["RootImage", "RootDirectory"])
     func `pauses a service that had a root of its own`(key: String) throws {
-        #expect(try timer("\(key)=/srv/jail\nExecStart=/bin/true").lostImage == "/srv/jail")
+        #expect(try timer("\(key)=/srv/jail\nExecStart=/bin/true").unaccepted == [.image])
         #expect(try timer("ExecStart=/bin/true").pauseReason == nil)
     }
 
     @Test(arguments: [
-        ("echo $JOB_NOW", "JOB_NOW"), ("echo ${JOB_ODD}", "JOB_ODD"), ("rm $MODE", "MODE"),
+        ("echo $JOB_NOW", "JOB_NOW"), ("echo ${JOB_ODD}", "JOB_ODD"), ("rm $MODE", nil),
         ("rm $SHOP", "SHOP"), ("JOB_OWN=1; echo $JOB_OWN $OTHER JSON", nil),
         ("JOB_ID=$(submit); echo $JOB_ID", nil), ("echo $JOB_ID; JOB_ID=1", "JOB_ID"),
         ("for a in b; do JOB_ID=$(submit $a); echo $JOB_ID; done", nil),
@@ -164,7 +144,7 @@ import Vocabulary
             global/schedule/0 - {"items":[{"id":"e1","title":"a","plugin":"shellplug",\
             "params":{"script":"\(script)","shop":"north","json":0}}]}
             """
-        let refusal = try job(.cronicle, export).refusal
+        let refusal = try ImportKind.cronicle.job(in: export).refusal
         #expect(refusal?.prefix { $0 != "," } == name.map { "params.script: it names \($0)"[...] })
     }
 
@@ -172,13 +152,6 @@ import Vocabulary
     func `refuses a request with a placeholder of Cronicle's`(text: String, isRefused: Bool) throws
     {
         let event = #"{"title":"a","plugin":"urlplug","params":{"url":"http://a/?at=\#(text)"}}"#
-        #expect((try job(.cronicle, event).refusal != nil) == isRefused)
-    }
-
-    @Test func `sets the variable that Dkron sets, for a command that names it`() throws {
-        let text = "- {name: a, executor: shell, executor_config: {env: A=1, command: 'x NAMED'}}"
-        let naming = try job(.dkron, text.replacing("NAMED", with: "$ENV_JOB_NAME"))
-        #expect(naming.spec["shell"]?["environment"] == ["A": "1", "ENV_JOB_NAME": "a"])
-        #expect(try job(.dkron, text).spec["shell"]?["environment"] == ["A": "1"])
+        #expect((try ImportKind.cronicle.job(in: event).refusal != nil) == isRefused)
     }
 }

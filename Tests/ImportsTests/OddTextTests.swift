@@ -1,22 +1,9 @@
-import CronEval
-import Documents
 import Testing
 import Vocabulary
 
 @testable import Imports
 
 @Suite struct `An import of odd text` {
-    private func job(_ kind: ImportKind, _ text: String) throws -> ImportedJob {
-        let zones = ZoneCatalog { _ in nil }
-        return try #require(
-            try kind.jobs(in: text, named: "a.timer", .init(), zones: zones) { _ in nil }.first
-        )
-    }
-
-    private func job(_ kind: ImportKind, _ value: Value) throws -> ImportedJob {
-        try job(kind, String(decoding: JSON.bytes(value), as: UTF8.self))
-    }
-
     @Test(arguments: ["\u{600}{{secret.key}}", "{{\u{301}", "{{{job}}}", "{{open}}", "{ {{{{"])
     func `sends a request's text as it stands`(text: String) throws {
         let template = try TaskTemplate(try #require(Value.verbatim(text).string))
@@ -32,7 +19,7 @@ import Vocabulary
                 "name": "a", "schedule": "@manually", "executor": "http",
                 "executor_config": request,
             ]
-            return try job(.dkron, source).refusal
+            return try ImportKind.dkron.job(of: source).refusal
         }
         #expect(try refusal("Accept: text/plain") == nil)
         #expect(
@@ -50,13 +37,13 @@ import Vocabulary
 
     @Test func `fills in systemd's signs that have an accent behind them`() throws {
         let unit = "[Timer]\nOnCalendar=daily\n[Service]\nExecStart=/a %N\u{301} ${B}\u{301}"
-        let command = try job(.systemd, unit).spec.text(at: "shell.command")
+        let command = try ImportKind.systemd.job(in: unit).spec.text(at: "shell.command")
         #expect(command == "/a 'a\u{301}' \"${B}\"'\u{301}'")
     }
 
     @Test func `gives no time zone to a timer that has two`() throws {
         let timer = "[Timer]\nOnCalendar=1:00 Asia/Tokyo\nOnCalendar=2:00 Europe/Berlin\n"
-        let refused = try job(.systemd, timer + "[Service]\nExecStart=/a")
+        let refused = try ImportKind.systemd.job(in: timer + "[Service]\nExecStart=/a")
         #expect(refused.refusal == "Timer.OnCalendar: a job has one time zone")
         #expect(refused.spec["time_zone"] == nil)
     }
@@ -74,7 +61,7 @@ import Vocabulary
                 "executor_handler": "wrong", "executor__handler": "wrong",
                 "job_desc": "first", "job__desc": "second",
             ]
-            let spec = try job(.xxlJob, row).spec
+            let spec = try ImportKind.xxlJob.job(of: row).spec
             #expect(spec.text(at: "executor.handler") == "right")
             #expect(spec.text("description") == "first")
         }

@@ -23,7 +23,7 @@ final class ClusterYard: Sendable {
     let store: any LeaseStore
     private let storeURL: String
     private let ring = KeyRing(first: .random())
-    private let client = HTTPClient()
+    let client = HTTPClient()
     let master: Master
     private let running: Task<Void, Never>
     private let stop: AsyncStream<Void>.Continuation

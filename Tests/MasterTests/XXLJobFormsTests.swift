@@ -1,3 +1,4 @@
+import HTTPClient
 import LockLease
 import Manifests
 import Membership
@@ -7,6 +8,75 @@ import Vocabulary
 @testable import Master
 
 @Suite struct `The forms of XXL-JOB` {
+    @Test func `keep a group that is entered by hand`() async throws {
+        let client = try await ForeignClient(.xxlJob)
+        let form = "appname=商店:a+b&title=Shop&addressType=1&addressList="
+        #expect(try await client.send("POST /jobgroup/save", form + "nowhere").json["code"] == 500)
+        #expect(
+            try await client.send("POST /jobgroup/save", form + "http://a:1&odd=1").leftOut == "odd"
+        )
+        try await client.post(
+            "/api/registry",
+            ["registryKey": "商店:a b", "registryValue": "http://c:1/"]
+        )
+        try await client.send("POST /jobgroup/update", form + "http://a:1,http://b:1&id=1")
+        let group = try await client.get("/xxl-job-admin/jobgroup/loadById?id=1")["content"]
+        #expect(
+            ["appname", "title", "addressList"].map { group?.text($0) } == [
+                "商店:a b", "Shop", "http://a:1,http://b:1",
+            ]
+        )
+        let id = try await client.get("/jobinfo/add?jobGroup=1&executorHandler=a").text("content")
+        #expect(try await client.get("/jobgroup/remove?id=1").text("msg").contains("has jobs"))
+        #expect(try await client.upload("/jobinfo/remove", "id", id).json["code"] == 200)
+        #expect(try await client.get("/jobgroup/remove?id=1")["code"] == 200)
+        #expect(
+            try await client.get("/jobgroup/pageList").column("addressList", of: "data") == [
+                "http://c:1/"
+            ]
+        )
+        #expect(await client.desk.done("audit").output.contains("group.delete"))
+        #expect(
+            try await client.send("POST /logout").header("set-cookie")?.contains("Max-Age=0")
+                == true
+        )
+        try await client.desk.yard.end()
+    }
+
+    @Test func `tell when a job is due, and how its runs have ended`() async throws {
+        let client = try await ForeignClient(.xxlJob)
+        try await client.send("POST /jobgroup/save", "appname=shop")
+        let cron = "scheduleType=CRON&scheduleConf=0+0+9+1+1+%3F+2040"
+        #expect(
+            try await client.send("POST /jobinfo/nextTriggerTime", cron).json["content"] == [
+                "2040-01-01 09:00:00"
+            ]
+        )
+        let added = try await client.send(
+            "POST /jobinfo/add",
+            cron + "&jobGroup=1&executorHandler=a&odd=1"
+        )
+        #expect(added.leftOut == "odd")
+        let id = added.json.text("content")
+        try await client.send("GET /jobinfo/start?id=" + id)
+        for state in [RunState.succeeded, .failed, nil] {
+            _ = try await client.desk.runs(1, of: "a-" + id, ending: state)
+        }
+        let row = try await client.get("/jobinfo/pageList").items("data")[0]
+        #expect(row["triggerNextTime"] == 2_209_021_200_000 && row["triggerLastTime"] != 0)
+        let filters: [String: [Value]] = [
+            "jobId=\(id)": [0, 500, 200], "jobId=9": [], "jobGroup=2": [], "logStatus=2": [500],
+            "start=2": [200],
+            "filterTime=2001-01-01+00:00:00+-+2002-01-01+00:00:00": [],
+            "filterTime=2001-01-01+00:00:00+-+2100-01-01+00:00:00": [0, 500, 200],
+        ]
+        for (filter, codes) in filters {
+            let page = try await client.send("POST /joblog/pageList", filter).json
+            #expect(page.column("handleCode", of: "data") == codes, "\(filter)")
+        }
+        try await client.desk.yard.end()
+    }
+
     @Test func `do not count the jobs of workers`() async throws {
         let yard = try await ClusterYard(compat: [.xxlJob])
         for name in ["a", "b", "c"] {

@@ -219,6 +219,15 @@ import Vocabulary
         )
     }
 
+    @Test func `is not in its own way if it has a cooldown`() {
+        var story = Story()
+        story.job.flow.cooldown = .seconds(60)
+        story.skip(.overlap)
+        #expect(story.open == [])
+        story.skip(.misfire)
+        #expect(story.open == [.notStarted])
+    }
+
     @Test func `is out of its own way only once a later run has gone well in time`() {
         var story = Story()
         story.skip(.overlap)

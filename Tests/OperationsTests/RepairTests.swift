@@ -96,8 +96,15 @@ import Vocabulary
         #expect(await shop.waiting().isEmpty)
     }
 
-    @Test func `waits with fallbacks for the last older member`() async throws {
-        let spec: Value = ["http": ["url": "http://a.example", "fallbacks": ["http://b.example"]]]
+    @Test(
+        arguments: [
+            ["http": ["url": "http://a.example", "fallbacks": ["http://b.example"]]],
+            ["http": ["url": "http://a.example", "expect_body": "a.*?b"]],
+            ["shell": "true", "schedule": "@daily", "cooldown": "1m"],
+            ["shell": "true", "schedule": "@daily", "last_day": "2040-01-01"],
+        ] as [Value]
+    )
+    func `waits with newer fields for the last older member`(spec: Value) async throws {
         try await shop.make("a", spec)
         shop.fleet.outdated.withLock { $0 = [NodeName("n2")] }
         let problem = await #expect(throws: Problem.self) { try await shop.make("b", spec) }

@@ -83,6 +83,9 @@ private struct Furnisher {
         case .workerDrain: try await operations.setDrained(true, host: "web1", as: admin)
         case .executor:
             try await operations.apps.register("http://a", token: "t", of: "x", as: admin)
+        case .savedGroup:
+            let editor = Caller(name: "li", tenant: tenant, role: .editor)
+            try await operations.apps.save(ExecutorGroup(), of: "x", as: editor)
         case .executorGroups: _ = try await operations.apps.numbers(of: ["x": 1], in: tenant)
         case .version: try await apply(.job, "plain", ["shell": "false"])
         case .laterQuotas: try await operations.setTenant(["quotas": ["messages": 99]], as: admin)

@@ -46,7 +46,7 @@ import Vocabulary
     {
         let fake = FakeWorld(files: ["/a.yaml": cronJobs.joined(separator: "---\n")])
         #expect(await fake.rota(line: "job import kubernetes /a.yaml --plan") == .failed)
-        #expect(fake.output.split(separator: "\n").last?.contains("image and is paused") == true)
+        #expect(fake.output.split(separator: "\n").last?.contains("1 paused for them") == true)
         await fake.rota(line: "job import kubernetes /a.yaml --plan -o yaml")
         await fake.rota(line: "job import kubernetes /a.yaml --plan --without-image")
         #expect(fake.calls.isEmpty)
@@ -71,6 +71,6 @@ import Vocabulary
         #expect(await fake.rota(line: "job import kubernetes /a.yaml") == .done)
         let sent = try JSON.parse(try #require(fake.calls.last).body).items("items")
         #expect(sent.map { $0["pause"] != nil } == [isPaused])
-        #expect(fake.errors.contains("rota job resume") == isPaused)
+        #expect(fake.output.contains("rota job resume") == isPaused)
     }
 }

@@ -6,6 +6,19 @@ import Vocabulary
         try BytePattern(pattern).isFound(in: Array(text.utf8))
     }
 
+    @Test(arguments: [
+        (#"\bok\b"#, "ok", true), (#"\bok\b"#, "is ok.", true), (#"\bok\b"#, "broken", false),
+        (#"\b"#, "", false), ("^a.*?c$", "abcbc", true), ("^a+?$", "", false),
+    ])
+    func `knows the ends of words, and lazy repetitions`(
+        pattern: String,
+        text: String,
+        isFound: Bool
+    ) throws {
+        #expect(try BytePattern(pattern).isFound(in: Array(text.utf8)) == isFound)
+        #expect(try BytePattern(pattern).hasLaterSigns)
+    }
+
     @Test func `a pattern is found where it is, and nowhere else`() throws {
         for (pattern, text, expected) in [
             ("ok", "all ok here", true), ("ok", "o k", false), ("", "", true), ("", "x", true),

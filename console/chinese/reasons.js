@@ -1162,4 +1162,9 @@ export default {
   'cooldown-not-here': 'cooldown 要求 overlap 为 forbid 或 queue，且不能与 after 或 timers 同用',
   'awaits-cooldown': '等待冷却时间在 {end} 结束',
   'cooling-down': '更早的一次启动当时正在运行，或在等待 {cooldown:length} 的冷却时间',
+  'dkron-backup-malformed': '字段 file 不是最多含 1000 个任务的 JSON 列表。',
+  'dkron-pause-unsupported': 'Rota 无法暂时拒绝新任务。请给客户端一个 operator 角色的令牌。',
+  'group-has-jobs': '执行器组 {app} 还有任务；请先删除它们。',
+  'group-renamed': '执行器组不能改名；请保存一个新的组',
+  'filter-time-invalid': '请写两个时间，如 2027-01-01 00:00:00 - 2027-01-01 23:59:59',
 };

@@ -51,9 +51,9 @@ export const icon = (state, label = '') =>
     h('path', { d: (STATES[state] ?? STATES.new)[1] }),
   );
 /** @param {Job} job */
-export function jobState({ status: { open_runs, paused, last } }) {
+export function jobState({ status: { open_runs, ping_started, paused, last } }) {
   if (last?.approval) return 'needs-approval';
-  return open_runs ? 'running' : paused ? 'paused' : (last?.parts?.state ?? last?.state ?? 'new');
+  return open_runs || ping_started ? 'running' : paused ? 'paused' : (last?.parts?.state ?? last?.state ?? 'new');
 }
 /** @param {Run} run */
 export const runState = run => (run.approval ? 'needs-approval' : run.state);

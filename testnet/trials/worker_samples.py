@@ -9,10 +9,9 @@ import sys
 import tomllib
 from pathlib import Path
 
-import requests
-
 import java_library
 from cluster import PROGRAMS, ROOT, Cluster, check, eventually
+from secure_cluster import authority, secure_url, start, turn_https_on
 
 SAMPLES = dict(re.findall(r"```(\w+)\n(.*?)```", (ROOT / "README.md").read_text(), re.S))
 RELEASE = subprocess.check_output([PROGRAMS / "rota", "--version"], text=True).split()[1]
@@ -38,42 +37,6 @@ def python(folder: Path) -> list[str]:
     check("it has the programs' release", tomllib.loads((package / "pyproject.toml").read_text())["project"]["version"] == RELEASE)
     (folder / "billing.py").write_text(SAMPLES["python"])
     return [interpreter, "billing.py"]
-
-
-def secure_url(cluster: Cluster, member: str) -> str:
-    return cluster.url_of(member).replace("http:", "https:")
-
-
-def authority(folder: Path) -> str:
-    subprocess.run([PROGRAMS / "rota-master", "authority", "generate", folder], check=True, capture_output=True)
-    return str(folder / "authority.pem")
-
-
-def start(processes: contextlib.ExitStack, command: list[str], folder: Path, **variables: str) -> subprocess.Popen[bytes]:
-    with open(folder / "log", "a") as log:
-        process = processes.enter_context(subprocess.Popen(command, cwd=folder, env=os.environ | variables, stdout=log, stderr=log))
-    processes.callback(process.kill)
-    return process
-
-
-def turn_https_on(cluster: Cluster, processes: contextlib.ExitStack) -> str:
-    """The testnet's scripts speak only HTTP, so this starts the members itself. Returns the authority's file."""
-    trusted = cluster.session.verify = authority(cluster.folder / "authority")
-    cluster.session.trust_env = False
-    cluster.url = secure_url(cluster, "m1")
-    cluster.add_flags("m1", "--tls-authority-key", Path(trusted).with_suffix(".key"))
-
-    def is_ready(member: str) -> bool:
-        with contextlib.suppress(requests.ConnectionError):
-            return cluster.session.get(secure_url(cluster, member) + "/readyz").ok
-        return False
-
-    for member in "m1", "n1":
-        cluster.testnet("kill", member)
-        cluster.add_flags(member, "--tls-authority", trusted)
-        start(processes, (cluster.folder / member / "command").read_text().split("\0")[:-1], cluster.folder / member)
-        eventually(lambda: is_ready(member), what=f"{member} speaks HTTPS")
-    return trusted
 
 
 def main() -> None:

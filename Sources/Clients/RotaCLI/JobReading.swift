@@ -105,6 +105,7 @@ enum JobReading {
             )
         }
         facts.add("when", job.words(session))
+        facts.add("started", status.pingStart.map(times.inFull))
         facts.add("next", status.next.map(times.inFull))
         facts.add("last", status.last.map { "\($0.wholeStateWord)  \($0.id)" })
         facts.add("parts", status.last?.parts?.words)
@@ -137,7 +138,7 @@ extension JobView {
     fileprivate var state: String {
         if status.pause != nil { return "paused" }
         if status.last?.approval != nil { return RunView.approvalWord }
-        if status.openRuns > 0 { return RunState.runningWord }
+        if status.openRuns > 0 || status.pingStart != nil { return RunState.runningWord }
         // The runs of timers are kept with them, so their job may be anything but new.
         return status.last?.wholeStateWord ?? (spec.read().timers == nil ? "new" : "timers")
     }

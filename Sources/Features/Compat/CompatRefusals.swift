@@ -52,6 +52,22 @@ package final class CompatRefusals: Catalogue {
         .badRequest,
         #"name is "{name}"; write a-z, 0-9, _ and -."#
     )
+    package let dkronBackupMalformed = PlainRefusal(
+        "dkron-backup-malformed",
+        .badRequest,
+        "The field file has no JSON list of at most 1000 jobs.",
+        hint: "curl --form file=@backup.json …/v1/restore"
+    )
+    package let dkronPauseUnsupported = PlainRefusal(
+        "dkron-pause-unsupported",
+        .badRequest,
+        "Rota cannot refuse new jobs for a while. Give the client a token of the role operator."
+    )
+    package let groupHasJobs = Refusal<String>(
+        "group-has-jobs",
+        .conflict,
+        "The group {app} has jobs; remove them first."
+    )
     package let pingNotFound = PlainRefusal("ping-not-found", .notFound, "not found")
     package let pingURLInvalid = PlainRefusal("ping-url-invalid", .badRequest, "invalid url format")
     package let pingMethodWrong = PlainRefusal("ping-method-wrong", .method, "method not allowed")
@@ -94,6 +110,14 @@ package final class CompatRefusals: Catalogue {
     package let accessTokenTooLong = PlainSentence(
         "access-token-too-long",
         "write at most 255 bytes"
+    )
+    package let groupRenamed = PlainSentence(
+        "group-renamed",
+        "a group keeps its name; save a new one"
+    )
+    package let filterTimeInvalid = PlainSentence(
+        "filter-time-invalid",
+        "write two times, as in 2027-01-01 00:00:00 - 2027-01-01 23:59:59"
     )
     package let noSuchGroup = PlainSentence(
         "no-such-group",

@@ -22,7 +22,7 @@ struct ForeignCall: Sendable {
     let request: HTTPRequest
     let open: OpenAnswer
     /// The client's own path, behind the endpoint's name and the key.
-    let path: [String]
+    var path: [String]
     /// The token in the address.
     var key: String?
 
@@ -30,6 +30,11 @@ struct ForeignCall: Sendable {
         do throws(DocumentError) { return try JSON.parse(request.body) } catch {
             throw Refusals.requests.bodyNotJSON("\(error)")
         }
+    }
+
+    /// The names in its query that are not among `known`.
+    func parameters(besides known: [String]) -> [String] {
+        Set(request.query.map(\.name)).subtracting(known).sorted()
     }
 
     /// Without the key, which must not come back in an answer.
@@ -115,6 +120,19 @@ extension Problem {
 }
 
 extension HTTPResponse {
+    /// With a header that names the first of the `fields` that were accepted and are not obeyed.
+    func leavingOut(_ fields: [String]) -> Self {
+        guard !fields.isEmpty else { return self }
+        let names = fields.prefix(20).map {
+            PercentCoding.encode(String(decoding: $0.utf8.prefix(60), as: UTF8.self))
+        }
+        var response = self
+        response.headers.append(
+            ("Rota-Left-Out", names.joined(separator: ", ") + (fields.count > 20 ? ", ..." : ""))
+        )
+        return response
+    }
+
     static func text(_ text: String, status: Int) -> Self {
         var response = Self.text(text)
         response.status = status

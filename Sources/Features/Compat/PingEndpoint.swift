@@ -2,6 +2,7 @@
 
 internal import API
 internal import HTTPService
+internal import Imports
 internal import Manifests
 internal import MemberAPI
 internal import Operations
@@ -13,6 +14,11 @@ internal import Vocabulary
 struct PingEndpoint: Endpoint {
     let member: CompatMember
 
+    /// Pages may ping too, and no cache may answer in Rota's place.
+    private static let headers = [
+        (name: "Access-Control-Allow-Origin", value: "*"),
+        (name: "Cache-Control", value: "no-store"),
+    ]
     private static let notFound = Refusals.compat.pingNotFound()
     private static let malformed = Refusals.compat.pingURLInvalid()
 
@@ -32,11 +38,14 @@ struct PingEndpoint: Endpoint {
         try await member.operations.ping(job, signal, id: digits, body: body, as: caller)
         var response = HTTPResponse.text(isNew ? "Created" : "OK", status: isNew ? 201 : 200)
         response.headers.append(("Ping-Body-Limit", "\(PingState.textBytes)"))
-        return response
+        response.headers += Self.headers
+        return response.leavingOut(call.parameters(besides: ["rid", "create"]))
     }
 
     func refusal(_ problem: Problem) -> HTTPResponse {
-        .text(problem.sentence, status: problem.kind.status)
+        var response = HTTPResponse.text(problem.sentence, status: problem.kind.status)
+        response.headers += Self.headers
+        return response
     }
 
     private static func signal(_ word: String?) throws(Problem) -> PingState.Signal {
@@ -47,7 +56,7 @@ struct PingEndpoint: Endpoint {
         case "fail": return .failure("it has told of a failure")
         case let word?:
             guard let code = UInt8(word) else { throw malformed }
-            return code == 0 ? .success : .failure("it has told of exit code \(code)")
+            return .exit(code)
         }
     }
 
@@ -66,10 +75,14 @@ struct PingEndpoint: Endpoint {
     }
 
     private func job(
-        slug: String,
+        slug written: String,
         _ call: ForeignCall
     ) async throws(Problem) -> (ObjectRecord, Caller, Bool) {
-        guard ObjectKey.isValid(name: slug) else { throw Self.malformed }
+        guard
+            ObjectKey.isValid(name: written)
+                || ObjectKey.isValid(name: "a" + written) && "_-".contains(written.prefix(1))
+        else { throw Self.malformed }
+        let slug = ForeignName.standing(for: written)
         let caller: Caller
         do { caller = try await member.caller(of: call) } catch {
             throw error.kind == .notSignedIn ? Self.notFound : error

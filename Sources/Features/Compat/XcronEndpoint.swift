@@ -25,11 +25,15 @@ final class XcronEndpoint: Endpoint {
         let caller = try await member.reader(of: call)
         switch (call.request.method, call.path.joined(separator: "/")) {
         case ("POST", "xcron/createTask"):
-            return Self.reply(["data": ["task_id": .string(try await create(call, caller))]])
+            let body = try Self.body(of: call)
+            let others = Set((body.object ?? [:]).keys).subtracting(["type", "format", "callback"])
+            let inner = Set((body["callback"]?.object ?? [:]).keys).subtracting(["url", "body"])
+            return Self.reply(["data": ["task_id": .string(try await create(body, caller))]])
+                .leavingOut(others.sorted() + inner.sorted().map { "callback." + $0 })
         case ("POST", "xcron/deleteTask"):
             let id = try Self.id(in: call)
             if let record = try await job(id, caller) {
-                try await member.operations.removeAdopted(record, as: caller)
+                try await member.remove(record, as: caller)
             } else {
                 try await timers(caller).delete(id)
             }
@@ -64,14 +68,15 @@ final class XcronEndpoint: Endpoint {
     }
 
     private static func body(of call: ForeignCall) throws(Problem) -> Value {
-        guard let body = try? call.document(), body.object != nil else {
+        guard let body = try? JSON.parse(rounding: call.request.body).withLowercaseNames,
+            body.object != nil
+        else {
             throw wrong(1000, Refusals.compat.xcronBodyMalformed())
         }
-        return body
+        return body.with(["callback": body["callback"]?.withLowercaseNames ?? [:]])
     }
 
-    private func create(_ call: ForeignCall, _ caller: Caller) async throws(Problem) -> String {
-        let body = try Self.body(of: call)
+    private func create(_ body: Value, _ caller: Caller) async throws(Problem) -> String {
         guard body["type"] == 1 || body["type"] == 2 else {
             throw Self.wrong(1020, Refusals.compat.xcronTypeInvalid())
         }
@@ -79,10 +84,11 @@ final class XcronEndpoint: Endpoint {
         var schedule = body["format"]?.scalar ?? ""
         let due = schedule.utf8.count == 10 ? UInt64(schedule).map(Int64.init) : nil
         if let due {
-            guard Instant(unixSeconds: due) > SystemClock.wall else {
+            guard due >= SystemClock.wall.unixSeconds else {
                 throw Self.wrong(1002, Refusals.compat.xcronTimePast(schedule))
             }
-            schedule = "@at \(schedule)"
+            // A job is not due for a time before it was made.
+            schedule = "@at \(max(due, SystemClock.wall.unixSeconds + 2))"
         } else if schedule.split(separator: " ").count != 5 {
             throw Self.wrong(
                 1001,
@@ -93,17 +99,30 @@ final class XcronEndpoint: Endpoint {
             throw Self.wrong(1003, Refusals.compat.xcronURLMissing())
         }
         let sent = body["callback"]?["body"].flatMap { $0 == .null ? nil : $0 } ?? [:]
-        let task = XcronTask(type: body["type"] ?? 1, url: url, body: sent)
+        let password = URLPassword(in: url)
+        let task = XcronTask(type: body["type"] ?? 1, url: password?.bare ?? url, body: sent)
         defer { sweep(as: caller) }
-        if let due, let id = try await timers(caller).create(task, due: due, at: SystemClock.wall) {
+        if let due, password == nil,
+            let id = try await timers(caller).create(task, due: due, at: SystemClock.wall)
+        {
             return id
         }
         let spec = task.spec(sending: sent).with([
             "schedule": .string(schedule), "overlap": "allow",
         ])
         let id = String(100_000_000_000_000_000 + SecureRandom.seed() % 900_000_000_000_000_000)
-        do {
-            _ = try await member.operations.adopt("xcron/" + id, spec, original: body, as: caller)
+        let name = "xcron/" + id
+        let original = body.setting(["callback", "url"], to: .string(password?.masked ?? url))
+        func store() async throws(Problem) {
+            let whole = password?.completing(spec, of: name) ?? spec
+            _ = try await member.operations.adopt(name, whole, original: original, as: caller)
+        }
+        do throws(Problem) {
+            if let password {
+                try await password.keep(for: name, by: member, as: caller, while: store)
+            } else {
+                try await store()
+            }
         } catch {
             throw error.kind == .scheduleInvalid
                 ? Self.wrong(1001, .relaying(error.sentence)) : error
@@ -156,15 +175,15 @@ final class XcronEndpoint: Endpoint {
         guard isDue else { return }
         let bound =
             SystemClock.wall.advanced(by: .zero - XcronTimers.keeping).unixMilliseconds / 1_000
-        Task { [operations = member.operations] in
+        Task { [member] in
             // What is beyond the limit is left to the next sweep.
-            let over = try await operations.firstJobs(in: caller.tenant) { name, spec in
+            let over = try await member.operations.firstJobs(in: caller.tenant) { name, spec in
                 guard name.hasPrefix("xcron/") else { return false }
                 let time = spec.schedule.flatMap { Int64($0.trimmingPrefix("@at ")) }
                 return time ?? XcronID.end(ofJob: name) ?? .max < bound
             }
             for (record, _) in over.jobs {
-                try await operations.removeAdopted(record, as: caller)
+                try await member.remove(record, as: caller)
             }
         }
     }

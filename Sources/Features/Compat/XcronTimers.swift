@@ -143,7 +143,7 @@ struct XcronTask {
     /// A job that calls as xcron does; without `body` it sends its timers' payloads.
     func spec(sending body: Value?) -> Value {
         var http: [String: Value] = [
-            "url": .verbatim(url), "method": "POST",
+            "url": .verbatim(ForeignURL(url).ascii), "method": "POST",
             "headers": ["Content-Type": "application/json"],
         ]
         http["body"] = body.map { .verbatim(String(decoding: JSON.bytes($0), as: UTF8.self)) }

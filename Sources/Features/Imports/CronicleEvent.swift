@@ -14,15 +14,34 @@ enum CronicleEvent {
         "escape_chain_description",
     ]
 
-    /// `plugins`: Those of the same export, for their variables.
-    static func translate(_ events: [Value], plugins: [Value]) -> [ImportedJob] {
+    private static let timingFields = ["minutes", "hours", "days", "months", "weekdays", "years"]
+    /// Under these, an event has the settings that it inherits.
+    private static let plugin = "plugins"
+    private static let category = "categories"
+
+    /// `plugins` and `categories`: Those of the same export.
+    static func translate(_ events: [Value], plugins: [Value], categories: [Value]) -> [ImportedJob]
+    {
+        func settings(of id: Value?, among all: [Value]) -> Value {
+            let notes = [
+                "id", "title", "description", "username", "created", "modified", "color", "params",
+            ]
+            return .object(
+                (all.first { $0["id"] == id }?.object ?? [:]).filter { !notes.contains($0.key) }
+            )
+        }
         var jobs = events.map { event in
-            translate(event, plugin: plugins.first { $0["id"] == event["plugin"] })
+            translate(
+                event.with([
+                    plugin: settings(of: event["plugin"], among: plugins),
+                    category: settings(of: event["category"], among: categories),
+                ])
+            )
         }
         // Titles need not differ.
         for index in jobs.indices.reversed()
         where jobs[..<index].contains(where: { $0.name == jobs[index].name }) {
-            jobs[index].name += "-" + ImportedJob.name(like: events[index].text("id"))
+            jobs[index].name += "-" + ForeignName.like(events[index].text("id"))
         }
         for (parent, event) in events.enumerated() {
             for (path, end) in [("chain", "succeeded"), ("chain_error", "failed")]
@@ -30,7 +49,10 @@ enum CronicleEvent {
                 guard let child = events.firstIndex(where: { $0["id"] == event[path] }),
                     jobs[child].spec["after"] == nil, jobs[child].spec["schedule"] == nil
                 else {
-                    jobs[parent].fields[path] = .left("it is missing, or started in other ways too")
+                    jobs[parent].fields[path] = .changed(
+                        .chain,
+                        "that event is not started: it is missing, or started in other ways too"
+                    )
                     continue
                 }
                 let isBoth = event["chain"] == event["chain_error"]
@@ -45,17 +67,25 @@ enum CronicleEvent {
         return jobs
     }
 
-    private static func translate(_ source: Value, plugin: Value?) -> ImportedJob {
+    private static func translate(_ source: Value) -> ImportedJob {
         let title = source.text("title")
-        let name = [title, source.text("id")].map(ImportedJob.name).first { !$0.isEmpty }
+        let name = [title, source.text("id")].map(ForeignName.like).first { !$0.isEmpty }
         var it = Translation(source, title: title, name: name ?? "")
         it.credit("title", to: "name")
         it.take("notes", as: "description")
+        if !title.allSatisfy(\.isASCII) {
+            let lines = [title, source.text("notes")].filter { !$0.isEmpty }
+            it.set("description", .string(lines.joined(separator: "\n")))
+        }
         it.take("username", as: "owner")
         it.take("category", as: "labels") { [.string("category=\($0.scalar ?? "")")] }
-        it.pause(if: it["enabled"]?.isOn == false, by: "enabled")
+        for path in ["enabled", category + ".enabled", plugin + ".enabled"] {
+            it.pause(if: it[path]?.isOn == false, by: path)
+        }
         if source["timing"] == [:] { it.set("schedule", "* * * * *") }
         it.take("timing", as: "schedule", schedule)
+        let odd = Set((source["timing"]?.object ?? [:]).keys).subtracting(timingFields)
+        it.lose(odd.map { "timing." + $0 }, .unknown, Translation.unknown)
         it.take("timezone", as: SpecPath.timeZone)
         it.take(seconds: "timeout", as: "timeout")
         it.take(retries: "retries")
@@ -63,8 +93,28 @@ enum CronicleEvent {
         it.set("misfire", "skip")
         it.take("catch_up", as: "misfire") { $0.isOn ? "all(10000)" : "skip" }
         it.take("multiplex", as: "shards") { $0.isOn ? "nodes" : .null }
+        readOverlap(&it)
+        readLosses(&it)
+        let program = it[plugin + ".command"]?.string ?? ""
+        if source["plugin"] == "shellplug" || program.hasSuffix("bin/shell-plugin.js") {
+            readScript(&it)
+            readSurroundings(&it)
+            it.refuse(["params.script"], naming: variables(of: it))
+        } else if source["plugin"] == "urlplug" || program.hasSuffix("bin/url-plugin.js") {
+            readRequest(&it)
+            refusePlaceholders(&it)
+        } else {
+            it.refuse(
+                "plugin",
+                "this is \(source.text("plugin").quoted); write shellplug or urlplug"
+            )
+        }
+        return it.finished()
+    }
+
+    private static func readOverlap(_ it: inout Translation) {
         let isQueued = it["queue"]?.isOn == true
-        it.credit("queue", to: "overlap")
+        it.set("overlap", "allow")
         it.take("max_children", as: "overlap") { limit throws(Untranslatable) in
             switch try limit.whole(in: 0...1_000) {
             case 0: "allow"
@@ -72,32 +122,54 @@ enum CronicleEvent {
             case let count: .string("allow(\(count))")
             }
         }
-        it.leave(["target"], "any node runs it; --on-node and --on-tag say otherwise")
+        for path in ["queue", "queue_max"] { it.credit(path, to: "overlap") }
+        let overlap = it.job.spec["overlap"]
+        if isQueued, overlap != "allow", overlap != "queue" || it["queue_max"] != 1 {
+            it.change("queue", .timing, "at most one start waits; further ones are skipped")
+        }
+    }
+
+    private static func readLosses(_ it: inout Translation) {
+        func inherited(_ keys: String...) -> [String] { keys + keys.map { "\(category).\($0)" } }
+        it.lose(["target"], .nodes, "any node runs it; --on-node and --on-tag say otherwise")
+        if it["target"] == "allgrp" { it.leave(["target"], "any node runs it, as before") }
+        it.lose(
+            ifOn: inherited("cpu_limit", "memory_limit"),
+            .limits,
+            "it has none; write shell.limits"
+        )
+        it.lose(ifOn: inherited("log_max_size"), .limits, "a long log is cut, and the run goes on")
+        it.lose(ifOn: [category + ".max_children"], .limits, "its jobs share no limit; use a pool")
+        it.lose(ifOn: ["stagger"], .timing, "all nodes start at once")
+        it.leave(inherited("cpu_sustain", "memory_sustain"), "it is part of the limit")
+        it.leave(inherited("notify_success", "notify_fail", "web_hook"), Translation.alerts)
         it.leave(["algo"], "route says which node goes first")
         it.leave(["detached"], "every task outlives a restart of its node")
-        it.leave(["notify_success", "notify_fail", "web_hook"], Translation.alerts)
-        it.leave(
-            ["cpu_limit", "cpu_sustain", "memory_limit", "memory_sustain"],
-            "write shell.limits"
-        )
-        it.leave(["id", "created", "modified"], Translation.state)
-        switch source.text("plugin") {
-        case "shellplug":
-            readScript(&it)
-            it.refuse(["params.script"], naming: variables(of: source, plugin: plugin))
-        case "urlplug":
-            readRequest(&it)
-            refusePlaceholders(&it)
-        case let other: it.refuse("plugin", "this is \(other.quoted); write shellplug or urlplug")
+        it.leave([plugin + ".command"], "Rota runs the task itself")
+        it.leave(["id", "created", "modified", "api_key", "session_id", "salt"], Translation.state)
+    }
+
+    /// What the plugin says goes before what the event says.
+    private static func readSurroundings(_ it: inout Translation) {
+        for prefix in ["", plugin + "."] {
+            it.take(prefix + "uid", as: "shell.user") { $0.scalar == "0" ? "root" : .of($0.scalar) }
+            it.take(prefix + "cwd", as: "shell.directory")
+            it.take(prefix + "env", as: "shell.environment")
+            it.lose([prefix + "gid"], .user, "it has the groups of its user instead")
         }
-        return it.finished()
+        guard it.job.spec["shell"]?["user"] == nil else { return }
+        it.change(
+            plugin + ".uid",
+            .user,
+            "without it, Cronicle runs it as root, and Rota as the task user"
+        )
     }
 
     /// A list that is left out is every value; days and weekdays must both hold.
     private static func schedule(_ timing: Value) throws(Untranslatable) -> Value {
         guard timing != false else { return .null }
         guard timing.object != nil else { throw Untranslatable(timing, write: "a mapping") }
-        var fields = ["minutes", "hours", "days", "months", "weekdays", "years"].map { name in
+        var fields = timingFields.map { name in
             let list = timing.items(name).compactMap(\.scalar).joined(separator: ",")
             return list.isEmpty ? "*" : list
         }
@@ -123,21 +195,19 @@ enum CronicleEvent {
             it.set("shell", ["argv": .of(program + ["/dev/stdin"]), "input": .string(script)])
         }
         it.leave(["params.annotate"], "every line of a log has its time")
-        it.leave(["params.json"], "print ::progress and ::set lines instead")
+        it.lose(ifOn: ["params.json"], .outcome, "only its exit code counts; JSON is mere output")
     }
 
-    /// What Cronicle gives a script: its run's fields, its parameters, and its plugin's `env`.
-    private static func variables(of event: Value, plugin: Value?) -> MissingVariables {
-        let parameters = Set((event["params"]?.object ?? [:]).keys)
+    /// What Cronicle gives a script: its run's fields and its parameters.
+    private static func variables(of it: Translation) -> MissingVariables {
+        let parameters = Set((it["params"]?.object ?? [:]).keys)
             .subtracting(["script", "annotate", "json"])
         var missing = MissingVariables()
         missing.names = Set(
             ["CRONICLE"] + runFields.map { "JOB_" + $0.uppercased() }
                 + parameters.map { $0.uppercased() }
         )
-        for holder in [event, plugin] {
-            missing.names.formUnion((holder?["env"]?.object ?? [:]).keys)
-        }
+        missing.kept = Set((it.job.spec["shell"]?["environment"]?.object ?? [:]).keys)
         missing.isScript = true
         missing.unlisted = [("JOB_", "Cronicle")]
         return missing
@@ -158,7 +228,12 @@ enum CronicleEvent {
         it.credit("plugin", to: "http")
         if it["params.url"] == nil { it.refuse("params.url", "this is missing") }
         it.take("params.method", as: "http.method")
-        it.take("params.url", as: "http.url") { .verbatim($0.scalar ?? "") }
+        it.take("params.url", as: "http.url") { .verbatim(ForeignURL($0.scalar ?? "").ascii) }
+        it.leave(["params.data"], "only a POST has a body")
+        it.leave(
+            ["uid", "gid", "cwd", "env"].map { "\(plugin).\($0)" },
+            "a request starts no process"
+        )
         if it["params.method"] == "POST" {
             it.take("params.data", as: "http.body") { .verbatim($0.scalar ?? "") }
         }
@@ -169,5 +244,7 @@ enum CronicleEvent {
         it.take(seconds: "params.timeout", as: "timeout")
         it.take("params.follow", as: "http.redirects") { $0.isOn ? 20 : 0 }
         it.take("params.success_match", as: SpecPath.expectedBody)
+        it.lose(["params.error_match"], .outcome, "an answer that has this text is no failure")
+        it.lose(ifOn: ["params.ssl_cert_bypass"], .request, "certificates are always checked")
     }
 }

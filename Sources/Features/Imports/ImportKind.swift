@@ -2,8 +2,6 @@
 
 package import CronEval
 internal import Documents
-internal import Fields
-internal import Manifests
 package import Vocabulary
 
 /// Reads what a scheduler exports; `docs/start/imports.md` says how each file is made.
@@ -21,67 +19,85 @@ package enum ImportKind: String, CaseIterable, Sendable {
         package var selector: Value?
         /// XXL-JOB's apps by the number of their group; `*` stands for all others.
         package var apps: [String: String] = [:]
-        /// Whether a job that loses its image may start at once.
-        package var runsWithoutImage = false
+        /// The differences for which no job is paused.
+        package var accepted: Set<Difference> = []
 
         package init() {}
     }
 
-    /// The jobs in `text`; each is refused or has a valid schedule.
+    /// What an export has.
+    package struct Plan: Equatable, Sendable {
+        /// In the order of the export; each is refused, or has a valid manifest.
+        package var jobs: [ImportedJob] = []
+        /// What is no job, such as `ConfigMap/shop`.
+        package var passedOver: [String] = []
+    }
+
+    /// Translates and checks an export.
     ///
     /// - Parameters:
-    ///   - text: The export.
-    ///   - fileName: Without its folder.
-    ///   - wishes: What applies to all of them.
+    ///   - text: The export; `nil` for systemd's units where they lie.
+    ///   - path: Of the export, or of a folder of units or a timer in one.
+    ///   - files: What lies around `path`.
+    ///   - wishes: What applies to all jobs.
     ///   - zones: By which schedules are checked.
-    ///   - sibling: Reads another file of the same folder.
-    /// - Returns: The jobs in the order of the export.
-    /// - Throws: That `text` is neither JSON nor YAML, where it has to be.
-    package func jobs(
-        in text: String,
-        named fileName: String,
+    /// - Returns: Its jobs.
+    /// - Throws: That `text` is not in a form of this kind.
+    package func plan(
+        of text: String?,
+        at path: String,
+        among files: UnitFiles = UnitFiles(),
         _ wishes: Wishes,
-        zones: ZoneCatalog,
-        sibling: (String) -> String?
-    ) throws(Problem) -> [ImportedJob] {
-        var jobs =
-            switch self {
-            case .systemd: SystemdTimer.translate(text, named: fileName, sibling: sibling)
-            case .kubernetes: try Self.rows(in: text).map(KubernetesCronJob.translate)
-            case .dkron: try Self.rows(in: text).map(DkronJob.translate)
-            case .cronicle:
-                CronicleEvent.translate(try Self.events(in: text), plugins: Self.plugins(in: text))
-            case .xxlJob: XXLJob.translate(try Self.rows(in: text), apps: wishes.apps)
-            }
-        var names: Set<String> = []
-        for index in jobs.indices {
-            jobs[index].apply(wishes, label: "imported-from-\(rawValue)")
-            jobs[index].check(zones, isNameFree: names.insert(jobs[index].name).inserted)
+        zones: ZoneCatalog
+    ) throws(Problem) -> Plan {
+        var plan: Plan
+        do throws(Untranslatable) {
+            plan = try translate(text, at: path, among: files, wishes)
+        } catch { throw Problem(.badRequest, .relaying(error.reason)) }
+        for index in plan.jobs.indices {
+            plan.jobs[index].apply(wishes, label: "imported-from-\(rawValue)")
         }
-        // The children of what is refused would never start.
-        var refused = names.subtracting(jobs.filter { $0.refusal == nil }.map(\.name))
-        while let orphan = jobs.firstIndex(where: {
-            $0.refusal == nil && refused.contains($0.parent ?? "")
-        }) {
-            jobs[orphan].fields["after"] = .refused("the job before it is refused")
-            refused.insert(jobs[orphan].name)
+        plan.jobs.check(zones)
+        return plan
+    }
+
+    private func translate(
+        _ given: String?,
+        at path: String,
+        among files: UnitFiles,
+        _ wishes: Wishes
+    ) throws(Untranslatable) -> Plan {
+        let text = given ?? ""
+        switch self {
+        case .systemd: return UnitSearch(given, at: path, among: files).plan()
+        case .kubernetes: return KubernetesCronJob.plan(of: try Self.rows(in: text))
+        case .dkron: return Plan(jobs: try Self.rows(in: text).map { DkronJob.translate($0) })
+        case .cronicle:
+            let jobs = CronicleEvent.translate(
+                try Self.rows(in: Self.pages(of: "schedule", in: text) ?? text),
+                plugins: try Self.rows(in: Self.pages(of: "plugins", in: text) ?? ""),
+                categories: try Self.rows(in: Self.pages(of: "categories", in: text) ?? "")
+            )
+            return Plan(jobs: jobs)
+        case .xxlJob:
+            let rows = try SQLDump.isDump(text) ? XXLJob.rows(ofDump: text) : Self.rows(in: text)
+            return Plan(jobs: XXLJob.translate(rows, apps: wishes.apps))
         }
-        return jobs
     }
 
     /// The mappings of JSON, JSON lines or YAML, without the lists and answers around them.
-    private static func rows(in text: String) throws(Problem) -> [Value] {
+    private static func rows(in text: String) throws(Untranslatable) -> [Value] {
         func unwrapped(_ value: Value) -> [Value] {
             if let items = value.array { return items.flatMap(unwrapped) }
-            let inner =
-                value["metadata"]?["name"] == nil
-                ? ["items", "rows", "data", "content", "event"] : []
+            let isNamed = (value["metadata"]?["name"] ?? value["name"] ?? value["id"]) != nil
+            let inner = isNamed ? [] : ["items", "rows", "data", "content", "event"]
             if let list = inner.lazy.compactMap({ value[$0] }).first(where: { $0.scalar == nil }) {
                 return unwrapped(list)
             }
             return value.object == nil ? [] : [value]
         }
-        let (bytes, limit) = (Array(text.utf8), 64 << 20)
+        let bytes = Array(text.utf8)
+        let limit = 64 << 20
         let lines = bytes.split(separator: 0x0A).lazy.filter { $0 != [0x0D] }
         if lines.allSatisfy({ (try? JSON.parse(Array($0), limit: limit)) != nil }) {
             return lines.compactMap { try? JSON.parse(Array($0), limit: limit) }.flatMap(unwrapped)
@@ -89,17 +105,10 @@ package enum ImportKind: String, CaseIterable, Sendable {
         do throws(DocumentError) {
             let isJSON = text.trimmed.hasPrefix("{") || text.trimmed.hasPrefix("[")
             return try
-                (isJSON ? [JSON.parse(bytes, limit: limit)] : YAML.parse(bytes, limit: limit))
+                (isJSON
+                ? [JSON.parse(bytes, limit: limit)] : YAML.parse(foreign: bytes, limit: limit))
                 .flatMap(unwrapped)
-        } catch { throw Problem(.badRequest, .relaying("\(error)")) }
-    }
-
-    private static func events(in text: String) throws(Problem) -> [Value] {
-        try rows(in: pages(of: "schedule", in: text) ?? text)
-    }
-
-    private static func plugins(in text: String) -> [Value] {
-        pages(of: "plugins", in: text).flatMap { try? rows(in: $0) } ?? []
+        } catch { throw Untranslatable("\(error)") }
     }
 
     /// Cronicle's own backup has a line `KEY - JSON` for each page of a list.
@@ -112,8 +121,6 @@ package enum ImportKind: String, CaseIterable, Sendable {
 }
 
 extension ImportedJob {
-    fileprivate var parent: String? { spec["after"].flatMap { $0.string ?? $0.object?.keys.first } }
-
     fileprivate mutating func apply(_ wishes: ImportKind.Wishes, label: String) {
         var members = spec.object ?? [:]
         name = name.isEmpty ? "" : wishes.prefix + name
@@ -125,36 +132,11 @@ extension ImportedJob {
         if members["schedule"] != nil, !spec.text("schedule").contains("TZ=") {
             members[SpecPath.timeZone] = members[SpecPath.timeZone] ?? wishes.zone.map(Value.string)
         }
+        accepted = wishes.accepted
+        // The person has said where it runs.
+        if members["where"] == nil, wishes.selector != nil { accepted.insert(.nodes) }
         members["where"] = members["where"] ?? wishes.selector
         members["labels"] = .of(spec.texts("labels") + [label])
         spec = .object(members)
-        if wishes.runsWithoutImage { acceptLossOfImage() }
-    }
-
-    fileprivate mutating func check(_ zones: ZoneCatalog, isNameFree: Bool) {
-        guard refusal == nil else { return }
-        if !ObjectKey.isValid(name: name) || !isNameFree {
-            fields["name"] = .refused("\(name.quoted) is \(isNameFree ? "no name" : "there twice")")
-        }
-        // The cluster would refuse it, and with it all other jobs of the import.
-        for header in CredentialHeader.inClear(in: spec) {
-            let path = fields.first { $1 == .taken("http.headers") }?.key ?? "headers"
-            fields[path] = .refused(
-                "every reader would see \(header.name); remove it, and add credentials later"
-            )
-        }
-        for text in spec.texts("schedule") {
-            do throws(ScheduleError) {
-                _ = try Schedule(
-                    parsing: text,
-                    zone: spec[SpecPath.timeZone]?.string ?? JobSpec.blank.timeZone,
-                    in: zones,
-                    seed: "0"
-                )
-            } catch {
-                let path = fields.filter { $1 == .taken("schedule") }.keys.min() ?? "schedule"
-                fields[path] = .refused("\(text.quoted): \(error.message)")
-            }
-        }
     }
 }

@@ -8,10 +8,10 @@ package struct ImportedJob: Equatable, Sendable {
     package enum Fate: Equatable, Sendable {
         /// It went into this field of the manifest.
         case taken(String)
-        /// The job is imported without it, for this reason.
+        /// It has no effect here, for this reason, and the job does the same without it.
         case left(String)
-        /// The job is imported without it, for this reason, and so is paused.
-        case pausing(String)
+        /// The job does something else than its original, in this way.
+        case changed(Difference, String)
         /// The job cannot be imported, for this reason.
         case refused(String)
     }
@@ -22,18 +22,46 @@ package struct ImportedJob: Equatable, Sendable {
     package var spec: Value = [:]
     /// Whether its own scheduler has it switched off.
     package var isPaused = false
-    /// The image that it ran in, while it is to be paused for the loss; empty if it names none.
-    package internal(set) var lostImage: String?
+    /// The differences for which it is not paused.
+    package var accepted: Set<Difference> = []
     /// By path, as in `spec.jobTemplate.spec.backoffLimit`; a path stands for all below it.
     package var fields: [String: Fate] = [:]
 
     /// Why it cannot be imported, with the field; `nil` if it can.
     package var refusal: String? {
-        let reasons = fields.compactMap { path, fate -> String? in
-            if case .refused(let why) = fate { "\(path): \(why)" } else { nil }
-        }
-        return reasons.isEmpty ? nil : reasons.sorted().joined(separator: "; ")
+        sentence { if case .refused(let why) = $0 { why } else { nil } }
     }
+
+    /// The same where nobody is there to accept a difference, as at an endpoint.
+    package var objection: String? {
+        refusal
+            ?? sentence { fate in
+                guard case .changed(let kind, let how) = fate, !accepted.contains(kind) else {
+                    return nil
+                }
+                return "Rota cannot do this: \(how)"
+            }
+    }
+
+    /// The kind of each of its changed fields.
+    package var differences: [Difference] {
+        fields.values.compactMap { if case .changed(let kind, _) = $0 { kind } else { nil } }
+    }
+
+    /// Those kinds for which it arrives paused, each once.
+    package var unaccepted: [Difference] {
+        Difference.allCases.filter(Set(differences).subtracting(accepted).contains)
+    }
+
+    /// The paths of the settings that are not obeyed as they are written, in order.
+    package var leftOut: [String] {
+        fields.filter { _, fate in
+            if case .taken = fate { false } else { fate != .left(Translation.state) }
+        }.keys.sorted()
+    }
+
+    /// The job that starts it.
+    package var parent: String? { spec["after"].flatMap { $0.string ?? $0.object?.keys.first } }
 
     /// As `rota apply` takes it.
     package var manifest: Value {
@@ -43,24 +71,35 @@ package struct ImportedJob: Equatable, Sendable {
 
     /// Why it arrives paused; `nil` if it does not.
     package var pauseReason: String? {
-        let loss = lostImage.map { image in
-            "imported without its image\(image.isEmpty ? "" : " " + image); "
-                + "resume it once its command can run on the nodes themselves"
-        }
-        let reasons = [isPaused ? "disabled" : nil, loss].compactMap(\.self)
+        let kinds = unaccepted.map(\.rawValue).joined(separator: ", ")
+        let change = "imported with changes (\(kinds)); read the import's --plan, then resume it"
+        let reasons = [isPaused ? "disabled" : nil, kinds.isEmpty ? nil : change].compactMap(\.self)
         return reasons.isEmpty ? nil : reasons.joined(separator: ", and ")
     }
 
-    /// Takes back the pause for its image: somebody has said that it runs without.
-    package mutating func acceptLossOfImage() {
-        lostImage = nil
-        for case (let path, .pausing(let reason)) in fields { fields[path] = .left(reason) }
+    mutating func remove(_ names: Set<String>) {
+        spec = .object((spec.object ?? [:]).filter { !names.contains($0.key) })
     }
 
-    /// The nearest to `text` that a name may be; empty if nothing of it is left.
-    package static func name(like text: String) -> String {
-        let words = text.lowercased().split { !$0.isASCII || !($0.isLetter || $0.isNumber) }
-        return ObjectKey.isValid(name: text)
-            ? text : String(words.joined(separator: "-").prefix(80))
+    private func sentence(of words: (Fate) -> String?) -> String? {
+        let parts = fields.compactMap { path, fate in words(fate).map { "\(path): \($0)" } }
+        return parts.isEmpty ? nil : parts.sorted().joined(separator: "; ")
+    }
+}
+
+extension [ImportedJob] {
+    /// Their places, each parent before its children; without those whose parents form a circle.
+    package var parentsFirst: [Int] {
+        let names = Set(map(\.name))
+        var children = Dictionary(grouping: indices) { place in
+            self[place].parent.flatMap { names.contains($0) ? $0 : nil }
+        }
+        var order = children.removeValue(forKey: nil) ?? []
+        var next = 0
+        while next < order.count {
+            order += children.removeValue(forKey: self[order[next]].name) ?? []
+            next += 1
+        }
+        return order
     }
 }

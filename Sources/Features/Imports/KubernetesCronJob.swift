@@ -10,13 +10,32 @@ enum KubernetesCronJob {
     private static let pod = job + "template.spec."
     private static let container = pod + "containers.0."
 
+    /// Objects of other kinds are passed over, unless a CronJob is inside them.
+    static func plan(of objects: [Value]) -> ImportKind.Plan {
+        func hasCronJob(_ value: Value) -> Bool {
+            value["spec"]?["jobTemplate"] != nil
+                || (value.array ?? Array((value.object ?? [:]).values)).contains(where: hasCronJob)
+        }
+        var plan = ImportKind.Plan()
+        for object in objects {
+            if object["kind"] == "CronJob" || hasCronJob(object) {
+                plan.jobs.append(translate(object))
+            } else {
+                plan.passedOver.append(
+                    object.text("kind") + "/" + (object.text(at: "metadata.name") ?? "")
+                )
+            }
+        }
+        return plan
+    }
+
     static func translate(_ source: Value) -> ImportedJob {
         let space = source.text(at: "metadata.namespace") ?? "default"
         let title =
             (space == "default" ? "" : space + "/") + (source.text(at: "metadata.name") ?? "")
-        var it = Translation(source, title: title, name: ImportedJob.name(like: title))
-        guard source["kind"] == "CronJob" else {
-            it.refuse("kind", "this is \(source.text("kind").quoted); only a CronJob is a job")
+        var it = Translation(source, title: title, name: ForeignName.like(title))
+        guard source["kind"] ?? "CronJob" == "CronJob" else {
+            it.refuse("kind", "this is \(source.text("kind").quoted); take the CronJob out of it")
             return it.job
         }
         it.leave(["apiVersion", "kind"], "it only says that this is a CronJob")
@@ -25,9 +44,16 @@ enum KubernetesCronJob {
         it.take(labels: "metadata.labels")
         let records = [
             "uid", "resourceVersion", "generation", "creationTimestamp", "managedFields",
+            "selfLink", "ownerReferences", "finalizers",
         ]
         it.leave(records.map { "metadata." + $0 } + ["status"], Translation.state)
-        it.take("spec.schedule", as: "schedule")
+        it.leave(
+            ["metadata.annotations", "spec.jobTemplate.metadata", job + "template.metadata"],
+            "it is for the tools of Kubernetes"
+        )
+        it.take("spec.schedule", as: "schedule") { text throws(Untranslatable) in
+            .string(try GoSchedule.text(text.scalar ?? ""))
+        }
         it.take("spec.timeZone", as: SpecPath.timeZone)
         it.set("overlap", "allow")
         it.take(
@@ -36,9 +62,13 @@ enum KubernetesCronJob {
             from: ["Allow": "allow", "Forbid": "forbid", "Replace": "replace"]
         )
         it.take(seconds: "spec.startingDeadlineSeconds", as: SpecPath.startDeadline)
-        it.pause(if: it["spec.suspend"] == true, by: "spec.suspend")
+        if it.job.spec[SpecPath.startDeadline] != nil { it.set("misfire", "skip") }
+        it.pause(if: it["spec.suspend"]?.isOn == true, by: "spec.suspend")
         it.leave(
-            ["spec.successfulJobsHistoryLimit", "spec.failedJobsHistoryLimit"],
+            [
+                "spec.successfulJobsHistoryLimit", "spec.failedJobsHistoryLimit",
+                job + "ttlSecondsAfterFinished",
+            ],
             "Rota keeps more runs; keep.runs says how many"
         )
         readJob(&it)
@@ -50,28 +80,69 @@ enum KubernetesCronJob {
         if it[job + "backoffLimit"] == nil { it.set("retries.limit", 6) }
         it.take(retries: job + "backoffLimit")
         it.take(seconds: job + "activeDeadlineSeconds", as: "timeout")
+        if it.job.spec["retries"] != nil {
+            it.lose(
+                [job + "activeDeadlineSeconds"],
+                .timing,
+                "it limits each attempt, not all together"
+            )
+        }
+        it.lose([job + "podFailurePolicy"], .outcome, "every failure is tried again")
         it.credit(job + "completionMode", to: "shards")
         it.take(job + "completions", as: "shards") { value throws(Untranslatable) in
             try value.whole(in: 1...Sharding.limit) == 1 ? .null : value
         }
-        it.leave([job + "parallelism"], "all parts start at once; a pool limits them")
+        it.credit(job + "parallelism", to: "shards")
+        let atOnce = it[job + "parallelism"]?.integer ?? 1
+        if it[job + "completions"].map({ atOnce < $0.integer ?? 1 }) ?? (atOnce != 1) {
+            it.change(job + "parallelism", .limits, "one part for each completion starts at once")
+        }
         it.credit(pod + "restartPolicy", to: "retries.limit")
         it.take(seconds: pod + "terminationGracePeriodSeconds", as: SpecPath.killGrace)
         it.take(pod + "nodeSelector", as: "where.tags")
-        it.leave(
-            [pod + "volumes", container + "volumeMounts"],
-            "the node needs these files itself"
-        )
+        readPod(&it)
         for path in [pod + "initContainers", pod + "containers.1"] where it[path] != nil {
             it.refuse(path, "a job has one task; make a job of each container, with after")
         }
+    }
+
+    private static func readPod(_ it: inout Translation) {
+        func paths(_ keys: String...) -> [String] { keys.flatMap { [pod + $0, container + $0] } }
+        it.lose(paths("volumes", "volumeMounts"), .image, "the node needs these files itself")
+        it.lose(
+            paths("serviceAccount", "serviceAccountName", "securityContext"),
+            .image,
+            "it has the rights of the node's task user instead"
+        )
+        it.lose(paths("resources"), .image, "it has no limits; write shell.limits")
+        it.lose(paths("hostAliases", "dnsConfig", "hostname"), .image, "it has the node's network")
+        it.lose(
+            paths("affinity", "nodeName"),
+            .nodes,
+            "any node runs it; see --on-node and --on-tag"
+        )
+        it.leave(
+            paths(
+                "dnsPolicy",
+                "schedulerName",
+                "tolerations",
+                "priorityClassName",
+                "hostNetwork",
+                "hostPID",
+                "ports",
+                "enableServiceLinks",
+                "automountServiceAccountToken",
+                "terminationMessagePath",
+                "terminationMessagePolicy"
+            ),
+            "only a Pod needs it"
+        )
     }
 
     private static func readContainer(_ it: inout Translation) {
         it.leave([container + "name"], "the job's name is enough")
         it.leave([container + "imagePullPolicy", pod + "imagePullSecrets"], "no image is pulled")
         it.take(container + "workingDir", as: "shell.directory")
-        it.leave([container + "resources"], "write shell.limits")
         var expansion = KubernetesExpansion()
         let (environment, missing) = readVariables(&it, &expansion)
         readCommand(&it, environment, &expansion)
@@ -80,8 +151,9 @@ enum KubernetesCronJob {
         it.refuse(command + [container + "workingDir"], naming: missing)
         let unset = Set(command.flatMap(it.texts).flatMap { VariableUses(in: $0).inherited })
             .subtracting(missing.kept).subtracting(missing.names)
-        it.lose(
-            imageAt: container + "image",
+        it.change(
+            container + "image",
+            .image,
             "the command runs on the node itself, which needs its programs"
                 + (unset.isEmpty ? "" : ", and does not set \(MissingVariables.list(unset))")
         )
@@ -92,7 +164,7 @@ enum KubernetesCronJob {
         _ it: inout Translation,
         _ expansion: inout KubernetesExpansion
     ) -> (environment: [String: String], missing: MissingVariables) {
-        it.leave([container + "envFrom"], "put these into secrets or shell.environment")
+        it.lose([container + "envFrom"], .image, "put these into secrets or shell.environment")
         var missing = MissingVariables()
         missing.unlisted = (it[container + "envFrom"]?.array ?? []).map {
             ($0.text("prefix"), "envFrom")
@@ -104,7 +176,7 @@ enum KubernetesCronJob {
             let path = container + "env.\(index)"
             let name = entry.text("name")
             guard entry["valueFrom"] ?? .null == .null else {
-                it.leave([path], "put \(name) into secrets")
+                it.change(path, .image, "put \(name) into secrets")
                 environment[name] = nil
                 missing.names.insert(name)
                 missing.kept.remove(name)
@@ -112,6 +184,8 @@ enum KubernetesCronJob {
             }
             let text = expansion.text(of: entry["value"], by: environment)
             it.credit(path, to: "shell.environment")
+            let others = Set((entry.object ?? [:]).keys).subtracting(["name", "value"])
+            it.lose(others.map { "\(path).\($0)" }, .unknown, Translation.unknown)
             // Kubernetes has filled in what stands before it.
             if let reason = missing.refusal(of: [text]) { it.refuse(path, reason) }
             valued.append((path, text))

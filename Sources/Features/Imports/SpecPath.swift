@@ -7,6 +7,9 @@ internal import Vocabulary
 /// Dotted paths of a job's fields, as their tables spell them.
 enum SpecPath {
     static let timeZone = JobSpec.name(of: \.timeZone)
+    static let firstDay = ScheduleRules.name(of: \.bounds.first)
+    static let lastDay = ScheduleRules.name(of: \.bounds.last)
+    static let cooldown = FlowSpec.name(of: \.cooldown)
     static let killGrace = JobSpec.name(of: \.killGrace)
     static let startDeadline = JobSpec.name(of: \.startDeadline)
     static let expectedBody = "\(TaskKind.http.rawValue).\(HTTPTask.name(of: \.expectedBody))"

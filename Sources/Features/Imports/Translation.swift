@@ -1,10 +1,11 @@
 // Reads a foreign job field by field, and keeps the account.
 
+internal import Manifests
 package import Vocabulary
 
 /// Builds an ``ImportedJob``; a field that no rule has touched is named at the end.
 struct Translation {
-    static let unknown = "Rota has nothing like it"
+    static let unknown = "Rota does not know what it does, and leaves it out"
     static let state = "it is state or history, not a setting"
     static let alerts = "alerts go by policies; write one for rota apply"
 
@@ -12,7 +13,8 @@ struct Translation {
     private(set) var job: ImportedJob
 
     init(_ source: Value, title: String, name: String) {
-        (self.source, job) = (source, ImportedJob(title: title, name: name))
+        self.source = source
+        job = ImportedJob(title: title, name: name)
     }
 
     /// What stands at a path such as `containers.0.image`, unless that is null or empty.
@@ -65,21 +67,36 @@ struct Translation {
     }
 
     mutating func take(retries path: String) {
+        let most = Limits.retries.upperBound
+        var count = 0
         take(path, as: "retries.limit") { value throws(Untranslatable) in
-            let count = try value.whole(in: 0...Int(Int32.max))
-            return count == 0 ? .null : .of(min(100, count))
+            count = try value.whole(in: 0...Int(Int32.max))
+            return count == 0 ? .null : .of(min(most, count))
+        }
+        if count > most { change(path, .limits, "it is tried again \(most) times at most") }
+    }
+
+    /// Takes a mapping as labels of the form `KEY=VALUE`, as far as they fit.
+    mutating func take(labels path: String) {
+        let all = (self[path]?.object ?? [:]).map { (key: $0, text: "\($0)=\($1.scalar ?? "")") }
+        // One place is for the label of the import.
+        let kept = all.map(\.text).filter { $0.utf8.count <= Limits.labelBytes }.sorted()
+            .prefix(Limits.labels - 1)
+        take(path, as: "labels") { _ in .of(Array(kept)) }
+        for label in all where !kept.contains(label.text) {
+            job.fields["\(path).\(label.key)"] = .left("a job's labels have no room for it")
         }
     }
 
-    /// Takes a mapping as labels of the form `KEY=VALUE`.
-    mutating func take(labels path: String) {
-        take(path, as: "labels") { value in
-            .of((value.object ?? [:]).map { "\($0)=\($1.scalar ?? "")" }.sorted())
-        }
+    /// Has the job start `length` after each end.
+    mutating func set(fixedDelay length: String) {
+        set("schedule", .string("@every " + length))
+        set(SpecPath.cooldown, .string(length))
+        set("overlap", "forbid")
     }
 
     mutating func pause(if isPaused: Bool, by path: String) {
-        job.isPaused = isPaused
+        job.isPaused = job.isPaused || isPaused
         credit(path, to: "pause")
     }
 
@@ -87,28 +104,50 @@ struct Translation {
         for path in paths where self[path] != nil { job.fields[path] = .left(reason) }
     }
 
-    /// Records that the job loses the image or root folder at `path`, and is paused for it.
-    mutating func lose(imageAt path: String, _ reason: String) {
-        job.fields[path] = .pausing(reason)
-        job.lostImage = String((self[path]?.scalar ?? "").plain.unicodeScalars.prefix(200))
+    /// Records that the job differs for each of `paths` that is there.
+    mutating func lose(_ paths: [String], _ kind: Difference, _ how: String) {
+        for path in paths where self[path] != nil { change(path, kind, how) }
+    }
+
+    /// The same for settings that do nothing while they are zero or off.
+    mutating func lose(ifOn paths: [String], _ kind: Difference, _ how: String) {
+        lose(paths, kind, how)
+        leave(paths.filter { self[$0]?.isOff == true }, "it is off")
+    }
+
+    /// Records that the job differs, be it for the lack of `path`; a refusal stands.
+    mutating func change(_ path: String, _ kind: Difference, _ how: String) {
+        if case .refused = job.fields[path] { return }
+        job.fields[path] = .changed(kind, how)
+    }
+
+    /// Records what the lack of `path` has led to.
+    mutating func infer(_ target: String, fromMissing path: String) {
+        job.fields[path] = .taken(target)
     }
 
     mutating func refuse(_ path: String, _ reason: String) { job.fields[path] = .refused(reason) }
 
-    /// The job, with every other field named as one that Rota lacks.
-    func finished() -> ImportedJob {
+    /// The job, in which every field that no rule has touched has the fate `other`.
+    func finished(other: ImportedJob.Fate = .changed(.unknown, unknown)) -> ImportedJob {
         var job = job
+        let entered = Set(
+            job.fields.keys.flatMap { path in
+                path.indices.filter { path[$0] == "." }.prefix(12).map { String(path[..<$0]) }
+            }
+        )
         func visit(_ value: Value, _ path: String) {
             guard !value.isBlank, job.fields[path] == nil else { return }
-            let prefix = path.isEmpty ? "" : path + "."
-            guard path.isEmpty || self.job.fields.keys.contains(where: { $0.hasPrefix(prefix) })
-            else { return job.fields[path] = .left(Self.unknown) }
-            for (name, member) in value.object ?? [:] { visit(member, prefix + name) }
+            guard entered.contains(path), value.scalar == nil else {
+                return job.fields[path] = other
+            }
+            for (name, member) in value.object ?? [:] { visit(member, "\(path).\(name)") }
             for (index, item) in (value.array ?? []).enumerated() {
-                visit(item, "\(prefix)\(index)")
+                visit(item, "\(path).\(index)")
             }
         }
-        visit(source, "")
+        for (name, member) in source.object ?? [:] { visit(member, name) }
+        job.dropSchedulesNeverDue()
         return job
     }
 }
@@ -132,7 +171,8 @@ extension Value {
     /// A text, number or switch as text: forms and exports do not agree on which it is.
     package var scalar: String? { string ?? integer.map(String.init) ?? bool.map(String.init) }
 
-    var isOn: Bool { ["1", "true", "yes", "on"].contains(scalar?.lowercased()) }
+    var isOn: Bool { ["1", "true", "t", "yes", "y", "on"].contains(scalar?.lowercased()) }
+    var isOff: Bool { ["0", "false", "f", "no", "n", "off"].contains(scalar?.lowercased()) }
 
     func whole(in range: ClosedRange<Int>) throws(Untranslatable) -> Int {
         guard let number = scalar.flatMap({ Int($0) }), range.contains(number) else {
@@ -148,7 +188,13 @@ extension Value {
         return .string(String(decoding: bytes, as: UTF8.self))
     }
 
-    func setting(_ path: ArraySlice<Substring>, to value: Value) -> Value {
+    /// With its own members' names in small letters, as Go reads JSON into a struct.
+    package var withLowercaseNames: Value {
+        guard let members = object?.sorted(by: { $0.key < $1.key }) else { return self }
+        return .object(Dictionary(members.map { ($0.key.lowercased(), $0.value) }) { $1 })
+    }
+
+    package func setting(_ path: ArraySlice<Substring>, to value: Value) -> Value {
         guard let name = path.first.map(String.init) else { return value }
         return with([name: (self[name] ?? [:]).setting(path.dropFirst(), to: value)])
     }

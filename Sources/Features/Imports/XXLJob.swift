@@ -9,7 +9,7 @@ package enum XXLJob {
     /// The fields of a spec that a form of the web API decides.
     package static let specFields: Set = [
         "description", "owner", "schedule", "executor", "overlap", "misfire", "retries", "timeout",
-        "shards",
+        "shards", SpecPath.cooldown,
     ]
     /// A label of this beginning keeps the number of an imported job's group, for scripts.
     package static let groupLabel = "xxl-job-group="
@@ -23,17 +23,30 @@ package enum XXLJob {
         "SERIAL_EXECUTION": "queue", "DISCARD_LATER": "forbid", "COVER_EARLY": "replace",
     ]
 
+    /// Its jobs and groups; as in the table, a job is stopped unless its row says otherwise.
+    static func rows(ofDump text: String) throws(Untranslatable) -> [Value] {
+        try SQLDump(text, tables: ["xxl_job_info", "xxl_job_group"]).rows.map { row in
+            row.text("trigger_status").isEmpty ? row.with(["trigger_status": 0]) : row
+        }
+    }
+
     /// The jobs among `rows`; rows of groups, and `apps` by group or `*`, name their apps.
     static func translate(_ rows: [Value], apps: [String: String]) -> [ImportedJob] {
         let rows = rows.map(camelCased)
-        let groups = rows.filter { $0["jobGroup"] == nil && $0["executorHandler"] == nil }
-            .compactMap { row in app(in: row).map { (row.text(at: "id") ?? "", $0) } }
-        let apps = Dictionary(groups) { $1 }.merging(apps) { $1 }
+        let others = rows.filter { $0["jobGroup"] == nil && $0["executorHandler"] == nil }
+        let groups = Dictionary(others.map { ($0.text(at: "id") ?? "", $0) }) { $1 }
+        let apps = groups.compactMapValues(app(in:)).merging(apps) { $1 }
         let sources = rows.filter { $0["jobGroup"] != nil || $0["executorHandler"] != nil }
         var jobs = sources.map { row in
             let group = row.text(at: "jobGroup") ?? ""
             var job = translate(row, app: apps[group] ?? app(in: row) ?? apps["*"])
             job.spec = job.spec.with(["labels": [.string(groupLabel + group)]])
+            if groups[group]?["addressType"]?.isOn == true {
+                job.fields["jobGroup"] = .changed(
+                    .executors,
+                    "its executors were entered by hand; send them to /jobgroup/save"
+                )
+            }
             return job
         }
         for (parent, row) in sources.enumerated() {
@@ -44,35 +57,41 @@ package enum XXLJob {
                     jobs[child].spec["after"] == nil,
                     jobs[child].isPaused || jobs[child].spec["schedule"] == nil
                 else { return true }
-                jobs[child].follow(.string(jobs[parent].name), ignoring: "scheduleConf")
+                jobs[child].follow(.string(jobs[parent].name))
                 return false
             }
             guard !ids.isEmpty else { continue }
             jobs[parent].fields["childJobId"] =
                 left.isEmpty
                 ? .taken("after, of the child")
-                : .left("\(left.joined(separator: ", ")): missing, or started in other ways too")
+                : .changed(
+                    .chain,
+                    "it does not start \(left.joined(separator: ", ")): "
+                        + "missing, or started in other ways too"
+                )
         }
         return jobs
     }
 
     /// One job without its children.
     package static func translate(_ source: Value, app: String?) -> ImportedJob {
-        let (id, handler) = (source.text(at: "id") ?? "", source.text("executorHandler"))
-        let name = [ImportedJob.name(like: handler.lowercased()), id].filter { !$0.isEmpty }
+        let id = source.text(at: "id") ?? ""
+        let handler = source.text("executorHandler")
+        let name = [ForeignName.like(handler.lowercased()), id].filter { !$0.isEmpty }
         var it = Translation(source, title: "\(id) \(handler)", name: name.joined(separator: "-"))
         it.take("id", as: "executor.id") { id throws(Untranslatable) in
             .of(try id.whole(in: 1...Int(Int32.max)))
         }
         let group = source.text(at: "jobGroup") ?? ""
-        it.set("executor.app", .string(app ?? "group-\(group)"))
+        it.set("executor.app", .string(app.map(ForeignName.app) ?? "group-\(group)"))
         for path in ["jobGroup", "appname", "appName"] { it.credit(path, to: "executor.app") }
-        if app == nil { it.leave(["jobGroup"], "its app is unknown; write --app \(group)=APPNAME") }
+        if app == nil {
+            it.change("jobGroup", .executors, "its app is unknown; write --app \(group)=APPNAME")
+        }
         it.take("jobDesc", as: "description")
         it.take("author", as: "owner")
         it.take("executorHandler", as: "executor.handler")
         it.take("executorParam", as: "executor.param")
-        readSchedule(&it)
         it.pause(if: it["triggerStatus"]?.scalar == "0", by: "triggerStatus")
         it.set("misfire", "skip")
         it.take(
@@ -82,6 +101,7 @@ package enum XXLJob {
         )
         it.set("overlap", "queue")
         it.take("executorBlockStrategy", as: "overlap", from: overlaps)
+        readSchedule(&it)
         if it["executorRouteStrategy"] == "SHARDING_BROADCAST" {
             it.take("executorRouteStrategy", as: "shards") { _ in "executors" }
         } else {
@@ -101,7 +121,7 @@ package enum XXLJob {
             ["addTime", "updateTime", "triggerLastTime", "triggerNextTime"],
             Translation.state
         )
-        return it.finished()
+        return it.finished(other: .left("XXL-JOB 3.4 has no such field"))
     }
 
     private static func readSchedule(_ it: inout Translation) {
@@ -118,19 +138,28 @@ package enum XXLJob {
             it.take(path, as: "schedule") { rate throws(Untranslatable) in
                 .string("@every \(try rate.whole(in: 1...366 * 86_400))s")
             }
+        case "FIX_DELAY":
+            it.take(seconds: path, as: SpecPath.cooldown)
+            it.set(fixedDelay: it.job.spec.text(SpecPath.cooldown))
         case let other:
-            it.refuse("scheduleType", "this is \(other.quoted); write NONE, CRON or FIX_RATE")
+            it.refuse(
+                "scheduleType",
+                "this is \(other.quoted); write NONE, CRON, FIX_RATE or FIX_DELAY"
+            )
         }
     }
 
     /// Quartz counts weekdays from Sunday as 1; their names mean the same here and there.
     static func schedule(ofQuartz text: String) throws(Untranslatable) -> String {
-        var fields = text.split(separator: " ").map(String.init)
+        var fields = text.split(whereSeparator: \.isWhitespace).map {
+            ($0.first == "/" ? "*" : "") + String($0)
+        }
         guard (6...7).contains(fields.count) else {
             throw Untranslatable(.string(text), write: "six or seven fields, seconds first")
         }
         let names = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"]
-        var (days, former) = ("", Character(","))
+        var days = ""
+        var former = Character(",")
         for character in fields[5].uppercased() == "L" ? "7" : fields[5] {
             if let day = character.wholeNumberValue, former == "," || former == "-" {
                 guard (1...7).contains(day) else {
@@ -153,7 +182,9 @@ package enum XXLJob {
 
     /// A job with an executor task, as the admin lists it; `spec` as the list writes it.
     package static func document(_ spec: Value, id: Int, group: Int, isPaused: Bool) -> Value {
-        let (task, schedule) = (spec["executor"] ?? [:], spec.text("schedule"))
+        let task = spec["executor"] ?? [:]
+        let schedule = spec.text("schedule")
+        let pace: Value = spec[SpecPath.cooldown] == nil ? "FIX_RATE" : "FIX_DELAY"
         let rate =
             schedule.hasPrefix("@every ") ? DurationText.parse(String(schedule.dropFirst(7))) : nil
         let routes = [
@@ -162,7 +193,7 @@ package enum XXLJob {
         return [
             "id": .of(id), "jobGroup": .of(group), "jobDesc": .string(spec.text("description")),
             "author": .string(spec.text("owner")), "alarmEmail": "",
-            "scheduleType": schedule.isEmpty ? "NONE" : rate == nil ? "CRON" : "FIX_RATE",
+            "scheduleType": schedule.isEmpty ? "NONE" : rate == nil ? "CRON" : pace,
             "scheduleConf": .string(rate.map { "\($0.components.seconds)" } ?? schedule),
             "misfireStrategy": spec["misfire"] == "skip" ? "DO_NOTHING" : "FIRE_ONCE_NOW",
             "executorRouteStrategy": .string(
@@ -187,7 +218,7 @@ package enum XXLJob {
     private static func camelCased(_ row: Value) -> Value {
         let columns = (row.object ?? [:]).sorted { ($0.key.count, $0.key) < ($1.key.count, $1.key) }
         let members = columns.map { name, value in
-            let words = name.split(separator: "_")
+            let words = (name == name.uppercased() ? name.lowercased() : name).split(separator: "_")
             let rest = words.dropFirst().map { $0.prefix(1).uppercased() + $0.dropFirst() }
             let field = String(words.first ?? "") + rest.joined()
             return (field == "childJobid" ? "childJobId" : field, value)
@@ -198,11 +229,9 @@ package enum XXLJob {
 
 extension ImportedJob {
     /// Makes it a job that only `parent` starts; a pause had only switched its schedule off.
-    mutating func follow(_ parent: Value, ignoring path: String) {
-        if spec["schedule"] != nil {
-            fields[path] = .left("it was off; another job starts this one")
-        }
-        spec = .object((spec.object ?? [:]).filter { $0.key != "schedule" }).with(["after": parent])
+    mutating func follow(_ parent: Value) {
+        dropSchedule(because: "it was off; another job starts this one")
+        spec = spec.with(["after": parent])
         isPaused = false
     }
 }

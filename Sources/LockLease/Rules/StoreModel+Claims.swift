@@ -171,6 +171,8 @@ extension StoreModel {
         let node = if case .part(let owner?) = cause { owner } else { claim.node }
         let fence = job.takeFence()
         jobs[uid]?.cursor = job
+        // The run of a ping stands for work that is over, and is to last as long as that did.
+        let length = step?.inputs[PingTask.lengthInput].flatMap(DurationText.parse) ?? .zero
         var record = RunRecord(
             id: id,
             key: key,
@@ -181,7 +183,7 @@ extension StoreModel {
             node: node,
             session: claim.session,
             state: .open,
-            claimedAt: claim.now
+            claimedAt: claim.now.advanced(by: .zero - length)
         )
         if let step { record.values = step.values(for: key) }
         runs[id] = StoredRun(record: record, lineage: lineage)

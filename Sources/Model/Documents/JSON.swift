@@ -33,6 +33,13 @@ package enum JSON {
         return try reader.document(as: place)
     }
 
+    /// Reads as Go and JavaScript do: a whole number beyond 64 bits is rounded, not refused.
+    package static func parse(rounding bytes: [UInt8]) throws(DocumentError) -> Value {
+        var reader = JSONReader(bytes)
+        reader.roundsNumbers = true
+        return try reader.document()
+    }
+
     /// Reads what another's program has sent, to pick values from it; `nil` if it is no JSON.
     ///
     /// Numbers become the texts that they are written as, and half a character U+FFFD.

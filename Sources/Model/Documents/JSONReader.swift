@@ -7,6 +7,7 @@ struct JSONReader {
     private let bytes: [UInt8]
     /// Whether every number is read as its text, and half a character as U+FFFD.
     var isLenient = false
+    var roundsNumbers = false
     private let texts: TextFields
     private var position = 0
     private var depth = 0
@@ -131,10 +132,8 @@ struct JSONReader {
         guard !hasLeadingZero else { throw failure(.leadingZero(text), at: start) }
         if place.isText || isLenient { return .string(text) }
         if isWhole {
-            guard let number = Int64(text) else {
-                throw failure(.numberOutOfRange(text), at: start)
-            }
-            return .integer(number)
+            if let number = Int64(text) { return .integer(number) }
+            guard roundsNumbers else { throw failure(.numberOutOfRange(text), at: start) }
         }
         guard let number = Double(text), number.isFinite else {
             throw failure(.numberOutOfRange(text), at: start)

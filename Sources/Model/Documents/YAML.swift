@@ -25,6 +25,19 @@ package enum YAML {
         return try reader.documents()
     }
 
+    /// Reads what was written for other programs, as Kubernetes does.
+    ///
+    /// Aliases and `<<` are followed, and of equal keys the last counts. The limits are those of
+    /// ``parse(_:limit:texts:)``, and hold for what the aliases come to.
+    package static func parse(foreign bytes: [UInt8], limit: Int) throws(DocumentError) -> [Value] {
+        guard bytes.count <= limit else {
+            throw DocumentError(.tooLarge(bytes: bytes.count, limit: limit))
+        }
+        var reader = YAMLReader(withoutMarks(bytes))
+        reader.aliasLimit = limit
+        return try reader.documents()
+    }
+
     /// The text without the byte order marks that may stand where a document begins.
     ///
     /// libyaml takes one for text wherever it is not the first thing of all, as in files that were

@@ -8,6 +8,12 @@ struct YAMLReader: ~Copyable {
     private var events: YAMLEvents
     private var depth = 0
     private var count = 0
+    /// To how many bytes of text a foreign document may come; `nil`: it is ours, and has no alias.
+    var aliasLimit: Int?
+    private var textBytes = 0
+    private var deepest = 0
+    /// With what each use of one adds to the document.
+    private var anchors: [String: (value: Value, count: Int, textBytes: Int, height: Int)] = [:]
 
     init(_ bytes: [UInt8], texts: TextFields = .none) {
         self.bytes = bytes
@@ -22,6 +28,7 @@ struct YAMLReader: ~Copyable {
             switch event.kind {
             case .streamEnd: return documents
             case .documentStart:
+                anchors = [:]
                 let root = try next()
                 if case .scalar("", isPlain: true) = root.kind, root.anchor == nil {
                     continue
@@ -38,12 +45,50 @@ struct YAMLReader: ~Copyable {
         guard let event = events.next() else {
             throw YAMLAdvice(bytes).error(for: events.fault)
         }
-        if let anchor = event.anchor { throw failure(.alias("&" + anchor), at: event) }
+        if case .scalar(let text, _) = event.kind { textBytes += text.utf8.count }
+        if let anchor = event.anchor, aliasLimit == nil {
+            throw failure(.alias("&" + anchor), at: event)
+        }
         if let tag = event.tag { throw failure(.tag(short(tag)), at: event) }
         return event
     }
 
     private mutating func value(
+        _ event: YAMLEvent,
+        _ place: TextFields.Place
+    ) throws(DocumentError) -> Value {
+        guard let anchor = event.anchor else { return try unanchored(event, place) }
+        let before = (count: count, textBytes: textBytes, deepest: exchange(&deepest, with: depth))
+        let value = try unanchored(event, place)
+        let size = value.string?.utf8.count ?? textBytes - before.textBytes
+        anchors[anchor] = (value, count - before.count, size, deepest - depth)
+        deepest = max(deepest, before.deepest)
+        return value
+    }
+
+    private mutating func alias(_ name: String, at event: YAMLEvent) throws(DocumentError) -> Value
+    {
+        guard let aliasLimit else { throw failure(.alias("*" + name), at: event) }
+        guard let anchor = anchors[name] else {
+            let advice = "write the anchor first, or put the value in quotes"
+            throw failure(.syntax("this alias has no anchor before it", advice: advice), at: event)
+        }
+        count += anchor.count
+        textBytes += anchor.textBytes
+        deepest = max(deepest, depth + anchor.height)
+        guard count <= DocumentLimits.values else {
+            throw failure(.tooManyValues(limit: DocumentLimits.values), at: event)
+        }
+        guard textBytes <= aliasLimit else {
+            throw failure(.tooLarge(bytes: textBytes, limit: aliasLimit), at: event)
+        }
+        guard deepest <= DocumentLimits.depth else {
+            throw failure(.tooDeep(limit: DocumentLimits.depth), at: event)
+        }
+        return anchor.value
+    }
+
+    private mutating func unanchored(
         _ event: YAMLEvent,
         _ place: TextFields.Place
     ) throws(DocumentError) -> Value {
@@ -58,7 +103,7 @@ struct YAMLReader: ~Copyable {
             return try plain(text, at: event)
         case .sequenceStart: return try sequence(event, place)
         case .mappingStart: return try mapping(event, place)
-        case .alias(let name): throw failure(.alias("*" + name), at: event)
+        case .alias(let name): return try alias(name, at: event)
         case .documentStart, .documentEnd, .streamEnd, .sequenceEnd, .mappingEnd:
             preconditionFailure("libyaml sent \(event.kind) for a value")
         }
@@ -66,6 +111,7 @@ struct YAMLReader: ~Copyable {
 
     private mutating func enter(_ event: YAMLEvent) throws(DocumentError) {
         depth += 1
+        deepest = max(deepest, depth)
         guard depth <= DocumentLimits.depth else {
             throw failure(.tooDeep(limit: DocumentLimits.depth), at: event)
         }
@@ -96,16 +142,23 @@ struct YAMLReader: ~Copyable {
         while true {
             let event = try next()
             if case .mappingEnd = event.kind { return .object(fields) }
-            guard case .scalar(let key, _) = event.kind else {
+            guard case .scalar(let key, let isPlain) = event.kind else {
                 if case .alias(let name) = event.kind {
                     throw failure(.alias("*" + name), at: event)
                 }
                 throw failure(.keyIsNoText, at: event)
             }
-            if let first = lines.updateValue(event.line, forKey: key) {
+            if let first = lines.updateValue(event.line, forKey: key), aliasLimit == nil {
                 throw failure(.duplicateKey(key, firstLine: first), at: event)
             }
-            fields[key] = try value(try next(), texts.place(of: key, in: place))
+            let member = try value(try next(), texts.place(of: key, in: place))
+            if key == "<<", isPlain, aliasLimit != nil {
+                for merged in member.array ?? [member] {
+                    fields.merge(merged.object ?? [:]) { own, _ in own }
+                }
+            } else {
+                fields[key] = member
+            }
         }
     }
 

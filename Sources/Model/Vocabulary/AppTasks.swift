@@ -51,6 +51,9 @@ package struct PingTask: Hashable, Sendable {
     /// Inputs of a run: why it has failed, and what the ping has said.
     package static let failureInput = "ping.failure"
     package static let textInput = "ping.text"
+    /// The exit code that it has told, and how long ago it had told of its start.
+    package static let exitInput = "ping.exit"
+    package static let lengthInput = "ping.length"
 
     package var period = Duration.seconds(86_400)
     /// Cron text in the job's time zone, in place of the period.

@@ -3,9 +3,9 @@
 /// A regular expression that is looked for in bytes.
 ///
 /// The usual signs: `.` (any byte but a newline), `[a-z]`, `[^…]`, `\d \w \s` and their
-/// opposites, `* + ?`, `{2,5}`, `|`, groups, `^` and `$` for the text's ends, and `(?i)` in front
-/// for letters of either case. There are no references back: looking takes time in proportion to
-/// the bytes times the expression's length (at most 1,000 steps), whatever the two are.
+/// opposites, `* + ?`, `{2,5}`, `|`, groups, `\b`, `^` and `$` for the text's ends, and `(?i)` in
+/// front for letters of either case. There are no references back: looking takes time in
+/// proportion to the bytes times the expression's length (at most 1,000 steps).
 ///
 /// - SeeAlso: Thompson, Regular Expression Search Algorithm, CACM 11 (1968).
 package struct BytePattern: Equatable, Sendable {
@@ -16,6 +16,7 @@ package struct BytePattern: Equatable, Sendable {
         case bytes(ByteSet)
         case atStart
         case atEnd
+        case atBoundary
         case jump(Int)
         case either(Int, Int)
     }
@@ -26,10 +27,13 @@ package struct BytePattern: Equatable, Sendable {
     }
 
     private let steps: [Step]
+    /// Whether it has `\b` or a lazy repetition, which release 0.2.0 cannot read.
+    package let hasLaterSigns: Bool
 
     package init(_ text: String) throws(Flaw) {
         var reader = BytePatternReader(text)
         steps = try reader.steps()
+        hasLaterSigns = reader.hasLaterSigns
     }
 
     /// Whether it is found anywhere in `bytes`.
@@ -38,29 +42,39 @@ package struct BytePattern: Equatable, Sendable {
     package func isFound(in bytes: some Collection<UInt8>) -> Bool {
         var present = Threads(count: steps.count)
         var next = Threads(count: steps.count)
-        let count = bytes.count
-        for (offset, byte) in bytes.enumerated() {
-            if add(0, to: &present, at: offset, of: count) { return true }
+        var rest = bytes.makeIterator()
+        var gap: Gap = (nil, rest.next())
+        while let byte = gap.after {
+            if add(0, to: &present, in: gap) { return true }
+            gap = (byte, rest.next())
             next.removeAll()
             for place in present.places {
                 guard case .bytes(let set) = steps[place], set.contains(byte) else { continue }
-                if add(place + 1, to: &next, at: offset + 1, of: count) { return true }
+                if add(place + 1, to: &next, in: gap) { return true }
             }
             swap(&present, &next)
         }
-        return add(0, to: &present, at: count, of: count)
+        return add(0, to: &present, in: gap)
     }
 
+    /// The bytes on both sides of a place in the text.
+    private typealias Gap = (before: UInt8?, after: UInt8?)
+
     /// Adds a thread at `start` and at wherever that leads without a byte; `true` at the end.
-    private func add(_ start: Int, to threads: inout Threads, at offset: Int, of end: Int) -> Bool {
+    private func add(_ start: Int, to threads: inout Threads, in gap: Gap) -> Bool {
         var waiting = [start]
         while let place = waiting.popLast() {
             guard threads.insert(place) else { continue }
             switch steps[place] {
             case .match: return true
             case .bytes: break
-            case .atStart: if offset == 0 { waiting.append(place + 1) }
-            case .atEnd: if offset == end { waiting.append(place + 1) }
+            case .atStart: if gap.before == nil { waiting.append(place + 1) }
+            case .atEnd: if gap.after == nil { waiting.append(place + 1) }
+            case .atBoundary:
+                let word = ByteSet.wordBytes
+                if word.contains(gap.before ?? 0) != word.contains(gap.after ?? 0) {
+                    waiting.append(place + 1)
+                }
             case .jump(let other): waiting.append(other)
             case .either(let one, let other): waiting += [other, one]
             }
@@ -128,4 +142,13 @@ struct ByteSet: Equatable, Sendable {
         set.insert(0x5F)
         return set
     }()
+}
+
+extension JobSpec {
+    /// Whether any of its patterns has ``BytePattern/hasLaterSigns``.
+    package var hasLaterPatterns: Bool {
+        var patterns = flow.parameters.values.map(\.pattern)
+        if case .http(let request) = task { patterns.append(request.expectedBody) }
+        return patterns.contains { $0.flatMap { try? BytePattern($0) }?.hasLaterSigns == true }
+    }
 }

@@ -9,6 +9,7 @@ struct BytePatternReader {
         case bytes(ByteSet)
         case atStart
         case atEnd
+        case atBoundary
         case sequence([Tree])
         case either([Tree])
         case repeated(Tree, least: Int, most: Int?)
@@ -18,6 +19,7 @@ struct BytePatternReader {
     private let bytes: [UInt8]
     private var place = 0
     private var ignoresCase = false
+    private(set) var hasLaterSigns = false
 
     init(_ text: String) {
         bytes = Array(text.utf8)
@@ -85,7 +87,10 @@ struct BytePatternReader {
         case ".": return .bytes(ByteSet([0x0A]).inverted)
         case "^": return .atStart
         case "$": return .atEnd
-        case "\\": return .bytes(cased(try escaped()))
+        case "\\":
+            guard accept("b") else { return .bytes(cased(try escaped())) }
+            hasLaterSigns = true
+            return .atBoundary
         case "*", "+", "?", "{":
             place -= 1
             throw flaw("nothing to repeat here; write a \\ before the sign")
@@ -108,6 +113,8 @@ struct BytePatternReader {
         } else {
             return atom
         }
+        // Lazy or greedy, it is found in the same texts.
+        if accept("?") { hasLaterSigns = true }
         guard let next, "*+?{".utf8.contains(next) else { return tree }
         throw flaw("this is repeated already; put it in a group to repeat it again")
     }
@@ -199,6 +206,7 @@ struct BytePatternReader {
         case .bytes(let set): steps.append(.bytes(set))
         case .atStart: steps.append(.atStart)
         case .atEnd: steps.append(.atEnd)
+        case .atBoundary: steps.append(.atBoundary)
         case .sequence(let all):
             for part in all { try emit(part, into: &steps) }
         case .either(let all): try emit(all[...], into: &steps)

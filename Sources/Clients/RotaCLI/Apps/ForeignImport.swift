@@ -10,103 +10,119 @@ internal import Vocabulary
 
 /// The commands `job import KIND`, but for crontabs.
 enum ForeignImport {
+    static let acceptOption = Option.repeated(
+        "accept",
+        "CHANGE",
+        "Pause no job for changes of this kind",
+        from: .choices(Difference.allCases.map(\.rawValue) + ["all"])
+    )
+
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
         let isPlan = session.invocation.flag("plan")
-        var jobs = try read(session)
-        if !isPlan { try await spareKnownJobs(&jobs, session) }
-        let pausedCount = jobs.count { $0.refusal == nil && $0.lostImage != nil }
-        let manifests = jobs.filter { $0.refusal == nil }.map(\.manifest)
-        let (refused, format) = (jobs.count - manifests.count, session.settings.format)
+        var plan = try read(session)
+        if !isPlan { try await consultCluster(about: &plan.jobs, session) }
+        let manifests = plan.jobs.filter { $0.refusal == nil }.map(\.manifest)
+        let format = session.settings.format
+        let report = ImportReport(plan: plan, isPlan: isPlan, paint: session.settings.paint)
         if format.isForPeople, isPlan || session.settings.verbosity != .quiet {
-            session.print(jobs.map { text(of: $0, session.settings.paint) }.joined())
-            let paused = pausedCount == 0 ? "" : " (\(pausedCount) paused without an image)"
-            session.print(
-                "\(manifests.count.counted("job")) to import\(paused), \(refused) refused.\n"
-            )
+            session.print(report.text(withTaken: true))
         } else {
             // Programs get manifests that they can apply; nobody may miss what these lack.
-            let losses = jobs.map { text(of: $0, session.settings.paint, withTaken: false) }
-            session.world.terminal.write(Array(losses.joined().utf8), to: .errors)
+            session.world.terminal.write(Array(report.text(withTaken: false).utf8), to: .errors)
         }
         var code = ExitCode.done
         if isPlan {
-            let hint = "See the manifests: add -o yaml. Import them: the same without --plan.\n"
-            session.print(format.text(ofAll: manifests, as: OutputFormat.title) ?? hint)
+            session.print(format.text(ofAll: manifests, as: OutputFormat.title) ?? "")
         } else if !manifests.isEmpty {
             code = try await ManifestCommands.apply(manifests, session)
         }
-        if pausedCount > 0, code == .done { tellOfPauses(pausedCount, session) }
-        return refused > 0 ? .failed : code
+        return manifests.count < plan.jobs.count ? .failed : code
     }
 
-    /// Leaves out the pause of each job that is there already with the same task on the same nodes.
+    /// Refuses the jobs that the cluster would, as for a quota, lest they keep the others out.
     ///
-    /// Such a job is still paused, or somebody has resumed it, and either is to stay so.
-    private static func spareKnownJobs(
-        _ jobs: inout [ImportedJob],
+    /// Also leaves out the pause of each job that is there already with the same task on the same
+    /// nodes. Such a job is still paused, or somebody has resumed it, and either is to stay so.
+    private static func consultCluster(
+        about jobs: inout [ImportedJob],
         _ session: Session
     ) async throws(Failure) {
         var spared = jobs
-        let places = jobs.indices.filter { jobs[$0].refusal == nil && jobs[$0].lostImage != nil }
-        guard !places.isEmpty else { return }
-        for place in places { spared[place].acceptLossOfImage() }
-        let items = spared.filter { $0.refusal == nil }.map(\.manifest)
-        let plan = try await ManifestCommands.dryRun(items, session)
-        let known = Set(plan.results.filter(\.keepsTask).map(\.name))
-        for place in places where known.contains(jobs[place].name) { jobs[place] = spared[place] }
-    }
-
-    private static func tellOfPauses(_ count: Int, _ session: Session) {
-        let line =
-            "\(count.counted("job")) \(count == 1 ? "loses its" : "lose their") image and "
-            + "\(count == 1 ? "is" : "are") paused. Read the command, then: rota job resume JOB"
-            + (session.invocation.flag("plan") ? "; or add --without-image." : "")
-        guard session.settings.format.isForPeople, session.invocation.flag("plan") else {
-            return session.note(line)
+        for place in spared.indices { spared[place].accepted = Set(Difference.allCases) }
+        var taken: [Value] = []
+        var known: Set<String> = []
+        var batches = [jobs.parentsFirst.filter { jobs[$0].refusal == nil }[...]]
+        if let refusal = ApplySize.refusal(of: batches[0].map { jobs[$0].manifest }) {
+            throw refusal
         }
-        session.print(line + "\n")
+        while let batch = batches.popLast(), let first = batch.first {
+            let items = taken + batch.map { spared[$0].manifest }
+            do throws(Failure) {
+                let plan = try await ManifestCommands.dryRun(items, session)
+                known = Set(plan.results.filter(\.keepsTask).map(\.name))
+                taken = items
+            } catch {
+                guard error.isAboutManifests else { throw error }
+                if batch.count > 1 {
+                    batches += [batch.dropFirst(batch.count / 2), batch.prefix(batch.count / 2)]
+                } else {
+                    jobs[first].fields["cluster"] = .refused(
+                        error.faults.first?.detail ?? error.what
+                    )
+                }
+            }
+        }
+        for place in jobs.indices where known.contains(jobs[place].name) {
+            jobs[place] = spared[place]
+        }
     }
 
-    private static func read(_ session: Session) throws(Failure) -> [ImportedJob] {
-        let (path, files) = (session.invocation.argument("FILE") ?? "-", session.world.files)
+    private static func read(_ session: Session) throws(Failure) -> ImportKind.Plan {
+        let path = session.invocation.argument("FILE") ?? "-"
+        let shown = path == "-" ? "standard input" : path.plain
+        let disk = session.world.files
         let kind = ImportKind(rawValue: session.invocation.path[2]) ?? .systemd
         let wishes = try wishes(kind, session)
-        var paths = [path]
-        if kind == .systemd, files.isFolder(path) {
-            paths = (files.names(in: path) ?? []).filter { $0.hasSuffix(".timer") }.sorted().map {
-                path + "/" + $0
-            }
+        var files = UnitFiles()
+        if path != "-" {
+            files.text = { try? SavedText.read(disk.read($0)) }
+            files.names = { disk.names(in: $0) ?? (disk.isFolder($0) ? nil : []) }
         }
-        var jobs: [ImportedJob] = []
-        for path in paths {
-            let name = String(path.split(separator: "/").last ?? "")
-            let bytes = try session.world.input(path)
-            do {
-                jobs += try kind.jobs(
-                    in: SavedText.read(bytes),
-                    named: name,
-                    wishes,
-                    zones: session.zones
-                ) { other in
-                    path == "-" || other.contains("/")
-                        ? nil : try? SavedText.read(files.read(path.dropLast(name.count) + other))
-                }
-            } catch {
-                throw Failure(
-                    .failed,
-                    "\(path.plain) cannot be read",
-                    why: ((error as? Problem)?.detail ?? "\(error)").plain
-                )
-            }
+        // An instance has no file of its own.
+        let isInstance =
+            path.hasSuffix(".timer") && path.split(separator: "/").last?.contains("@") == true
+        let isInPlace = kind == .systemd && (disk.isFolder(path) || isInstance)
+        let bytes = isInPlace ? nil : try session.world.input(path)
+        let plan: ImportKind.Plan
+        do {
+            let text = try bytes.map { try SavedText.read($0) }
+            plan = try kind.plan(
+                of: text,
+                at: whole(path),
+                among: files,
+                wishes,
+                zones: session.zones
+            )
+        } catch {
+            let why = (error as? Problem)?.detail ?? "\(error)"
+            throw Failure(.failed, "\(shown) cannot be read", why: why.plain)
         }
-        guard !jobs.isEmpty else {
+        guard !plan.jobs.isEmpty else {
             throw Failure(
                 .failed,
-                "\(path == "-" ? "standard input" : path.plain) has no job of \(kind.rawValue)",
+                "\(shown) has no job of \(kind.rawValue)",
+                why: ImportReport.sentence(passingOver: plan.passedOver),
                 next: "rota help job import \(kind.rawValue)"
             )
         }
-        return jobs
+        return plan
+    }
+
+    /// Whether a folder is one of systemd's shows only in its whole path; links of units stay.
+    private static func whole(_ path: String) -> String {
+        let name = path.hasSuffix(".timer") ? path.split(separator: "/").last ?? "" : ""
+        let folder = String(path.dropLast(name.count))
+        return FileStore.realPath(folder.isEmpty ? "." : folder).map { "\($0)/\(name)" } ?? path
     }
 
     private static func wishes(
@@ -115,7 +131,8 @@ enum ForeignImport {
     ) throws(Failure) -> ImportKind.Wishes {
         let given = session.invocation
         var wishes = ImportKind.Wishes()
-        (wishes.prefix, wishes.zone) = (given.text("prefix") ?? "", given.text("tz"))
+        wishes.prefix = given.text("prefix") ?? ""
+        wishes.zone = given.text("tz")
         if let zone = wishes.zone, session.zones.offset(at: .epoch, in: zone) == nil {
             throw .usage("there is no time zone \(zone.quoted). Write one like Asia/Shanghai")
         }
@@ -127,7 +144,12 @@ enum ForeignImport {
                 "Times are taken in \(wishes.zone ?? "UTC") by default; --tz says otherwise."
             )
         }
-        wishes.runsWithoutImage = given.flag("without-image")
+        for word in given.texts(acceptOption.name) {
+            wishes.accepted.formUnion(
+                Difference.allCases.filter { [$0.rawValue, "all"].contains(word) }
+            )
+        }
+        if given.flag("without-image") { wishes.accepted.insert(.image) }
         wishes.selector = try SpecDocument.selector(given)
         for text in given.texts("app") {
             let parts = text.split(separator: "=", maxSplits: 1).map(String.init)
@@ -138,35 +160,14 @@ enum ForeignImport {
         }
         return wishes
     }
+}
 
-    /// The job, and below it a line for each field: taken first, then losses, then refusals.
-    private static func text(of job: ImportedJob, _ paint: Paint, withTaken: Bool = true) -> String
-    {
-        let lines = job.fields.compactMap { path, fate -> (Int, String, String)? in
-            switch fate {
-            case .taken(let target): withTaken ? (0, path.plain, "→ \(target)") : nil
-            case .left(let why):
-                (1, path.plain, paint.apply(.warning, "left out:") + " \(why.plain)")
-            case .pausing(let why):
-                job.refusal == nil
-                    ? (2, path.plain, paint.apply(.bad, "left out, so paused:") + " \(why.plain)")
-                    : (1, path.plain, paint.apply(.warning, "left out:") + " \(why.plain)")
-            case .refused(let why): (3, path.plain, paint.apply(.bad, "refused:") + " \(why.plain)")
-            }
-        }.sorted(by: <)
-        guard !lines.isEmpty else { return "" }
-        let width = min(32, lines.map(\.1.count).max() ?? 0)
-        let schedule = job.spec.texts("schedule").joined(separator: " | ")
-        let head =
-            job.refusal != nil
-            ? paint.apply(.bad, "✕") + " \(job.title.plain)"
-            : paint.apply(.good, "+") + " job/\(job.name)  \(schedule.plain)"
-                + (job.pauseReason == nil ? "" : "  (paused)")
-        return head + "\n"
-            + lines.map { _, path, words in
-                "    " + path + String(repeating: " ", count: max(0, width - path.count))
-                    + "  \(words)\n"
-            }.joined()
+extension Failure {
+    /// Whether fewer manifests may be taken, where these were not.
+    fileprivate var isAboutManifests: Bool {
+        newTenant == nil
+            && (!faults.isEmpty || [400, 404, 409, 422].contains(answer?.count("status"))
+                || answer?.text("type").hasSuffix(Problem.Kind.quota.rawValue) == true)
     }
 }
 

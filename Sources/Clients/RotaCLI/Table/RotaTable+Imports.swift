@@ -33,8 +33,8 @@ extension RotaTable {
         importing(
             "xxl-job",
             "the jobs of XXL-JOB",
-            "What /jobinfo/pageList and /jobgroup/pageList answer",
-            "cat groups.json jobs.json",
+            "An SQL dump, or what the two pageList routes answer",
+            "mysqldump xxl_job",
             more: [
                 .repeated(
                     "app",
@@ -48,7 +48,7 @@ extension RotaTable {
 
     private static let withoutImage = Option.flag(
         "without-image",
-        "Do not pause the jobs that lose their image"
+        "The same as --accept image"
     )
 
     private static func importing(
@@ -61,13 +61,15 @@ extension RotaTable {
         Command(
             "job import \(kind)",
             "Take over \(what)",
-            details: "Says of each field where it goes, or why it is left out. If it cannot "
+            details: "Says of each field where it goes, that it has no effect, or how it changes "
+                + "the job. A changed job arrives paused. If it cannot "
                 + "import a job, it imports the others and exits with 1.",
             arguments: [Argument("FILE", file, count: .optional, from: .files)],
             options: [
                 .flag("plan", "Only show what would be imported; asks no cluster"),
                 .text("tz", "ZONE", "The zone of schedules that name none"),
                 .text("prefix", "TEXT", "Begin all names with this, as in old/"), onNode, onTag,
+                ForeignImport.acceptOption,
             ] + more + [confirmed],
             examples: [Example("\(source) | rota job import \(kind) --plan", "Look first.")]
         )

@@ -10,7 +10,10 @@ struct PingRecord: ProcesslessTask {
         loop.call {
             receive(.output(.out, Array((inputs[PingTask.textInput] ?? "").utf8)))
             receive(.outputClosed)
-            receive(.ended(.judged(nil, failure: inputs[PingTask.failureInput])))
+            let status = inputs[PingTask.exitInput].flatMap { UInt8($0) }.map {
+                ExitStatus.code(.init($0))
+            }
+            receive(.ended(.judged(status, failure: inputs[PingTask.failureInput])))
         }
     }
 

@@ -41,6 +41,9 @@ struct JobViewer {
             if let last = recent.runs[record.uid]?.first, view.status.last?.state.known == .open {
                 view.status.last?.approval = RunView.Approval(last, of: job.spec)
             }
+            if case .ping = job.spec.task {
+                view.status.pingStart = try? await master.store.pingState(of: record.uid).started
+            }
             view.status.followers = job.links.followers.keys.sorted()
             view.status.next = pause == nil ? job.next(after: now, by: schedule) : nil
             view.status.words = job.spec.words(for: schedule, in: detail.wording.language)

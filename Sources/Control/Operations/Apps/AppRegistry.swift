@@ -8,11 +8,12 @@ package import Vocabulary
 
 /// Reads and writes the ledger's entries about applications.
 package struct AppRegistry: Sendable {
-    /// An XXL-JOB executor that has registered within the last 90 s.
+    /// An XXL-JOB executor that has registered within the last 90 s, or was entered by hand.
     package struct Executor: Sendable {
         package let app: String
         package let address: String
-        package let seen: Instant
+        /// `nil` if it has not registered.
+        package let seen: Instant?
         package let isDrained: Bool
         let token: String
     }
@@ -21,7 +22,7 @@ package struct AppRegistry: Sendable {
 
     let operations: Operations
 
-    private var ledger: Ledger { Ledger(operations.store) }
+    var ledger: Ledger { Ledger(operations.store) }
 
     static func drainKey(_ tenant: String, _ host: String = "") -> String {
         LedgerKind.workerDrain.key("\(tenant) \(host)")
@@ -84,22 +85,46 @@ package struct AppRegistry: Sendable {
         in tenant: String
     ) async throws(Problem) -> [Executor] {
         let drained = try await drained(in: tenant)
-        return try await ledger.values(
+        func executor(_ address: String, of app: String, seen: Instant?, token: String) -> Executor
+        {
+            let host = address.split { $0 == "/" || $0 == ":" }.dropFirst().first ?? ""
+            let isDrained = !drained.isDisjoint(with: [address, String(host)])
+            return Executor(
+                app: app,
+                address: address,
+                seen: seen,
+                isDrained: isDrained,
+                token: token
+            )
+        }
+        let registered = try await ledger.values(
             under: LedgerKind.executor.key("\(tenant) ") + (app.map { $0 + " " } ?? "")
-        ).compactMap { _, entry in
+        ).compactMap { _, entry -> Executor? in
             guard let seen = entry["seen"]?.instant,
                 seen.duration(to: operations.clock.now) < Self.term
             else { return nil }
             let address = entry.text("address")
-            let host = address.split { $0 == "/" || $0 == ":" }.dropFirst().first ?? ""
             let token = operations.fleet.vault.open(entry.text("token"), for: address) ?? []
-            return Executor(
-                app: entry.text("app"),
-                address: address,
+            return executor(
+                address,
+                of: entry.text("app"),
                 seen: seen,
-                isDrained: !drained.isDisjoint(with: [address, String(host)]),
                 token: String(decoding: token, as: UTF8.self)
             )
+        }
+        let byHand = try await groups(of: app, in: tenant).filter { !$1.addresses.isEmpty }
+        guard !byHand.isEmpty else { return registered }
+        var opener = SecretOpener(operations.editor.replica, vault: operations.fleet.vault)
+        let token = try await opener.open([ExecutorGroup.tokenSecret], of: tenant).values.first?
+            .value
+        let entered = byHand.flatMap { app, group in
+            group.addresses.map { address in
+                registered.first { $0.app == app && [address, address + "/"].contains($0.address) }
+                    ?? executor(address, of: app, seen: nil, token: token ?? "")
+            }
+        }
+        return (registered.filter { byHand[$0.app] == nil } + entered).sorted {
+            ($0.app, $0.address) < ($1.app, $1.address)
         }
     }
 

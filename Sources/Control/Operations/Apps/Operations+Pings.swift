@@ -98,6 +98,11 @@ extension Operations {
 }
 
 extension LeaseStore {
+    /// What the pings of the job `uid` have come to.
+    package func pingState(of uid: UID) async throws(Problem) -> PingState {
+        PingState(try await Ledger(self).value(PingState.prefix + uid.text))
+    }
+
     /// When a job expects its next ping; `nil` if it expects none, or is down already.
     package func nextPing(
         of uid: UID,
@@ -105,7 +110,7 @@ extension LeaseStore {
         zones: ZoneCatalog
     ) async throws(Problem) -> Instant? {
         guard case .ping(let task) = job.spec.task else { return nil }
-        return PingState(try await Ledger(self).value(PingState.prefix + uid.text)).due(
+        return try await pingState(of: uid).due(
             task,
             of: job,
             zones: zones

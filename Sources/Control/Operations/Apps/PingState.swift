@@ -14,10 +14,20 @@ package struct PingState: Equatable, Sendable {
     package enum Signal: Equatable, Sendable {
         case start, log, success
         case failure(String)
+        case exit(UInt8)
+
+        fileprivate var failure: String? {
+            switch self {
+            case .start, .log, .success, .exit(0): nil
+            case .failure(let why): why
+            case .exit(let code): "it has told of exit code \(code)"
+            }
+        }
     }
 
     private var ended: Instant?
-    private var started: Instant?
+    /// When the work began that has not told of its end.
+    package private(set) var started: Instant?
     /// The `rid` of the open start, and that of the last end with its outcome.
     private var startID = ""
     private var lastEnd = ""
@@ -40,7 +50,7 @@ package struct PingState: Equatable, Sendable {
         body: String,
         at now: Instant
     ) -> [String: String]? {
-        let mark = "\(id) \(signal == .success)"
+        let mark = "\(id) \(signal.failure == nil)"
         if ![.start, .log].contains(signal), !id.isEmpty, lastEnd == mark { return nil }
         if !body.isEmpty {
             text =
@@ -51,12 +61,21 @@ package struct PingState: Equatable, Sendable {
         switch signal {
         case .log: return nil
         case .start:
-            (started, startID, lastEnd) = (now, id, "")
+            started = now
+            startID = id
+            lastEnd = ""
             return nil
-        case .success: if id.isEmpty || id == startID { started = nil }
-        case .failure(let why): (started, inputs[PingTask.failureInput]) = (nil, why)
+        case .exit(let code): inputs[PingTask.exitInput] = "\(code)"
+        case .success, .failure: break
         }
-        (ended, lastEnd, isDown) = (now, mark, signal != .success)
+        if id.isEmpty || id == startID, let start = started.take() {
+            inputs[PingTask.lengthInput] = DurationText.format(start.duration(to: now))
+        }
+        ended = now
+        lastEnd = mark
+        isDown = signal.failure != nil
+        if isDown { started = nil }
+        inputs[PingTask.failureInput] = signal.failure
         inputs[PingTask.textInput] = exchange(&text, with: "")
         return inputs
     }

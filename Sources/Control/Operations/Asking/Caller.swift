@@ -54,7 +54,7 @@ package struct Caller: Equatable, Sendable {
     }
 
     /// Refuses a caller who does not have `permission`.
-    func demand(_ permission: Permission) throws(Problem) {
+    package func demand(_ permission: Permission) throws(Problem) {
         guard !may(permission) else { return }
         throw .needs(permission.role, ofCluster: permission.isOfCluster, name, is: role, in: tenant)
     }

@@ -91,6 +91,14 @@ extension Editor {
             in: steps,
             isUsed: \.hasBoundsOrCooldown
         )
+        try holdBack(
+            #"\b or *?"#,
+            from: fleet.lacking(.laterPatterns),
+            whoCannot: "read",
+            in: steps
+        ) {
+            $0.hasLaterPatterns
+        }
         try holdBackSets(in: steps)
         try holdBackChannelFields(in: steps)
         try await holdBackSecrets(in: steps)

@@ -33,6 +33,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
     case workerDrain = "worker-drain/"
     case executor = "local/executor/"
     case executorGroups = "executor-groups/"
+    case savedGroup = "saved-group/"
 
     case settings = "tenant/"
     /// Changes whenever a tenant gets something new; that it is there keeps an empty tenant listed.
@@ -100,7 +101,7 @@ package enum LedgerKind: String, CaseIterable, Sendable {
         case .totals: .dayAndTenant
         case .poolLimit, .poolRate, .poolUse, .poolPace, .poolTimers: .tenantAnd(":")
         case .messageLog, .origin, .workerCode, .workerSets, .workerDrain, .executor,
-            .quotaReceipt, .backfill, .backfilled, .window:
+            .quotaReceipt, .backfill, .backfilled, .window, .savedGroup:
             .tenantAnd(" ")
         case .executorGroups, .settings, .addition, .runQuota, .starts, .editTurn, .graphTurn,
             .laterQuotas, .postedMessages, .runningTimers:

@@ -3,6 +3,7 @@
 internal import Gossip
 internal import HTTPClient
 internal import HTTPService
+internal import Imports
 internal import MemberAPI
 internal import Membership
 internal import Operations
@@ -15,10 +16,12 @@ struct XXLJobEndpoint: Endpoint {
     let member: CompatMember
 
     func answer(_ call: ForeignCall) async throws(Problem) -> HTTPResponse {
+        // The admin's usual context path, which some clients add by themselves.
+        var call = call
+        if call.path.first == "xxl-job-admin" { call.path.removeFirst() }
         guard call.path.first == "api" else {
             return try await XXLJobForms(member: member).answer(call)
         }
-        var call = call
         let token = call.request.header("xxl-job-access-token")
         call.key = call.key ?? token
         let caller = try await member.caller(of: call)
@@ -42,15 +45,32 @@ struct XXLJobEndpoint: Endpoint {
         .json(["code": 200, "msg": .null, "content": content, "data": content])
     }
 
-    private func register(_ body: Value, token: String?, _ caller: Caller) async throws(Problem) {
-        let (app, address) = (body.text("registryKey"), body.text("registryValue"))
-        guard AppName.isValid(app) else {
-            throw .field("registryKey", Refusals.compat.appNameInvalid(AppName.form))
-        }
+    /// Refuses what is no executor's address.
+    static func check(_ address: String, in field: String) throws(Problem) {
         guard address.hasPrefix("http://") || address.hasPrefix("https://"),
             address.utf8.count <= 255,
             address.utf8.allSatisfy({ (0x21...0x7E).contains($0) && !",?#".utf8.contains($0) })
-        else { throw .field("registryValue", Refusals.compat.executorAddressInvalid()) }
+        else { throw .field(field, Refusals.compat.executorAddressInvalid()) }
+    }
+
+    /// Java wraps what a handler throws; this is what it has thrown, and its causes, without frames.
+    private static func causeFirst(in message: String) -> String {
+        guard message.hasPrefix("java.lang.reflect.InvocationTargetException") else {
+            return message
+        }
+        let mark = "Caused by: "
+        let causes = message.split(whereSeparator: \.isNewline).filter { $0.hasPrefix(mark) }
+        return causes.isEmpty
+            ? message : causes.map { $0.dropFirst(mark.count) }.joined(separator: "; caused by ")
+    }
+
+    private func register(_ body: Value, token: String?, _ caller: Caller) async throws(Problem) {
+        let app = ForeignName.app(body.text("registryKey"))
+        let address = body.text("registryValue")
+        guard AppName.isValid(app) else {
+            throw .field("registryKey", Refusals.compat.appNameInvalid(AppName.form))
+        }
+        try Self.check(address, in: "registryValue")
         guard token?.utf8.count ?? 0 <= 255 else {
             throw .field("XXL-JOB-ACCESS-TOKEN", Refusals.compat.accessTokenTooLong())
         }
@@ -72,7 +92,9 @@ struct XXLJobEndpoint: Endpoint {
             let outcome: Value = [
                 "succeeded": .bool(item["handleCode"] ?? item["executeResult"]?["code"] == 200),
                 "message": .string(
-                    item["handleMsg"]?.string ?? item.text(at: "executeResult.msg") ?? ""
+                    Self.causeFirst(
+                        in: item["handleMsg"]?.string ?? item.text(at: "executeResult.msg") ?? ""
+                    )
                 ),
             ]
             guard let node = member.services.gossip.members.first(where: { $0.name == run.node }),

@@ -1,4 +1,4 @@
-// systemd's calendar events and time spans.
+// systemd's calendar events.
 
 internal import Vocabulary
 
@@ -7,39 +7,24 @@ enum SystemdTime {
     private static let shorthands = [
         "minutely": "*:*", "hourly": "*:0", "daily": "0:0", "weekly": "Mon", "monthly": "*-*-1",
         "quarterly": "*-1,4,7,10-1", "semiannually": "*-1,7-1", "yearly": "*-1-1",
-        "annually": "*-1-1",
+        "annually": "*-1-1", "anually": "*-1-1", "semi-annually": "*-1,7-1",
+        "biannually": "*-1,7-1", "bi-annually": "*-1,7-1", "utc": "UTC",
     ]
     private static let weekdays = [
         "sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday",
     ]
-    private static let units: [(names: [String], milliseconds: Int)] = [
-        (["ms", "msec"], 1), (["", "s", "sec", "second", "seconds"], 1_000),
-        (["m", "min", "minute", "minutes"], 60_000), (["h", "hr", "hour", "hours"], 3_600_000),
-        (["d", "day", "days"], 86_400_000), (["w", "week", "weeks"], 604_800_000),
-    ]
-
-    /// A span such as `1h 30min` in Rota's notation; null for zero and `infinity`.
-    static func span(_ value: Value) throws(Untranslatable) -> Value {
-        var (rest, total) = ((value.scalar ?? "").filter { $0 != " " }[...], 0)
-        while !rest.isEmpty, rest != "infinity" {
-            let digits = rest.prefix(while: \.isNumber)
-            let name = rest.dropFirst(digits.count).prefix(while: \.isLetter)
-            guard let count = Int32(digits), total < 1 << 50,
-                let unit = units.first(where: { $0.names.contains(String(name)) })
-            else { throw Untranslatable(value, write: "whole numbers with ms, s, min, h, d or w") }
-            total += Int(count) * unit.milliseconds
-            rest = rest.dropFirst(digits.count + name.count)
-        }
-        return total == 0 ? .null : .string(DurationText.format(.milliseconds(total)))
-    }
 
     /// An event such as `Mon..Fri *-*-* 09:00 Europe/Berlin` as cron text and a zone.
     static func schedule(_ event: String) throws(Untranslatable) -> (cron: String, zone: String?) {
         let wrong = Untranslatable(.string(event), write: "[Mon..Fri] [Y-M-D] [H:M[:S]] [ZONE]")
         var words = event.split(separator: " ").map { shorthands[$0.lowercased()] ?? String($0) }
+        if let seconds = words.first?.dropFirst(), event.first == "@", UInt64(seconds) != nil {
+            return ("@at \(seconds)", nil)
+        }
         var days = "*"
         if let list = words.first.flatMap(weekdayList) {
-            (days, words) = (list, Array(words[1...]))
+            days = list
+            words.removeFirst()
         }
         let zone = words.last?.first?.isLetter == true ? words.popLast() : nil
         var time = (words.last?.contains(":") == true ? words.removeLast() : "0:0").split(
@@ -52,7 +37,10 @@ enum SystemdTime {
         guard words.isEmpty, time.count == 3, date.count == 3, zone != event,
             let day = written.contains("~") ? lastDays(date[2]) : field(date[2])
         else { throw wrong }
-        let fields = [time[2], time[1], time[0], date[1], date[0]].compactMap(field)
+        if let point = time[2].firstIndex(of: "."), Int(time[2][point...].dropFirst()) == 0 {
+            time[2] = time[2][..<point]
+        }
+        let fields = [time[2], time[1], time[0], date[1], wholeYears(date[0])].compactMap(field)
         guard fields.count == 5 else { throw wrong }
         let both = day != "*" && days != "*" ? "+" : ""
         let five = [fields[1], fields[2], day, fields[3], both + days]
@@ -73,6 +61,17 @@ enum SystemdTime {
             entries.append(numbers.map(String.init).joined(separator: "-"))
         }
         return entries.joined(separator: ",")
+    }
+
+    /// `27` is 2027, and `99` is 1999.
+    private static func wholeYears(_ text: Substring) -> Substring {
+        text.split(separator: ",").map { entry in
+            let range = entry.prefix { $0 != "/" }
+            let ends = range.split(separator: "..").map { end in
+                UInt8(end).map { String(Int($0) + ($0 < 70 ? 2_000 : 1_900)) } ?? String(end)
+            }
+            return ends.joined(separator: "..") + String(entry[range.endIndex...])
+        }.joined(separator: ",")[...]
     }
 
     private static func field(_ text: Substring) -> String? {

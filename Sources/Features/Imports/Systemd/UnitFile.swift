@@ -6,55 +6,86 @@ internal import Vocabulary
 ///
 /// - SeeAlso: systemd.syntax(7).
 struct UnitFile {
-    let name: String
+    /// Settings whose lines add up; of the others the last counts.
+    private static let lists = Set(
+        ServiceCommands.steps + [
+            "OnCalendar", "OnUnitActiveSec", "OnUnitInactiveSec", "Environment", "EnvironmentFile",
+            "PassEnvironment", "SuccessExitStatus", "Wants", "Requires",
+        ]
+    )
+
     /// By section and key, every value in its order.
     private(set) var sections: [String: [String: [String]]] = [:]
-    private var section = ""
 
     /// The units in one file, or in what `systemctl cat` prints, where a comment names each file.
-    static func all(in text: String, named fileName: String) -> [Self] {
-        var units = [Self(name: fileName)]
-        var (current, pending) = (0, "")
-        for line in text.split(whereSeparator: \.isNewline).map(\.trimmed) {
-            if let name = unit(namedBy: line) {
-                if !units.contains(where: { $0.name == name }) { units.append(Self(name: name)) }
-                current = units.firstIndex { $0.name == name } ?? 0
-            } else if line.hasPrefix("#") || line.hasPrefix(";") {
-                continue
-            } else if line.hasSuffix("\\") {
+    static func all(in text: String, named fileName: String) -> [String: Self] {
+        var texts: [String: String] = [:]
+        var name = fileName
+        for line in lines(of: text) {
+            let isPath = line.hasPrefix("# /") && !line.dropFirst(2).contains(" ")
+            // A drop-in follows its unit, whichever folder it is in.
+            if isPath, line.hasSuffix(".timer") || line.hasSuffix(".service") {
+                name = String(line.split(separator: "/").last ?? "")
+            }
+            texts[name, default: ""] += line + "\n"
+        }
+        return texts.compactMapValues { text in
+            var unit = Self()
+            unit.read(text)
+            return unit.sections.isEmpty ? nil : unit
+        }
+    }
+
+    /// Adds a file to those before it.
+    mutating func read(_ text: String) {
+        var section = ""
+        var pending = ""
+        for line in Self.lines(of: text) + [""] {
+            if line.trimmed.hasPrefix("#") || line.trimmed.hasPrefix(";") { continue }
+            guard line.utf8.reversed().prefix(while: { $0 == 0x5C }).count.isMultiple(of: 2) else {
                 pending += line.dropLast() + " "
-            } else {
-                units[current].read(exchange(&pending, with: "") + line)
+                continue
+            }
+            let whole = (exchange(&pending, with: "") + line).trimmed
+            if whole.hasPrefix("["), whole.hasSuffix("]") {
+                section = String(whole.dropFirst().dropLast())
+            } else if let sign = whole.firstIndex(of: "=") {
+                set(
+                    String(whole[..<sign].trimmed),
+                    to: whole[sign...].dropFirst().trimmed,
+                    in: section
+                )
             }
         }
-        units[current].read(pending)
-        return units.filter { !$0.sections.isEmpty }
     }
 
-    private static func unit(namedBy line: Substring) -> String? {
-        guard line.hasPrefix("# /"), !line.dropFirst(2).contains(" ") else { return nil }
-        let names = line.split(separator: "/").map { $0.hasSuffix(".d") ? $0.dropLast(2) : $0 }
-        return names.last { $0.hasSuffix(".timer") || $0.hasSuffix(".service") }.map(String.init)
-    }
-
-    private mutating func read(_ line: String) {
-        if line.hasPrefix("["), line.hasSuffix("]") {
-            section = String(line.dropFirst().dropLast())
-        } else if let place = line.firstIndex(of: "=") {
-            let (key, value) = (String(line[..<place].trimmed), line[place...].dropFirst().trimmed)
-            // An empty value takes back those before it.
-            let former = sections[section]?[key] ?? []
-            sections[section, default: [:]][key] = value.isEmpty ? [] : former + [String(value)]
-        }
-    }
-
-    /// The last value of a key is the one that counts, but for the keys in `lists`.
-    func value(lists: Set<String>) -> Value {
+    var value: Value {
         .object(
             sections.mapValues { keys in
-                let members = keys.map { ($0, lists.contains($0) ? Value.of($1) : .of($1.last)) }
+                let members = keys.map {
+                    ($0, Self.lists.contains($0) ? Value.of($1) : .of($1.last))
+                }
                 return .object(Dictionary(uniqueKeysWithValues: members))
             }
         )
+    }
+
+    private static func lines(of text: String) -> [Substring] {
+        text.split(omittingEmptySubsequences: false) { ["\n", "\r", "\r\n"].contains($0) }
+    }
+
+    /// An empty value takes back those before it, and with them all of their family.
+    private mutating func set(_ key: String, to value: Substring, in section: String) {
+        guard value.isEmpty, key != "CapabilityBoundingSet" else {
+            return sections[section, default: [:]][key, default: []].append(
+                value.isEmpty ? "none" : String(value)
+            )
+        }
+        let family = (section == "Timer" ? ["On"] : ["Condition", "Assert"]).first(
+            where: key.hasPrefix
+        )
+        sections[section] = sections[section]?.filter { other, _ in
+            other != key && family.map(other.hasPrefix) != true
+        }
     }
 }

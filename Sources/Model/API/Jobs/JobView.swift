@@ -36,6 +36,7 @@ extension JobView {
         package var plannedPauses: [PauseView] = []
         package var cut: [Instant] = []
         package var openRuns = 0
+        package var pingStart: Instant?
         package var last: RunView?
         package var runs: [BriefRun]?
         package var followers: [String] = []
@@ -57,6 +58,11 @@ extension JobView {
                 "In the answer to a resume: the instants of its chain that the pause has cut."
             ),
             .always("open_runs", \.openRuns, "How many of its runs are under way."),
+            .optional(
+                "ping_started",
+                \.pingStart,
+                "When a ping told of a start that has no end yet."
+            ),
             .always("last", \.last, "Its newest run; of parts, one that says why they failed."),
             .optional("runs", \.runs, "With the parameter `runs`: the newest, newest first."),
             .standard("followers", \.followers, "The jobs that come after it.", as: ["mail"]),

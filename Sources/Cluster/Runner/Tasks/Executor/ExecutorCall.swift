@@ -63,16 +63,18 @@ struct ExecutorCall: Sendable {
 
     /// The first executor that answers, or the first that is idle.
     func choose() async -> Executor? {
+        var proxied: Executor?
         for executor in executors {
             let answer = await send(task.pick == .idle ? "idleBeat" : "beat", to: executor)
             // Any answer to a beat will do: a refused run then says what is wrong.
-            if task.pick == .idle ? answer?["code"] == 200 : answer != nil { return executor }
+            if task.pick == .idle ? answer.isSuccess : answer.isThere { return executor }
+            if task.pick != .idle, answer.status != nil { proxied = proxied ?? executor }
         }
-        return nil
+        return proxied
     }
 
     /// The store has decided on overlap, and the runner keeps the timeout.
-    func run(at executor: Executor) async -> Value? {
+    func run(at executor: Executor) async -> ExecutorAnswer {
         await send(
             "run",
             to: executor,
@@ -85,26 +87,16 @@ struct ExecutorCall: Sendable {
         )
     }
 
-    /// The log from `line` on, counted from 1; `nil` if there is no more now.
-    func read(from line: Int, at executor: Executor) async -> (text: String, next: Int)? {
-        let answer = await send(
+    /// The log from `line` on, counted from 1.
+    func read(from line: Int, at executor: Executor) async -> ExecutorAnswer {
+        await send(
             "log",
             to: executor,
             ["logId": log, "logDateTim": time, "fromLineNum": .of(line)]
         )
-        guard
-            let page = [answer?["content"], answer?["data"]].compactMap(\.self).first(where: {
-                $0.object != nil
-            }), let last = page.count("toLineNum"), (line..<Int(Int32.max)).contains(last)
-        else { return nil }
-        let text = page.text("logContent")
-        // This is how pyxxl says that the run has not begun.
-        guard !text.isEmpty, text != "No such logid logs." else { return nil }
-        return (text.last?.isNewline == true ? text : text + "\n", last + 1)
     }
 
-    /// `nil`: it has not answered.
-    func send(_ path: String, to executor: Executor, _ body: Value? = nil) async -> Value? {
+    func send(_ path: String, to executor: Executor, _ body: Value? = nil) async -> ExecutorAnswer {
         let url = executor.address + (executor.address.hasSuffix("/") ? "" : "/") + path
         var call = HTTPCall(
             method: "POST",
@@ -117,6 +109,10 @@ struct ExecutorCall: Sendable {
         )
         if !executor.token.isEmpty { call.headers.append(("XXL-JOB-ACCESS-TOKEN", executor.token)) }
         call.addresses = addresses
-        return try? JSON.parse(await http.send(call).body, limit: call.maximumResponse)
+        do throws(HTTPClientError) {
+            return ExecutorAnswer(.success(try await http.send(call)))
+        } catch {
+            return ExecutorAnswer(.failure(error))
+        }
     }
 }

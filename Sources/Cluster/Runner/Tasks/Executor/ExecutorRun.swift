@@ -1,5 +1,6 @@
 // A run at an XXL-JOB executor, from its start to its callback.
 
+internal import HTTPClient
 internal import LogSink
 internal import Platform
 internal import Synchronization
@@ -10,15 +11,20 @@ final class ExecutorRun: ProcesslessTask {
     private struct State {
         var outcome: CallbackOutcome?
         var isCancelled = false
+        var isGraceOver = false
         var isReleased = false
         /// Cancelled to look at once.
         var pause: Task<Void, Never>?
     }
 
-    /// Executors repeat a callback every 30 s, and count as gone after 90.
-    private static let patience = Duration.seconds(90)
-    /// How long one that is idle after a kill has for its callback.
-    private static let killPatience = Duration.seconds(3)
+    /// How far the executor's log has been copied.
+    private struct Copy {
+        var line = 1
+        /// Why the last page was not the end.
+        var obstacle: String?
+        /// An executor answers all of the rest at once, so one that was too large stays so.
+        var isGivenUp = false
+    }
 
     private let call: ExecutorCall
     private let tell: TaskReceiver
@@ -32,7 +38,12 @@ final class ExecutorRun: ProcesslessTask {
 
     /// The first callback counts.
     func settle(_ outcome: CallbackOutcome) { change { $0.outcome = $0.outcome ?? outcome } }
-    func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) { change { $0.isCancelled = true } }
+    func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
+        change {
+            $0.isCancelled = true
+            if signal == .kill { $0.isGraceOver = true }
+        }
+    }
     func release() { change { $0.isReleased = true } }
 
     private func change(_ body: (inout State) -> Void) {
@@ -52,51 +63,62 @@ final class ExecutorRun: ProcesslessTask {
         }
         note("runs at \(executor.address)")
         // Without an answer it may have begun, so it is never sent again.
-        if let answer = await call.run(at: executor), answer["code"] != 200 {
-            return .failed(
-                "the executor has refused it: "
-                    + CallbackOutcome(succeeded: false, message: answer.text("msg")).message
-            )
-        }
+        if let refusal = await call.run(at: executor).refusal { return refusal }
         return await follow(at: executor)
     }
 
     private func follow(at executor: ExecutorCall.Executor) async -> RunMachine.Ending {
-        var line = 1
-        var isKilled = false
-        var lastBusy = SystemClock.monotonic
-        while lastBusy.duration(to: SystemClock.monotonic) < Self.patience {
+        var copy = Copy()
+        defer {
+            if let why = copy.obstacle {
+                note("from line \(copy.line) on, its log is only at the executor: \(why)")
+            }
+        }
+        var watch = ExecutorWatch(startedAt: SystemClock.monotonic)
+        while !watch.givesUp(at: SystemClock.monotonic) || state.withLock(\.outcome) != nil {
             let pause = Task<Void, Never> { try? await Task.sleep(for: .seconds(1)) }
             let known = state.withLock {
                 $0.pause = pause
                 return $0
             }
-            if known.isCancelled, known.outcome == nil, !isKilled {
-                isKilled = await call.send("kill", to: executor) != nil
-                if isKilled { lastBusy = SystemClock.monotonic }
+            if known.isCancelled, known.outcome == nil, !watch.isKillTaken,
+                await call.send("kill", to: executor).isSuccess
+            {
+                watch.hearKillTaken(at: SystemClock.monotonic)
             }
+            if known.isGraceOver { watch.endGrace(at: SystemClock.monotonic) }
             if known.isReleased { break }
-            for _ in 0..<(known.outcome == nil ? 5 : 200) {
-                guard let page = await call.read(from: line, at: executor) else { break }
-                tell(.output(.out, Array(page.text.utf8)))
-                line = page.next
-            }
+            let line = copy.line
+            await copyLog(&copy, pages: known.outcome == nil ? 5 : 200, from: executor)
+            if copy.line > line { watch.hearOutput(at: SystemClock.monotonic) }
             if let outcome = known.outcome {
                 if !outcome.message.isEmpty { note(outcome.message) }
                 return .judged(nil, failure: outcome.succeeded ? nil : outcome.message)
             }
-            if let answer = await call.send("idleBeat", to: executor) {
-                if answer["code"] != 200 {
-                    lastBusy = SystemClock.monotonic
-                } else if isKilled, state.withLock(\.outcome) == nil,
-                    lastBusy.duration(to: SystemClock.monotonic) >= Self.killPatience
-                {
-                    // A kill only interrupts the thread, and takes it off the executor's table.
-                    break
-                }
+            if let beat = await call.send("idleBeat", to: executor).beat {
+                watch.hear(beat, at: SystemClock.monotonic)
             }
             await pause.value
         }
         return .told(.lost, "\(executor.address) is gone or idle, and has not told the end")
+    }
+
+    private func copyLog(_ copy: inout Copy, pages: Int, from executor: ExecutorCall.Executor) async
+    {
+        guard !copy.isGivenUp else { return }
+        for _ in 0..<pages {
+            let answer = await call.read(from: copy.line, at: executor)
+            switch answer.result {
+            case .success(let response):
+                copy.obstacle = answer.body == .null ? "HTTP \(response.status), without JSON" : nil
+            case .failure(let error):
+                copy.obstacle = "\(error)"
+                if case .tooLarge = error.problem { copy.isGivenUp = true }
+            }
+            guard let page = answer.page(from: copy.line) else { return }
+            tell(.output(.out, Array(page.text.utf8)))
+            copy.line = page.next
+        }
+        copy.obstacle = "it has too many pages"
     }
 }

@@ -3,7 +3,7 @@
 /// Writes `bücher` as `xn--bcher-kva`.
 ///
 /// - SeeAlso: RFC 3492, sections 5 and 6; RFC 5891, section 4.4.
-enum Punycode {
+package enum Punycode {
     private static let digits = Array("abcdefghijklmnopqrstuvwxyz0123456789")
     private static let base = 36
     private static let thresholds = 1...26
@@ -11,7 +11,7 @@ enum Punycode {
     private static let labelLimit = 63
 
     /// One part of a domain in ASCII; `nil` if it cannot be one.
-    static func label(_ text: Substring) -> String? {
+    package static func label(_ text: Substring) -> String? {
         guard !text.allSatisfy(\.isASCII) else { return String(text) }
         let scalars = text.lowercased().unicodeScalars
         guard scalars.count <= labelLimit, scalars.allSatisfy(isAllowed) else { return nil }

@@ -1,0 +1,87 @@
+// What an import says of its jobs, the worst first.
+
+internal import Imports
+internal import Vocabulary
+
+/// The account of every field, and a last line that counts.
+struct ImportReport {
+    let plan: ImportKind.Plan
+    /// Whether nothing is imported yet.
+    let isPlan: Bool
+    let paint: Paint
+
+    /// Empty if there are no `things`.
+    static func sentence(passingOver things: [String]) -> String {
+        things.isEmpty ? "" : "Passed over: \(things.map(\.plain).listed(atMost: 10))."
+    }
+
+    /// `withTaken`: Whether it is for people, who also see what needs no attention.
+    func text(withTaken: Bool) -> String {
+        func rank(_ job: ImportedJob) -> Int {
+            job.refusal != nil ? 1 : job.differences.isEmpty ? 2 : 0
+        }
+        let jobs = plan.jobs.sorted { rank($0) < rank($1) }.flatMap { lines(of: $0, withTaken) }
+        guard !jobs.isEmpty else { return "" }
+        let hint = "See the manifests: add -o yaml. Import them: the same without --plan."
+        let end = [
+            Self.sentence(passingOver: plan.passedOver), users, pauses,
+            isPlan && withTaken ? hint : "", count,
+        ]
+        return (jobs + end.filter { !$0.isEmpty }).map { $0 + "\n" }.joined()
+    }
+
+    private var taken: [ImportedJob] { plan.jobs.filter { $0.refusal == nil } }
+
+    private var users: String {
+        let names = Set(taken.compactMap { $0.spec.text(at: "shell.user") }).sorted()
+        guard !names.isEmpty else { return "" }
+        return "The host rule of their nodes needs the line: user " + names.joined(separator: " ")
+    }
+
+    private var pauses: String {
+        let kinds = Difference.allCases.filter(Set(taken.flatMap(\.unaccepted)).contains)
+        guard !kinds.isEmpty else { return "" }
+        let flags = kinds.map { " --accept " + $0.rawValue }.joined()
+        return "Changed jobs arrive paused. Read the changes, then: rota job resume JOB"
+            + (isPlan ? "; or add" + flags : "")
+    }
+
+    private var count: String {
+        let taken = taken
+        let changed = taken.filter { !$0.differences.isEmpty }
+        let start =
+            "\(taken.count.counted("job")) to import, \(plan.jobs.count - taken.count) refused"
+        guard !changed.isEmpty else { return start + "; no changes." }
+        let changes = changed.flatMap(\.differences).count.counted("change")
+        let paused = changed.count { !$0.unaccepted.isEmpty }
+        return "\(start); \(changes) in \(changed.count.counted("job")), \(paused) paused for them."
+    }
+
+    private func lines(of job: ImportedJob, _ withTaken: Bool) -> [String] {
+        let fields = job.fields.compactMap { path, fate -> (Int, String, String)? in
+            switch fate {
+            case .refused(let why): (0, path.plain, paint.apply(.bad, "refused: ") + why.plain)
+            case .changed(let kind, let how):
+                (1, path.plain, paint.apply(.bad, "changes \(kind.rawValue): ") + how.plain)
+            case .left(let why): (2, path.plain, "no effect: " + why.plain)
+            case .taken(let target): withTaken ? (3, path.plain, "→ " + target.plain) : nil
+            }
+        }.sorted(by: <)
+        guard let longest = fields.map(\.1.count).max() else { return [] }
+        return [head(of: job)]
+            + fields.map { _, path, words in
+                let gap = String(repeating: " ", count: max(0, min(40, longest) - path.count))
+                return "    \(path)\(gap)  \(words)"
+            }
+    }
+
+    private func head(of job: ImportedJob) -> String {
+        guard job.refusal == nil else { return paint.apply(.bad, "✕") + " \(job.title.plain)" }
+        let sign = job.differences.isEmpty ? paint.apply(.good, "+") : paint.apply(.bad, "!")
+        let schedule = job.spec.texts("schedule").joined(separator: " | ")
+        let pause = job.isPaused ? "(paused, as it was)" : job.pauseReason == nil ? "" : "(paused)"
+        return ["\(sign) job/\(job.name)", schedule.plain, pause].filter { !$0.isEmpty }.joined(
+            separator: "  "
+        )
+    }
+}

@@ -1,0 +1,64 @@
+// What an executor's answers mean; pure.
+
+internal import Documents
+internal import HTTPClient
+internal import Vocabulary
+
+/// The outcome of one request to an executor.
+struct ExecutorAnswer: Sendable {
+    let result: Result<HTTPAnswer, HTTPClientError>
+    /// Null if there is none, or it is no JSON.
+    let body: Value
+
+    init(_ result: Result<HTTPAnswer, HTTPClientError>) {
+        self.result = result
+        body = (try? JSON.parse(result.get().body, limit: .max)) ?? .null
+    }
+
+    var status: Int? { try? result.get().status }
+    var isSuccess: Bool { body["code"] == 200 }
+    /// Whether the executor itself has answered, and not a proxy in its place.
+    var isThere: Bool { status.map { !(502...504).contains($0) } ?? false }
+
+    /// As the answer to `idleBeat`.
+    var beat: ExecutorWatch.Beat? {
+        guard isThere else { return nil }
+        return isSuccess ? .idle : body["code"] == 500 ? .busy : .unsupported
+    }
+
+    /// As the answer to `run`; `nil` if the run has begun, or may have.
+    var refusal: RunMachine.Ending? {
+        if case .failure(let error) = result, error.problem.isBeforeSending {
+            return .failed("\(error)")
+        }
+        guard let status, !isSuccess else { return nil }
+        // The executor for Go refuses with a list of callbacks.
+        let entry = body.array?.first ?? body
+        let words = ["msg", "handleMsg", "executeResult.msg"].compactMap(entry.text(at:)).first {
+            !$0.isEmpty
+        }
+        guard let words else {
+            if body == .null, (200..<300).contains(status) { return nil }
+            let why = "the executor has answered HTTP \(status), without a reason"
+            return [502, 504].contains(status) ? .abandoned(why) : .failed(why)
+        }
+        return .failed(
+            "the executor has refused it: "
+                + CallbackOutcome(succeeded: false, message: words).message
+        )
+    }
+
+    /// As the answer to `log` from `line` on; `nil` if there is no more now.
+    func page(from line: Int) -> (text: String, next: Int)? {
+        guard
+            let page = ["content", "data"].compactMap({ body[$0] }).first(where: {
+                $0.object != nil
+            }),
+            let last = page.count("toLineNum"), (line..<Int(Int32.max)).contains(last)
+        else { return nil }
+        let text = page.text("logContent")
+        // This is how pyxxl says that the run has not begun.
+        guard !text.isEmpty, text != "No such logid logs." else { return nil }
+        return (text.last?.isNewline == true ? text : text + "\n", last + 1)
+    }
+}

@@ -1,0 +1,81 @@
+// Groups of XXL-JOB's executors that a script has saved.
+
+internal import Documents
+package import Fields
+internal import LockLease
+package import Vocabulary
+
+/// What a script has said of an app.
+package struct ExecutorGroup: Equatable, Sendable {
+    /// The tenant's secret that executors get as their access token, if they have not registered.
+    static let tokenSecret = "xxl-job-access-token"
+
+    /// The app's name as it was written.
+    package var name = ""
+    package var title = ""
+    /// If there are any, only these get its runs, whether or not they register.
+    package var addresses: [String] = []
+
+    package init() {}
+}
+
+extension ExecutorGroup: Document {
+    package static let blank = Self()
+
+    /// As the ledger keeps it.
+    package static let table = FieldTable<Self>([
+        Field("name", \.name, .anyText, help: "As it was written."),
+        Field("title", \.title, .anyText, help: "For people."),
+        Field("addresses", \.addresses, .anyTexts, help: "Those that were entered by hand."),
+    ])
+}
+
+extension AppRegistry {
+    /// The saved groups of one app or of all, by app.
+    package func groups(
+        of app: String? = nil,
+        in tenant: String
+    ) async throws(Problem) -> [String: ExecutorGroup] {
+        let prefix = LedgerKind.savedGroup.key("\(tenant) ")
+        guard let app else {
+            return Dictionary(
+                try await ledger.values(under: prefix).map { ($0, ExecutorGroup(lenient: $1)) }
+            ) { $1 }
+        }
+        return try await ledger.value(prefix + app).map { [app: ExecutorGroup(lenient: $0)] } ?? [:]
+    }
+
+    /// Replaces the group of `app`; with `nil`, forgets it and its number.
+    package func save(
+        _ group: ExecutorGroup?,
+        of app: String,
+        as caller: Caller
+    ) async throws(Problem) {
+        try caller.demand(.editJob)
+        let key = LedgerKind.savedGroup.key("\(caller.tenant) \(app)")
+        let others = try await groups(in: caller.tenant).filter { $0.key != app }
+        if let group {
+            try TenantLimit.apps.demandRoom(beside: others.count, in: caller.tenant)
+            let count = others.values.reduce(group.addresses.count) { $0 + $1.addresses.count }
+            try TenantLimit.executors.demandRoom(beside: count - 1, in: caller.tenant)
+        }
+        try await Ledger.retrying { () async throws(Problem) in
+            var writes: [LedgerWrite] = [
+                group.map { .put(key, JSON.bytes($0.written)) } ?? .remove(key)
+            ]
+            let numbersKey = LedgerKind.executorGroups.key(caller.tenant)
+            if group == nil, let numbers = try await ledger.value(numbersKey) {
+                let rest = (numbers.object ?? [:]).filter { $0.key != app }
+                writes += LedgerWrite.replace(numbersKey, numbers, by: .object(rest))
+            }
+            try await ledger.post(
+                writes
+                    + operations.audit(
+                        group == nil ? "group.delete" : "group.save",
+                        app,
+                        by: caller
+                    )
+            )
+        }
+    }
+}

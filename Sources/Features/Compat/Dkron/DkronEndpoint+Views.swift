@@ -1,0 +1,122 @@
+// Jobs, runs and members, as Dkron shows its own.
+
+internal import API
+internal import CronEval
+internal import Gossip
+internal import HTTPService
+internal import Imports
+internal import LockLease
+internal import Manifests
+internal import MemberAPI
+internal import Membership
+internal import Operations
+internal import Platform
+internal import Vocabulary
+
+extension DkronEndpoint {
+    static func isShown(_ spec: JobSpec) -> Bool {
+        switch spec.task {
+        case .shell(let task): task.brought.isEmpty
+        case .http: true
+        case .sql, .approval, .message, .worker, .executor, .ping: false
+        }
+    }
+
+    static func list(_ items: [Value], of total: Int? = nil) -> HTTPResponse {
+        .json(.array(items), headers: [("X-Total-Count", "\(total ?? items.count)")])
+    }
+
+    /// Each field comes back as it was sent, unless somebody has changed it in Rota since.
+    func views(_ entries: [Entry]) async throws(Problem) -> [Value] {
+        let originals = try await member.operations.originals(of: entries.map(\.record.key))
+        let schedules = JobSchedules(
+            calendars: member.operations.calendars,
+            zones: member.operations.editor.zones
+        )
+        var views: [Value] = []
+        for ((record, job), original) in zip(entries, originals) {
+            let name = record.key.name
+            var view = DkronJob.document(name, JobDocument.encodeSpec(job.spec))
+            if let original {
+                let former = DkronJob.document(name, original.spec)
+                view = view.with(
+                    (original.document.object ?? [:]).filter { view[$0.key] == former[$0.key] }
+                )
+            }
+            let ended = try await member.runs(of: record.uid, limit: Self.keptRuns).filter {
+                !$0.state.isOpen
+            }
+            let good = ended.filter(\.state.wentWell)
+            let bad = ended.filter { !$0.state.wentWell }
+            let next = job.next(
+                after: SystemClock.wall,
+                by: await schedules.schedule(of: record, job)
+            )
+            views.append(
+                view.with([
+                    "id": .string(view.text("name")),
+                    "dependent_jobs": try await children(of: job, in: record.key.tenant),
+                    "disabled": .bool(job.pause(at: SystemClock.wall) != nil),
+                    "next": .string(next?.description ?? "0001-01-01T00:00:00Z"),
+                    "status": ended.first.map { $0.state.wentWell ? "success" : "failed" } ?? "",
+                    "success_count": .of(good.count), "last_success": .of(good.first?.finishedAt),
+                    "error_count": .of(bad.count), "last_error": .of(bad.first?.finishedAt),
+                ])
+            )
+        }
+        return views
+    }
+
+    /// By the names that they were sent with.
+    private func children(of job: Job, in tenant: String) async throws(Problem) -> Value {
+        let keys = job.links.followers.keys.sorted().map {
+            ObjectKey(tenant: tenant, kind: .job, name: $0)
+        }
+        guard !keys.isEmpty else { return .null }
+        let originals = try await member.operations.originals(of: keys)
+        return .array(zip(keys, originals).map { $1?.document["name"] ?? .string($0.name) })
+    }
+
+    /// Each with the end of its output: `limit` bytes, and 64 KiB at most.
+    func executions(_ runs: [RunRecord], of name: String, limit: Int) async -> [Value] {
+        let gossip = member.services.gossip
+        let logs = LogOrigin(
+            store: member.services.store,
+            members: { gossip.members },
+            client: member.client
+        )
+        var views: [Value] = []
+        for run in runs {
+            let output = run.state.isOpen ? "" : await logs.output(of: run, limit: Self.outputBytes)
+            views.append(
+                Self.view(run, output: String(decoding: output.utf8.suffix(limit), as: UTF8.self))
+                    .with([
+                        "job_name": .string(name),
+                        "output_truncated": .bool(output.utf8.count > min(limit, Self.outputBytes)),
+                    ])
+            )
+        }
+        return views
+    }
+
+    static func view(_ run: RunRecord, output: String = "") -> Value {
+        [
+            "id": .string("\(run.claimedAt.unixMilliseconds)000000-\(run.node)"),
+            "job_name": .string(run.name.name), "node_name": .string(run.node.text),
+            "started_at": .of(run.claimedAt),
+            "finished_at": .string(run.finishedAt?.description ?? "0001-01-01T00:00:00Z"),
+            "success": .bool(run.state.wentWell), "output": .string(output),
+            "group": .integer(run.key.instant.unixMilliseconds &* 1_000_000),
+            "attempt": .of(run.key.attempt),
+        ]
+    }
+
+    static func view(_ member: Member, for caller: Caller) -> Value {
+        [
+            "id": .string(member.name.text), "Name": .string(member.name.text),
+            "Addr": .string(SocketAddress.split(member.httpAddress)?.host ?? ""),
+            "Tags": .object(TagFilter(for: caller).tags(of: member).mapValues(Value.string)),
+            "Status": member.isPresent ? 1 : 4,
+        ]
+    }
+}

@@ -1,0 +1,239 @@
+// The `/v1` of Dkron.
+
+internal import API
+internal import Documents
+internal import Gossip
+internal import HTTPService
+internal import Imports
+internal import LockLease
+internal import Manifests
+internal import MemberAPI
+internal import Membership
+internal import Operations
+internal import Platform
+internal import Vocabulary
+
+/// Shows the tenant's shell and HTTP jobs as Dkron's, and takes Dkron's jobs.
+///
+/// - SeeAlso: Dkron 4.0, "REST API".
+struct DkronEndpoint: Endpoint {
+    typealias Entry = (record: ObjectRecord, job: Job)
+
+    /// Dkron keeps as many executions of a job.
+    static let keptRuns = 100
+    static let outputBytes = 65_536
+    private static let listParameters = ["_sort", "_order", "_start", "_end", "pretty"]
+
+    let member: CompatMember
+
+    func answer(_ call: ForeignCall) async throws(Problem) -> HTTPResponse {
+        let caller = try await member.reader(of: call)
+        if call.path == ["health"] { return .json(["status": "healthy"]) }
+        guard call.path.first == "v1" else { throw call.unknown }
+        let path = Array(call.path.dropFirst())
+        switch (call.request.method, path) {
+        case ("GET", []):
+            let agent: Value = ["name": .string(member.name.text), "version": .string(rotaVersion)]
+            return .json(["agent": agent, "serf": [:], "tags": [:]])
+        case ("GET", ["members"]):
+            return Self.list(member.services.gossip.members.map { Self.view($0, for: caller) })
+        case ("GET", ["leader"]):
+            let own = member.services.gossip.members.first { $0.name == member.name }
+            return .json(own.map { Self.view($0, for: caller) } ?? [:])
+        // Any member takes edits.
+        case ("GET", ["isleader"]): return .json("I am a leader")
+        case ("GET", ["pause"]), ("POST", ["unpause"]): return .json(["paused": false])
+        case ("POST", ["pause"]): throw Refusals.compat.dkronPauseUnsupported()
+        case ("POST", ["restore"]): return try await restore(call, caller)
+        case ("GET", ["busy"]):
+            return Self.list(try await member.openRuns(in: caller.tenant).map { Self.view($0) })
+        case ("GET", ["jobs"]): return try await list(call, caller)
+        case ("POST", ["jobs"]), ("PATCH", ["jobs"]): return try await put(call, named: nil, caller)
+        case ("PUT", _) where path.count == 2 && path[0] == "jobs":
+            return try await put(call, named: path[1], caller)
+        case ("GET", _) where path.count == 2 && path[0] == "executions":
+            return try await answer(call, ["executions"], about: path[1], caller)
+        case _ where path.count >= 2 && path[0] == "jobs":
+            return try await answer(call, Array(path[2...]), about: path[1], caller)
+        case _: throw call.unknown
+        }
+    }
+
+    func refusal(_ problem: Problem) -> HTTPResponse {
+        .text(problem.sentence, status: problem.kind.status == 422 ? 400 : problem.kind.status)
+    }
+
+    private func answer(
+        _ call: ForeignCall,
+        _ path: [String],
+        about title: String,
+        _ caller: Caller
+    ) async throws(Problem) -> HTTPResponse {
+        let operations = member.operations
+        let name = ForeignName.standing(for: title)
+        var entry: Entry = try await operations.editor.job(name, tenant: caller.tenant)
+        guard Self.isShown(entry.job.spec) else {
+            throw Refusals.compat.notShellOrHTTP(name)
+        }
+        switch (call.request.method, path) {
+        case ("GET", []): break
+        case ("DELETE", []):
+            let last = try await views([entry])[0]
+            try await member.remove(entry.record, as: caller)
+            return .json(last)
+        case ("POST", []), ("POST", ["run"]): _ = try await operations.start(name, as: caller)
+        case ("POST", ["toggle"]):
+            let isPaused = entry.job.pause(at: SystemClock.wall) != nil
+            _ =
+                try await
+                (isPaused
+                ? operations.resume(name, as: caller)
+                : operations.pause(name, reason: "disabled", as: caller))
+            entry = try await operations.editor.job(name, tenant: caller.tenant)
+        case ("GET", _) where path.first == "executions" && path.count <= 2:
+            let all = try await member.runs(of: entry.record.uid, limit: Self.keptRuns).reversed()
+                .filter { path.count == 1 || Self.view($0).text("id") == path[1] }
+            let page = Self.page(of: all, call.request, order: "DESC") { Self.view($0) }
+            let limit = call.request.parameter("output_size_limit").flatMap { UInt32($0) } ?? .max
+            let views = await executions(page, of: title, limit: Int(limit))
+            guard path.count == 2 else {
+                return Self.list(views, of: all.count)
+                    .leavingOut(
+                        call.parameters(besides: Self.listParameters + ["output_size_limit"])
+                    )
+            }
+            guard let only = views.first else { throw Refusals.compat.noSuchExecution() }
+            return .json(only)
+        case _: throw call.unknown
+        }
+        return .json(try await views([entry])[0])
+    }
+
+    private func put(
+        _ call: ForeignCall,
+        named given: String?,
+        _ caller: Caller
+    ) async throws(Problem) -> HTTPResponse {
+        var document = try call.document().withLowercaseNames
+        if let given { document = document.with(["name": .string(given)]) }
+        let (entry, leftOut) = try await adopt(document, caller)
+        if call.request.parameter("runoncreate") != nil {
+            _ = try await member.operations.start(entry.record.key.name, as: caller)
+        }
+        let place = "/v1/jobs/" + PercentCoding.encode(document.text("name"))
+        return .json(try await views([entry])[0], status: 201, headers: [("Location", place)])
+            .leavingOut(leftOut + call.parameters(besides: ["runoncreate", "pretty"]))
+    }
+
+    private func adopt(
+        _ document: Value,
+        _ caller: Caller
+    ) async throws(Problem) -> (Entry, leftOut: [String]) {
+        let title = document.text("name")
+        let isDkrons = title.allSatisfy { $0.isLowercase || "0123456789_-".contains($0) }
+        guard isDkrons || ObjectKey.isValid(name: title), !title.isEmpty, !title.contains("/")
+        else {
+            throw Refusals.compat.dkronNameInvalid(String(title.prefix(60)).showingTheInvisible)
+        }
+        let password = URLPassword(
+            in: document["executor"] == "http" ? document.text(at: "executor_config.url") : nil
+        )
+        func with(url: String?) -> Value {
+            url.map { document.setting(["executor_config", "url"], to: .string($0)) } ?? document
+        }
+        var job = DkronJob.translate(with(url: password?.bare), naming: ForeignName.standing)
+        // Clients of release 0.2.0 rely on it that a job without tags is taken, for one node.
+        job.accepted = [.nodes]
+        if let objection = job.objection { throw Problem(.badRequest, .relaying(objection)) }
+        if let parent = job.parent {
+            _ = try await member.operations.editor.job(parent, tenant: caller.tenant)
+        }
+        func store() async throws(Problem) -> Entry {
+            try await member.operations.adopt(
+                job.name,
+                password?.completing(job.spec, of: job.name) ?? job.spec,
+                replacing: DkronJob.specFields,
+                isPaused: job.isPaused,
+                original: with(url: password?.masked),
+                as: caller
+            )
+        }
+        guard let password else { return (try await store(), job.leftOut) }
+        return (
+            try await password.keep(for: job.name, by: member, as: caller, while: store),
+            job.leftOut
+        )
+    }
+
+    /// As in Dkron, each job is taken by itself, and the answer is a JSON list inside a text.
+    private func restore(
+        _ call: ForeignCall,
+        _ caller: Caller
+    ) async throws(Problem) -> HTTPResponse {
+        try caller.demand(.editJob)
+        let file = call.request.formFields.first { $0.name == "file" }?.value ?? ""
+        guard let documents = (try? JSON.parse(Array(file.utf8)))?.array, documents.count <= 1_000
+        else { throw Refusals.compat.dkronBackupMalformed() }
+        let jobs = documents.map { DkronJob.translate($0, naming: ForeignName.standing) }
+        let order = jobs.parentsFirst
+        var lines: [String] = []
+        var leftOut: Set<String> = []
+        for place in order + Set(jobs.indices).subtracting(order).sorted() {
+            do throws(Problem) {
+                leftOut.formUnion(
+                    try await adopt(documents[place].withLowercaseNames, caller).leftOut
+                )
+                lines.append("success create \(jobs[place].title)")
+            } catch {
+                guard error.kind.status < 500 else { throw error }
+                lines.append("fail create \(jobs[place].title): \(error.sentence)")
+            }
+        }
+        return .json(.string(String(decoding: JSON.bytes(.of(lines)), as: UTF8.self))).leavingOut(
+            leftOut.sorted()
+        )
+    }
+
+    private func list(_ call: ForeignCall, _ caller: Caller) async throws(Problem) -> HTTPResponse {
+        let request = call.request
+        let metadata = request.query.filter { $0.name.hasPrefix("metadata[") }
+        let wanted = metadata.map {
+            (key: String($0.name.dropFirst("metadata[".count).dropLast()), value: $0.value)
+        }
+        // A longer entry is only in the document that the job came as.
+        let labels = wanted.map { "\($0)=\($1)" }.filter { $0.utf8.count <= Limits.labelBytes }
+        let text = request.parameter("q") ?? ""
+        let entries = try await member.operations.jobs(in: caller.tenant) { spec in
+            Self.isShown(spec) && labels.allSatisfy(spec.labels.contains)
+        }.filter { record, _ in !record.key.name.contains("/") }
+        let all = try await views(entries).filter { view in
+            let status = view["status"] == "" ? "untriggered" : view.text("status")
+            return [nil, "", status].contains(request.parameter("status"))
+                && [nil, "", view["disabled"]?.scalar].contains(request.parameter("disabled"))
+                && wanted.allSatisfy { view["metadata"]?[$0.key]?.scalar == $0.value }
+                && (text.isEmpty
+                    || ["name", "displayname"].contains { view.text($0).contains(text) })
+        }.sorted { $0.text("name") < $1.text("name") }
+        let known = Self.listParameters + ["q", "status", "disabled"] + metadata.map(\.name)
+        return Self.list(Self.page(of: all, request, order: "ASC") { $0 }, of: all.count)
+            .leavingOut(call.parameters(besides: known))
+    }
+
+    /// What `_sort`, `_order`, `_start` and `_end` ask for; `items` are in ascending order.
+    private static func page<Item>(
+        of items: [Item],
+        _ request: HTTPRequest,
+        order: String,
+        view: (Item) -> Value
+    ) -> [Item] {
+        func key(_ item: Item) -> (Int64, String) {
+            let value = view(item)[request.parameter("_sort") ?? ""]
+            return (value?.integer ?? value?.instant?.unixMilliseconds ?? 0, value?.scalar ?? "")
+        }
+        var sorted = items.map { (key($0), $0) }.sorted { $0.0 < $1.0 }.map(\.1)
+        if request.parameter("_order") ?? order == "DESC" { sorted.reverse() }
+        let start = request.parameter("_start").flatMap { UInt32($0) } ?? 0
+        let end = request.parameter("_end").flatMap { UInt32($0) } ?? .max
+        return Array(sorted.prefix(Int(end)).dropFirst(Int(start)))
+    }
+}

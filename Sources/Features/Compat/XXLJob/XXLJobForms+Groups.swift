@@ -1,0 +1,116 @@
+// `/jobgroup`: the apps of executors, by number.
+
+internal import HTTPService
+internal import Imports
+internal import Operations
+internal import Vocabulary
+
+extension XXLJobForms {
+    /// The number of each app; that of imported jobs stays.
+    func groups(
+        _ jobs: [Entry],
+        _ caller: Caller
+    ) async throws(Problem) -> [String: Int] {
+        let imported = jobs.map { entry in
+            (
+                entry.task.app,
+                entry.job.spec.labels.lazy.compactMap { Int($0.trimmingPrefix(XXLJob.groupLabel)) }
+                    .first
+            )
+        }
+        let registered = try await member.operations.apps.executors(in: caller.tenant).map(\.app)
+        let saved = try await member.operations.apps.groups(in: caller.tenant).map(\.key)
+        return try await member.operations.apps.numbers(
+            of: Dictionary(imported + (registered + saved).map { ($0, nil) }) { $0 ?? $1 },
+            in: caller.tenant
+        )
+    }
+
+    func answerOfGroups(
+        _ call: ForeignCall,
+        _ form: Value,
+        _ jobs: [Entry],
+        _ caller: Caller
+    ) async throws(Problem) -> HTTPResponse {
+        let rows = try await rows(jobs, caller)
+        func named(_ id: String) throws(Problem) -> (app: String, view: Value) {
+            guard let row = rows.first(where: { $0.view.count("id") == Int(id) }) else {
+                throw .field("id", Refusals.compat.noSuchGroup())
+            }
+            return row
+        }
+        let app = ForeignName.app(form.text("appname"))
+        switch call.path[1] {
+        case "pageList":
+            let found = rows.filter {
+                Self.fits($0.view, form, $0.app == app ? ["title"] : ["appname", "title"])
+            }
+            return Self.page(found.map(\.view), form, filters: ["appname", "title"])
+        case "loadById": return XXLJobEndpoint.reply(try named(form.text("id")).view)
+        case "save", "insert":
+            try await save(form, of: app, caller)
+            _ = try await groups(jobs, caller)
+        case "update":
+            guard try named(form.text("id")).app == app else {
+                throw .field("appname", Refusals.compat.groupRenamed())
+            }
+            try await save(form, of: app, caller)
+        case "remove", "delete":
+            let apps = try (form["ids[]"] == [] ? [form.text("id")] : form.texts("ids[]")).map(
+                named
+            ).map(\.app)
+            if let used = jobs.map(\.task.app).first(where: apps.contains) {
+                throw Refusals.compat.groupHasJobs(used)
+            }
+            for app in apps { try await member.operations.apps.save(nil, of: app, as: caller) }
+        case _: throw call.unknown
+        }
+        let known =
+            ["id", "ids[]", "appname", "title", "addressType"]
+            + (Self.isByHand(form) ? ["addressList"] : [])
+        return XXLJobEndpoint.reply().leavingOut(Self.fields(of: form, besides: known))
+    }
+
+    private static func isByHand(_ form: Value) -> Bool { Int(form.text("addressType")) ?? 0 != 0 }
+
+    private func save(_ form: Value, of app: String, _ caller: Caller) async throws(Problem) {
+        var group = ExecutorGroup()
+        group.name = form.text("appname")
+        group.title = form.text("title")
+        guard caller.may(.editJob), AppName.isValid(app), group.name.utf8.count <= 255 else {
+            throw .field("appname", Refusals.compat.appNameNeeded(AppName.form))
+        }
+        guard group.title.utf8.count <= 255 else {
+            throw .field("title", Refusals.compat.accessTokenTooLong())
+        }
+        if Self.isByHand(form) {
+            let written = form.text("addressList").split(
+                separator: ",",
+                omittingEmptySubsequences: false
+            )
+            group.addresses = Set(written.map { String($0.trimmed) }).sorted()
+            for address in group.addresses { try XXLJobEndpoint.check(address, in: "addressList") }
+        }
+        try await member.operations.apps.save(group, of: app, as: caller)
+    }
+
+    private func rows(
+        _ jobs: [Entry],
+        _ caller: Caller
+    ) async throws(Problem) -> [(app: String, view: Value)] {
+        let executors = try await member.operations.apps.executors(in: caller.tenant)
+        let saved = try await member.operations.apps.groups(in: caller.tenant)
+        return try await groups(jobs, caller).sorted { $0.value < $1.value }.map { app, number in
+            let addresses = executors.filter { $0.app == app }.map(\.address)
+            let group = saved[app] ?? ExecutorGroup()
+            let view: Value = [
+                "id": .of(number), "appname": .string(saved[app]?.name ?? app),
+                "title": .string(group.title.isEmpty ? app : group.title),
+                "addressType": group.addresses.isEmpty ? 0 : 1,
+                "addressList": .string(addresses.joined(separator: ",")),
+                "registryList": .of(addresses),
+            ]
+            return (app, view)
+        }
+    }
+}

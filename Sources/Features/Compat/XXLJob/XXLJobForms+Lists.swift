@@ -1,0 +1,171 @@
+// The lists of jobs, runs and coming times, as the admin pages them.
+
+internal import CronEval
+internal import Fields
+internal import HTTPService
+internal import Imports
+internal import LockLease
+internal import Manifests
+internal import MemberAPI
+internal import Operations
+internal import Platform
+internal import Vocabulary
+
+extension XXLJobForms {
+    /// So many of the newest runs are looked through.
+    private static let runLimit = 1_000
+
+    func listJobs(
+        _ jobs: [Entry],
+        _ form: Value,
+        _ caller: Caller
+    ) async throws(Problem) -> HTTPResponse {
+        let groups = try await groups(jobs, caller)
+        let now = SystemClock.wall
+        let texts = ["jobDesc", "executorHandler", "author"]
+        let status = Int(form.text("triggerStatus")) ?? -1
+        var found = jobs.sorted { $0.id > $1.id }.map { entry in
+            let row = XXLJob.document(
+                JobDocument.encodeSpec(entry.job.spec),
+                id: entry.id,
+                group: groups[entry.task.app] ?? 0,
+                isPaused: entry.job.isPaused(at: now)
+            )
+            return (entry: entry, row: row)
+        }
+        found.removeAll { _, row in
+            !Self.admits(form, "jobGroup", row.count("jobGroup")) || !Self.fits(row, form, texts)
+                || status >= 0 && row.count("triggerStatus") != status
+        }
+        let schedules = JobSchedules(
+            calendars: member.operations.calendars,
+            zones: member.operations.editor.zones
+        )
+        for place in Self.shown(of: found.indices, form) {
+            let (entry, row) = found[place]
+            let schedule =
+                entry.job.isPaused(at: now)
+                ? nil : await schedules.schedule(of: entry.record, entry.job)
+            let last = try await member.runs(of: entry.record.uid, limit: 1).first?.key.instant
+            found[place].row = row.with([
+                "triggerNextTime": .integer(
+                    entry.job.next(after: now, by: schedule)?.unixMilliseconds ?? 0
+                ),
+                "triggerLastTime": .integer(last?.unixMilliseconds ?? 0),
+            ])
+        }
+        return Self.page(found.map(\.row), form, filters: texts + ["jobGroup", "triggerStatus"])
+    }
+
+    func listRuns(
+        _ jobs: [Entry],
+        _ form: Value,
+        _ caller: Caller
+    ) async throws(Problem) -> HTTPResponse {
+        let groups = try await groups(jobs, caller)
+        let wanted = jobs.filter { entry in
+            Int(form.text("jobId")) ?? 0 > 0
+                ? Self.admits(form, "jobId", entry.id)
+                : Self.admits(form, "jobGroup", groups[entry.task.app])
+        }
+        let entries = Dictionary(wanted.map { ($0.record.uid, $0) }) { $1 }
+        var filter = RunFilter()
+        filter.tenant = caller.tenant
+        filter.job = wanted.count == 1 ? wanted[0].record.uid : nil
+        filter.limit = Self.runLimit
+        if let span = try await span(form.text("filterTime"), caller) {
+            filter.from = span.from
+            filter.through = span.through
+        }
+        let rows = try await member.runs(filter).compactMap { run -> Value? in
+            let (status, code) =
+                run.state.isOpen ? (3, 0) : run.state.wentWell ? (1, 200) : (2, 500)
+            guard let entry = entries[run.key.job], Self.admits(form, "logStatus", status) else {
+                return nil
+            }
+            return [
+                "id": .integer(ExecutorTask.logID(of: run.id)), "jobId": .of(entry.id),
+                "jobGroup": .of(groups[entry.task.app]),
+                "executorHandler": .string(entry.task.handler),
+                "triggerTime": .of(run.claimedAt), "triggerCode": 200,
+                "triggerMsg": .string("rota run show \(run.id)"), "handleTime": .of(run.finishedAt),
+                "handleCode": .of(code), "handleMsg": .string(run.reason),
+            ]
+        }
+        return Self.page(rows, form, filters: ["jobGroup", "jobId", "logStatus", "filterTime"])
+    }
+
+    /// The next five times of a schedule, on the wall of the tenant's zone.
+    func nextTimes(_ form: Value, _ caller: Caller) async throws(Problem) -> HTTPResponse {
+        let zones = member.operations.editor.zones
+        var job = XXLJob.translate(form.with(["executorHandler": "any"]), app: "any")
+        job.check(zones)
+        if let refusal = job.refusal { throw Problem(.badRequest, .relaying(refusal)) }
+        let zone = try await zone(of: caller)
+        let schedule = try? Schedule(
+            parsing: job.spec.text("schedule"),
+            zone: zone,
+            in: zones,
+            seed: ""
+        )
+        let times = sequence(first: SystemClock.wall) { schedule?.next(after: $0) }.dropFirst()
+            .prefix(5).map { time in
+                let wall = time.advanced(by: .seconds(zones.offset(at: time, in: zone) ?? 0))
+                return String(wall.description.prefix(19).replacing("T", with: " "))
+            }
+        return XXLJobEndpoint.reply(.of(times)).leavingOut(job.leftOut)
+    }
+
+    static func fits(_ row: Value, _ form: Value, _ fields: [String]) -> Bool {
+        fields.allSatisfy { form.text($0).isEmpty || row.text($0).contains(form.text($0)) }
+    }
+
+    /// In the form that goes with the fields that asked for it; `filters` have been applied.
+    static func page(_ rows: [Value], _ form: Value, filters: [String]) -> HTTPResponse {
+        let page = Value.array(Array(rows[shown(of: rows.indices, form)]))
+        let total = Value.of(rows.count)
+        let response =
+            form["offset"] != nil || form["pagesize"] != nil
+            ? XXLJobEndpoint.reply(["total": total, "data": page])
+            : .json(["recordsTotal": total, "recordsFiltered": total, "data": page])
+        return response.leavingOut(
+            fields(of: form, besides: filters + ["offset", "pagesize", "start", "length"])
+        )
+    }
+
+    private static func shown(of all: Range<Int>, _ form: Value) -> Range<Int> {
+        let start = UInt32(form.text("offset")) ?? UInt32(form.text("start")) ?? 0
+        let length = UInt32(form.text("pagesize")) ?? UInt32(form.text("length")) ?? 10
+        return all.dropFirst(Int(start)).prefix(Int(length))
+    }
+
+    /// In a filter by number, zero and less stand for all.
+    private static func admits(_ form: Value, _ field: String, _ number: Int?) -> Bool {
+        Int(form.text(field)).map { $0 <= 0 || $0 == number } ?? true
+    }
+
+    private func zone(of caller: Caller) async throws(Problem) -> String {
+        let spec = try await member.operations.editor.tenant(caller.tenant).completing(
+            ["schedule": "@daily"],
+            replacing: nil
+        )
+        return spec[JobSpec.name(of: \.timeZone)]?.string ?? JobSpec.blank.timeZone
+    }
+
+    private func span(
+        _ text: String,
+        _ caller: Caller
+    ) async throws(Problem) -> (from: Instant, through: Instant)? {
+        guard !text.isEmpty else { return nil }
+        let zone = try await zone(of: caller)
+        let ends = text.prefix(100).split(separator: " - ").compactMap { wall in
+            let text = "@at " + wall.replacing(" ", with: "T")
+            return (try? Schedule(parsing: text, zone: zone, in: member.operations.editor.zones))?
+                .previous(before: .endOfTime)
+        }
+        guard ends.count == 2 else {
+            throw .field("filterTime", Refusals.compat.filterTimeInvalid())
+        }
+        return (ends[0], ends[1].advanced(by: .milliseconds(999)))
+    }
+}

@@ -1,0 +1,76 @@
+// Rota's jobs, as Dkron would list them.
+
+internal import Documents
+internal import Fields
+internal import Manifests
+package import Vocabulary
+
+extension DkronJob {
+    /// A job with a shell or HTTP task, as Dkron would write it; `spec` as the list writes it.
+    package static func document(_ name: String, _ spec: Value) -> Value {
+        let fields = spec.text("schedule").split(separator: " ")
+        let isCrontab = fields.count == 5 && fields[0].first != "@"
+        let count = spec["shards"] == "nodes" ? "" : ":\(spec.count("shards") ?? 1)"
+        let labels = spec.texts("labels").filter { $0.contains("=") }
+        return [
+            "name": .string(name), "displayname": .string(spec.text("description")),
+            "owner": .string(spec.text("owner")), "timezone": .string(spec.text(SpecPath.timeZone)),
+            "schedule": .string(
+                fields.isEmpty ? "@manually" : (isCrontab ? "0 " : "") + spec.text("schedule")
+            ),
+            "starts_at": time(spec[SpecPath.firstDay], else: "00:00:00"),
+            "expires_at": time(spec[SpecPath.lastDay], else: "23:59:59"),
+            "parent_job": .string(spec.texts("after").first ?? ""),
+            "retries": spec["retries"]?["limit"] ?? spec["retries"] ?? 0,
+            "concurrency": spec.text("overlap").hasPrefix("allow") ? "allow" : "forbid",
+            "tags": .object(
+                (spec["where"]?["tags"]?.object ?? [:]).mapValues {
+                    .string(($0.scalar ?? "") + count)
+                }
+            ),
+            "metadata": .object(
+                ((try? CommandWords.mapping(labels, by: "=")) ?? [:]).mapValues(Value.string)
+            ),
+            "executor": spec["http"] == nil ? "shell" : "http",
+            "executor_config": .sparse(spec["http"] == nil ? shellConfig(spec) : httpConfig(spec)),
+        ]
+    }
+
+    /// Dkron's clients read nothing but times, so a whole day is shown as one of UTC.
+    private static func time(_ bound: Value?, else clock: String) -> Value {
+        .of(bound?.string.map { $0.contains("T") ? $0 : "\($0)T\(clock)Z" })
+    }
+
+    private static func shellConfig(_ spec: Value) -> [String: Value] {
+        let task = spec["shell"] ?? [:]
+        let line = task.string ?? task["command"]?.string
+        return [
+            "shell": line == nil ? "false" : "true",
+            "command": .string(
+                line ?? task.texts("argv").map(\.shellQuoted).joined(separator: " ")
+            ),
+            "env": .string(
+                task.pairs("environment").filter { $0.name != nameVariable }.map { "\($0)=\($1)" }
+                    .joined(separator: ",")
+            ),
+            "cwd": .string(task.text("directory")), "timeout": .string(spec.text("timeout")),
+            "mem_limit": .of(task.text(at: "limits.memory")), "su": .string(task.text("user")),
+            "payload": .string(Base64Codec.text(Array(task.text("input").utf8))),
+        ]
+    }
+
+    private static func httpConfig(_ spec: Value) -> [String: Value] {
+        let task = spec["http"] ?? [:]
+        func plain(_ text: String) -> String { text.replacing("{{open}}", with: "{{") }
+        let headers = task.pairs("headers").map { "\($0): \(plain($1))" }
+        let config: [String: Value] = [
+            "url": .string(plain(task.string ?? task.text("url"))),
+            "method": task["method"] ?? "GET", "body": .string(plain(task.text("body"))),
+            "headers": .string(String(decoding: JSON.bytes(.of(headers)), as: UTF8.self)),
+            "timeout": .of(spec.duration("timeout").map { "\($0.components.seconds)" }),
+            "expectCode": .string(task.items("expect").compactMap(\.scalar).joined(separator: ",")),
+            "expectBody": .string(task.text(HTTPTask.name(of: \.expectedBody))),
+        ]
+        return config.merging(tlsFiles.mapValues { .of(spec.text(at: $0)) }) { $1 }
+    }
+}

@@ -1,0 +1,87 @@
+// What a master would say of an imported job, said before it is asked.
+
+package import CronEval
+internal import Fields
+internal import Manifests
+internal import Vocabulary
+
+extension ImportedJob {
+    /// Reads its spec as `rota apply` does, and refuses each field that has led to a fault.
+    package mutating func check(_ zones: ZoneCatalog) {
+        guard refusal == nil else { return }
+        if !ObjectKey.isValid(name: name) { fields["name"] = .refused("\(name.quoted) is no name") }
+        do throws(DocumentFaults) {
+            _ = try JobDocument.decodeSpec(spec, zones: zones)
+        } catch {
+            for fault in error.faults {
+                let target = fault.pointer.split(separator: "/").dropFirst(2).joined(separator: ".")
+                refuse(sourceOf: target, fault.detail)
+            }
+        }
+        for header in CredentialHeader.inClear(in: spec) {
+            refuse(
+                sourceOf: "http.headers",
+                "every reader would see \(header.name); remove it, and add credentials later"
+            )
+        }
+    }
+
+    /// Takes out schedules such as 30 February, by which people say "only by hand".
+    mutating func dropSchedulesNeverDue() {
+        let all = spec.texts("schedule")
+        let due = all.filter { text in
+            let body = text.split(separator: " ").drop { $0.contains("TZ=") }.joined(separator: " ")
+            let schedule = try? Schedule(parsing: body, in: ZoneCatalog { _ in nil }, seed: "0")
+            return schedule?.neverFires != true
+        }
+        guard due.count < all.count else { return }
+        spec = spec.with(["schedule": .of(due)])
+        guard due.isEmpty else { return }
+        dropSchedule(because: "it is never due, so the job has no schedule")
+    }
+
+    /// Removes its schedule, and what only a schedule can have.
+    mutating func dropSchedule(because reason: String) {
+        let names: Set = ["schedule", SpecPath.firstDay, SpecPath.lastDay, SpecPath.cooldown]
+        remove(names)
+        for case (let path, .taken(let target)) in fields where names.contains(target) {
+            fields[path] = .left(reason)
+        }
+    }
+
+    /// Where several fields have gone into `target`, the refusal names that instead.
+    private mutating func refuse(sourceOf target: String, _ reason: String) {
+        let steps = target.split(separator: ".")
+        let sources =
+            steps.indices.reversed().map { last in
+                fields.filter { $1 == .taken(steps[...last].joined(separator: ".")) }.keys.sorted()
+            }.first { !$0.isEmpty } ?? []
+        fields[sources.count == 1 ? sources[0] : target] = .refused(reason)
+    }
+}
+
+extension [ImportedJob] {
+    /// Checks each, and refuses namesakes and the children that would never start.
+    mutating func check(_ zones: ZoneCatalog) {
+        var names: Set<String> = []
+        for place in indices {
+            self[place].check(zones)
+            guard self[place].refusal == nil, !names.insert(self[place].name).inserted else {
+                continue
+            }
+            self[place].fields["name"] = .refused("\(self[place].name.quoted) is there twice")
+        }
+        let order = parentsFirst
+        for place in Set(indices).subtracting(order) {
+            self[place].fields["after"] = .refused(
+                "the jobs before it start each other in a circle"
+            )
+        }
+        var refused = Set(map(\.name)).subtracting(names)
+        for place in order
+        where self[place].refusal == nil && self[place].parent.map(refused.contains) == true {
+            self[place].fields["after"] = .refused("the job before it is refused")
+            refused.insert(self[place].name)
+        }
+    }
+}

@@ -1,0 +1,199 @@
+// The commands of a service, as one text for a shell.
+
+internal import Vocabulary
+
+/// Writes each command so that its program gets the very arguments that systemd gives it.
+///
+/// - SeeAlso: systemd.service(5), "Command lines".
+struct ServiceCommands {
+    /// In the order in which they run.
+    static let steps = ["ExecCondition", "ExecStartPre", "ExecStart", "ExecStartPost", "ExecStop"]
+
+    private static let section = SystemdService.section
+    /// How a condition that is not met ends the run; no convention uses this code.
+    private static let skipCode = 199
+    /// From 64 on, as in sysexits.h.
+    private static let codeNames = """
+        USAGE DATAERR NOINPUT NOUSER NOHOST UNAVAILABLE SOFTWARE OSERR OSFILE CANTCREAT IOERR \
+        TEMPFAIL PROTOCOL NOPERM CONFIG
+        """.split(separator: " ")
+
+    private struct Command {
+        let step: String
+        /// The signs before its program.
+        let flags: Substring
+        let words: [String]
+    }
+
+    private var commands: [Command] = []
+    /// As the arguments of ``VariableScript``.
+    private var files: [String] = []
+    private var successCodes: [Int] = []
+
+    static func read(_ it: inout Translation, of unit: UnitName) {
+        guard it[section + "ExecStart"] != nil else {
+            return it.refuse(section + "ExecStart", "this is missing")
+        }
+        var service = Self()
+        service.readFiles(&it, of: unit)
+        service.readSuccessCodes(&it)
+        for step in steps { service.read(step, &it, of: unit) }
+        guard service.commands.count * service.files.joined().utf8.count < 1 << 20 else {
+            return it.refuse(
+                section + "EnvironmentFile",
+                "with its commands, it is longer than 1 MiB"
+            )
+        }
+        var lines = service.commands.map(service.line)
+        if let written = it[section + "WorkingDirectory"]?.string, written.hasPrefix("-"),
+            let folder = try? unit.filling(String(written.dropFirst()))
+        {
+            lines.insert(
+                "{ cd \(folder == "~" ? folder : folder.shellQuoted) 2>/dev/null || true; }",
+                at: 0
+            )
+        }
+        it.set("shell.command", .string(lines.joined(separator: " &&\n")))
+        if service.commands.contains(where: { service.plainWords(of: $0) == nil }) {
+            it.set("shell.files", .object([VariableScript.name: .string(VariableScript.text)]))
+        }
+        if service.commands.count == 1, !service.successCodes.isEmpty {
+            it.set("shell.success", .array(([0] + service.successCodes).map { .of($0) }))
+        }
+        if it[section + "ExecCondition"] != nil { it.set("shell.skip", [.of(skipCode)]) }
+        if it[section + "Type"] != "oneshot" {
+            it.lose([section + "ExecStartPost"], .timing, "it runs after ExecStart, not beside it")
+            it.lose(
+                [section + "ExecStop"],
+                .outcome,
+                "it runs only if ExecStart succeeds, right after it"
+            )
+        }
+    }
+
+    private mutating func readFiles(_ it: inout Translation, of unit: UnitName) {
+        let user = it.job.spec.text(at: "shell.user") ?? "the task user"
+        let target = "shell.command, which reads it on the node as \(user)"
+        it.take(Self.section + "EnvironmentFile", as: target) { lines throws(Untranslatable) in
+            for line in lines.allTexts {
+                let path = try unit.filling(String(line.trimmingPrefix("-")))
+                guard path.hasPrefix("/") else {
+                    throw Untranslatable(.string(path), write: "a path from /")
+                }
+                let pattern = path.unicodeScalars.map {
+                    "*?[]!".unicodeScalars.contains($0) ? "\($0)" : "\($0)".shellQuoted
+                }
+                files += [line.hasPrefix("-") ? "--optional" : "--required", pattern.joined()]
+            }
+            return .null
+        }
+    }
+
+    private mutating func readSuccessCodes(_ it: inout Translation) {
+        let path = Self.section + "SuccessExitStatus"
+        let codes = it.texts(at: path).flatMap { $0.split(separator: " ") }.map { word in
+            UInt8(word).map { Int($0) } ?? ["SUCCESS", "FAILURE"].firstIndex(of: word)
+                ?? Self.codeNames.firstIndex(of: word).map { $0 + 64 }
+        }
+        successCodes = Set(codes.compactMap(\.self)).subtracting([0]).sorted()
+        it.credit(path, to: "shell")
+        if codes.contains(nil) {
+            it.change(path, .outcome, "only its exit codes count as success, and no signal")
+        }
+    }
+
+    private mutating func read(_ step: String, _ it: inout Translation, of unit: UnitName) {
+        let path = Self.section + step
+        it.take(path, as: "shell.command") { lines throws(Untranslatable) in
+            for line in lines.allTexts {
+                for part in try UnitWords.split(line).split(whereSeparator: \.isSeparator) {
+                    var words = part.map(\.text)
+                    let flags = words[0].prefix { "-@+!:".contains($0) }
+                    words[0].removeFirst(flags.count)
+                    words = try words.map(unit.filling)
+                    guard let first = words[0].first,
+                        first == "/" || first.isLetter || first.isNumber || first == "[",
+                        words.count > 1 || !flags.contains("@")
+                    else { throw Untranslatable(.string(words[0]), write: "a program") }
+                    commands.append(Command(step: step, flags: flags, words: words))
+                }
+            }
+            return .null
+        }
+        // `!!` is for kernels without ambient capabilities.
+        let isPrivileged = commands.contains { command in
+            command.step == step && command.flags.count { "+!".contains($0) } == 1
+        }
+        if isPrivileged, it.job.spec["shell"]?["user"] != "root" {
+            it.change(
+                path,
+                .user,
+                "a command with + or ! ran as root, and now runs as the job's user"
+            )
+        }
+    }
+
+    private func line(for command: Command) -> String {
+        let words =
+            plainWords(of: command) ?? [VariableScript.call] + files + ["--"]
+            + Self.arguments(of: command).map(\.shellQuoted)
+        let call = words.joined(separator: " ")
+        if command.flags.contains("-") { return "{ \(call) || true; }" }
+        let codes = ([0] + successCodes).map(String.init).joined(separator: "|")
+        if command.step == "ExecCondition" {
+            return
+                "{ \(call); case $? in \(codes)) ;; 255) exit 255 ;; *) exit \(Self.skipCode) ;; esac; }"
+        }
+        guard command.step == "ExecStart", commands.count > 1, !successCodes.isEmpty else {
+            return call
+        }
+        return "{ \(call); set -- $?; case $1 in \(codes)) ;; *) exit $1 ;; esac; }"
+    }
+
+    /// In systemd's notation, where `$$` is a dollar.
+    private static func arguments(of command: Command) -> [String] {
+        func literal(_ text: String) -> String {
+            text.unicodeScalars.map { $0 == "$" ? "$$" : "\($0)" }.joined()
+        }
+        var start = [command.words[0]]
+        if command.flags.contains("@") {
+            start = ["/bin/bash", "-c", #"exec -a "$1" "$0" "${@:2}""#] + start
+        } else if start[0].first != "/" {
+            // A shell has its own `echo`, `test` and `kill`.
+            start.insert("/usr/bin/env", at: 0)
+        }
+        return start.map(literal)
+            + command.words.dropFirst().map { command.flags.contains(":") ? literal($0) : $0 }
+    }
+
+    /// `nil` where a shell would fill in variables otherwise than systemd.
+    private func plainWords(of command: Command) -> [String]? {
+        let words = Self.arguments(of: command).map(Self.plainWord)
+        return files.isEmpty && !words.contains(nil) ? words.compactMap(\.self) : nil
+    }
+
+    private static func plainWord(_ text: String) -> String? {
+        // A sign with an accent behind it is still that sign to systemd.
+        var rest = text.unicodeScalars.map(Character.init)[...]
+        guard rest.first != "$" || rest.starts(with: "${") || rest.starts(with: "$$") else {
+            return nil
+        }
+        var done = ""
+        var literal = ""
+        while let first = rest.first {
+            guard rest.starts(with: "${") else {
+                literal.append(first)
+                rest = rest.dropFirst(rest.starts(with: "$$") ? 2 : 1)
+                continue
+            }
+            let name = String(rest.dropFirst(2).prefix { $0 != "}" })
+            guard ShellTask.flaw(ofVariable: name) == nil, rest.starts(with: "${\(name)}") else {
+                return nil
+            }
+            done += (literal.isEmpty ? "" : literal.shellQuoted) + "\"${\(name)}\""
+            literal = ""
+            rest = rest.dropFirst(name.count + 3)
+        }
+        return done + (literal.isEmpty && !done.isEmpty ? "" : literal.shellQuoted)
+    }
+}

@@ -1,0 +1,99 @@
+// As whom, where and for how long a timer's service runs.
+
+internal import Manifests
+internal import Vocabulary
+
+/// - SeeAlso: systemd.service(5), systemd.exec(5), systemd.kill(5).
+enum SystemdService {
+    static let section = "service.Service."
+
+    static func read(_ it: inout Translation, of unit: UnitName) {
+        readUser(&it, of: unit)
+        readSurroundings(&it, of: unit)
+        readLimits(&it)
+        readEnd(&it)
+        ServiceCommands.read(&it, of: unit)
+        UnitLosses.checkVariables(&it)
+    }
+
+    private static func readUser(_ it: inout Translation, of unit: UnitName) {
+        let path = section + "User"
+        if it[path] != nil {
+            it.take(path, as: "shell.user") { name throws(Untranslatable) in
+                name == "0" ? "root" : .string(try unit.filling(name.scalar ?? ""))
+            }
+        } else if unit.isOfUser {
+            it.change(
+                path,
+                .user,
+                "it ran as its owner, and now as the task user; write shell.user"
+            )
+        } else if it[section + "DynamicUser"]?.isOn != true {
+            it.set("shell.user", "root")
+            it.infer("shell.user: root, since it names none", fromMissing: path)
+        }
+        let group = it[section + "Group"]?.string.flatMap { try? unit.filling($0) }
+        if group == it.job.spec.text(at: "shell.user") {
+            it.leave([section + "Group"], "it has the groups of its user")
+        }
+    }
+
+    private static func readSurroundings(_ it: inout Translation, of unit: UnitName) {
+        it.set("shell.directory", unit.isOfUser ? "~" : "/")
+        it.take(section + "WorkingDirectory", as: "shell.directory") {
+            path throws(Untranslatable) in
+            let text = try unit.filling(path.scalar ?? "")
+            // The command enters one that may be missing.
+            return text.hasPrefix("-") ? "/" : .string(text)
+        }
+        it.take(section + "UMask", as: "shell.umask") {
+            .string(String(("00" + ($0.scalar ?? "")).suffix(3)))
+        }
+        it.take(section + "Nice", as: "shell.nice") { nice throws(Untranslatable) in
+            .of(try nice.whole(in: -20...19))
+        }
+        it.take(section + "Environment", as: "shell.environment") { lines throws(Untranslatable) in
+            let entries = try lines.allTexts.map(UnitWords.split).joined().map(\.text).map(
+                unit.filling
+            )
+            return .object(try CommandWords.mapping(entries, by: "=").mapValues(Value.string))
+        }
+        if it[section + "StandardInput"] == "null" {
+            it.credit(section + "StandardInput", to: "shell")
+        }
+    }
+
+    /// Shares, and pairs of a soft and a hard limit, stay losses.
+    private static func readLimits(_ it: inout Translation) {
+        for (key, target) in [("LimitNOFILE", "files"), ("TasksMax", "processes")] {
+            guard let count = try? it[section + key]?.whole(in: 16...1 << 20) else { continue }
+            it.take(section + key, as: "shell.limits." + target) { _ in .of(count) }
+        }
+        guard let size = try? it[section + "MemoryMax"].map(Quantity.size) else { return }
+        it.take(section + "MemoryMax", as: "shell.limits.memory") { _ in size }
+    }
+
+    private static func readEnd(_ it: inout Translation) {
+        let type = it[section + "Type"]?.string
+        it.leave([section + "Type"], "a run lasts as long as its command")
+        it.take(section + "KillMode", as: "shell.leftovers") {
+            ["process", "none"].contains($0) ? "leave" : .null
+        }
+        if type == "forking" { it.take(section + "Type", as: "shell.leftovers") { _ in "wait" } }
+        let limits = ["TimeoutStartSec", "TimeoutSec", "RuntimeMaxSec"].map { section + $0 }
+        it.leave(limits, "it does not limit this service under systemd either")
+        let graces = ["TimeoutStopSec", "TimeoutSec"].map { section + $0 }
+        if let path = graces.first(where: { it[$0] != nil }) {
+            it.take(path, as: SpecPath.killGrace) { span throws(Untranslatable) in
+                let length = try Quantity.duration(span).string.flatMap(DurationText.parse)
+                let most = Limits.killGrace.upperBound
+                return .string(DurationText.format(min(most, length ?? most)))
+            }
+        }
+        // A oneshot service is starting for as long as it runs; any other has started at once.
+        let effective = type == "oneshot" ? limits.prefix(2) : limits.suffix(1)
+        if let path = effective.first(where: { it[$0] != nil }) {
+            it.take(path, as: "timeout", Quantity.duration)
+        }
+    }
+}

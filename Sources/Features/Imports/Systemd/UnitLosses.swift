@@ -1,0 +1,183 @@
+// The settings of units that Rota has nothing for, and what their loss means.
+
+internal import Vocabulary
+
+/// - SeeAlso: systemd.directives(7).
+enum UnitLosses {
+    private struct Rule {
+        /// With blanks between them; `*` stands for any letters.
+        let keys: String
+        /// `nil`: the job does the same without them.
+        var kind: Difference?
+        let words: String
+        /// Whether `no` is the same as saying nothing.
+        var isSwitch = false
+    }
+
+    /// The first that fits counts.
+    private static let rules = [
+        Rule(keys: "Documentation X-*", words: "it is for people and other programs"),
+        Rule(
+            keys: """
+                After Before DefaultDependencies PartOf RefuseManual* IgnoreOnIsolate CollectMode \
+                StartLimit* StopWhenUnneeded RestartSec NotifyAccess
+                """,
+            words: "it is about systemd's own starts and stops"
+        ),
+        Rule(
+            keys: "Syslog* LogLevelMax LogRateLimit* LogExtraFields",
+            words: "Rota keeps the output"
+        ),
+        Rule(
+            keys: "IOScheduling* CPUScheduling* CPUWeight IOWeight OOMScoreAdjust *Accounting",
+            words: "it does the same work at the usual priority; see shell.nice"
+        ),
+        Rule(
+            keys: "RootDirectory RootImage",
+            kind: .image,
+            words: "it sees the node's own files instead"
+        ),
+        Rule(
+            keys: "Condition* Assert* Requisite RequiresMountsFor",
+            kind: .conditions,
+            words: "it starts without this test; put it into the command, with shell.skip"
+        ),
+        Rule(
+            keys: "OnFailure",
+            kind: .chain,
+            words: "that unit is not started; use an alert policy"
+        ),
+        Rule(
+            keys: "Wants Requires BindsTo Upholds Conflicts OnSuccess",
+            kind: .chain,
+            words: "no other unit is started or stopped with it"
+        ),
+        Rule(
+            keys: """
+                Protect* Private* Restrict* NoNewPrivileges LockPersonality MemoryDenyWriteExecute \
+                SystemCall* *Paths *Directories CapabilityBoundingSet Device* IPAddress* RemoveIPC \
+                ProcSubset KeyringMode TemporaryFileSystem
+                """,
+            kind: .sandbox,
+            words: "it may do all that its user may",
+            isSwitch: true
+        ),
+        Rule(
+            keys:
+                "RuntimeDirectory* StateDirectory* CacheDirectory* LogsDirectory* ConfigurationDirectory*",
+            kind: .sandbox,
+            words: "nobody makes this folder"
+        ),
+        Rule(
+            keys: "Group SupplementaryGroups",
+            kind: .user,
+            words: "it has the groups of its user instead"
+        ),
+        Rule(keys: "DynamicUser", kind: .user, words: "no user is made for it", isSwitch: true),
+        Rule(
+            keys: "AmbientCapabilities PermissionsStartOnly PAMName",
+            kind: .user,
+            words: "every command has only the rights of its user",
+            isSwitch: true
+        ),
+        Rule(
+            keys: "PassEnvironment UnsetEnvironment *Credential *CredentialEncrypted",
+            kind: .variables,
+            words: "it is left out; see shell.environment and secrets"
+        ),
+        Rule(
+            keys: "Limit* Memory* CPU* IO* Tasks* Slice",
+            kind: .limits,
+            words: "it does not have this limit"
+        ),
+        Rule(
+            keys: "Restart",
+            kind: .outcome,
+            words: "it is not started again; write retries",
+            isSwitch: true
+        ),
+        Rule(keys: "ExecStopPost", kind: .outcome, words: "this command does not run"),
+        Rule(
+            keys: "KillSignal SendSIG*",
+            kind: .outcome,
+            words: "a run is ended by TERM, and then KILL"
+        ),
+        Rule(
+            keys: "StandardOutput StandardError",
+            kind: .outcome,
+            words: "the output goes to the run's log instead"
+        ),
+        Rule(
+            keys: "RemainAfterExit",
+            kind: .timing,
+            words: "it runs every time, not once",
+            isSwitch: true
+        ),
+    ]
+    /// What a running node has reached, or outlives.
+    private static let givenTargets: Set<Substring> = [
+        "network.target", "network-online.target", "local-fs.target", "time-sync.target",
+        "shutdown.target", "initrd-switch-root.target",
+    ]
+    private static let logs = ["journal", "syslog", "inherit", "null", "kmsg", "journal+console"]
+
+    /// Settings that are left out, with the variable that systemd sets for each.
+    private static let variablesOfSettings = [
+        "RuntimeDirectory": "RUNTIME_DIRECTORY", "StateDirectory": "STATE_DIRECTORY",
+        "CacheDirectory": "CACHE_DIRECTORY", "LogsDirectory": "LOGS_DIRECTORY",
+        "ConfigurationDirectory": "CONFIGURATION_DIRECTORY",
+        "LoadCredential": "CREDENTIALS_DIRECTORY",
+        "LoadCredentialEncrypted": "CREDENTIALS_DIRECTORY",
+        "SetCredential": "CREDENTIALS_DIRECTORY", "SetCredentialEncrypted": "CREDENTIALS_DIRECTORY",
+        "ImportCredential": "CREDENTIALS_DIRECTORY", "PIDFile": "PIDFILE",
+    ]
+    /// What systemd sets by itself, and Rota does not.
+    private static let ownVariables: Set = [
+        "INVOCATION_ID", "JOURNAL_STREAM", "MAINPID", "SYSTEMD_EXEC_PID", "TRIGGER_UNIT",
+        "TRIGGER_TIMER_REALTIME_USEC", "TRIGGER_TIMER_MONOTONIC_USEC", "XDG_RUNTIME_DIR",
+    ]
+
+    /// Gives every setting its fate that a rule knows; one that is taken later gets another.
+    static func account(_ it: inout Translation) {
+        for section in ["Unit", "service.Unit", "service.Service"] {
+            for key in (it[section]?.object ?? [:]).keys {
+                let path = "\(section).\(key)"
+                let rule = rules.first { $0.keys.split(separator: " ").contains { fits(key, $0) } }
+                guard let rule, let kind = rule.kind else {
+                    it.lose([path], .unknown, Translation.unknown)
+                    if let rule { it.leave([path], rule.words) }
+                    continue
+                }
+                let words = it.texts(at: path).flatMap { $0.split(separator: " ") }
+                if kind == .chain,
+                    words.allSatisfy({ givenTargets.contains($0) || $0 == it.job.title })
+                {
+                    it.leave([path], "a node is up when it starts a job")
+                } else if key.hasPrefix("Standard"), logs.contains(words.joined()) {
+                    it.leave([path], "Rota keeps the output")
+                } else if rule.isSwitch {
+                    it.lose(ifOn: [path], kind, rule.words)
+                } else {
+                    it.lose([path], kind, rule.words)
+                }
+            }
+        }
+    }
+
+    private static func fits(_ key: String, _ pattern: Substring) -> Bool {
+        if pattern.first == "*" { return key.hasSuffix(pattern.dropFirst()) }
+        return pattern.last == "*" ? key.hasPrefix(pattern.dropLast()) : key == pattern
+    }
+
+    /// Refuses a command that needs a variable of systemd's.
+    static func checkVariables(_ it: inout Translation) {
+        let service = SystemdService.section
+        let passed = it.texts(at: service + "PassEnvironment").flatMap { $0.split(separator: " ") }
+        var missing = MissingVariables()
+        missing.names = ownVariables.union(passed.map(String.init))
+            .union(variablesOfSettings.filter { it[service + $0.key] != nil }.values)
+        missing.kept = Set((it.job.spec["shell"]?["environment"]?.object ?? [:]).keys)
+        let keys = ServiceCommands.steps + ["Environment", "WorkingDirectory"]
+        it.refuse(keys.map { service + $0 }, naming: missing)
+    }
+}

@@ -1,0 +1,74 @@
+// What follows from the name of a unit.
+
+/// Such as `dump@shop.timer`.
+///
+/// - SeeAlso: systemd.unit(5).
+struct UnitName {
+    /// What the system's manager fills in, whoever the service runs as.
+    private static let systemSpecifiers: [Unicode.Scalar: String] = [
+        "t": "/run", "S": "/var/lib", "C": "/var/cache", "L": "/var/log", "E": "/etc", "T": "/tmp",
+        "V": "/var/tmp", "h": "/root", "u": "root", "U": "0", "g": "root", "G": "0",
+    ]
+
+    let text: String
+    /// Whether a user's own manager has it.
+    var isOfUser = false
+
+    var base: String { String(text[..<(text.lastIndex(of: ".") ?? text.endIndex)]) }
+    var isTemplate: Bool { base.hasSuffix("@") }
+    var instance: String { String(base.dropFirst(prefix.count + 1)) }
+    /// Its own name, and then its template's.
+    var fileNames: [String] { instance.isEmpty ? [text] : [text, "\(prefix)@.\(type)"] }
+    var type: String { String(text.dropFirst(base.count + 1)) }
+    private var prefix: String { String(base.prefix { $0 != "@" }) }
+
+    /// The units whose drop-ins are its own too, the nearest first: `a-b.timer`, `a-.timer`.
+    var family: [String] {
+        let prefix = prefix
+        let dashes = prefix.indices.reversed().filter { prefix[$0] == "-" }
+        return fileNames + dashes.map { "\(prefix[...$0]).\(type)" }
+    }
+
+    /// `text` with its specifiers filled in.
+    func filling(_ text: String) throws(Untranslatable) -> String {
+        var result = ""
+        var rest = text.unicodeScalars[...]
+        while let sign = rest.popFirst() {
+            if sign == "%", let letter = rest.popFirst() {
+                result += try value(of: letter)
+            } else {
+                result.unicodeScalars.append(sign)
+            }
+            guard result.utf8.count < 1 << 20 else {
+                throw Untranslatable("it is longer than 1 MiB")
+            }
+        }
+        return result
+    }
+
+    private func value(of letter: Unicode.Scalar) throws(Untranslatable) -> String {
+        let last = String(prefix.split(separator: "-").last ?? "")
+        switch letter {
+        case "%": return "%"
+        case "n": return text
+        case "N": return base
+        case "p": return prefix
+        case "i": return instance
+        case "j": return last
+        case "P": return try Self.unescaped(prefix)
+        case "I": return try Self.unescaped(instance)
+        case "J": return try Self.unescaped(last)
+        case "f":
+            return "/"
+                + (try Self.unescaped(instance.isEmpty ? prefix : instance)).trimmingPrefix("/")
+        case "a"..."z", "A"..."Z", "0"..."9":
+            if !isOfUser, let value = Self.systemSpecifiers[letter] { return value }
+            throw Untranslatable("only systemd knows %\(letter); write it out, or %% for the sign")
+        case _: return "%\(letter)"
+        }
+    }
+
+    private static func unescaped(_ part: String) throws(Untranslatable) -> String {
+        try UnitWords.split(part.replacing("-", with: "/")).map(\.text).joined()
+    }
+}

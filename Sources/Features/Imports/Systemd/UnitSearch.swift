@@ -1,0 +1,162 @@
+// Which timers there are, and which files make up each unit.
+
+internal import Vocabulary
+
+/// The files around some units; by default there are none.
+package struct UnitFiles {
+    /// `nil` if it cannot be read.
+    package var text: (_ path: String) -> String? = { _ in nil }
+    /// None if there is no such folder, and `nil` if it cannot be read.
+    package var names: (_ folder: String) -> [String]? = { _ in [] }
+
+    package init() {}
+}
+
+/// Finds units as systemd does: along its folders, by their templates, and with their drop-ins.
+///
+/// - SeeAlso: systemd.unit(5), "Unit File Load Path".
+struct UnitSearch {
+    /// In the order of their precedence.
+    private static let systemFolders = ["/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"].map {
+        $0 + "/systemd/system"
+    }
+
+    private let files: UnitFiles
+    private let home: String
+    private let folders: [String]
+    /// Those of the text that was given; they go before files.
+    private var given: [String: UnitFile] = [:]
+    /// `nil`: all of `home`.
+    private var wanted: [String]?
+    /// What any unit wants; `nil` for copies, of which nothing tells.
+    private var enabled: Set<String>?
+    private let isOfUser: Bool
+
+    /// `text`: That at `path`, unless that is a folder or an instance.
+    init(_ text: String?, at path: String, among files: UnitFiles) {
+        var steps = path.split(separator: "/")
+        let name = text != nil || path.hasSuffix(".timer") ? steps.popLast().map(String.init) : nil
+        if steps.last?.hasSuffix(".wants") == true, name != nil { steps.removeLast() }
+        let home = steps.map { "/" + $0 }.joined()
+        // Also below another root, such as a mounted disk.
+        let root = Self.systemFolders.first(where: home.hasSuffix).map { home.dropLast($0.count) }
+        self.files = files
+        self.home = home
+        folders = root.map { root in Self.systemFolders.map { String(root) + $0 } } ?? [home]
+        isOfUser = home.hasSuffix("/systemd/user") || text?.contains("/systemd/user/") == true
+        wanted = name.map { [$0] }
+        if let text, let name {
+            let units = UnitFile.all(in: text, named: name)
+            // What `systemctl cat` has printed has its drop-ins already.
+            guard units.count <= 1, name.hasSuffix(".timer"), files.text(path) != nil else {
+                given = units
+                wanted = units.filter { $1.sections["Timer"] != nil }.keys.sorted()
+                return
+            }
+        }
+        let links = folders.flatMap(linkFolders)
+        if root != nil || isOfUser || !links.isEmpty {
+            enabled = Set(links.flatMap { files.names($0) ?? [] })
+        }
+    }
+
+    func plan() -> ImportKind.Plan {
+        var plan = ImportKind.Plan()
+        let own = wanted ?? (files.names(home) ?? []).filter { $0.hasSuffix(".timer") }
+        let names = Set(own.flatMap(instances))
+        for name in names.sorted() {
+            if let job = job(UnitName(text: name, isOfUser: isOfUser)) {
+                plan.jobs.append(job)
+            } else {
+                plan.passedOver.append("\(name) (masked)")
+            }
+        }
+        guard wanted == nil else { return plan }
+        let others = Set(linkFolders(in: home).flatMap { files.names($0) ?? [] }).subtracting(names)
+        plan.passedOver += others.filter { $0.hasSuffix(".timer") }.sorted().map {
+            "\($0) (in another folder)"
+        }
+        return plan
+    }
+
+    private func linkFolders(in folder: String) -> [String] {
+        (files.names(folder) ?? []).filter { $0.hasSuffix(".wants") || $0.hasSuffix(".requires") }
+            .map { "\(folder)/\($0)" }
+    }
+
+    /// Those that are enabled, or else `name` itself.
+    private func instances(of name: String) -> [String] {
+        let found = (enabled ?? []).filter { UnitName(text: $0).fileNames.last == name }
+        return found.isEmpty ? [name] : Array(found)
+    }
+
+    /// `nil` for a timer that is masked.
+    private func job(_ name: UnitName) -> ImportedJob? {
+        do throws(Untranslatable) {
+            guard let timer = try unit(name) else { return nil }
+            guard !name.isTemplate else {
+                throw Untranslatable(
+                    "it is a template; import an instance, as FOLDER/\(name.base)NAME.timer"
+                )
+            }
+            var service = try name.filling(timer.sections["Timer"]?["Unit"]?.last ?? "%N.service")
+            service.replace("@.", with: "@\(name.instance).")
+            guard service.hasSuffix(".service"), !service.contains("/"), service.utf8.count < 256
+            else {
+                throw Untranslatable(.string(service), write: "a service in Timer.Unit")
+            }
+            let serviceName = UnitName(text: service, isOfUser: isOfUser)
+            var source = timer.value.object ?? [:]
+            // Both units may have been written into one file.
+            if let section = source.removeValue(forKey: "Service"), (try? unit(serviceName)) == nil
+            {
+                source["service"] = ["Service": section]
+            } else {
+                guard let found = try unit(serviceName) else { return nil }
+                source["service"] = found.value
+            }
+            source["enabled"] = enabled.map { .bool($0.contains(name.text)) }
+            return SystemdTimer.translate(.object(source), named: name, starting: serviceName)
+        } catch {
+            var job = ImportedJob(title: name.text, name: "")
+            job.fields["unit"] = .refused(error.reason)
+            return job
+        }
+    }
+
+    /// `nil` for one that is masked.
+    private func unit(_ name: UnitName) throws(Untranslatable) -> UnitFile? {
+        if let unit = name.fileNames.compactMap({ given[$0] }).first { return unit }
+        let paths = name.fileNames.flatMap { file in
+            folders.filter { files.names($0)?.contains(file) == true }.map { "\($0)/\(file)" }
+        }
+        guard let path = paths.first else {
+            throw Untranslatable("\(name.text) is missing; give the timer and its service together")
+        }
+        var unit = UnitFile()
+        for file in try [path] + dropIns(of: name) {
+            guard let text = files.text(file) else {
+                throw Untranslatable("\(file) cannot be read")
+            }
+            if file == path, text.isEmpty { return nil }
+            unit.read(text)
+        }
+        return unit
+    }
+
+    /// In the order of their names; of those with one name only the first that is found.
+    private func dropIns(of name: UnitName) throws(Untranslatable) -> [String] {
+        let own = folders.flatMap { folder in name.family.map { "\(folder)/\($0).d" } }
+        var paths: [String: String] = [:]
+        for folder in own + folders.map({ "\($0)/\(name.type).d" }) {
+            guard let names = files.names(folder) else {
+                throw Untranslatable("\(folder) cannot be read")
+            }
+            for file in names
+            where file.hasSuffix(".conf") && file.first != "." && paths[file] == nil {
+                paths[file] = "\(folder)/\(file)"
+            }
+        }
+        return paths.sorted { $0.key < $1.key }.map(\.value)
+    }
+}

@@ -1,0 +1,38 @@
+// URLs as Go and Node take them.
+
+internal import Vocabulary
+
+/// A URL that may have a password, blanks, and letters beyond ASCII.
+package struct ForeignURL: Sendable {
+    /// What stands before the host's `@`, still percent-encoded.
+    package var userInfo: String?
+    private let scheme: Substring
+    private let host: Substring
+    private let rest: Substring
+
+    package init(_ text: String) {
+        scheme = text[..<(text.firstRange(of: "://")?.upperBound ?? text.startIndex)]
+        let authority = text[scheme.endIndex...].prefix { !"/?#".contains($0) }
+        let sign = authority.lastIndex(of: "@")
+        userInfo = sign.map { String(authority[..<$0]) }
+        host = sign.map { authority[$0...].dropFirst() } ?? authority
+        rest = text[authority.endIndex...]
+    }
+
+    /// As it was written.
+    package var text: String { start + host + rest }
+
+    /// As it is sent.
+    package var ascii: String {
+        let name = host.prefix { $0 != ":" }
+        let labels = name.split(separator: ".", omittingEmptySubsequences: false)
+            .map { Punycode.label($0) ?? String($0) }
+        let path = rest.utf8.map { byte in
+            byte == 0x20 || byte > 0x7F
+                ? "%" + String(byte, radix: 16, uppercase: true) : String(Unicode.Scalar(byte))
+        }
+        return "\(start)\(labels.joined(separator: "."))\(host[name.endIndex...])\(path.joined())"
+    }
+
+    private var start: String { String(scheme) + (userInfo.map { $0 + "@" } ?? "") }
+}

@@ -1,0 +1,52 @@
+// Schedules as Kubernetes and Dkron read them.
+
+internal import Vocabulary
+
+/// - SeeAlso: robfig/cron 3.0, `parser.go` and `spec.go`.
+enum GoSchedule {
+    /// A text that is due at the same times in Rota.
+    static func text(_ written: String) throws(Untranslatable) -> String {
+        let words = written.split(whereSeparator: \.isWhitespace).map(String.init)
+        let zone = words.prefix { $0.contains("TZ=") }
+        var fields = Array(words[zone.endIndex...])
+        if fields.count == 2, fields[0] == "@every" {
+            // Fractions of a second are dropped there.
+            let length = try Quantity.duration(.string(fields[1])).string.flatMap(
+                DurationText.parse
+            )
+            fields[1] = DurationText.format(.seconds(max(1, length?.components.seconds ?? 0)))
+        } else if fields.count == 2, fields[0] == "@at", fields[1].contains("."),
+            let instant = Instant(rfc3339: fields[1])
+        {
+            fields[1] = Instant(unixSeconds: (instant.unixMilliseconds + 999) / 1_000).description
+        } else if (5...6).contains(fields.count) {
+            let day = fields.count - 3
+            let weekday = fields.count - 1
+            let isEither = !isAny(fields[day]) && !isAny(fields[weekday])
+            fields[day] = days(fields[day], in: 1...31, isEither: isEither)
+            fields[weekday] = days(fields[weekday], in: 0...6, isEither: isEither)
+        }
+        return (zone + fields).joined(separator: " ")
+    }
+
+    private static func isAny(_ field: String) -> Bool {
+        field.split(separator: ",").contains { ["*", "?", "*/1", "?/1"].contains($0) }
+    }
+
+    /// A starred step restricts its field there, so that either day field may hold. An open step
+    /// ends with Saturday.
+    private static func days(_ field: String, in range: ClosedRange<Int>, isEither: Bool) -> String
+    {
+        guard !isAny(field) else { return "*" }
+        return field.split(separator: ",", omittingEmptySubsequences: false).map { entry in
+            let parts = entry.split(separator: "/")
+            guard parts.count == 2, !parts[0].contains("-"), parts[0] != "H" else {
+                return String(entry)
+            }
+            guard ["*", "?"].contains(parts[0]) else {
+                return "\(parts[0])-\(range.upperBound)/\(parts[1])"
+            }
+            return (isEither ? "\(range.lowerBound)-\(range.upperBound)/" : "*/") + parts[1]
+        }.joined(separator: ",")
+    }
+}

@@ -1,0 +1,135 @@
+// The rows that a dump would put into some tables.
+
+internal import Documents
+internal import Vocabulary
+
+/// Reads `CREATE TABLE`, `INSERT` and `COPY`, and runs nothing.
+struct SQLDump {
+    private typealias Tokens = ArraySlice<SQLTokens.Token>
+
+    private static let advice =
+        "load it into a database, and dump that with the tables' definitions"
+    private static let constraints: Set = [
+        "primary", "key", "unique", "index", "constraint", "foreign", "check", "fulltext",
+    ]
+
+    /// Each by its columns' names, in small letters; a value is a text or null.
+    private(set) var rows: [Value] = []
+    private var columns: [String: [String]] = [:]
+    private var lastIDs: [String: Int32] = [:]
+    private var valueCount = 0
+
+    /// Whether a line of `text` begins as a dump's statements do.
+    static func isDump(_ text: String) -> Bool {
+        text.utf8.lazy.split(separator: 0x0A).contains { line in
+            let start = String(decoding: Array(line.prefix(8)), as: UTF8.self).lowercased()
+            return ["insert ", "replace ", "create ", "copy "].contains(where: start.hasPrefix)
+        }
+    }
+
+    /// - Throws: Where only a database could tell what the rows of `tables` are.
+    init(_ text: String, tables: [String]) throws(Untranslatable) {
+        func place(ofTableIn tokens: [SQLTokens.Token]) -> Int? {
+            tokens.prefix(12).prefix { $0 != .sign("(") }.firstIndex { token in
+                tables.contains { token.name?.hasSuffix($0) == true }
+            }
+        }
+        var source = SQLTokens(text)
+        while let tokens = try source.statement(if: { place(ofTableIn: $0) != nil }) {
+            let verb = tokens.first?.name ?? ""
+            let lines = verb == "copy" ? source.copiedLines() : []
+            guard let place = place(ofTableIn: tokens), let table = tokens[place].name else {
+                continue
+            }
+            var rest = tokens[(place + 1)...]
+            let names = Self.list(&rest)?.compactMap { $0.first?.name }
+            switch verb {
+            case "create" where tokens[1] == .word("table"):
+                columns[table] = names?.filter { !Self.constraints.contains($0) }
+            case "insert", "replace": try insert(rest, named: names, into: table)
+            case "copy":
+                for line in lines { try add(SQLTokens.cells(of: line), named: names, to: table) }
+            case "update", "delete", "truncate", "drop":
+                guard lastIDs[table] != nil else { continue }
+                throw Untranslatable("this SQL changes rows of \(table.prefix(80)); \(Self.advice)")
+            case _: continue
+            }
+        }
+    }
+
+    private mutating func insert(
+        _ tokens: Tokens,
+        named names: [String]?,
+        into table: String
+    ) throws(Untranslatable) {
+        let wrong = Untranslatable(
+            "an INSERT into \(table.prefix(80)) has no plain VALUES; \(Self.advice)"
+        )
+        var rest = tokens
+        guard ["values", "value"].contains(rest.popFirst()?.name) else { throw wrong }
+        var next: SQLTokens.Token?
+        repeat {
+            guard let row = Self.list(&rest) else { throw wrong }
+            try add(row.map(Self.cell), named: names, to: table)
+            next = rest.popFirst()
+        } while next == .sign(",")
+        guard next == nil || next == .word("on") else { throw wrong }
+    }
+
+    private mutating func add(
+        _ cells: [String?],
+        named given: [String]?,
+        to table: String
+    ) throws(Untranslatable) {
+        guard let names = given ?? columns[table], names.count == cells.count else {
+            throw Untranslatable(
+                "this SQL does not name the columns of \(table.prefix(80)); \(Self.advice)"
+            )
+        }
+        valueCount += cells.count
+        guard valueCount <= DocumentLimits.values else {
+            throw Untranslatable(
+                "its rows have more than \(DocumentLimits.values) values; divide it"
+            )
+        }
+        let row = Value.object(Dictionary(zip(names, cells.map { Value.of($0) })) { $1 })
+        // The database would count on by itself.
+        let id = Int32(row.text("id")) ?? lastIDs[table, default: 0] &+ 1
+        lastIDs[table] = max(id, lastIDs[table] ?? 0)
+        rows.append(row.text("id").isEmpty ? row.with(["id": .string("\(id)")]) : row)
+    }
+
+    private static func cell(_ tokens: Tokens) throws(Untranslatable) -> String? {
+        let clocks = [
+            "now", "current_timestamp", "sysdate", "to_date", "to_timestamp", "timestamp",
+            "getdate",
+        ]
+        switch (tokens.count, tokens.first, tokens.last) {
+        case (1, .text(let text), _), (2, .word("n"), .text(let text)): return text
+        case (1, .word("null"), _), (1, .word("default"), _): return nil
+        case (1, .word(let digits), _) where Int(digits) != nil: return digits
+        case (2, .sign("-"), .word(let digits)): return "-" + digits
+        case (_, .word(let function), _) where clocks.contains(function): return function
+        case _: throw Untranslatable("this SQL computes a value of a row; \(advice)")
+        }
+    }
+
+    /// Takes `(a, b(c, d))` off the front, and answers its entries.
+    private static func list(_ tokens: inout Tokens) -> [Tokens]? {
+        guard tokens.first == .sign("(") else { return nil }
+        var entries: [Tokens] = []
+        var start = tokens.startIndex + 1
+        var depth = 0
+        for place in tokens.indices {
+            if tokens[place] == .sign("(") { depth += 1 }
+            if tokens[place] == .sign(")") { depth -= 1 }
+            guard depth == 0 || depth == 1 && tokens[place] == .sign(",") else { continue }
+            entries.append(tokens[start..<place])
+            start = place + 1
+            guard depth == 0 else { continue }
+            tokens = tokens[start...]
+            return entries
+        }
+        return nil
+    }
+}

@@ -1,0 +1,119 @@
+// The words of a dump of MySQL or PostgreSQL.
+
+/// Divides a dump into statements, without comments.
+struct SQLTokens {
+    enum Token: Equatable {
+        /// A keyword, a number or a name in backticks, in small letters.
+        case word(String)
+        /// In single or double quotes.
+        case text(String)
+        case sign(Unicode.Scalar)
+
+        /// As the name of a table or a column.
+        var name: String? {
+            switch self {
+            case .word(let text), .text(let text): text.lowercased()
+            case .sign: nil
+            }
+        }
+    }
+
+    private static let escapes = Dictionary(
+        uniqueKeysWithValues: zip("0bnrtZ".utf8, "\0\u{8}\n\r\t\u{1A}".utf8)
+    )
+
+    private var rest: ArraySlice<UInt8>
+    /// To MySQL a backslash is an escape, and to the others a backslash.
+    private let hasEscapes: Bool
+
+    init(_ text: String) {
+        rest = Array(text.utf8)[...]
+        let head = String(decoding: rest.prefix(20_000), as: UTF8.self).lowercased()
+        let others = ["postgresql", "standard_conforming", "varchar2", "public.xxl_", "\"xxl_job_"]
+        hasEscapes = head.contains("`xxl_job_") || !others.contains { head.contains($0) }
+    }
+
+    /// The next statement, or `nil`; only its beginning, unless that `isWanted`.
+    mutating func statement(if isWanted: ([Token]) -> Bool) throws(Untranslatable) -> [Token]? {
+        let headLength = 12
+        var tokens: [Token] = []
+        var isKept = true
+        while let token = try next() {
+            if token == .sign(";") { return tokens }
+            guard isKept else { continue }
+            tokens.append(token)
+            if tokens.count == headLength { isKept = isWanted(tokens) }
+            guard tokens.count < 2 << 20 else {
+                throw Untranslatable("a statement is too long; divide it")
+            }
+        }
+        return tokens.isEmpty ? nil : tokens
+    }
+
+    /// The lines behind PostgreSQL's `COPY … FROM stdin;`.
+    mutating func copiedLines() -> [ArraySlice<UInt8>] {
+        skip(through: "\n\\.").split { $0 == 0x0A || $0 == 0x0D }
+    }
+
+    /// The values in such a line; `nil` is NULL.
+    static func cells(of line: ArraySlice<UInt8>) -> [String?] {
+        line.split(separator: 0x09, omittingEmptySubsequences: false).map { cell in
+            guard !cell.elementsEqual("\\N".utf8) else { return nil }
+            var rest = cell
+            var bytes: [UInt8] = []
+            while let byte = rest.popFirst() {
+                bytes.append(
+                    byte == 0x5C ? rest.popFirst().map { escapes[$0] ?? $0 } ?? byte : byte
+                )
+            }
+            return String(decoding: bytes, as: UTF8.self)
+        }
+    }
+
+    private mutating func next() throws(Untranslatable) -> Token? {
+        while let byte = rest.popFirst() {
+            switch Unicode.Scalar(byte) {
+            case "\0"..." ": continue
+            // A backslash begins a command of psql.
+            case "#", "\\": skip(through: "\n")
+            case "-" where rest.first == byte: skip(through: "\n")
+            case "/" where rest.first == 0x2A: skip(through: "*/")
+            case "'", "\"": return .text(try quoted(by: byte, hasEscapes: hasEscapes))
+            case "`": return .word(try quoted(by: byte, hasEscapes: false).lowercased())
+            case let sign where !Self.isOfWord(byte): return .sign(sign)
+            case _:
+                let more = rest.prefix(while: Self.isOfWord)
+                rest = rest[more.endIndex...]
+                return .word(String(decoding: [byte] + more, as: UTF8.self).lowercased())
+            }
+        }
+        return nil
+    }
+
+    private static func isOfWord(_ byte: UInt8) -> Bool {
+        byte > 0x7F || byte == 0x5F || (0x30...0x39) ~= byte || (0x61...0x7A) ~= byte | 0x20
+    }
+
+    @discardableResult
+    private mutating func skip(through mark: String) -> ArraySlice<UInt8> {
+        let found = rest.firstRange(of: mark.utf8) ?? rest.endIndex..<rest.endIndex
+        return exchange(&rest, with: rest[found.upperBound...])[..<found.lowerBound]
+    }
+
+    private mutating func quoted(by quote: UInt8, hasEscapes: Bool) throws(Untranslatable) -> String
+    {
+        var bytes: [UInt8] = []
+        while let byte = rest.popFirst() {
+            if byte == 0x5C, hasEscapes, let next = rest.popFirst() {
+                bytes += "%_".utf8.contains(next) ? [byte, next] : [Self.escapes[next] ?? next]
+            } else if byte != quote {
+                bytes.append(byte)
+            } else if rest.first == quote {
+                bytes.append(rest.removeFirst())
+            } else {
+                return String(decoding: bytes, as: UTF8.self)
+            }
+        }
+        throw Untranslatable("this SQL ends within quotes; make the dump again")
+    }
+}

@@ -1,0 +1,68 @@
+import Testing
+import Vocabulary
+
+@testable import Imports
+
+@Suite struct `A job of Dkron` {
+    /// A path that begins with `shell` or `http` is a setting of that executor.
+    private func job(_ path: String, _ value: String) throws -> ImportedJob {
+        var steps = path.split(separator: ".")
+        let isHTTP = steps[0] == "http"
+        if isHTTP || steps[0] == "shell" { steps[0] = "executor_config" }
+        let plain: Value = [
+            "Name": "a", "schedule": "@daily", "tags": ["role": "web:1"],
+            "executor": isHTTP ? "http" : "shell",
+            "executor_config": isHTTP ? ["url": "https://a.example/"] : ["command": "id"],
+        ]
+        return try ImportKind.dkron.job(of: plain.setting(steps[...], to: .string(value)))
+    }
+
+    @Test(
+        arguments: [
+            ("shell.su", "nobody", "shell.user", "nobody"),
+            ("shell.payload", "aGVsbG8=", "shell.input", "hello"),
+            ("shell.env", "A=1", "shell.environment.ENV_JOB_NAME", "a"),
+            ("shell.cwd", "srv", "shell.directory", "/srv"),
+            ("shell.timeout", "0s", "timeout", nil), ("shell.timeout", "1.5h", "timeout", "1h30m"),
+            ("shell.mem_limit", "1073741824", "shell.limits.memory", "1GB"),
+            ("shell.mem_limit", "256m", "shell.limits.memory", "256MB"),
+            ("shell.mem_limit", "1.5GB", "shell.limits.memory", "1536MB"),
+            ("schedule", "@every 1.5h", "schedule", "@every 1h30m"),
+            ("schedule", "0 0 0 30 2 *", "schedule", nil),
+            ("schedule", "0 0 3 */2 * 1", "schedule", "0 0 3 1-31/2 * 1"),
+            (
+                "schedule", "@at 2030-01-01T09:00:00.123456+01:00", "schedule",
+                "@at 2030-01-01T08:00:01Z"
+            ),
+            ("timezone", "Local", "time_zone", nil),
+            ("metadata.note", String(repeating: "x", count: 200), "labels.1", nil),
+            ("expires_at", "2030-01-01T09:00:00Z", "last_day", "2030-01-01T09:00:00Z"),
+            ("starts_at", "0001-01-01T00:00:00Z", "first_day", nil),
+            ("http.tlsRootCAsFile", "/ca.pem", "http.tls.authorities", "/ca.pem"),
+            ("http.expectBody", #"\bok.*?"#, "http.expect_body", #"\bok.*?"#),
+            (
+                "http.url", "http://bücher.example:81/ä b", "http.url",
+                "http://xn--bcher-kva.example:81/%C3%A4%20b"
+            ),
+        ] as [(String, String, String, String?)]
+    )
+    func `is taken with what Dkron takes`(
+        path: String,
+        value: String,
+        field: String,
+        result: String?
+    ) throws {
+        #expect(try job(path, value).objection == nil)
+        #expect(try job(path, value).spec.text(at: field) == result)
+    }
+
+    @Test(arguments: [
+        ("tags", "", Difference.nodes), ("tags.role", "web:2", .nodes),
+        ("ephemeral", "true", .timing),
+        ("shell.su", "nobody:adm", .user), ("http.tlsNoVerifyPeer", "true", .request),
+    ])
+    func `says how it differs`(path: String, value: String, kind: Difference) throws {
+        #expect(try job(path, value).refusal == nil)
+        #expect(try job(path, value).unaccepted == [kind])
+    }
+}

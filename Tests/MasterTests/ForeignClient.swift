@@ -1,0 +1,55 @@
+// A client of another scheduler, at a master.
+
+import Documents
+import HTTPClient
+import Membership
+import Vocabulary
+
+@testable import Master
+
+/// Calls one compatible endpoint with an editor's key.
+struct ForeignClient {
+    let desk: Desk
+    private let base: String
+
+    init(_ name: CompatName) async throws {
+        let yard = try await ClusterYard(compat: [name])
+        desk = try await Desk(at: yard)
+        let key = try await yard.token(tenant: "default", role: .editor)
+        base = "http://127.0.0.1:\(yard.master.port)/compat/\(name.rawValue)/\(key)"
+    }
+
+    /// `line`: A method and a path.
+    @discardableResult
+    func send(
+        _ line: String,
+        _ body: String = "",
+        type: String = "text/plain"
+    ) async throws -> HTTPAnswer {
+        let words = line.split(separator: " ")
+        var call = HTTPCall(method: String(words[0]), url: base + words[1])
+        call.headers = [("Content-Type", type)]
+        if !body.isEmpty { call.body = Array(body.utf8) }
+        return try await desk.yard.client.send(call)
+    }
+
+    @discardableResult
+    func post(_ path: String, _ document: Value) async throws -> HTTPAnswer {
+        try await send("POST " + path, String(decoding: JSON.bytes(document), as: UTF8.self))
+    }
+
+    /// As `curl -F NAME=TEXT` does.
+    func upload(_ path: String, _ name: String, _ text: String) async throws -> HTTPAnswer {
+        let body =
+            "--b\r\nContent-Disposition: form-data; filename=\"a\"; name=\"\(name)\""
+            + "\r\n\r\n\(text)\r\n--b--\r\n"
+        return try await send("POST " + path, body, type: "multipart/form-data; boundary=b")
+    }
+
+    func get(_ path: String) async throws -> Value { try await send("GET " + path).json }
+}
+
+extension HTTPAnswer {
+    var json: Value { (try? JSON.parse(body)) ?? .string(String(decoding: body, as: UTF8.self)) }
+    var leftOut: String? { header("rota-left-out") }
+}

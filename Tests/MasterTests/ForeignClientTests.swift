@@ -1,0 +1,144 @@
+import Documents
+import HTTPClient
+import Membership
+import Testing
+import Vocabulary
+
+@Suite struct `A client of Dkron` {
+    private func job(_ name: String, _ more: [String: Value] = [:]) -> Value {
+        let plain: Value = [
+            "name": .string(name), "schedule": "@daily", "executor": "shell",
+            "executor_config": ["command": "id"],
+        ]
+        return plain.with(more)
+    }
+
+    @Test func `is told what is left out, and refused what would change the job`() async throws {
+        let client = try await ForeignClient(.dkron)
+        let config: Value = ["command": "id", "su": "nobody", "odd\r\n": "1"]
+        let taken = try await client.post(
+            "/v1/jobs?x=1",
+            job("a", ["odd": 1, "executor_config": config])
+        )
+        #expect(taken.leftOut == "executor_config.odd%0D%0A, odd, tags, x")
+        #expect(try await client.desk.get("jobs/a").text(at: "spec.shell.user") == "nobody")
+        let refused = try await client.post("/v1/jobs", job("b", ["ephemeral": true]))
+        #expect(refused.status == 400 && refused.json.string?.hasPrefix("ephemeral: ") == true)
+        try await client.desk.yard.end()
+    }
+
+    @Test func `gets what its filters and orders ask for`() async throws {
+        let client = try await ForeignClient(.dkron)
+        let long = String(repeating: "x", count: 200)
+        for job in [
+            job("bad"), job("good"),
+            job("off", ["disabled": true, "metadata": ["a": .string(long)]]),
+        ] {
+            try await client.post("/v1/jobs", job)
+        }
+        for (name, state) in [("bad", RunState.failed), ("good", .failed), ("good", .succeeded)] {
+            _ = try await client.desk.runs(1, of: name, ending: state)
+        }
+        for (query, names) in [
+            "disabled=true": "off", "disabled=false": "bad good", "status=failed": "bad",
+            "status=success": "good",
+            "status=untriggered": "off", "_order=DESC&_start=1": "good bad",
+            "metadata%5Ba%5D=\(long)": "off", "q=oo": "good",
+        ] {
+            let found = try await client.get("/v1/jobs?" + query).array?.map { $0.text("name") }
+            #expect(found?.joined(separator: " ") == names, "\(query)")
+        }
+        for (query, ends) in ["": [true, false], "?_order=ASC": [false, true], "?_end=1": [true]] {
+            let found = try await client.get("/v1/jobs/good/executions" + query).array
+            #expect(found?.map { $0["success"] == true } == ends, "\(query)")
+        }
+        for path in ["/health", "/v1/isleader", "/v1/pause"] {
+            #expect(try await client.send("GET " + path).status == 200)
+        }
+        try await client.desk.yard.end()
+    }
+
+    @Test func `restores a backup, and keeps names that Rota does not have`() async throws {
+        let client = try await ForeignClient(.dkron)
+        let backup: Value = [
+            job("größe", ["parent_job": "_private"]), job("No"), job("_private"), job("private"),
+        ]
+        let answer = try await client.upload(
+            "/v1/restore",
+            "file",
+            String(decoding: JSON.bytes(backup), as: UTF8.self)
+        )
+        #expect(answer.json.string?.contains("fail create No: ") == true)
+        #expect(
+            try await client.get("/v1/jobs").array?.map { $0.text("name") } == [
+                "_private", "größe", "private",
+            ]
+        )
+        #expect(try await client.get("/v1/jobs/_private")["dependent_jobs"] == ["größe"])
+        #expect(
+            try await client.send("DELETE /v1/jobs/gr%C3%B6%C3%9Fe").json["parent_job"]
+                == "_private"
+        )
+        try await client.desk.yard.end()
+    }
+
+    @Test func `has the password of a URL kept as a secret, as long as its job`() async throws {
+        let client = try await ForeignClient(.dkron)
+        let sent = job(
+            "a",
+            ["executor": "http", "executor_config": ["url": "http://li:hunter2@a.example/"]]
+        )
+        func versions() async throws -> [Value] {
+            try await client.desk.get("secrets").column("version")
+        }
+        #expect(try await client.post("/v1/jobs", sent.with(["schedule": "often"])).status == 400)
+        #expect(try await versions() == [])
+        let back = try await client.post("/v1/jobs", sent).json
+        #expect(back.text(at: "executor_config.url") == "http://li:xxxxx@a.example/")
+        let first = try await versions()
+        #expect(try await client.post("/v1/jobs", back).status == 201)
+        #expect(try await versions() == first && first.count == 1)
+        let stored = try await client.desk.get("jobs/a")
+        #expect(
+            stored.text(at: "spec.http.credentials.user") == "li"
+                && !"\(stored)".contains("hunter2")
+        )
+        try await client.send("DELETE /v1/jobs/a")
+        #expect(try await versions() == [])
+        try await client.desk.yard.end()
+    }
+}
+
+@Suite struct `A client of xcron` {
+    @Test(arguments: ["http://a.example/ä", "http://li:hunter2@a.example/"])
+    func `sends what Go sends, and is told what is left out`(url: String) async throws {
+        let client = try await ForeignClient(.xcron)
+        let answer = try await client.send(
+            "POST /xcron/createTask",
+            """
+            {"Type": 1, "Format": "1893456000", "odd": 1,
+             "Callback": {"URL": "\(url)", "Body": {"N": 12345678901234567890}, "odd": 1}}
+            """
+        )
+        #expect(answer.leftOut == "odd, callback.odd")
+        let id = try #require(answer.json.text(at: "data.task_id"), "\(answer.json)")
+        let task = try await client.get("/xcron/queryTask?task_id=" + id)["data"]?["callback"]
+        #expect(task?.text("url") == url.replacing("hunter2", with: "xxxxx"))
+        #expect(task?["body"] == ["N": .number(1.2345678901234567e19)])
+        try await client.desk.yard.end()
+    }
+}
+
+@Suite struct `A client of Healthchecks` {
+    @Test func `sees its start, under a slug that is no name in Rota`() async throws {
+        let client = try await ForeignClient(.ping)
+        let answer = try await client.send("GET /_night/start?create=1&odd=1")
+        #expect(answer.status == 201 && answer.leftOut == "odd")
+        #expect(answer.header("access-control-allow-origin") == "*")
+        #expect(answer.header("cache-control") == "no-store")
+        #expect(await client.desk.done("job list").output.contains("running"))
+        try await client.send("GET /_night/0")
+        #expect(await !client.desk.done("job list").output.contains("running"))
+        try await client.desk.yard.end()
+    }
+}

@@ -1,0 +1,61 @@
+import HTTPClient
+import Testing
+import Vocabulary
+
+@testable import Runner
+
+@Suite struct `A run at an executor that does not call back` {
+    /// The second at which it is given up, within an hour. A kill comes at 10 s, with 20 s of grace.
+    private func end(isKillTaken: Bool? = nil, _ beat: (Int) -> ExecutorWatch.Beat?) -> Int? {
+        var watch = ExecutorWatch(startedAt: MonotonicInstant(sinceBoot: .zero))
+        return (1...3_600).first { second in
+            let now = MonotonicInstant(sinceBoot: .seconds(second))
+            if let beat = beat(second) { watch.hear(beat, at: now) }
+            if isKillTaken == true, second >= 10 { watch.hearKillTaken(at: now) }
+            if isKillTaken != nil, second >= 30 { watch.endGrace(at: now) }
+            return watch.givesUp(at: now)
+        }
+    }
+
+    @Test(arguments: [ExecutorWatch.Beat.busy, .idle, .unsupported])
+    func `ends with the grace of a kill, whatever idleBeat says`(beat: ExecutorWatch.Beat) {
+        #expect(end(isKillTaken: true) { _ in beat } == 30)
+        #expect(end(isKillTaken: false) { _ in beat } == 120)
+    }
+
+    @Test func `is lost only if the executor is gone, or idle beyond doubt`() {
+        #expect(end { _ in .unsupported } == nil)
+        #expect(end { _ in .busy } == nil)
+        #expect(end { _ in .idle } == 600)
+        #expect(end { $0 <= 5 ? .busy : .idle } == 95)
+        #expect(end { $0 <= 5 ? .unsupported : nil } == 95)
+    }
+}
+
+@Suite struct `An executor's answer to a run` {
+    @Test(
+        arguments: [
+            (200, #"{"code": 200}"#, nil), (200, "ok", nil),
+            (200, #"{"code": 500, "msg": "busy"}"#, .failed("the executor has refused it: busy")),
+            (
+                200, #"[{"executeResult": {"code": 500, "msg": "no task"}}]"#,
+                .failed("the executor has refused it: no task")
+            ),
+            (404, "<html>", .failed("the executor has answered HTTP 404, without a reason")),
+            (502, "<html>", .abandoned("the executor has answered HTTP 502, without a reason")),
+        ] as [(Int, String, RunMachine.Ending?)]
+    )
+    func `gives the true reason`(status: Int, body: String, ending: RunMachine.Ending?) {
+        let answer = HTTPAnswer(status: status, headers: [], body: Array(body.utf8))
+        #expect(ExecutorAnswer(.success(answer)).refusal == ending)
+    }
+
+    @Test func `fails it only if the request was not sent`() {
+        #expect(
+            ExecutorAnswer(.failure(HTTPClientError(.broken("reset"), url: "a"))).refusal == nil
+        )
+        #expect(
+            ExecutorAnswer(.failure(HTTPClientError(.cannotConnect("no"), url: "a"))).refusal != nil
+        )
+    }
+}
