@@ -52,7 +52,7 @@ final class Restriction: Sendable {
         )
     }
 
-    /// The same, or nothing, closed before and after `bounds`.
+    /// The same, or nothing, closed before and after `bounds` in place of its own.
     convenience init(
         like other: Restriction?,
         within bounds: ScheduleBounds,
@@ -61,7 +61,9 @@ final class Restriction: Sendable {
         let ever: Range<Int64> = -100_000..<Grid.last / 500
         let start = bounds.first?.seconds(in: zone).lowerBound ?? ever.lowerBound
         let end = bounds.last?.seconds(in: zone).upperBound ?? ever.upperBound
-        var closures = other?.closures ?? Closures()
+        // Each schedule of a list has the blackouts itself.
+        let calendar = other?.alternatives.isEmpty == true ? other?.calendar : nil
+        var closures = Closures(calendar?.blackouts ?? [], in: zone)
         closures.add([(.min..<start).clamped(to: ever), (end..<Int64.max).clamped(to: ever)])
         self.init(
             calendar: other?.calendar,

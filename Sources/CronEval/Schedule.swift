@@ -229,6 +229,12 @@ package struct Schedule: Equatable, Sendable {
         return restricted(by: Restriction(like: restriction, within: bounds, in: clock.zone))
     }
 
+    /// The same schedule as if it went on for ever.
+    package var withoutLastDay: Self {
+        guard var bounds = restriction?.bounds, bounds.last.take() != nil else { return self }
+        return restricted(by: Restriction(like: restriction, within: bounds, in: clock.zone))
+    }
+
     private func restricted(by restriction: Restriction) -> Self {
         Self(
             text: text,

@@ -61,13 +61,15 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case boundsAndCooldowns
     /// `\b` and `*?` in patterns.
     case laterPatterns
+    /// Executors that a script has entered, and that need not register.
+    case executorsByHand
 
     package var since: Release {
         switch self {
         case .runEvents, .runQuotas, .flows: Release(0, 2, 0)
         case .jsonNames, .laterQuotas, .broughtFiles, .remadeTenants, .applySets, .storedSecrets,
             .channelFields, .troubleKinds, .serialChains, .plannedQuiet, .timers, .fallbacks,
-            .boundsAndCooldowns, .laterPatterns:
+            .boundsAndCooldowns, .laterPatterns, .executorsByHand:
             Release(0, 3, 0)
         }
     }
@@ -80,7 +82,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
         case .storedSecrets: true
         case .runEvents, .runQuotas, .flows, .jsonNames, .laterQuotas, .broughtFiles,
             .remadeTenants, .applySets, .channelFields, .troubleKinds, .serialChains, .plannedQuiet,
-            .timers, .fallbacks, .boundsAndCooldowns, .laterPatterns:
+            .timers, .fallbacks, .boundsAndCooldowns, .laterPatterns, .executorsByHand:
             false
         }
     }

@@ -17,6 +17,16 @@ import Vocabulary
         return try ImportKind.dkron.job(of: plain.setting(steps[...], to: .string(value)))
     }
 
+    @Test func `is not shown with a user that an older release has dropped`() {
+        let sent: Value = [
+            "executor": "shell", "executor_config": ["command": "id", "su": "nobody"],
+        ]
+        #expect(
+            DkronJob.obeyed(of: sent, by: ["shell": "id"])["executor_config"] == ["command": "id"]
+        )
+        #expect(DkronJob.obeyed(of: sent, by: DkronJob.translate(sent).spec) == sent)
+    }
+
     @Test(
         arguments: [
             ("shell.su", "nobody", "shell.user", "nobody"),

@@ -109,6 +109,7 @@ import Vocabulary
             ("SuccessExitStatus=DATAERR", "shell.success.1", "65"),
             (#"Environment="A=x\ty" A2=%N"#, "shell.environment.A", "x\ty"),
             ("[Timer]\nRandomizedDelaySec=2d", "jitter", "1d"),
+            ("[Timer]\nPersistent=yes", "catch_up_window", "366d"),
             ("[Timer]\nOnCalendar=\nOnUnitInactiveSec=5min", "cooldown", "5m"),
             ("[Timer]\nOnCalendar=\nOnCalendar=*-02-30", "schedule", nil),
         ] as [(String, String, String?)]

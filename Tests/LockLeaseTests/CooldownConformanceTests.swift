@@ -84,6 +84,49 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
+    func `has a backfill take turns with its schedule`(_ backEnd: BackEnd) async throws {
+        let flow = try await bench(backEnd)
+        try await flow.backfill("a", [-120, -60])
+        try await flow.tick("a", minute: 2)
+        var labels: [String] = []
+        for time in [Int64(170), 270, 370] {
+            let grants = try await starts(at: time, flow)
+            labels += grants.map(flow.label)
+            try await flow.end(grants)
+        }
+        #expect(labels == ["a -120", "a 120", "a -60"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `meets a precondition by the run that has made it skip`(_ backEnd: BackEnd) async throws {
+        var flow = try await FlowBench(
+            backEnd,
+            ["a": Self.spec, "pay": ["schedule": "* * * * *", "after": "a"]]
+        )
+        flow.sight.lastDue[Bench.at(120)] = [UID("uid-a"): Bench.at(120)]
+        try await flow.tick("a")
+        let long = try await flow.take()
+        try await flow.tick("a", minute: 2)
+        _ = try await flow.claim([flow.bench.item(#require(flow.jobs["pay"]), from: 0, runs: [120])]
+        )
+        #expect(try await flow.take() == [])
+        try await flow.end(long)
+        #expect(try await flow.take().map(flow.label) == ["pay 120"])
+    }
+
+    @Test(arguments: BackEnd.allCases, [spec, ["schedule": "* * * * *", "serial": true]])
+    func `frees a retry once it is shortened or removed`(
+        _ backEnd: BackEnd,
+        edited: Value
+    ) async throws {
+        var flow = try await bench(backEnd, ["cooldown": "30d", "retries": 1], ending: .failed)
+        #expect(try await starts(at: 71, flow) == [])
+        try await flow.put(["a": edited])
+        try await flow.tick("a", minute: 2)
+        #expect(try await starts(at: 170, flow).map(flow.label) == ["a 60"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
     func `goes by a shorter one from its next instant on`(_ backEnd: BackEnd) async throws {
         var flow = try await bench(backEnd, ["cooldown": "1d"])
         try await flow.tick("a", minute: 2)

@@ -56,7 +56,7 @@ import Vocabulary
     func `has an example of each field that Rota takes in its place`(subject: Manifest.Subject) {
         var taken: Set<String> = []
         var refusals: [String: String] = [:]
-        let count = subject == .object(.job) ? 6_000 : 600
+        let count = subject == .object(.job) ? 9_000 : 600
         for (_, spec) in SpecGenerator.values(of: subject.spec, count: count)
         where (try? subject.check(spec)) != nil {
             for (path, tried) in subject.spec.examples(in: spec) where !taken.contains(path) {

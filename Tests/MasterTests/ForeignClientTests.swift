@@ -103,6 +103,13 @@ import Vocabulary
             stored.text(at: "spec.http.credentials.user") == "li"
                 && !"\(stored)".contains("hunter2")
         )
+        await client.desk.done("job set a timeout=5s secrets.OWN=file:/etc/own")
+        let edited = try await client.get("/v1/jobs/a")
+        #expect(edited.text(at: "executor_config.url") == "http://li:xxxxx@a.example/")
+        try await client.post("/v1/jobs", job("a"))
+        #expect(try await versions() == [])
+        #expect(try await client.desk.get("jobs/a")["spec"]?["secrets"] == ["OWN": "file:/etc/own"])
+        #expect(try await client.post("/v1/jobs", sent).status == 201)
         try await client.send("DELETE /v1/jobs/a")
         #expect(try await versions() == [])
         try await client.desk.yard.end()

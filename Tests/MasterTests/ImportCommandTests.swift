@@ -6,7 +6,7 @@ import Vocabulary
 @Suite struct `An import into a cluster` {
     @Test func `takes the jobs beside those that the cluster refuses`() async throws {
         let desk = try await Desk(at: ClusterYard())
-        await desk.done("tenant set default quotas.jobs=3")
+        await desk.done("tenant set default jobs=3")
         let path = NSTemporaryDirectory() + "rota-" + UUID().uuidString
         defer { try? FileManager.default.removeItem(atPath: path) }
         try [("b", "a"), ("orphan", "gone"), ("a", ""), ("c", ""), ("beyond", "b")].map {
@@ -41,9 +41,9 @@ import Vocabulary
             await desk.done("job list").output.contains("at least 5 minutes after its last end")
         )
         for (edit, words) in [
-            "last_day=2040-01-01": "no time is left", "last_day=soon": "a date such as",
+            "last_day=2040-01-01": "never due from", "last_day=soon": "a date such as",
             "overlap=allow": "a cooldown needs",
-            "schedule=null": "with a schedule",
+            "schedule=": "with a schedule",
         ] { #expect(await desk.rota("job set a " + edit).errors.contains(words), "\(edit)") }
         try await desk.yard.end()
     }

@@ -35,7 +35,7 @@ import Vocabulary
                 "http://c:1/"
             ]
         )
-        #expect(await client.desk.done("audit").output.contains("group.delete"))
+        #expect(await client.desk.done("audit list").output.contains("group.delete"))
         #expect(
             try await client.send("POST /logout").header("set-cookie")?.contains("Max-Age=0")
                 == true

@@ -25,6 +25,7 @@ import Vocabulary
 
     @Test func `is lost only if the executor is gone, or idle beyond doubt`() {
         #expect(end { _ in .unsupported } == nil)
+        #expect(end { $0 <= 5 ? .busy : .unsupported } == 95)
         #expect(end { _ in .busy } == nil)
         #expect(end { _ in .idle } == 600)
         #expect(end { $0 <= 5 ? .busy : .idle } == 95)

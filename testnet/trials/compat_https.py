@@ -28,7 +28,7 @@ CLIENTS = {
 
 def call(line: str, folder: Path) -> subprocess.CompletedProcess[str]:
     # This machine's own Java stays as it is.
-    line = line.replace("-cacerts", "-keystore trusted -storepass changeit")
+    line = line.replace("-cacerts", "-keystore trusted -storepass changeit").replace("/etc/rota", str(folder))
     return subprocess.run(line, shell=True, cwd=folder, text=True, capture_output=True)
 
 

@@ -81,7 +81,7 @@ package struct Timeline: Sendable {
 
     /// The newest instant that would be no later than `limit` without its jitter.
     ///
-    /// What falls into a pause counts: an older success must not stand in for it.
+    /// What falls into a pause or behind a last day counts: no older success may stand in for it.
     /// Up to `birth`, instants are those of a backfill: the present schedule's, with the oldest
     /// jitter.
     package func newest(dueBeforeJitterBy limit: Instant, bornAt birth: Instant?) -> Instant? {
@@ -97,7 +97,7 @@ package struct Timeline: Sendable {
 
     private func newest(dueBeforeJitterBy limit: Instant) -> Instant? {
         for (index, stretch) in stretches.enumerated().reversed() {
-            guard let schedule = stretch.schedule else { continue }
+            guard let schedule = stretch.schedule?.withoutLastDay else { continue }
             let floor = index == 0 ? .startOfTime : stretches[index - 1].through
             let top = min(limit.advanced(by: schedule.delay), stretch.through)
             if let due = schedule.previous(before: top.advanced(by: .milliseconds(1))), due > floor

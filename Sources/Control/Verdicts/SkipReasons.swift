@@ -83,7 +83,7 @@ package final class SkipReasons: Catalogue {
     )
     package let coolingDown = Sentence<Duration>(
         "cooling-down",
-        "an earlier start was running, or waited for the cooldown of {cooldown}"
+        "an earlier start still waited; the job has a cooldown of {cooldown}"
     )
     package let chainUnderWay = PlainSentence(
         "chain-under-way",

@@ -42,7 +42,8 @@ struct SkipWords: Equatable, Sendable {
     }
 
     private static func overlap(_ facts: WhyFacts) -> Self {
-        if let length = facts.job.spec.flow.cooldown {
+        let isRivalRunning = facts.rival.map { $0.claimedAt <= facts.at } ?? false
+        if let length = facts.job.spec.flow.cooldown, !isRivalRunning {
             let setting = "cooldown=" + DurationText.format(length)
             return Self(
                 verdict: .skipped,

@@ -33,7 +33,7 @@ final class XcronEndpoint: Endpoint {
         case ("POST", "xcron/deleteTask"):
             let id = try Self.id(in: call)
             if let record = try await job(id, caller) {
-                try await member.remove(record, as: caller)
+                try await member.operations.removeAdopted(record, as: caller)
             } else {
                 try await timers(caller).delete(id)
             }
@@ -111,18 +111,14 @@ final class XcronEndpoint: Endpoint {
             "schedule": .string(schedule), "overlap": "allow",
         ])
         let id = String(100_000_000_000_000_000 + SecureRandom.seed() % 900_000_000_000_000_000)
-        let name = "xcron/" + id
-        let original = body.setting(["callback", "url"], to: .string(password?.masked ?? url))
-        func store() async throws(Problem) {
-            let whole = password?.completing(spec, of: name) ?? spec
-            _ = try await member.operations.adopt(name, whole, original: original, as: caller)
-        }
-        do throws(Problem) {
-            if let password {
-                try await password.keep(for: name, by: member, as: caller, while: store)
-            } else {
-                try await store()
-            }
+        do {
+            _ = try await member.operations.adopt(
+                "xcron/" + id,
+                password?.completing(spec) ?? spec,
+                original: body.setting(["callback", "url"], to: .string(password?.masked ?? url)),
+                password: password?.text,
+                as: caller
+            )
         } catch {
             throw error.kind == .scheduleInvalid
                 ? Self.wrong(1001, .relaying(error.sentence)) : error
@@ -175,15 +171,15 @@ final class XcronEndpoint: Endpoint {
         guard isDue else { return }
         let bound =
             SystemClock.wall.advanced(by: .zero - XcronTimers.keeping).unixMilliseconds / 1_000
-        Task { [member] in
+        Task { [operations = member.operations] in
             // What is beyond the limit is left to the next sweep.
-            let over = try await member.operations.firstJobs(in: caller.tenant) { name, spec in
+            let over = try await operations.firstJobs(in: caller.tenant) { name, spec in
                 guard name.hasPrefix("xcron/") else { return false }
                 let time = spec.schedule.flatMap { Int64($0.trimmingPrefix("@at ")) }
                 return time ?? XcronID.end(ofJob: name) ?? .max < bound
             }
             for (record, _) in over.jobs {
-                try await member.remove(record, as: caller)
+                try await operations.removeAdopted(record, as: caller)
             }
         }
     }

@@ -36,12 +36,14 @@ package struct JobSight: Sendable {
     /// A job with those of its `starts` that wait.
     ///
     /// `unclaimed`: The first instant behind its cursor. `ping`: When it expects its next ping.
+    /// `cooledAt`: When its cooldown ends.
     package init(
         _ key: ObjectKey,
         uid: UID,
         _ job: Job,
         unclaimed: Instant?,
         ping: Instant? = nil,
+        cooledAt: Instant = .epoch,
         starts: [Trigger],
         at now: Instant
     ) {
@@ -49,7 +51,7 @@ package struct JobSight: Sendable {
         self.uid = uid
         spec = job.spec
         isPaused = job.isPaused(at: now)
-        let resumed = job.pauseEnd(by: now) ?? .epoch
+        let resumed = max(cooledAt, job.pauseEnd(by: now) ?? .epoch)
         // Only a start by hand passes a pause.
         let free = starts.filter { [isPaused] in !isPaused || $0.cause.isByHand }
         let scheduled = isPaused ? [] : [unclaimed, ping].compactMap(\.self)
@@ -58,10 +60,7 @@ package struct JobSight: Sendable {
             return (scheduled + times).filter { $0 < now }.min()
         }
         due = first(free)
-        let coolsDown = job.spec.flow.cooldown != nil
-        overdue = first(
-            free.filter { !$0.cause.waitsItsTurn && !(coolsDown && $0.cause == .catchUp) }
-        )
+        overdue = first(free.filter { !$0.cause.waitsItsTurn })
         isMissed =
             !isPaused && unclaimed.map { $0.advanced(by: job.spec.startDeadline) < now } == true
     }

@@ -155,12 +155,22 @@ struct PatrolRound: Sendable {
                 unclaimed = await schedules.schedule(of: record, job)?.next(after: start)
             }
             let ping = try await host.store.nextPing(of: record.uid, job, zones: host.zones)
+            var cooledAt = Instant.epoch
+            if let length = job.spec.flow.cooldown,
+                starts[record.uid]?.contains(where: { $0.notBefore < now }) == true
+            {
+                cooledAt = Cooldown(try await host.store.ledger(Cooldown.key(record.uid))).end(
+                    of: length,
+                    at: now
+                )
+            }
             var sight = JobSight(
                 record.key,
                 uid: record.uid,
                 job,
                 unclaimed: unclaimed,
                 ping: ping,
+                cooledAt: cooledAt,
                 starts: starts[record.uid] ?? [],
                 at: now
             )

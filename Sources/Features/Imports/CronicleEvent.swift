@@ -90,8 +90,7 @@ enum CronicleEvent {
         it.take(seconds: "timeout", as: "timeout")
         it.take(retries: "retries")
         it.take(seconds: "retry_delay", as: "retries.backoff")
-        it.set("misfire", "skip")
-        it.take("catch_up", as: "misfire") { $0.isOn ? "all(10000)" : "skip" }
+        it.take(catchUp: "catch_up", as: "all(10000)")
         it.take("multiplex", as: "shards") { $0.isOn ? "nodes" : .null }
         readOverlap(&it)
         readLosses(&it)

@@ -36,6 +36,20 @@ extension DkronJob {
         ]
     }
 
+    /// The `document` that became `spec`, without the settings that release 0.2.0 took and dropped.
+    ///
+    /// A client that compares, such as Terraform, then sends them again.
+    package static func obeyed(of document: Value, by spec: Value) -> Value {
+        let later = tlsFiles.merging(["su": "shell.user", "payload": "shell.input"]) { $1 }
+        let config = document["executor_config"]?.object?.filter { key, value in
+            guard let path = later[key], path.hasPrefix(document.text("executor")) else {
+                return true
+            }
+            return value == "" || spec.text(at: path) != nil
+        }
+        return document.with(["executor_config": .object(config ?? [:])])
+    }
+
     /// Dkron's clients read nothing but times, so a whole day is shown as one of UTC.
     private static func time(_ bound: Value?, else clock: String) -> Value {
         .of(bound?.string.map { $0.contains("T") ? $0 : "\($0)T\(clock)Z" })
@@ -63,8 +77,12 @@ extension DkronJob {
         let task = spec["http"] ?? [:]
         func plain(_ text: String) -> String { text.replacing("{{open}}", with: "{{") }
         let headers = task.pairs("headers").map { "\($0): \(plain($1))" }
+        var url = ForeignURL(plain(task.string ?? task.text("url")))
+        if task["credentials"]?.text("password") == URLSecret.template {
+            url.setMasked(user: plain(task.text(at: "credentials.user") ?? ""))
+        }
         let config: [String: Value] = [
-            "url": .string(plain(task.string ?? task.text("url"))),
+            "url": .string(url.text),
             "method": task["method"] ?? "GET", "body": .string(plain(task.text("body"))),
             "headers": .string(String(decoding: JSON.bytes(.of(headers)), as: UTF8.self)),
             "timeout": .of(spec.duration("timeout").map { "\($0.components.seconds)" }),

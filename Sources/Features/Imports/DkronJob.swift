@@ -22,19 +22,18 @@ package enum DkronJob {
     ]
     private static let config = "executor_config."
 
-    /// `naming`: What the name of a job, and of its parent, becomes.
+    /// Its name is the same in an import and at the endpoint, so that clients find their jobs.
     package static func translate(
-        _ document: Value,
-        naming: (String) -> String = ForeignName.like
+        _ document: Value
     ) -> ImportedJob {
         let source = document.withLowercaseNames
         let title = source.text("name")
-        var it = Translation(source, title: title, name: naming(title))
+        var it = Translation(source, title: title, name: ForeignName.standing(for: title))
         it.credit("name", to: "name")
         it.take("displayname", as: "description")
         it.take("owner", as: "owner")
         it.take(labels: "metadata")
-        it.take("parent_job", as: "after") { .string(naming($0.scalar ?? "")) }
+        it.take("parent_job", as: "after") { .string(ForeignName.standing(for: $0.scalar ?? "")) }
         readSchedule(&it)
         it.pause(if: it["disabled"]?.isOn == true, by: "disabled")
         it.take(retries: "retries")

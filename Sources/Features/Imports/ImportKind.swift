@@ -71,7 +71,7 @@ package enum ImportKind: String, CaseIterable, Sendable {
         switch self {
         case .systemd: return UnitSearch(given, at: path, among: files).plan()
         case .kubernetes: return KubernetesCronJob.plan(of: try Self.rows(in: text))
-        case .dkron: return Plan(jobs: try Self.rows(in: text).map { DkronJob.translate($0) })
+        case .dkron: return Plan(jobs: try Self.rows(in: text).map(DkronJob.translate))
         case .cronicle:
             let jobs = CronicleEvent.translate(
                 try Self.rows(in: Self.pages(of: "schedule", in: text) ?? text),

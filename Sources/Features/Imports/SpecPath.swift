@@ -10,6 +10,7 @@ enum SpecPath {
     static let firstDay = ScheduleRules.name(of: \.bounds.first)
     static let lastDay = ScheduleRules.name(of: \.bounds.last)
     static let cooldown = FlowSpec.name(of: \.cooldown)
+    static let catchUpWindow = JobSpec.name(of: \.catchUpWindow)
     static let killGrace = JobSpec.name(of: \.killGrace)
     static let startDeadline = JobSpec.name(of: \.startDeadline)
     static let expectedBody = "\(TaskKind.http.rawValue).\(HTTPTask.name(of: \.expectedBody))"

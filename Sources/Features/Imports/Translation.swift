@@ -88,6 +88,15 @@ struct Translation {
         }
     }
 
+    /// Takes the switch by which missed starts are made up for as `policy` says, however old.
+    mutating func take(catchUp path: String, as policy: Value) {
+        let isOn = self[path]?.isOn == true
+        set("misfire", isOn ? policy : "skip")
+        credit(path, to: "misfire")
+        guard isOn else { return }
+        set(SpecPath.catchUpWindow, .string(DurationText.format(Limits.catchUpWindow.upperBound)))
+    }
+
     /// Has the job start `length` after each end.
     mutating func set(fixedDelay length: String) {
         set("schedule", .string("@every " + length))
@@ -97,7 +106,7 @@ struct Translation {
 
     mutating func pause(if isPaused: Bool, by path: String) {
         job.isPaused = job.isPaused || isPaused
-        credit(path, to: "pause")
+        credit(path, to: isPaused ? "pause" : "no pause")
     }
 
     mutating func leave(_ paths: [String], _ reason: String) {

@@ -29,6 +29,7 @@ extension StoreModel {
         }
         if step != before { save(step, job.uid, key.instant, at: now) }
         noteBegun(key.instant, of: job)
+        noteTurn(of: cause, job)
         return step
     }
 
@@ -258,9 +259,10 @@ extension StoreModel {
         for need in job.flow.needs {
             guard let first = need.first else { continue }
             // Starts by hand are in no schedule, and what is due just now may have no step yet.
-            let begun = index(of: first).map { $0.open + $0.over } ?? []
-            let known =
-                begun.filter { $0 <= due } + [sight?.lastDue[instant]?[first]].compactMap(\.self)
+            var known = (index(of: first).map { $0.open + $0.over } ?? []).filter { $0 <= due }
+            if let last = sight?.lastDue[instant]?[first] {
+                known.append(self.instant(standingFor: last, of: first, begun: known))
+            }
             step.awaited[need.name] = known.max()
             if let newest = known.max() { hear(need, newest, &step, for: job) }
         }

@@ -2,36 +2,56 @@
 
 package import Vocabulary
 
-/// The last end of a job that has a cooldown, as the ledger keeps it.
-package enum Cooldown {
-    package static func key(_ job: UID) -> String { FlowStep.prefix(of: job) + "last-end" }
+/// What the ledger keeps of a job that has a cooldown.
+package struct Cooldown {
+    fileprivate var lastEnd: Instant
+    /// The latest time to which a start was put off; an edit may since have shortened the wait.
+    fileprivate var heldUntil: Instant
+    fileprivate var wasBackfill: Bool
 
-    /// When a cooldown of `length` is over, by the entry at ``key(_:)``; `nil` if it is by `now`.
-    package static func end(of length: Duration, by entry: [UInt8]?, at now: Instant) -> Instant? {
-        var reader = CompactReader(entry ?? [])
+    package static func key(_ job: UID) -> String { FlowStep.prefix(of: job) + "cooldown" }
+
+    /// `nil`: no run has ended yet.
+    package init(_ bytes: [UInt8]?) {
+        var reader = CompactReader(bytes ?? [])
+        lastEnd = (try? reader.instant()) ?? .epoch
+        heldUntil = (try? reader.instant()) ?? .epoch
+        wasBackfill = (try? reader.flag()) ?? false
+    }
+
+    fileprivate var bytes: [UInt8] {
+        var writer = CompactWriter()
+        writer.put(lastEnd)
+        writer.put(heldUntil)
+        writer.put(wasBackfill)
+        return writer.bytes
+    }
+
+    /// When one of `length` is over, or was.
+    package func end(of length: Duration, at now: Instant) -> Instant {
         // What a clock has written that was far ahead must not hold the job up for as long.
-        guard let last = try? reader.instant(), now.duration(to: last) < length + .seconds(60)
-        else { return nil }
-        let end = last.advanced(by: length)
-        return end > now ? end : nil
+        let isAbsurd = now.duration(to: lastEnd) > length + .seconds(60)
+        return isAbsurd || lastEnd == .epoch ? .epoch : lastEnd.advanced(by: length)
     }
 }
 
 extension StoreModel {
-    /// Starts the cooldown of `job`, if it has one.
-    mutating func beginCooldown(of job: UID, at now: Instant) {
-        guard let cursor = jobs[job]?.cursor, !cursor.isDeleted, cursor.gate.flow?.cooldown != nil
+    /// Starts the cooldown of the job of `run`, if it has one.
+    mutating func beginCooldown(after run: RunRecord, at now: Instant) {
+        guard let job = jobs[run.key.job]?.cursor, !job.isDeleted, job.gate.flow?.cooldown != nil
         else { return }
-        has(.ledger(Cooldown.key(job)))
-        var writer = CompactWriter()
-        writer.put(now)
-        ledger[Cooldown.key(job)] = writer.bytes
+        var cooldown = cooldown(of: job)
+        cooldown.lastEnd = now
+        ledger[Cooldown.key(job.uid)] = cooldown.bytes
     }
 
-    /// `nil` unless `job` is cooling down.
-    mutating func cooldownEnd(of job: JobCursor, at now: Instant) -> Instant? {
-        guard let length = job.gate.flow?.cooldown else { return nil }
-        return Cooldown.end(of: length, by: value(Cooldown.key(job.uid)), at: now)
+    /// Until when a start of `job` is put off; `nil` unless it is cooling down.
+    mutating func hold(_ job: JobCursor, at now: Instant) -> Instant? {
+        guard let end = cooldownEnd(of: job, at: now) else { return nil }
+        var cooldown = cooldown(of: job)
+        cooldown.heldUntil = max(cooldown.heldUntil, end)
+        ledger[Cooldown.key(job.uid)] = cooldown.bytes
+        return end
     }
 
     /// What the claim of `trigger` comes to while its job cools down; `nil`: it may go on.
@@ -40,24 +60,66 @@ extension StoreModel {
         _ job: JobCursor,
         at now: Instant
     ) -> ClaimOutcome? {
+        guard job.flow.cooldown != nil else { return nil }
         if case .manual = trigger.cause { return nil }
-        guard let end = cooldownEnd(of: job, at: now) else { return nil }
+        guard let end = cooldownEnd(of: job, at: now) else {
+            // A backfill is always the older, and would keep the schedule out for days.
+            let yields =
+                trigger.cause.isBackfill && cooldown(of: job).wasBackfill
+                && triggers(of: job.uid).contains { !$0.cause.isBackfill && $0.notBefore <= now }
+            return yields ? .taken(cursor: job.at) : nil
+        }
         // Of these there may be thousands, which keep their order by their times.
         guard trigger.notBefore < end, !trigger.cause.isBackfill, trigger.cause != .catchUp else {
             return .early(clock: trigger.notBefore.advanced(by: end.duration(to: now)))
         }
-        move(trigger, to: end)
+        move(trigger, to: hold(job, at: now) ?? end)
         return .won([])
+    }
+
+    /// Notes whose turn it has been: a backfill's, or another start's.
+    mutating func noteTurn(of cause: Cause, _ job: JobCursor) {
+        guard job.gate.flow?.cooldown != nil, !cause.isPart else { return }
+        var cooldown = cooldown(of: job)
+        cooldown.wasBackfill = cause.isBackfill
+        ledger[Cooldown.key(job.uid)] = cooldown.bytes
     }
 
     /// Brings forward what still waits for a longer cooldown than `job` has now.
     mutating func shortenCooldown(of job: JobCursor, at now: Instant) {
-        guard job.gate.flow?.cooldown != nil else { return }
+        guard job.gate.flow?.defers == true else { return }
         let end = cooldownEnd(of: job, at: now) ?? now
-        for trigger in triggers(of: job.uid)
-        where trigger.cause.isOfSchedule && trigger.notBefore > end {
+        let later = triggers(of: job.uid).filter {
+            $0.notBefore > end && $0.cause != .after && !$0.cause.isPart
+        }
+        guard !later.isEmpty || job.flow.cooldown != nil else { return }
+        var cooldown = cooldown(of: job)
+        guard cooldown.heldUntil > end else { return }
+        for trigger in later where trigger.notBefore <= cooldown.heldUntil {
             move(trigger, to: end)
         }
+        cooldown.heldUntil = end
+        ledger[Cooldown.key(job.uid)] = cooldown.bytes
+    }
+
+    /// The instant of `uid` that a precondition goes by, if `due` is its last and `begun` have run.
+    ///
+    /// A job with a cooldown skips the instants that meet another, which then stands in for them.
+    mutating func instant(standingFor due: Instant, of uid: UID, begun: [Instant]) -> Instant {
+        guard let job = job(uid), job.flow.cooldown != nil else { return due }
+        let underWay = instantsUnderWay(of: uid) { !$0.isBackfill }.filter { $0 <= due }
+        guard !underWay.isEmpty || due <= min(job.at, cooldown(of: job).lastEnd) else { return due }
+        return (underWay + begun).max() ?? due
+    }
+
+    private mutating func cooldown(of job: JobCursor) -> Cooldown {
+        Cooldown(value(Cooldown.key(job.uid)))
+    }
+
+    private mutating func cooldownEnd(of job: JobCursor, at now: Instant) -> Instant? {
+        guard let length = job.gate.flow?.cooldown else { return nil }
+        let end = cooldown(of: job).end(of: length, at: now)
+        return end > now ? end : nil
     }
 
     /// As a new one, since back ends index a trigger by its time.

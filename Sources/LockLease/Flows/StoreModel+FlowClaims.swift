@@ -25,9 +25,16 @@ extension StoreModel {
         _ sight: ClaimSight?,
         at now: Instant
     ) {
-        let end = cooldownEnd(of: job, at: now)
+        let end = hold(job, at: now)
         guard end != nil || !divert(key, cause, of: job, sight, at: now) else { return }
-        _ = add(key, of: job.name, cause, Lineage(), notBefore: end ?? now)
+        // The catch-ups behind this one wait from now on.
+        _ = add(
+            key,
+            of: job.name,
+            cause,
+            Lineage(),
+            notBefore: cause == .catchUp ? now : end ?? now
+        )
     }
 
     /// What the claim of `trigger` comes to instead of a run; `nil`: it may start.

@@ -214,7 +214,7 @@ extension StoreModel {
                 ).id
         }
         record(ending, of: run, now)
-        if ending.state != .returned { beginCooldown(of: key.job, at: now) }
+        if ending.state != .returned { beginCooldown(after: run.record, at: now) }
         usePool(of: key.job, freeingAt: now)
         if run.retry == nil {
             // Only a kill or a deletion keeps a returned run from its next attempt.

@@ -41,7 +41,7 @@ struct JobViewer {
             if let last = recent.runs[record.uid]?.first, view.status.last?.state.known == .open {
                 view.status.last?.approval = RunView.Approval(last, of: job.spec)
             }
-            if case .ping = job.spec.task {
+            if case .ping = job.spec.task, pause == nil {
                 view.status.pingStart = try? await master.store.pingState(of: record.uid).started
             }
             view.status.followers = job.links.followers.keys.sorted()

@@ -121,7 +121,8 @@ struct HindranceSight {
         let entry = try await master.ask { store async throws(StoreError) in
             try await store.ledger(Cooldown.key(job))
         }
-        return Cooldown.end(of: length, by: entry, at: master.clock.now).map(Hindrance.cooldown)
+        let end = Cooldown(entry).end(of: length, at: master.clock.now)
+        return end > master.clock.now ? .cooldown(until: end) : nil
     }
 
     private func chain(of job: UID, _ spec: JobSpec) async throws(Problem) -> Hindrance? {

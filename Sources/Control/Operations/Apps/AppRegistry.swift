@@ -114,6 +114,7 @@ package struct AppRegistry: Sendable {
         }
         let byHand = try await groups(of: app, in: tenant).filter { !$1.addresses.isEmpty }
         guard !byHand.isEmpty else { return registered }
+        try await operations.editor.catchUp()
         var opener = SecretOpener(operations.editor.replica, vault: operations.fleet.vault)
         let token = try await opener.open([ExecutorGroup.tokenSecret], of: tenant).values.first?
             .value

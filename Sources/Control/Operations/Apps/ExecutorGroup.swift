@@ -2,6 +2,7 @@
 
 internal import Documents
 package import Fields
+internal import Gossip
 internal import LockLease
 package import Vocabulary
 
@@ -55,6 +56,10 @@ extension AppRegistry {
         let key = LedgerKind.savedGroup.key("\(caller.tenant) \(app)")
         let others = try await groups(in: caller.tenant).filter { $0.key != app }
         if let group {
+            let outdated = operations.fleet.lacking(.executorsByHand)
+            guard outdated.isEmpty || group.addresses.isEmpty else {
+                throw Refusals.edits.releaseLacksFeature(app, "an addressList", outdated, "read")
+            }
             try TenantLimit.apps.demandRoom(beside: others.count, in: caller.tenant)
             let count = others.values.reduce(group.addresses.count) { $0 + $1.addresses.count }
             try TenantLimit.executors.demandRoom(beside: count - 1, in: caller.tenant)

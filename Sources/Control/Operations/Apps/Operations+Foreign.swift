@@ -18,6 +18,7 @@ extension Operations {
     ///     there must be no such job.
     ///   - isPaused: `nil`: as it is.
     ///   - original: The document that it came as, for ``originals(of:)``.
+    ///   - password: A new value of its ``URLSecret``, for the same commit.
     ///   - caller: Who edits it.
     /// - Returns: The job as it is then.
     /// - Throws: As ``addJob(_:_:as:_:)``.
@@ -27,6 +28,7 @@ extension Operations {
         replacing fields: Set<String>? = nil,
         isPaused: Bool? = nil,
         original: Value? = nil,
+        password: String? = nil,
         as caller: Caller
     ) async throws(Problem) -> (record: ObjectRecord, job: Job) {
         try caller.demand(.editJob)
@@ -39,9 +41,10 @@ extension Operations {
                 let former = try present.map(Editor.decode).flatMap {
                     JobDocument.encodeSpec($0.spec).object
                 }
-                let merged = Value.object(
+                var merged = Value.object(
                     (former ?? [:]).filter { fields?.contains($0.key) == false }
                 ).with(value.object ?? [:])
+                let secret = try await settle(password, of: name, in: &merged, as: caller)
                 let spec = try await editor.spec(
                     try await editor.tenant(key.tenant).completing(merged, replacing: present),
                     tenant: key.tenant
@@ -58,7 +61,7 @@ extension Operations {
                     JSON.bytes(["document": $0, "spec": JobDocument.encodeSpec(spec)])
                 }
                 _ = try await editor.change(
-                    [
+                    secret + [
                         Editor.put(
                             job,
                             as: key,
@@ -84,12 +87,49 @@ extension Operations {
         }
     }
 
-    /// Deletes a job, and the document that it came as.
+    /// Deletes a job, with the document that it came as and its ``URLSecret``.
     package func removeAdopted(_ job: ObjectRecord, as caller: Caller) async throws(Problem) {
         try caller.demand(.editJob)
         _ = try await Ledger.retrying { () async throws(Problem) in
-            try await editor.change([Editor.delete(job, expecting: .any)], as: caller, .once)
+            let secret = try await removalOfPassword(of: job.key.name, as: caller)
+            return try await editor.change(
+                [Editor.delete(job, expecting: .any)] + secret,
+                as: caller,
+                .once
+            )
         }
+    }
+
+    /// Has `spec` name the job's ``URLSecret`` exactly if it uses it; answers the edit of that.
+    private func settle(
+        _ password: String?,
+        of job: String,
+        in spec: inout Value,
+        as caller: Caller
+    ) async throws(Problem) -> [ObjectEdit] {
+        let name = URLSecret.name(of: job)
+        let reference = Value.string("secret:" + name)
+        var secrets = spec["secrets"]?.object ?? [:]
+        guard spec.text(at: "http.credentials.password") == URLSecret.template else {
+            guard secrets.removeValue(forKey: URLSecret.variable) == reference else { return [] }
+            spec = spec.with(["secrets": .object(secrets)])
+            return try await removalOfPassword(of: job, as: caller)
+        }
+        secrets[URLSecret.variable] = reference
+        spec = spec.with(["secrets": .object(secrets)])
+        guard let password else { return [] }
+        let manifest: Value = [
+            "kind": "secret", "name": .string(name), "spec": ["value": .string(password)],
+        ]
+        return try await apply([manifest], as: caller, .trial).steps.compactMap(\.edit)
+    }
+
+    private func removalOfPassword(
+        of job: String,
+        as caller: Caller
+    ) async throws(Problem) -> [ObjectEdit] {
+        let key = ObjectKey(tenant: caller.tenant, kind: .secret, name: URLSecret.name(of: job))
+        return try await editor.current(key).map { [Editor.delete($0, expecting: .any)] } ?? []
     }
 
     private static func checkSize(of original: Value, beside spec: Value) throws(Problem) {

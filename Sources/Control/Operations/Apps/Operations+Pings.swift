@@ -68,7 +68,7 @@ extension Operations {
                 )
             else { continue }
             // A ping or another member may be faster.
-            try? await record(.failure(why), "", "", of: found, after: state)
+            try? await record(.silence(why), "", "", of: found, after: state)
         }
         return entries.count == 200 ? entries.last?.key : nil
     }

@@ -10,16 +10,20 @@ package import Vocabulary
 package struct PingState: Equatable, Sendable {
     package static let prefix = LedgerKind.ping.prefix
     package static let textBytes = 10_000
+    /// An end that comes later than this after a start is taken for that of other work.
+    private static let longestWork = Duration.seconds(3 * 86_400)
 
     package enum Signal: Equatable, Sendable {
         case start, log, success
         case failure(String)
         case exit(UInt8)
+        /// No ping has come in time.
+        case silence(String)
 
         fileprivate var failure: String? {
             switch self {
             case .start, .log, .success, .exit(0): nil
-            case .failure(let why): why
+            case .failure(let why), .silence(let why): why
             case .exit(let code): "it has told of exit code \(code)"
             }
         }
@@ -28,6 +32,8 @@ package struct PingState: Equatable, Sendable {
     private var ended: Instant?
     /// When the work began that has not told of its end.
     package private(set) var started: Instant?
+    /// The same, also once the job has gone down for it: its end may yet come.
+    private var measuredFrom: Instant?
     /// The `rid` of the open start, and that of the last end with its outcome.
     private var startID = ""
     private var lastEnd = ""
@@ -62,14 +68,18 @@ package struct PingState: Equatable, Sendable {
         case .log: return nil
         case .start:
             started = now
+            measuredFrom = now
             startID = id
             lastEnd = ""
             return nil
-        case .exit(let code): inputs[PingTask.exitInput] = "\(code)"
-        case .success, .failure: break
-        }
-        if id.isEmpty || id == startID, let start = started.take() {
-            inputs[PingTask.lengthInput] = DurationText.format(start.duration(to: now))
+        case .silence: break
+        case .success, .failure, .exit:
+            if case .exit(let code) = signal { inputs[PingTask.exitInput] = "\(code)" }
+            guard id.isEmpty || id == startID else { break }
+            started = nil
+            if let length = measuredFrom.take()?.duration(to: now), length < Self.longestWork {
+                inputs[PingTask.lengthInput] = DurationText.format(length)
+            }
         }
         ended = now
         lastEnd = mark
@@ -119,6 +129,12 @@ extension PingState: Document {
     package static let table = FieldTable<Self>([
         Field("ended", \.ended, .instant, help: "When the last end was heard."),
         Field("started", \.started, .instant, help: "When the open start was."),
+        Field(
+            "measured",
+            \.measuredFrom,
+            .instant,
+            help: "When the last start without an end was."
+        ),
         Field("down", \.isDown, .flag, help: "Whether the last run has failed."),
         Field("rid", \.startID, .anyText, help: "Of the open start."),
         Field("last", \.lastEnd, .anyText, help: "That of the last end, and its outcome."),

@@ -27,7 +27,12 @@ extension DkronEndpoint {
     }
 
     /// Each field comes back as it was sent, unless somebody has changed it in Rota since.
-    func views(_ entries: [Entry]) async throws(Problem) -> [Value] {
+    ///
+    /// `isWanted`: Asked of a job's settings, before its runs are read.
+    func views(
+        _ entries: [Entry],
+        where isWanted: (Value) -> Bool = { _ in true }
+    ) async throws(Problem) -> [Value] {
         let originals = try await member.operations.originals(of: entries.map(\.record.key))
         let schedules = JobSchedules(
             calendars: member.operations.calendars,
@@ -39,10 +44,12 @@ extension DkronEndpoint {
             var view = DkronJob.document(name, JobDocument.encodeSpec(job.spec))
             if let original {
                 let former = DkronJob.document(name, original.spec)
+                let sent = DkronJob.obeyed(of: original.document, by: original.spec)
                 view = view.with(
-                    (original.document.object ?? [:]).filter { view[$0.key] == former[$0.key] }
+                    (sent.object ?? [:]).filter { view[$0.key] == former[$0.key] }
                 )
             }
+            guard isWanted(view) else { continue }
             let ended = try await member.runs(of: record.uid, limit: Self.keptRuns).filter {
                 !$0.state.isOpen
             }

@@ -79,7 +79,7 @@ struct DkronEndpoint: Endpoint {
         case ("GET", []): break
         case ("DELETE", []):
             let last = try await views([entry])[0]
-            try await member.remove(entry.record, as: caller)
+            try await operations.removeAdopted(entry.record, as: caller)
             return .json(last)
         case ("POST", []), ("POST", ["run"]): _ = try await operations.start(name, as: caller)
         case ("POST", ["toggle"]):
@@ -141,28 +141,23 @@ struct DkronEndpoint: Endpoint {
         func with(url: String?) -> Value {
             url.map { document.setting(["executor_config", "url"], to: .string($0)) } ?? document
         }
-        var job = DkronJob.translate(with(url: password?.bare), naming: ForeignName.standing)
-        // Clients of release 0.2.0 rely on it that a job without tags is taken, for one node.
+        var job = DkronJob.translate(with(url: password?.bare))
+        // Most clients send no tags, and release 0.2.0 has run their jobs on one node.
         job.accepted = [.nodes]
         if let objection = job.objection { throw Problem(.badRequest, .relaying(objection)) }
         if let parent = job.parent {
             _ = try await member.operations.editor.job(parent, tenant: caller.tenant)
         }
-        func store() async throws(Problem) -> Entry {
-            try await member.operations.adopt(
-                job.name,
-                password?.completing(job.spec, of: job.name) ?? job.spec,
-                replacing: DkronJob.specFields,
-                isPaused: job.isPaused,
-                original: with(url: password?.masked),
-                as: caller
-            )
-        }
-        guard let password else { return (try await store(), job.leftOut) }
-        return (
-            try await password.keep(for: job.name, by: member, as: caller, while: store),
-            job.leftOut
+        let entry = try await member.operations.adopt(
+            job.name,
+            password?.completing(job.spec) ?? job.spec,
+            replacing: DkronJob.specFields,
+            isPaused: job.isPaused,
+            original: with(url: password?.masked),
+            password: password?.text,
+            as: caller
         )
+        return (entry, job.leftOut)
     }
 
     /// As in Dkron, each job is taken by itself, and the answer is a JSON list inside a text.
@@ -174,24 +169,21 @@ struct DkronEndpoint: Endpoint {
         let file = call.request.formFields.first { $0.name == "file" }?.value ?? ""
         guard let documents = (try? JSON.parse(Array(file.utf8)))?.array, documents.count <= 1_000
         else { throw Refusals.compat.dkronBackupMalformed() }
-        let jobs = documents.map { DkronJob.translate($0, naming: ForeignName.standing) }
+        let jobs = documents.map(DkronJob.translate)
         let order = jobs.parentsFirst
         var lines: [String] = []
-        var leftOut: Set<String> = []
+
         for place in order + Set(jobs.indices).subtracting(order).sorted() {
             do throws(Problem) {
-                leftOut.formUnion(
-                    try await adopt(documents[place].withLowercaseNames, caller).leftOut
-                )
-                lines.append("success create \(jobs[place].title)")
+                let leftOut = try await adopt(documents[place].withLowercaseNames, caller).leftOut
+                let note = leftOut.isEmpty ? "" : "; left out: " + leftOut.joined(separator: ", ")
+                lines.append("success create \(jobs[place].title)" + note)
             } catch {
                 guard error.kind.status < 500 else { throw error }
                 lines.append("fail create \(jobs[place].title): \(error.sentence)")
             }
         }
-        return .json(.string(String(decoding: JSON.bytes(.of(lines)), as: UTF8.self))).leavingOut(
-            leftOut.sorted()
-        )
+        return .json(.string(String(decoding: JSON.bytes(.of(lines)), as: UTF8.self)))
     }
 
     private func list(_ call: ForeignCall, _ caller: Caller) async throws(Problem) -> HTTPResponse {
@@ -206,13 +198,15 @@ struct DkronEndpoint: Endpoint {
         let entries = try await member.operations.jobs(in: caller.tenant) { spec in
             Self.isShown(spec) && labels.allSatisfy(spec.labels.contains)
         }.filter { record, _ in !record.key.name.contains("/") }
-        let all = try await views(entries).filter { view in
+        let named = try await views(entries) { view in
+            wanted.allSatisfy { view["metadata"]?[$0.key]?.scalar == $0.value }
+                && (text.isEmpty
+                    || ["name", "displayname"].contains { view.text($0).contains(text) })
+        }
+        let all = named.filter { view in
             let status = view["status"] == "" ? "untriggered" : view.text("status")
             return [nil, "", status].contains(request.parameter("status"))
                 && [nil, "", view["disabled"]?.scalar].contains(request.parameter("disabled"))
-                && wanted.allSatisfy { view["metadata"]?[$0.key]?.scalar == $0.value }
-                && (text.isEmpty
-                    || ["name", "displayname"].contains { view.text($0).contains(text) })
         }.sorted { $0.text("name") < $1.text("name") }
         let known = Self.listParameters + ["q", "status", "disabled"] + metadata.map(\.name)
         return Self.list(Self.page(of: all, request, order: "ASC") { $0 }, of: all.count)

@@ -89,7 +89,13 @@ extension XXLJobForms {
                 omittingEmptySubsequences: false
             )
             group.addresses = Set(written.map { String($0.trimmed) }).sorted()
-            for address in group.addresses { try XXLJobEndpoint.check(address, in: "addressList") }
+            for address in group.addresses {
+                try XXLJobEndpoint.check(address, in: "addressList")
+                // Every reader would see a password.
+                guard ForeignURL(address).userInfo == nil else {
+                    throw .field("addressList", Refusals.compat.executorAddressInvalid())
+                }
+            }
         }
         try await member.operations.apps.save(group, of: app, as: caller)
     }

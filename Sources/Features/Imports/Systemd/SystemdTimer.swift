@@ -28,8 +28,7 @@ enum SystemdTimer {
     }
 
     private static func readLateness(_ it: inout Translation) {
-        it.set("misfire", "skip")
-        it.take("Timer.Persistent", as: "misfire") { $0.isOn ? "latest" : "skip" }
+        it.take(catchUp: "Timer.Persistent", as: "latest")
         // A timer that has elapsed during a run starts its service right after it.
         it.set("overlap", "queue")
         it.take("Timer.DeferReactivation", as: "overlap") { $0.isOn ? "forbid" : "queue" }

@@ -4,6 +4,9 @@ internal import Vocabulary
 
 /// A URL that may have a password, blanks, and letters beyond ASCII.
 package struct ForeignURL: Sendable {
+    /// Stands for a password in answers.
+    package static let mask = "xxxxx"
+
     /// What stands before the host's `@`, still percent-encoded.
     package var userInfo: String?
     private let scheme: Substring
@@ -19,6 +22,11 @@ package struct ForeignURL: Sendable {
         rest = text[authority.endIndex...]
     }
 
+    /// Gives it `user`, with the mask for a password.
+    mutating func setMasked(user: String) {
+        userInfo = Self.escaped(user[...], also: "%/?#@") + ":" + Self.mask
+    }
+
     /// As it was written.
     package var text: String { start + host + rest }
 
@@ -27,11 +35,15 @@ package struct ForeignURL: Sendable {
         let name = host.prefix { $0 != ":" }
         let labels = name.split(separator: ".", omittingEmptySubsequences: false)
             .map { Punycode.label($0) ?? String($0) }
-        let path = rest.utf8.map { byte in
-            byte == 0x20 || byte > 0x7F
+        let path = Self.escaped(rest)
+        return "\(start)\(labels.joined(separator: "."))\(host[name.endIndex...])\(path)"
+    }
+
+    private static func escaped(_ text: Substring, also signs: String = "") -> String {
+        text.utf8.map { byte in
+            byte == 0x20 || byte > 0x7F || signs.utf8.contains(byte)
                 ? "%" + String(byte, radix: 16, uppercase: true) : String(Unicode.Scalar(byte))
-        }
-        return "\(start)\(labels.joined(separator: "."))\(host[name.endIndex...])\(path.joined())"
+        }.joined()
     }
 
     private var start: String { String(scheme) + (userInfo.map { $0 + "@" } ?? "") }

@@ -114,7 +114,8 @@ extension AlertMachine {
             guard let incident = self[run.topic(kind)], incident[.overlap] == nil,
                 kind != .notStarted || incident.since <= run.claimedAt
             else { continue }
-            recover(incident.topic, at: run.claimedAt)
+            // The run of a ping is dated back to the ping of its start.
+            recover(incident.topic, at: max(run.claimedAt, run.key.instant))
         }
     }
 

@@ -39,7 +39,7 @@ package final class JobReasons: Catalogue {
     )
     package let boundsEmpty = PlainSentence(
         "bounds-empty",
-        "no time is left from first_day to last_day; write the earlier day first, and before 2200"
+        "the schedule is never due from first_day to last_day; write other days"
     )
     package let cooldownNotHere = PlainSentence(
         "cooldown-not-here",

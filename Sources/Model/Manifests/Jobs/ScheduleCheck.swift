@@ -67,10 +67,13 @@ struct ScheduleCheck {
         let bounds = spec.rules.bounds
         guard !bounds.isOpen else { return }
         let place = members.place(of: bounds.last == nil ? \.bounds.first : \.bounds.last)
-        guard spec.schedule != nil else { return place.fault(Reasons.jobs.needsSchedule()) }
-        // Not the job's own schedule: where `H` and calendars put that is not known here.
-        let always = try? Schedule(parsing: "@every 1s", zone: spec.timeZone, in: zones)
-        if let always, always.within(bounds).next(after: .epoch) == nil {
+        guard let text = spec.schedule else { return place.fault(Reasons.jobs.needsSchedule()) }
+        // Where `H` and a calendar's shift put its instants is not known here.
+        let texts = (spec.rules.calendar?.shift == nil ? [text] : []) + ["@every 1s"]
+        let schedule = texts.compactMap {
+            try? Schedule(parsing: $0, zone: spec.timeZone, in: zones)
+        }.first
+        if let schedule, schedule.within(bounds).next(after: .epoch) == nil {
             place.fault(Reasons.jobs.boundsEmpty())
         }
     }

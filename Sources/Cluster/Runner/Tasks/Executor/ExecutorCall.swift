@@ -63,14 +63,17 @@ struct ExecutorCall: Sendable {
 
     /// The first executor that answers, or the first that is idle.
     func choose() async -> Executor? {
-        var proxied: Executor?
+        var doubtful: [(executor: Executor, isThere: Bool)] = []
         for executor in executors {
             let answer = await send(task.pick == .idle ? "idleBeat" : "beat", to: executor)
-            // Any answer to a beat will do: a refused run then says what is wrong.
-            if task.pick == .idle ? answer.isSuccess : answer.isThere { return executor }
-            if task.pick != .idle, answer.status != nil { proxied = proxied ?? executor }
+            // Any JSON will do for a beat: a refused run then says what is wrong.
+            if task.pick == .idle ? answer.isSuccess : answer.body != .null { return executor }
+            // It has no `beat`, or a proxy answers for it.
+            if task.pick != .idle, answer.status != nil {
+                doubtful.append((executor, answer.isThere))
+            }
         }
-        return proxied
+        return (doubtful.first(where: \.isThere) ?? doubtful.first)?.executor
     }
 
     /// The store has decided on overlap, and the runner keeps the timeout.

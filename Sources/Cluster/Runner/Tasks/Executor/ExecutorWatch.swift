@@ -31,6 +31,8 @@ struct ExecutorWatch {
     var isKillTaken: Bool { killTakenAt != nil }
 
     mutating func hear(_ beat: Beat, at now: MonotonicInstant) {
+        // One that has known the question has been replaced, as by a proxy's page.
+        guard beat != .unsupported || !wasBusy else { return }
         answeredAt = now
         wasBusy = wasBusy || beat == .busy
         if beat != .idle { activeAt = now }

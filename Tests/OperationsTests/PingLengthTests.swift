@@ -1,0 +1,24 @@
+import Testing
+import Vocabulary
+
+@testable import Operations
+
+@Suite struct `The run of a ping` {
+    @Test(
+        arguments: [("a", 4_200, "1h10m"), ("b", 4_200, nil), ("", 400_000, nil)]
+            as [(String, Int64, String?)]
+    )
+    func `lasts from its own start, also if the job was down meanwhile`(
+        id: String,
+        end: Int64,
+        length: String?
+    ) {
+        var state = PingState(nil)
+        _ = state.hear(.start, id: "a", body: "", at: .epoch)
+        let down = state.hear(.silence("down"), id: "", body: "", at: Instant(unixSeconds: 3_600))
+        #expect(down?[PingTask.lengthInput] == nil && state.started == nil)
+        state = PingState(state.value)
+        let inputs = state.hear(.exit(0), id: id, body: "", at: Instant(unixSeconds: end))
+        #expect(inputs?[PingTask.lengthInput] == length)
+    }
+}

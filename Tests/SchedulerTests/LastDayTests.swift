@@ -1,0 +1,19 @@
+import CronEval
+import Scheduler
+import Testing
+import Vocabulary
+
+@Suite struct `A job that is past its last day` {
+    @Test func `is due no more, and its last success meets no later precondition`() throws {
+        var bounds = ScheduleBounds()
+        bounds.last = .init("1970-01-02")
+        let daily = try Schedule(parsing: "@daily", in: ZoneCatalog { _ in nil }).within(bounds)
+        let timeline = Timeline(
+            stretches: [.init(schedule: daily, isPaused: false, through: .endOfTime)],
+            lastEraEnd: nil
+        )
+        let later = Instant(unixSeconds: 9 * 86_400)
+        #expect(timeline.next(after: Instant(unixSeconds: 86_400)) == nil)
+        #expect(timeline.newest(dueBeforeJitterBy: later, bornAt: nil) == later)
+    }
+}
