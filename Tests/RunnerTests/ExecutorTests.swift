@@ -5,7 +5,9 @@ import Vocabulary
 @testable import Runner
 
 @Suite struct `A run at an executor that does not call back` {
-    /// The second at which it is given up, within an hour. A kill comes at 10 s, with 20 s of grace.
+    /// The second at which it is given up, within an hour.
+    ///
+    /// A kill comes at 10 s, with 20 s of grace.
     private func end(isKillTaken: Bool? = nil, _ beat: (Int) -> ExecutorWatch.Beat?) -> Int? {
         var watch = ExecutorWatch(startedAt: MonotonicInstant(sinceBoot: .zero))
         return (1...3_600).first { second in

@@ -33,8 +33,9 @@ enum GoSchedule {
         field.split(separator: ",").contains { ["*", "?", "*/1", "?/1"].contains($0) }
     }
 
-    /// A starred step restricts its field there, so that either day field may hold. An open step
-    /// ends with Saturday.
+    /// A starred step restricts its field there, so that either day field may hold.
+    ///
+    /// An open step ends with Saturday.
     private static func days(_ field: String, in range: ClosedRange<Int>, isEither: Bool) -> String
     {
         guard !isAny(field) else { return "*" }
