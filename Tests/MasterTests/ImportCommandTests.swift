@@ -1,5 +1,6 @@
 import Foundation
 import RotaCLI
+import TestSupport
 import Testing
 import Vocabulary
 
@@ -21,6 +22,34 @@ import Vocabulary
         #expect(try await desk.get("jobs").column("name") == ["a", "b", "c"])
         #expect(await desk.rota("job import dkron \(path) --accept nods").code == .usage)
         try await desk.yard.end()
+    }
+
+    @Test func `gives root no unit of a user whose folder is a link`() async throws {
+        let desk = try await Desk(at: ClusterYard())
+        let folder = try TestFolder()
+        let units = try folder.make("dotfiles")
+        try folder.write("[Timer]\nOnCalendar=daily\n", to: "dotfiles/a.timer")
+        try folder.write("[Service]\nExecStart=/bin/echo x\n", to: "dotfiles/a.service")
+        let link = try folder.make("systemd") + "/user"
+        try FileManager.default.createSymbolicLink(atPath: link, withDestinationPath: units)
+        let output = await desk.rota("job import systemd \(link) --plan -o yaml").output
+        #expect(output.contains("/bin/echo x") && !output.contains("user: root"), "\(output)")
+        try await desk.yard.end()
+        withExtendedLifetime(folder) {}
+    }
+
+    @Test func `pauses a live job whose new request has a change`() async throws {
+        let desk = try await Desk(at: ClusterYard())
+        let folder = try TestFolder()
+        for (host, accepted, count) in [("a", " --accept nodes", 0), ("b", "", 1)] {
+            let job =
+                "- {name: a, executor: http, executor_config: {url: 'http://\(host).example'}}"
+            let path = try folder.write(job, to: "jobs.yaml")
+            let output = await desk.done("job import dkron " + path + accepted).output
+            #expect(output.contains("\(count) paused"), "\(output)")
+        }
+        try await desk.yard.end()
+        withExtendedLifetime(folder) {}
     }
 }
 

@@ -145,7 +145,7 @@ package enum DkronJob {
         it.take(config + "payload", as: "shell.input") { payload throws(Untranslatable) in
             let bytes = Base64Codec.bytes((payload.scalar ?? "").utf8.filter { $0 > 0x20 }[...])
             guard let text = bytes.flatMap({ String(validating: $0, as: UTF8.self) }) else {
-                throw Untranslatable(payload, write: "a text in Base64")
+                throw Untranslatable("write a text in Base64")
             }
             return .string(text)
         }
@@ -167,7 +167,7 @@ package enum DkronJob {
         it.take(config + "body", as: "http.body") { .verbatim($0.scalar ?? "") }
         it.take(config + "headers", as: "http.headers") { text throws(Untranslatable) in
             guard let lines = (try? JSON.parse(Array((text.scalar ?? "").utf8)))?.array else {
-                throw Untranslatable(text, write: #"a list such as ["Accept: text/plain"]"#)
+                throw Untranslatable(#"write a list such as ["Accept: text/plain"]"#)
             }
             let headers = try CommandWords.mapping(lines.compactMap(\.string), by: ":")
             return headers.isEmpty ? .null : .object(headers.mapValues(Value.verbatim))

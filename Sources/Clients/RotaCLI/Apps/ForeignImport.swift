@@ -122,6 +122,13 @@ enum ForeignImport {
     private static func whole(_ path: String) -> String {
         let name = path.hasSuffix(".timer") ? path.split(separator: "/").last ?? "" : ""
         let folder = String(path.dropLast(name.count))
+        // A user's folder is often a link, whose target does not tell whose units it has.
+        let steps = folder.split(separator: "/")
+        if steps.suffix(2) == ["systemd", "user"] {
+            let above =
+                (folder.hasPrefix("/") ? "/" : "./") + steps.dropLast(2).joined(separator: "/")
+            return FileStore.realPath(above).map { "\($0)/systemd/user/\(name)" } ?? path
+        }
         return FileStore.realPath(folder.isEmpty ? "." : folder).map { "\($0)/\(name)" } ?? path
     }
 
@@ -175,7 +182,8 @@ extension AppliedView.Result {
     /// Whether the job is there, and stays the same in what it runs, with what, and where.
     fileprivate var keepsTask: Bool {
         let changed = diff.map { line in line.prefix { $0 != "." && $0 != ":" } }
+        let decisive = TaskKind.allCases.map(\.rawValue) + ["secrets", "where"]
         return action == .unchanged
-            || action == .update && Set(changed).isDisjoint(with: ["shell", "secrets", "where"])
+            || action == .update && !changed.contains { decisive.contains(String($0)) }
     }
 }

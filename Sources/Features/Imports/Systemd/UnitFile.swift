@@ -21,11 +21,18 @@ struct UnitFile {
     static func all(in text: String, named fileName: String) -> [String: Self] {
         var texts: [String: String] = [:]
         var name = fileName
-        for line in lines(of: text) {
+        let all = lines(of: text)
+        for (place, line) in all.enumerated() {
             let isPath = line.hasPrefix("# /") && !line.dropFirst(2).contains(" ")
+            let mayBeginFile =
+                place == 0 || all[place - 1].isEmpty || all[(place + 1)...].first?.first == "["
             // A drop-in follows its unit, whichever folder it is in.
-            if isPath, line.hasSuffix(".timer") || line.hasSuffix(".service") {
+            if isPath, mayBeginFile, line.hasSuffix(".timer") || line.hasSuffix(".service") {
                 name = String(line.split(separator: "/").last ?? "")
+                // A service that two timers share is printed twice.
+                if texts[name]?.hasPrefix(line + "\n") == true, all[place - 1].isEmpty {
+                    texts[name] = nil
+                }
             }
             texts[name, default: ""] += line + "\n"
         }

@@ -34,6 +34,8 @@ enum CommandWords {
     }
 
     /// Entries such as `LEVEL=3` or `Accept: text/plain`, by name.
+    ///
+    /// - Throws: Without quoting the entry, which may be a part of a password.
     static func mapping(
         _ entries: some Sequence<some StringProtocol>,
         by separator: Character
@@ -41,7 +43,7 @@ enum CommandWords {
         var mapping: [String: String] = [:]
         for entry in entries.map({ String($0) }) where !entry.trimmed.isEmpty {
             guard let place = entry.firstIndex(of: separator) else {
-                throw Untranslatable(.string(entry), write: "NAME\(separator)VALUE")
+                throw Untranslatable("an entry has no \(separator); write NAME\(separator)VALUE")
             }
             let value = entry[place...].dropFirst()
             mapping[String(entry[..<place].trimmed)] = String(

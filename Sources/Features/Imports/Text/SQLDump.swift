@@ -9,6 +9,7 @@ struct SQLDump {
 
     private static let advice =
         "load it into a database, and dump that with the tables' definitions"
+    private static let narrowing = "dump only the tables in use, of one database"
     private static let constraints: Set = [
         "primary", "key", "unique", "index", "constraint", "foreign", "check", "fulltext",
     ]
@@ -17,6 +18,7 @@ struct SQLDump {
     private(set) var rows: [Value] = []
     private var columns: [String: [String]] = [:]
     private var lastIDs: [String: Int32] = [:]
+    private var ids: [String: Set<Int32>] = [:]
     private var valueCount = 0
 
     /// Whether a line of `text` begins as a dump's statements do.
@@ -54,6 +56,9 @@ struct SQLDump {
                 throw Untranslatable("this SQL changes rows of \(table.prefix(80)); \(Self.advice)")
             case _: continue
             }
+        }
+        for table in tables where ids.keys.count(where: { $0.hasSuffix(table) }) > 1 {
+            throw Untranslatable("this SQL has several tables like \(table); \(Self.narrowing)")
         }
     }
 
@@ -95,6 +100,9 @@ struct SQLDump {
         let row = Value.object(Dictionary(zip(names, cells.map { Value.of($0) })) { $1 })
         // The database would count on by itself.
         let id = Int32(row.text("id")) ?? lastIDs[table, default: 0] &+ 1
+        guard ids[table, default: []].insert(id).inserted else {
+            throw Untranslatable("\(table.prefix(80)) has the id \(id) twice; \(Self.narrowing)")
+        }
         lastIDs[table] = max(id, lastIDs[table] ?? 0)
         rows.append(row.text("id").isEmpty ? row.with(["id": .string("\(id)")]) : row)
     }

@@ -1,0 +1,46 @@
+// Files in which one thing stands twice, and refusals that must not quote what they refuse.
+
+import Testing
+import Vocabulary
+
+@testable import Imports
+
+@Suite struct `An import of doubtful input` {
+    private let timer = "# /u/a.timer\n[Timer]\nOnCalendar=daily\n\n"
+    private let service = "# /u/a.service\n[Service]\nExecStart=/bin/echo x\n"
+
+    @Test(arguments: [
+        "INSERT INTO test.xxl_job_info (id) VALUES (1)",
+        "INSERT INTO bak_xxl_job_info (id) VALUES (2)",
+        "REPLACE INTO xxl_job_info (id) VALUES (1)",
+    ])
+    func `does not merge the tables of a dump`(second: String) {
+        let problem = #expect(throws: Problem.self) {
+            try ImportKind.xxlJob.jobs(in: "INSERT INTO xxl_job_info (id) VALUES (1);\n" + second)
+        }
+        #expect(problem?.detail.contains("of one database") == true)
+    }
+
+    @Test func `runs once what systemctl has printed twice`() throws {
+        let jobs = try ImportKind.systemd.jobs(in: timer + service + "\n" + service)
+        #expect(jobs.map { $0.spec.text(at: "shell.command") } == ["/bin/echo x"])
+    }
+
+    @Test func `takes a path among a unit's settings for a comment`() throws {
+        let text = timer + service + "# /u/other.service\nUser=nobody\n"
+        let jobs = try ImportKind.systemd.jobs(in: text)
+        #expect(jobs.map { $0.spec.text(at: "shell.user") } == ["nobody"])
+    }
+
+    @Test(arguments: ["env", "payload", "headers"])
+    func `refuses a setting without quoting what may be a secret`(setting: String) throws {
+        let isHTTP = setting == "headers"
+        let settings: Value = isHTTP ? ["url": "https://a.example/"] : ["command": "id"]
+        let job = try ImportKind.dkron.job(of: [
+            "name": "a", "schedule": "@daily", "executor": isHTTP ? "http" : "shell",
+            "executor_config": settings.with([setting: "A=open,sesame!"]),
+        ])
+        let refusal = try #require(job.refusal)
+        #expect(refusal.contains(setting) && !refusal.contains("sesame"))
+    }
+}
