@@ -68,5 +68,7 @@ import Vocabulary
     }
 
     @Test(arguments: ["", "2027-02-30", "1969-12-31", "2027-01-01T09:00", "tomorrow"])
-    func `takes nothing else for a day`(text: String) { #expect(ScheduleBounds.Bound(text) == nil) }
+    func `takes nothing else for a day`(text: String) {
+        #expect(ScheduleBounds.Bound(text) == nil)
+    }
 }

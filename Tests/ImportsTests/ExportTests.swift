@@ -58,8 +58,8 @@ import Vocabulary
                 global/plugins/0 - {"items":[{"id":"shellplug","uid":"backup","cwd":"/srv",\
                 "env":{"A":"b"},"odd":1}]}
                 global/categories/0 - {"items":[{"id":"old","enabled":0,"odd":1}]}
-                global/schedule/0 - {"items":[{"id":"e1","title":"清理日志","enabled":1,"category":"old",\
-                "plugin":"shellplug","cpu_limit":0,"params":{"script":"true"}}]}
+                global/schedule/0 - {"items":[{"id":"e1","title":"清理日志","enabled":1,\
+                "category":"old","plugin":"shellplug","cpu_limit":0,"params":{"script":"true"}}]}
                 """
         )
         #expect(job.isPaused)

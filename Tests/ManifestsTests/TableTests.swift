@@ -48,8 +48,12 @@ import Vocabulary
         #expect(specs.count > 200)
     }
 
-    @Test func `writes every field of a job that it reads`() {
-        let specs = taken(.job, of: 6_000).map(\.spec)
+    @Test func `writes every field of a job that it reads`() throws {
+        // So much must fit together for a hook's header that chance hardly draws one.
+        let hook: Value = ["verify": "token", "secret": "word", "header": "X-Token"]
+        let hooked: Value = ["shell": "true", "timers": [:], "hook": hook]
+        let rare = try ManifestKind.job.checked(hooked, zones: zones, at: "#")
+        let specs = taken(.job, of: 6_000).map(\.spec) + [rare]
         // Tasks share names such as `skip`, so each kind is looked at by itself.
         for task in ManifestKind.job.shape.fields where TaskKind(rawValue: task.name) != nil {
             let written = specs.flatMap { ($0[task.name]?.object ?? [:]).keys }

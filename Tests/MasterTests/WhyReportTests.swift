@@ -79,13 +79,13 @@ import Vocabulary
         SkipRange(from: at(8), through: at(11), count: count, reason: reason)
     }
 
-    private func trigger(_ cause: Cause, attempt: Int = 1) -> Trigger {
+    private func trigger(_ cause: Cause, attempt: Int = 1, from start: Instant? = nil) -> Trigger {
         Trigger(
             id: TriggerID(1),
             key: RunKey(job: job, instant: at(10), attempt: attempt),
             name: ObjectKey(tenant: "default", kind: .job, name: "etl/orders"),
             cause: cause,
-            notBefore: at(21)
+            notBefore: start ?? at(21)
         )
     }
 
@@ -184,7 +184,8 @@ import Vocabulary
 
     private var waited: [Case] {
         [
-            ("in the queue", { $0.waiting = [trigger(.queued)] }),
+            ("in the queue", { $0.waiting = [trigger(.queued, from: at(10))] }),
+            ("in a cooldown", { $0.waiting = [trigger(.queued)] }),
             ("in a backfill", { $0.waiting = [trigger(.backfill(by: "ann"))] }),
             (
                 "to come",

@@ -62,15 +62,7 @@ private struct Furnisher {
             try await apply(.job, "next", ["shell": "true", "after": "pooled"])
             _ = try await run("pooled")
             try await shop.store.addUpRuns()
-        case .workerCode:
-            let jobs: [Value] = [["name": "close", "spec": ["schedule": "@daily"]]]
-            _ = try await operations.declare(
-                jobs,
-                of: "billing",
-                build: 1,
-                greatestLiving: 1,
-                as: admin
-            )
+        case .workerCode: try await declareJob()
         case .window: try await post(kind.key("\(tenant) 0123"), "{}")
         // The same backfill writes both.
         case .backfilled: break
@@ -99,6 +91,17 @@ private struct Furnisher {
             .totalsMark, .courier, .request, .expiry, .userTurn, .acceptance:
             #expect(kind.owner == .cluster)
         }
+    }
+
+    private func declareJob() async throws {
+        let jobs: [Value] = [["name": "close", "spec": ["schedule": "@daily"]]]
+        _ = try await operations.declare(
+            jobs,
+            of: "billing",
+            build: 1,
+            greatestLiving: 1,
+            as: admin
+        )
     }
 
     func addEverything() async throws {

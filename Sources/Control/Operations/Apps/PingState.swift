@@ -32,7 +32,7 @@ package struct PingState: Equatable, Sendable {
     private var ended: Instant?
     /// When the work began that has not told of its end.
     package private(set) var started: Instant?
-    /// The same, also once the job has gone down for it: its end may yet come.
+    /// The same, once the job has gone down for it: its end may yet come.
     private var measuredFrom: Instant?
     /// The `rid` of the open start, and that of the last end with its outcome.
     private var startID = ""
@@ -68,7 +68,7 @@ package struct PingState: Equatable, Sendable {
         case .log: return nil
         case .start:
             started = now
-            measuredFrom = now
+            measuredFrom = nil
             startID = id
             lastEnd = ""
             return nil
@@ -76,15 +76,16 @@ package struct PingState: Equatable, Sendable {
         case .success, .failure, .exit:
             if case .exit(let code) = signal { inputs[PingTask.exitInput] = "\(code)" }
             guard id.isEmpty || id == startID else { break }
-            started = nil
-            if let length = measuredFrom.take()?.duration(to: now), length < Self.longestWork {
+            let start = started.take() ?? measuredFrom
+            measuredFrom = nil
+            if let length = start?.duration(to: now), length < Self.longestWork {
                 inputs[PingTask.lengthInput] = DurationText.format(length)
             }
         }
         ended = now
         lastEnd = mark
         isDown = signal.failure != nil
-        if isDown { started = nil }
+        if isDown, let start = started.take() { measuredFrom = start }
         inputs[PingTask.failureInput] = signal.failure
         inputs[PingTask.textInput] = exchange(&text, with: "")
         return inputs

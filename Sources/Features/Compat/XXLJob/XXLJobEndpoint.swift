@@ -53,7 +53,7 @@ struct XXLJobEndpoint: Endpoint {
         else { throw .field(field, Refusals.compat.executorAddressInvalid()) }
     }
 
-    /// Java wraps what a handler throws; this is what it has thrown, and its causes, without frames.
+    /// Java wraps what a handler throws; this is what it has thrown, with causes and no frames.
     private static func causeFirst(in message: String) -> String {
         guard message.hasPrefix("java.lang.reflect.InvocationTargetException") else {
             return message

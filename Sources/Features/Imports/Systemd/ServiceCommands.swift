@@ -141,8 +141,8 @@ struct ServiceCommands {
         if command.flags.contains("-") { return "{ \(call) || true; }" }
         let codes = ([0] + successCodes).map(String.init).joined(separator: "|")
         if command.step == "ExecCondition" {
-            return
-                "{ \(call); case $? in \(codes)) ;; 255) exit 255 ;; *) exit \(Self.skipCode) ;; esac; }"
+            return "{ \(call); case $? in \(codes)) ;; 255) exit 255 ;; "
+                + "*) exit \(Self.skipCode) ;; esac; }"
         }
         guard command.step == "ExecStart", commands.count > 1, !successCodes.isEmpty else {
             return call

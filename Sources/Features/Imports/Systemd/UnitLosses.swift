@@ -63,8 +63,8 @@ enum UnitLosses {
             isSwitch: true
         ),
         Rule(
-            keys:
-                "RuntimeDirectory* StateDirectory* CacheDirectory* LogsDirectory* ConfigurationDirectory*",
+            keys: "RuntimeDirectory* StateDirectory* CacheDirectory* LogsDirectory* "
+                + "ConfigurationDirectory*",
             kind: .sandbox,
             words: "nobody makes this folder"
         ),

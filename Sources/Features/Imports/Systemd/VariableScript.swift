@@ -44,7 +44,8 @@ enum VariableScript {
           }
         }
         function missing(file) {
-          return !system("PATH=/usr/bin:/bin; ls -dL" quoted(file) " 2>&1 | grep -q \"No such file\"")
+          return !system("PATH=/usr/bin:/bin; ls -dL" quoted(file) \#
+        " 2>&1 | grep -q \"No such file\"")
         }
         function words(text,    all, word, c) {
           for (rest = text; sub(/^[ \t\r\n]+/, "", rest) >= 0 && rest != "";) {
