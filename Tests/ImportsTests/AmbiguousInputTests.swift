@@ -32,6 +32,36 @@ import Vocabulary
         #expect(jobs.map { $0.spec.text(at: "shell.user") } == ["nobody"])
     }
 
+    @Test(
+        arguments: [
+            ("[Unit]\nConflicts=db.service\nConflicts=shutdown.target", .chain),
+            ("[Unit]\nRequires=db.service\nRequires=", .chain),
+            ("TimeoutStopSec=5h", .outcome), ("TimeoutStopSec=infinity", .outcome),
+        ] as [(String, Difference)]
+    )
+    func `names what systemd keeps and Rota does not`(lines: String, kind: Difference) throws {
+        let jobs = try ImportKind.systemd.jobs(in: timer + service + lines)
+        #expect(jobs.map(\.differences) == [[kind]])
+    }
+
+    @Test(arguments: ["TimeoutStartSec=1min\nTimeoutSec=5min", "TimeoutSec=1\nTimeoutStartSec=300"])
+    func `takes the later of two timeouts`(lines: String) throws {
+        let jobs = try ImportKind.systemd.jobs(in: timer + service + "Type=oneshot\n" + lines)
+        #expect(jobs.map { $0.spec["timeout"] } == ["5m"])
+    }
+
+    @Test func `reads what systemctl set-property has written`() throws {
+        let units = "/etc/systemd/system"
+        let plan = try ImportKind.systemd.plan(
+            at: units,
+            [
+                "\(units)/a.timer": timer, "\(units)/a.service": service,
+                "\(units).control/a.service.d/50-CPUQuota.conf": "[Service]\nCPUQuota=5%",
+            ]
+        )
+        #expect(plan.jobs.map(\.differences) == [[.limits]])
+    }
+
     @Test(arguments: ["env", "payload", "headers"])
     func `refuses a setting without quoting what may be a secret`(setting: String) throws {
         let isHTTP = setting == "headers"

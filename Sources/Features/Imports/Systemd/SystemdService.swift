@@ -84,10 +84,15 @@ enum SystemdService {
         it.leave(limits, "it does not limit this service under systemd either")
         let graces = ["TimeoutStopSec", "TimeoutSec"].map { section + $0 }
         if let path = graces.first(where: { it[$0] != nil }) {
+            let most = Limits.killGrace.upperBound
+            var isCut = false
             it.take(path, as: SpecPath.killGrace) { span throws(Untranslatable) in
                 let length = try Quantity.duration(span).string.flatMap(DurationText.parse)
-                let most = Limits.killGrace.upperBound
+                isCut = length.map { $0 > most } ?? true
                 return .string(DurationText.format(min(most, length ?? most)))
+            }
+            if isCut {
+                it.change(path, .outcome, "KILL follows TERM after \(DurationText.format(most))")
             }
         }
         // A oneshot service is starting for as long as it runs; any other has started at once.

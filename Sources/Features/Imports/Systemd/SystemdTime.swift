@@ -90,7 +90,9 @@ enum SystemdTime {
                 let step = parts.count == 2 ? Int(parts[1]) : 1, step > 0
             else { return nil }
             let first = parts.count == 2 && ends.count == 1 ? 1 : ends.min() ?? last
-            offsets += stride(from: last - 1, through: first - 1, by: -step)
+            // A range is counted off from its smaller number.
+            let start = ends.count == 1 ? last : last - (last - first) % step
+            offsets += stride(from: start - 1, through: first - 1, by: -step)
         }
         return offsets.map { $0 == 0 ? "L" : "L-\($0)" }.joined(separator: ",")
     }

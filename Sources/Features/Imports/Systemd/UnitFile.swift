@@ -6,11 +6,16 @@ internal import Vocabulary
 ///
 /// - SeeAlso: systemd.syntax(7).
 struct UnitFile {
+    /// Their lines add up, and an empty one takes none back.
+    private static let dependencies = [
+        "Wants", "Requires", "Requisite", "BindsTo", "Upholds", "Conflicts", "OnSuccess",
+        "OnFailure",
+    ]
     /// Settings whose lines add up; of the others the last counts.
     private static let lists = Set(
-        ServiceCommands.steps + [
+        ServiceCommands.steps + dependencies + [
             "OnCalendar", "OnUnitActiveSec", "OnUnitInactiveSec", "Environment", "EnvironmentFile",
-            "PassEnvironment", "SuccessExitStatus", "Wants", "Requires",
+            "PassEnvironment", "SuccessExitStatus",
         ]
     )
 
@@ -83,6 +88,10 @@ struct UnitFile {
 
     /// An empty value takes back those before it, and with them all of their family.
     private mutating func set(_ key: String, to value: Substring, in section: String) {
+        if value.isEmpty, Self.dependencies.contains(key) { return }
+        if key == "TimeoutSec" {
+            for part in ["TimeoutStartSec", "TimeoutStopSec"] { sections[section]?[part] = nil }
+        }
         guard value.isEmpty, key != "CapabilityBoundingSet" else {
             return sections[section, default: [:]][key, default: []].append(
                 value.isEmpty ? "none" : String(value)

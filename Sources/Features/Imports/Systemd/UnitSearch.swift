@@ -17,9 +17,9 @@ package struct UnitFiles {
 /// - SeeAlso: systemd.unit(5), "Unit File Load Path".
 struct UnitSearch {
     /// In the order of their precedence.
-    private static let systemFolders = ["/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"].map {
-        $0 + "/systemd/system"
-    }
+    private static let systemFolders =
+        ["/etc", "/run"].map { $0 + "/systemd/system.control" }
+        + ["/etc", "/run", "/usr/local/lib", "/usr/lib", "/lib"].map { $0 + "/systemd/system" }
 
     private let files: UnitFiles
     private let home: String
