@@ -12,6 +12,11 @@ import Vocabulary
         #expect(try read(text)[0].array?.last == ["x": 0, "y": 1, "z": 0, "w": 2])
     }
 
+    @Test func `may mark a text as one, and has no other tag`() throws {
+        #expect(try read("[!!str 1, !!str null, 1]") == [["1", "null", 1]])
+        #expect(throws: DocumentError.self) { try read("!!binary AA==") }
+    }
+
     @Test(arguments: [
         ("[]", "[*a, *a]", "values"), (String(repeating: "x", count: 999), "[*a, *a]", "bytes"),
         ("x", "[*a]", "deep"),

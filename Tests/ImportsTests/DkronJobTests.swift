@@ -12,7 +12,8 @@ import Vocabulary
         let plain: Value = [
             "Name": "a", "schedule": "@daily", "tags": ["role": "web:1"],
             "executor": isHTTP ? "http" : "shell",
-            "executor_config": isHTTP ? ["url": "https://a.example/"] : ["command": "id"],
+            "executor_config": isHTTP
+                ? ["url": "https://a.example/"] : ["command": "id", "su": "li"],
         ]
         return try ImportKind.dkron.job(of: plain.setting(steps[...], to: .string(value)))
     }

@@ -27,6 +27,20 @@ import Vocabulary
         try await client.desk.yard.end()
     }
 
+    @Test func `changes only what it has changed in a job that it has read`() async throws {
+        let client = try await ForeignClient(.dkron)
+        await client.desk.done(
+            "job add a --shell id --schedule @daily --tz Asia/Tokyo --overlap queue --label own "
+                + "--first-day 2040-03-01 --last-day 2040-03-03"
+        )
+        let before = try #require(try await client.desk.get("jobs/a")["spec"])
+        let read = try await client.get("/v1/jobs/a")
+        try await client.post("/v1/jobs", read.with(["owner": "li", "metadata": ["a": "b"]]))
+        let expected = before.with(["owner": "li", "labels": ["a=b", "own"]])
+        #expect(try await client.desk.get("jobs/a")["spec"] == expected)
+        try await client.desk.yard.end()
+    }
+
     @Test func `gets what its filters and orders ask for`() async throws {
         let client = try await ForeignClient(.dkron)
         let long = String(repeating: "x", count: 200)

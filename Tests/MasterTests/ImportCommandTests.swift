@@ -13,10 +13,10 @@ import Vocabulary
         try [("b", "a"), ("orphan", "gone"), ("a", ""), ("c", ""), ("beyond", "b")].map {
             "- {name: \($0), parent_job: '\($1)', executor: shell, executor_config: {command: a}}\n"
         }.joined().write(toFile: path, atomically: false, encoding: .utf8)
-        let outcome = await desk.rota("job import dkron \(path) --accept nodes")
+        let outcome = await desk.rota("job import dkron \(path) --accept nodes --accept user")
         #expect(outcome.code == .failed)
         #expect(
-            outcome.output.contains("3 jobs to import, 2 refused; 3 changes in 3 jobs, 0 paused"),
+            outcome.output.contains("3 jobs to import, 2 refused; 6 changes in 3 jobs, 0 paused"),
             "\(outcome)"
         )
         #expect(try await desk.get("jobs").column("name") == ["a", "b", "c"])
@@ -53,7 +53,86 @@ import Vocabulary
     }
 }
 
+@Suite struct `An import beside the jobs of a cluster` {
+    private let desk: Desk
+    private let folder: TestFolder
+
+    init() async throws {
+        desk = try await Desk(at: ClusterYard())
+        folder = try TestFolder()
+    }
+
+    /// The command that imports the job `a`, which has a change of the kind `nodes`.
+    private func line(host: String = "a", _ more: String = "") throws -> String {
+        let task = "executor: http, executor_config: {url: 'http://\(host).example'}"
+        let job = "- {name: a, schedule: '@daily', \(task), \(more)}"
+        return "job import dkron " + (try folder.write(job, to: "jobs.yaml"))
+    }
+
+    @Test func `keeps its zone, and names the other defaults of its tenant`() async throws {
+        await desk.done("tenant set default time_zone=Asia/Tokyo retries=3 owner=li")
+        let output = await desk.done(try line() + " --accept nodes").output
+        #expect(output.contains("changes defaults") && output.contains("2 changes in 1 job, 1 p"))
+        let crontab = try folder.write("0 3 * * * /bin/b\n", to: "crontab")
+        let errors = await desk.done("job import crontab \(crontab) --tz UTC").errors
+        #expect(errors.contains("defaults for retries"), "\(errors)")
+        #expect(try await desk.get("jobs").column("spec").map { $0["time_zone"] } == [nil, nil])
+        try await desk.yard.end()
+    }
+
+    @Test func `overwrites a job of another origin only if told to`() async throws {
+        await desk.done("job add a --shell mine")
+        #expect(await desk.rota(try line()).code == .failed)
+        #expect(try await desk.get("jobs/a").text(at: "spec.shell") == "mine")
+        await desk.done(try line() + " --yes")
+        #expect(try await desk.get("jobs/a")["spec"]?["shell"] == nil)
+        try await desk.yard.end()
+    }
+
+    @Test func `leaves a job paused or live, and says which`() async throws {
+        await desk.done(try line())
+        #expect(await desk.done(try line() + " --accept all").output.contains("(stays paused)"))
+        await desk.done("job resume a")
+        #expect(await desk.done(try line("disabled: true")).output.contains("stays on"))
+        #expect(try await desk.get("jobs/a").text(at: "status.pause.reason") == nil)
+        await desk.done("job pause a --for 1h")
+        #expect(await desk.rota(try line(host: "b")).output.contains("ends by itself"))
+        try await desk.yard.end()
+    }
+
+    @Test func `gives no two jobs one id of XXL-JOB`() async throws {
+        let row = "- {id: 7, jobGroup: 1, appname: shop, executorHandler: h}"
+        let line = "job import xxl-job " + (try folder.write(row, to: "rows.yaml"))
+        for _ in 1...2 { await desk.done(line) }
+        #expect(await desk.rota(line + " --prefix old/").output.contains("job/h-7 has this id"))
+        try await desk.yard.end()
+    }
+
+    @Test func `tells programs of changes and refusals`() async throws {
+        await desk.done(try line())
+        let again = await desk.done(try line() + " -o json").document
+        #expect(again["dry_run"] == false)
+        #expect(again.items("jobs").first?.items("changes").first?["kind"] == "nodes")
+        let refused = await desk.rota(try line("retries: many") + " -o json").document
+        #expect(refused.items("jobs").first?.text("refusal").hasPrefix("retries: ") == true)
+        try await desk.yard.end()
+    }
+}
+
 @Suite struct `A first day, a last day and a cooldown` {
+    @Test func `put off the next start that a job shows`() async throws {
+        let desk = try await Desk(at: ClusterYard())
+        await desk.done("job add a --shell true --every 10s --cooldown 1h")
+        await desk.done("job run a")
+        let runs = try await TestRuns(desk.yard)
+        try await runs.finish(runs.take(), as: .succeeded)
+        let status = try await desk.get("jobs/a")["status"]
+        let end = try #require(try await desk.get("runs").column("finished").first?.instant)
+        #expect(status?["next"]?.instant == end.advanced(by: .seconds(3_600)))
+        #expect(await desk.rota("why a").output.contains("for its cooldown to end"))
+        try await desk.yard.end()
+    }
+
     @Test func `show in next, why and the list`() async throws {
         let desk = try await Desk(at: ClusterYard())
         let days = "--first-day 2040-01-02 --last-day 2040-01-03"

@@ -66,7 +66,10 @@ import Vocabulary
         let result = #"{"kind":"job","name":"tidy","action":"\#(action)","diff":["\#(change)"]}"#
         let fake = FakeWorld(
             files: ["/a.yaml": cronJobs[0]],
-            answer: Canned.routes(["POST /v1/apply": Canned.json(#"{"results":[\#(result)]}"#)])
+            answer: Canned.routes([
+                "GET /v1/jobs": Canned.json(#"{"items":[]}"#),
+                "POST /v1/apply": Canned.json(#"{"results":[\#(result)]}"#),
+            ])
         )
         #expect(await fake.rota(line: "job import kubernetes /a.yaml") == .done)
         let sent = try JSON.parse(try #require(fake.calls.last).body).items("items")

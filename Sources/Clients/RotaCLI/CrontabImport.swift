@@ -4,6 +4,7 @@ internal import API
 internal import CommandTable
 internal import CronEval
 internal import Crontab
+internal import Imports
 internal import Manifests
 internal import Platform
 internal import Vocabulary
@@ -33,6 +34,14 @@ enum CrontabImport {
         guard !plan.jobs.isEmpty else {
             session.note("There is nothing to import.")
             return plan.refusedCount > 0 ? .failed : .done
+        }
+        let defaults = ((try? await ForeignImport.target(session))?.defaults ?? [:]).keys.filter {
+            name in plan.manifests.contains { $0["spec"]?[name] == nil }
+        }
+        if !defaults.isEmpty {
+            session.note(
+                "New jobs get the tenant's defaults for \(defaults.sorted().listed(atMost: 12))."
+            )
         }
         await NodeNotice.tell(wishes.members["where"], session)
         if !gone.isEmpty, !given.flag("prune") {

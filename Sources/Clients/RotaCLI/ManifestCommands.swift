@@ -3,6 +3,7 @@
 internal import API
 internal import ClusterAccess
 internal import CommandTable
+internal import Fields
 internal import Manifests
 internal import Platform
 internal import Vocabulary
@@ -22,7 +23,13 @@ enum ManifestCommands {
     }
 
     /// Shows what `items` would change, asks, and changes it.
-    static func apply(_ items: [Value], _ session: Session) async throws(Failure) -> ExitCode {
+    ///
+    /// `more`: Members for the answer that programs get.
+    static func apply(
+        _ items: [Value],
+        adding more: [String: Value] = [:],
+        _ session: Session
+    ) async throws(Failure) -> ExitCode {
         let query = try ApplyQuery(session.invocation)
         let plan = try await dryRun(items, pruning: query, session)
         if session.invocation.flag("plan") { return show(plan, session) }
@@ -32,7 +39,8 @@ enum ManifestCommands {
         plan.content.noteWarnings(session)
         let count = plan.content.changed.count
         guard count > 0 else {
-            session.report("nothing to change", revision: nil, object: plan.value, as: [])
+            let answer = plan.value.with(more).with([AppliedView.name(of: \.isTrial): false])
+            session.report("nothing to change", revision: nil, object: answer, as: [])
             return .done
         }
         let deleted = plan.content.count(of: .delete)
@@ -48,7 +56,7 @@ enum ManifestCommands {
         session.report(
             "\(changed.count) changed",
             revision: change.revision,
-            object: change.answer.value,
+            object: change.answer.value.with(more),
             as: changed
         )
         return .done

@@ -34,7 +34,10 @@ struct ManifestExport {
             throw Failure(.notFound, "Nothing is in the set \(applySet)", next: "rota export")
         }
         if named.isEmpty {
-            session.note("Not exported: users, tokens, silences, and the values of sealed secrets.")
+            session.note(
+                "Not exported: users, tokens, silences, executors entered by hand, and the values "
+                    + "of sealed secrets."
+            )
         }
         let written = export.manifests.map(\.written)
         if let folder = session.invocation.text("split") {

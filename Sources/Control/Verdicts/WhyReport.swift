@@ -35,6 +35,9 @@ package struct WhyReport: Equatable, Sendable {
         for quota in facts.quotas where verdict != .ran { say(.quota, quota) }
         let others = facts.waiting.count { $0.key.instant != facts.at }
         if others > 0 { say(.waiting, Reasons.why.moreStarts(others)) }
+        if case .cooldown(let end)? = facts.hindrance, verdict != .waiting {
+            say(.waiting, Reasons.waits.awaitsCooldown(end))
+        }
         // An instant that is still to be claimed has said so already.
         if !facts.waiting.isEmpty, facts.placement.able.isEmpty,
             !findings.contains(where: { $0.topic == .place })
@@ -263,6 +266,8 @@ package struct WhyReport: Equatable, Sendable {
         guard !facts.isDeleted else { return }
         if let remedy = words.remedy { remedies.append(remedy) }
         guard facts.runs.isEmpty, facts.first == nil else { return }
+        // The start that waits stands in for it.
+        if skip.reason == .overlap, facts.job.spec.flow.cooldown != nil { return }
         guard !facts.mayBeBackfilled else { return forgotten(facts) }
         remedies.append(skip.reason == .history ? facts.backfillAgain : facts.backfill)
     }

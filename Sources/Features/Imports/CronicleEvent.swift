@@ -15,6 +15,8 @@ enum CronicleEvent {
     ]
 
     private static let timingFields = ["minutes", "hours", "days", "months", "weekdays", "years"]
+    /// These take a script behind `-c`.
+    private static let shells: Set<Substring> = ["sh", "ash", "bash", "dash", "ksh", "zsh"]
     /// Under these, an event has the settings that it inherits.
     private static let plugin = "plugins"
     private static let category = "categories"
@@ -90,6 +92,10 @@ enum CronicleEvent {
         it.take(seconds: "timeout", as: "timeout")
         it.take(retries: "retries")
         it.take(seconds: "retry_delay", as: "retries.backoff")
+        if let delay = it.job.spec["retries"]?["backoff"], it.job.spec["retries"]?["limit"] != nil {
+            it.set(SpecPath.backoffLimit, delay)
+            it.change("retry_delay", .timing, "each wait is a random part of this")
+        }
         it.take(catchUp: "catch_up", as: "all(10000)")
         it.take("multiplex", as: "shards") { $0.isOn ? "nodes" : .null }
         readOverlap(&it)
@@ -141,7 +147,7 @@ enum CronicleEvent {
         it.lose(ifOn: [category + ".max_children"], .limits, "its jobs share no limit; use a pool")
         it.lose(ifOn: ["stagger"], .timing, "all nodes start at once")
         it.leave(inherited("cpu_sustain", "memory_sustain"), "it is part of the limit")
-        it.leave(inherited("notify_success", "notify_fail", "web_hook"), Translation.alerts)
+        it.lose(inherited("notify_success", "notify_fail", "web_hook"), .alerts, Translation.alerts)
         it.leave(["algo"], "route says which node goes first")
         it.leave(["detached"], "every task outlives a restart of its node")
         it.leave([plugin + ".command"], "Rota runs the task itself")
@@ -153,7 +159,8 @@ enum CronicleEvent {
         for prefix in ["", plugin + "."] {
             it.take(prefix + "uid", as: "shell.user") { $0.scalar == "0" ? "root" : .of($0.scalar) }
             it.take(prefix + "cwd", as: "shell.directory")
-            it.take(prefix + "env", as: "shell.environment")
+            let known = it.job.spec["shell"]?["environment"] ?? [:]
+            it.take(prefix + "env", as: "shell.environment") { $0.object.map(known.with) ?? $0 }
             it.lose([prefix + "gid"], .user, "it has the groups of its user instead")
         }
         guard it.job.spec["shell"]?["user"] == nil else { return }
@@ -186,9 +193,10 @@ enum CronicleEvent {
         let first = script.hasPrefix("#!") ? script.dropFirst(2).prefix { $0 != "\n" } : "/bin/sh"
         let program = first.split(separator: " ").map(String.init)
         it.credit("params.script", to: "shell")
-        if program.count == 1, program[0].hasSuffix("sh") {
+        let isShell = shells.contains(program.last?.split(separator: "/").last ?? "")
+        if program.count == 1, isShell {
             it.set("shell", ["command": .string(script), "shell": .string(program[0])])
-        } else if program.last?.hasSuffix("sh") == true {
+        } else if isShell {
             it.set("shell.argv", .of(program + ["-c", script]))
         } else {
             it.set("shell", ["argv": .of(program + ["/dev/stdin"]), "input": .string(script)])
@@ -227,7 +235,7 @@ enum CronicleEvent {
         it.credit("plugin", to: "http")
         if it["params.url"] == nil { it.refuse("params.url", "this is missing") }
         it.take("params.method", as: "http.method")
-        it.take("params.url", as: "http.url") { .verbatim(ForeignURL($0.scalar ?? "").ascii) }
+        it.take("params.url", as: "http.url", ForeignURL.template)
         it.leave(["params.data"], "only a POST has a body")
         it.leave(
             ["uid", "gid", "cwd", "env"].map { "\(plugin).\($0)" },
@@ -240,7 +248,11 @@ enum CronicleEvent {
             let lines = (text.scalar ?? "").split(whereSeparator: \.isNewline)
             return .object(try CommandWords.mapping(lines, by: ":").mapValues(Value.verbatim))
         }
+        let ofEvent = it.job.spec.duration("timeout")
         it.take(seconds: "params.timeout", as: "timeout")
+        if let ofEvent, let ofRequest = it.job.spec.duration("timeout") {
+            it.set("timeout", .string(DurationText.format(min(ofEvent, ofRequest))))
+        }
         it.take("params.follow", as: "http.redirects") { $0.isOn ? 20 : 0 }
         it.take("params.success_match", as: SpecPath.expectedBody)
         it.lose(["params.error_match"], .outcome, "an answer that has this text is no failure")

@@ -18,6 +18,10 @@ package enum Difference: String, CaseIterable, Sendable {
     /// What counts as a failure, or what follows a run.
     case outcome
     case request
+    /// Those whom its scheduler told of its runs are not told.
+    case alerts
+    /// It gets a setting from its tenant that it did not have.
+    case defaults
     /// No rule knows the field, so nobody can say.
     case unknown
 }

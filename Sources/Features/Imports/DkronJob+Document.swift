@@ -36,6 +36,19 @@ extension DkronJob {
         ]
     }
 
+    /// The spec that a client has `sent`, with those fields of `present` that it has left as shown.
+    ///
+    /// Dkron's form says less than Rota's, so reading and writing a job must not translate it.
+    package static func spec(_ sent: ImportedJob, over present: Value) -> Value {
+        let shown = translate(document(sent.title, present)).spec
+        var fields = sent.spec.object ?? [:]
+        let labels =
+            sent.spec.texts("labels") + present.texts("labels").filter { !$0.contains("=") }
+        fields["labels"] = .of(labels)
+        for name in specFields where shown[name] == sent.spec[name] { fields[name] = present[name] }
+        return .object(fields)
+    }
+
     /// The `document` that became `spec`, without the settings that release 0.2.0 took and dropped.
     ///
     /// A client that compares, such as Terraform, then sends them again.

@@ -40,7 +40,7 @@ package enum DkronJob {
         it.set("overlap", "allow")
         it.take("concurrency", as: "overlap", from: ["allow": "allow", "forbid": "forbid"])
         readTags(&it)
-        it.leave(["owner_email"], Translation.alerts)
+        it.lose(["owner_email"], .alerts, Translation.alerts)
         it.leave(["processors"], "Rota keeps the output: rota run logs")
         it.leave(
             [
@@ -55,6 +55,19 @@ package enum DkronJob {
         case let other: it.refuse("executor", "this is \(other.quoted); write shell or http")
         }
         return it.finished(other: .left("Dkron 4.0 passes over it too"))
+    }
+
+    /// The same with Dkron's defaults; at the endpoint, jobs have always had Rota's.
+    static func translate(forImport document: Value) -> ImportedJob {
+        var job = translate(document)
+        if job.spec["schedule"] != nil { job.spec = job.spec.with(["misfire": "skip"]) }
+        guard let task = job.spec["shell"] else { return job }
+        job.spec = job.spec.setting(["shell", "directory"], to: task["directory"] ?? "/")
+        if task["user"] == nil {
+            let how = "without it, it ran as Dkron's own user, and now runs as the task user"
+            job.fields[config + "su"] = .changed(.user, how)
+        }
+        return job
     }
 
     private static func readSchedule(_ it: inout Translation) {
@@ -163,7 +176,7 @@ package enum DkronJob {
         it.credit("executor", to: "http")
         if it[config + "url"] == nil { it.refuse(config + "url", "this is missing") }
         it.take(config + "method", as: "http.method") { .of($0.scalar?.uppercased()) }
-        it.take(config + "url", as: "http.url") { .verbatim(ForeignURL($0.scalar ?? "").ascii) }
+        it.take(config + "url", as: "http.url", ForeignURL.template)
         it.take(config + "body", as: "http.body") { .verbatim($0.scalar ?? "") }
         it.take(config + "headers", as: "http.headers") { text throws(Untranslatable) in
             guard let lines = (try? JSON.parse(Array((text.scalar ?? "").utf8)))?.array else {

@@ -33,6 +33,9 @@ package enum ImportKind: String, CaseIterable, Sendable {
         package var passedOver: [String] = []
     }
 
+    /// What each of its jobs is marked with.
+    var label: String { "imported-from-\(rawValue)" }
+
     /// Translates and checks an export.
     ///
     /// - Parameters:
@@ -55,7 +58,7 @@ package enum ImportKind: String, CaseIterable, Sendable {
             plan = try translate(text, at: path, among: files, wishes)
         } catch { throw Problem(.badRequest, .relaying(error.reason)) }
         for index in plan.jobs.indices {
-            plan.jobs[index].apply(wishes, label: "imported-from-\(rawValue)")
+            plan.jobs[index].apply(wishes, label: label)
         }
         plan.jobs.check(zones)
         return plan
@@ -71,7 +74,7 @@ package enum ImportKind: String, CaseIterable, Sendable {
         switch self {
         case .systemd: return UnitSearch(given, at: path, among: files).plan()
         case .kubernetes: return KubernetesCronJob.plan(of: try Self.rows(in: text))
-        case .dkron: return Plan(jobs: try Self.rows(in: text).map(DkronJob.translate))
+        case .dkron: return Plan(jobs: try Self.rows(in: text).map(DkronJob.translate(forImport:)))
         case .cronicle:
             let jobs = CronicleEvent.translate(
                 try Self.rows(in: Self.pages(of: "schedule", in: text) ?? text),
@@ -113,7 +116,7 @@ package enum ImportKind: String, CaseIterable, Sendable {
 
     /// Cronicle's own backup has a line `KEY - JSON` for each page of a list.
     private static func pages(of list: String, in text: String) -> String? {
-        let lines = text.split(whereSeparator: \.isNewline).filter {
+        let lines = text.split { $0 == "\n" || $0 == "\r\n" }.filter {
             $0.hasPrefix("global/\(list)/")
         }
         return lines.isEmpty ? nil : lines.map { $0.drop { $0 != "{" } }.joined(separator: "\n")

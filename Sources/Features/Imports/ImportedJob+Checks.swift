@@ -71,6 +71,12 @@ extension [ImportedJob] {
             }
             self[place].fields["name"] = .refused("\(self[place].name.quoted) is there twice")
         }
+        refuseOrphans()
+    }
+
+    /// Refuses the jobs that follow a refused one, or a circle.
+    package mutating func refuseOrphans() {
+        let names = filter { $0.refusal == nil }.map(\.name)
         let order = parentsFirst
         for place in Set(indices).subtracting(order) {
             self[place].fields["after"] = .refused(

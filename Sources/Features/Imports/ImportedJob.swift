@@ -22,6 +22,8 @@ package struct ImportedJob: Equatable, Sendable {
     package var spec: Value = [:]
     /// Whether its own scheduler has it switched off.
     package var isPaused = false
+    /// Whether the job of its name is paused, if the cluster has one.
+    package internal(set) var isPresentPaused: Bool?
     /// The differences for which it is not paused.
     package var accepted: Set<Difference> = []
     /// By path, as in `spec.jobTemplate.spec.backoffLimit`; a path stands for all below it.
@@ -73,8 +75,23 @@ package struct ImportedJob: Equatable, Sendable {
     package var pauseReason: String? {
         let kinds = unaccepted.map(\.rawValue).joined(separator: ", ")
         let change = "imported with changes (\(kinds)); read the import's --plan, then resume it"
-        let reasons = [isPaused ? "disabled" : nil, kinds.isEmpty ? nil : change].compactMap(\.self)
+        // Whoever has moved a job switches its original off.
+        let isOff = isPaused && isPresentPaused == nil
+        let reasons = [isOff ? "disabled" : nil, kinds.isEmpty ? nil : change].compactMap(\.self)
         return reasons.isEmpty ? nil : reasons.joined(separator: ", and ")
+    }
+
+    /// What programs are told of it.
+    package var account: Value {
+        let changes = fields.sorted { $0.key < $1.key }.compactMap { path, fate -> Value? in
+            guard case .changed(let kind, let how) = fate else { return nil }
+            return ["field": .string(path), "kind": .string(kind.rawValue), "detail": .string(how)]
+        }
+        return [
+            "title": .string(title), "name": .string(name), "refusal": .of(refusal),
+            "changes": .array(changes),
+            "paused": .bool(isPresentPaused == true || pauseReason != nil),
+        ]
     }
 
     mutating func remove(_ names: Set<String>) {

@@ -10,6 +10,8 @@ enum KubernetesCronJob {
     private static let pod = job + "template.spec."
     private static let container = pod + "containers.0."
 
+    private static let byteLimit = 1 << 20
+
     /// Objects of other kinds are passed over, unless a CronJob is inside them.
     static func plan(of objects: [Value]) -> ImportKind.Plan {
         func hasCronJob(_ value: Value) -> Bool {
@@ -20,7 +22,7 @@ enum KubernetesCronJob {
         for object in objects {
             if object["kind"] == "CronJob" || hasCronJob(object) {
                 plan.jobs.append(translate(object))
-            } else {
+            } else if object["kind"] != nil {
                 plan.passedOver.append(
                     object.text("kind") + "/" + (object.text(at: "metadata.name") ?? "")
                 )
@@ -36,6 +38,10 @@ enum KubernetesCronJob {
         var it = Translation(source, title: title, name: ForeignName.like(title))
         guard source["kind"] ?? "CronJob" == "CronJob" else {
             it.refuse("kind", "this is \(source.text("kind").quoted); take the CronJob out of it")
+            return it.job
+        }
+        guard source.allTexts.reduce(0, { $0 + $1.utf8.count }) <= byteLimit else {
+            it.refuse("spec", "its texts come to more than \(SizeText.format(byteLimit))")
             return it.job
         }
         it.leave(["apiVersion", "kind"], "it only says that this is a CronJob")
@@ -148,6 +154,12 @@ enum KubernetesCronJob {
         readCommand(&it, environment, &expansion)
         if let reason = expansion.refusal { it.refuse(container + "env", reason) }
         let command = ["command", "args"].map { container + $0 }
+        for path in command {
+            guard let words = it[path], words.array?.count != it.texts(at: path).count else {
+                continue
+            }
+            it.refuse(path, "write a list of texts, with numbers in quotes")
+        }
         it.refuse(command + [container + "workingDir"], naming: missing)
         let unset = Set(command.flatMap(it.texts).flatMap { VariableUses(in: $0).inherited })
             .subtracting(missing.kept).subtracting(missing.names)
@@ -184,6 +196,9 @@ enum KubernetesCronJob {
             }
             let text = expansion.text(of: entry["value"], by: environment)
             it.credit(path, to: "shell.environment")
+            if let value = it[path + ".value"], value.scalar == nil {
+                it.refuse(path, "write its value in quotes")
+            }
             let others = Set((entry.object ?? [:]).keys).subtracting(["name", "value"])
             it.lose(others.map { "\(path).\($0)" }, .unknown, Translation.unknown)
             // Kubernetes has filled in what stands before it.

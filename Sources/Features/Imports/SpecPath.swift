@@ -13,5 +13,6 @@ enum SpecPath {
     static let catchUpWindow = JobSpec.name(of: \.catchUpWindow)
     static let killGrace = JobSpec.name(of: \.killGrace)
     static let startDeadline = JobSpec.name(of: \.startDeadline)
+    static let backoffLimit = "retries." + RetryPolicy.name(of: \.backoffLimit)
     static let expectedBody = "\(TaskKind.http.rawValue).\(HTTPTask.name(of: \.expectedBody))"
 }

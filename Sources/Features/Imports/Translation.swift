@@ -7,7 +7,7 @@ package import Vocabulary
 struct Translation {
     static let unknown = "Rota does not know what it does, and leaves it out"
     static let state = "it is state or history, not a setting"
-    static let alerts = "alerts go by policies; write one for rota apply"
+    static let alerts = "nobody is told unless an alert policy says so; write one for rota apply"
 
     private let source: Value
     private(set) var job: ImportedJob

@@ -101,6 +101,9 @@ package enum XXLJob {
         )
         it.set("overlap", "queue")
         it.take("executorBlockStrategy", as: "overlap", from: overlaps)
+        if it.job.spec["overlap"] == "queue" {
+            it.credit("executorBlockStrategy", to: "overlap, under which one scheduled start waits")
+        }
         readSchedule(&it)
         if it["executorRouteStrategy"] == "SHARDING_BROADCAST" {
             it.take("executorRouteStrategy", as: "shards") { _ in "executors" }
@@ -109,7 +112,7 @@ package enum XXLJob {
         }
         it.take(seconds: "executorTimeout", as: "timeout")
         it.take(retries: "executorFailRetryCount")
-        it.leave(["alarmEmail"], Translation.alerts)
+        it.lose(["alarmEmail"], .alerts, Translation.alerts)
         it.credit("glueType", to: "executor")
         if it["glueType"] ?? "BEAN" != "BEAN" {
             it.refuse("glueType", "Rota sends no code to executors; write a handler or a shell job")
@@ -121,7 +124,7 @@ package enum XXLJob {
             ["addTime", "updateTime", "triggerLastTime", "triggerNextTime"],
             Translation.state
         )
-        return it.finished(other: .left("XXL-JOB 3.4 has no such field"))
+        return it.finished()
     }
 
     private static func readSchedule(_ it: inout Translation) {

@@ -49,7 +49,9 @@ struct YAMLReader: ~Copyable {
         if let anchor = event.anchor, aliasLimit == nil {
             throw failure(.alias("&" + anchor), at: event)
         }
-        if let tag = event.tag { throw failure(.tag(short(tag)), at: event) }
+        if let tag = event.tag, short(tag) != "!!str" || aliasLimit == nil {
+            throw failure(.tag(short(tag)), at: event)
+        }
         return event
     }
 
@@ -99,6 +101,7 @@ struct YAMLReader: ~Copyable {
         switch event.kind {
         case .scalar(let text, isPlain: false): return .string(text)
         case .scalar(let text, isPlain: true):
+            if event.tag != nil { return .string(text) }
             if place.isText, !PlainScalar.isNull(text) { return .string(text) }
             return try plain(text, at: event)
         case .sequenceStart: return try sequence(event, place)

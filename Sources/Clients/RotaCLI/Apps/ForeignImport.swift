@@ -1,6 +1,7 @@
 // Takes over the jobs of another scheduler: told field by field first, then applied.
 
 internal import API
+internal import ClusterAccess
 internal import Manifests
 internal import Platform
 internal import CommandTable
@@ -20,7 +21,7 @@ enum ForeignImport {
     static func run(_ session: Session) async throws(Failure) -> ExitCode {
         let isPlan = session.invocation.flag("plan")
         var plan = try read(session)
-        if !isPlan { try await consultCluster(about: &plan.jobs, session) }
+        if !isPlan { try await meetCluster(&plan.jobs, session) }
         let manifests = plan.jobs.filter { $0.refusal == nil }.map(\.manifest)
         let format = session.settings.format
         let report = ImportReport(plan: plan, isPlan: isPlan, paint: session.settings.paint)
@@ -33,10 +34,54 @@ enum ForeignImport {
         var code = ExitCode.done
         if isPlan {
             session.print(format.text(ofAll: manifests, as: OutputFormat.title) ?? "")
-        } else if !manifests.isEmpty {
-            code = try await ManifestCommands.apply(manifests, session)
+        } else {
+            let account = ["jobs": Value.array(plan.jobs.map(\.account))]
+            if manifests.isEmpty {
+                session.print(format.text(of: .object(account), as: []) ?? "")
+            } else {
+                code = try await ManifestCommands.apply(manifests, adding: account, session)
+            }
         }
         return manifests.count < plan.jobs.count ? .failed : code
+    }
+
+    /// The session's tenant without its jobs; a new one has no defaults.
+    static func target(_ session: Session) async throws(Failure) -> ImportTarget {
+        do throws(Failure) {
+            var name = session.settings.cluster.tenant
+            if name == nil { name = try await session.api.get(Endpoints.whoami()).tenant }
+            guard let name, !name.isEmpty else { return ImportTarget(defaults: [:]) }
+            let tenant = try await session.api.get(Endpoints.tenant(name))
+            return ImportTarget(defaults: tenant.spec.read().defaults)
+        } catch {
+            guard error.code == .notFound else { throw error }
+            return ImportTarget(defaults: [:])
+        }
+    }
+
+    private static func meetCluster(
+        _ jobs: inout [ImportedJob],
+        _ session: Session
+    ) async throws(Failure) {
+        let given = session.invocation
+        let kind = kind(session)
+        var target = try await target(session)
+        // The ids of XXL-JOB count across all names.
+        let query = JobsQuery(containing: kind == .xxlJob ? "" : given.text("prefix") ?? "")
+        for job in try await session.api.list(Endpoints.jobs(query: query)) {
+            target.add(job.head.name, spec: job.spec.value, pause: job.status.pause?.content.pause)
+        }
+        for place in jobs.indices {
+            target.meet(&jobs[place], of: kind, overwrites: given.has(RotaTable.confirmed))
+        }
+        jobs.refuseOrphans()
+        try await consultCluster(about: &jobs, session)
+        for place in jobs.indices { target.checkPause(of: &jobs[place]) }
+        await NodeNotice.tell(try SpecDocument.selector(given), session)
+    }
+
+    private static func kind(_ session: Session) -> ImportKind {
+        ImportKind(rawValue: session.invocation.path[2]) ?? .systemd
     }
 
     /// Refuses the jobs that the cluster would, as for a quota, lest they keep the others out.
@@ -67,7 +112,7 @@ enum ForeignImport {
                     batches += [batch.dropFirst(batch.count / 2), batch.prefix(batch.count / 2)]
                 } else {
                     jobs[first].fields["cluster"] = .refused(
-                        error.faults.first?.detail ?? error.what
+                        error.faults.first?.detail ?? (error.why.isEmpty ? error.what : error.why)
                     )
                 }
             }
@@ -81,7 +126,7 @@ enum ForeignImport {
         let path = session.invocation.argument("FILE") ?? "-"
         let shown = path == "-" ? "standard input" : path.plain
         let disk = session.world.files
-        let kind = ImportKind(rawValue: session.invocation.path[2]) ?? .systemd
+        let kind = kind(session)
         let wishes = try wishes(kind, session)
         var files = UnitFiles()
         if path != "-" {
@@ -146,7 +191,8 @@ enum ForeignImport {
         if wishes.zone == nil {
             // Timers are of this machine; the others' servers are elsewhere.
             let own = kind == .systemd ? MachineZone(of: session.world, session.zones).name : nil
-            wishes.zone = own == "UTC" || own == "Etc/UTC" ? nil : own
+            // Even UTC is written out, or the tenant's zone would take its place.
+            wishes.zone = own == "Etc/UTC" ? "UTC" : own ?? "UTC"
             session.note(
                 "Times are taken in \(wishes.zone ?? "UTC") by default; --tz says otherwise."
             )

@@ -21,7 +21,7 @@ struct ImportReport {
             job.refusal != nil ? 1 : job.differences.isEmpty ? 2 : 0
         }
         let jobs = plan.jobs.sorted { rank($0) < rank($1) }.flatMap { lines(of: $0, withTaken) }
-        guard !jobs.isEmpty else { return "" }
+        guard !jobs.isEmpty || !users.isEmpty else { return "" }
         let hint = "See the manifests: add -o yaml. Import them: the same without --plan."
         let end = [
             Self.sentence(passingOver: plan.passedOver), users, pauses,
@@ -79,7 +79,14 @@ struct ImportReport {
         guard job.refusal == nil else { return paint.apply(.bad, "✕") + " \(job.title.plain)" }
         let sign = job.differences.isEmpty ? paint.apply(.good, "+") : paint.apply(.bad, "!")
         let schedule = job.spec.texts("schedule").joined(separator: " | ")
-        let pause = job.isPaused ? "(paused, as it was)" : job.pauseReason == nil ? "" : "(paused)"
+        let pause =
+            switch (job.isPresentPaused, job.isPaused) {
+            case (true?, _): "(stays paused)"
+            case (nil, true): "(paused, as it was)"
+            case _ where job.pauseReason != nil: "(paused)"
+            case (_, true): "(stays on; its original is off)"
+            case (_, false): ""
+            }
         return ["\(sign) job/\(job.name)", schedule.plain, pause].filter { !$0.isEmpty }.joined(
             separator: "  "
         )

@@ -8,6 +8,7 @@ internal import LockLease
 internal import Manifests
 internal import MemberAPI
 internal import Operations
+internal import Verdicts
 internal import Vocabulary
 
 /// Adds to a job's record what the master knows of its runs and its schedule.
@@ -45,7 +46,7 @@ struct JobViewer {
                 view.status.pingStart = try? await master.store.pingState(of: record.uid).started
             }
             view.status.followers = job.links.followers.keys.sorted()
-            view.status.next = pause == nil ? job.next(after: now, by: schedule) : nil
+            view.status.next = pause == nil ? await next(of: record.uid, job, schedule, now) : nil
             view.status.words = job.spec.words(for: schedule, in: detail.wording.language)
             view.status.codedWords = job.spec.reasonInPlace(of: schedule)
             view.status.codedWarnings = job.spec.warnings(ofJob: record.uid)
@@ -62,6 +63,19 @@ struct JobViewer {
             view.spec.value = PingUUID.hidden(inSpec: view.spec.value)
         }
         return view
+    }
+
+    /// Its next start, which a cooldown puts off.
+    private func next(
+        of uid: UID,
+        _ job: Job,
+        _ schedule: Schedule?,
+        _ now: Instant
+    ) async -> Instant? {
+        guard let length = job.spec.flow.cooldown,
+            case .cooldown(let end)? = try? await HindranceSight(master).cooldown(of: uid, job.spec)
+        else { return job.next(after: now, by: schedule) }
+        return job.next(after: end.advanced(by: .zero - length), by: schedule).map { max($0, end) }
     }
 
     /// `runs`: Newest first.

@@ -116,7 +116,7 @@ struct HindranceSight {
         return TimerUse.count(use) < share ? nil : Reasons.waits.awaitsTimerShare(share, limit)
     }
 
-    private func cooldown(of job: UID, _ spec: JobSpec) async throws(Problem) -> Hindrance? {
+    func cooldown(of job: UID, _ spec: JobSpec) async throws(Problem) -> Hindrance? {
         guard let length = spec.flow.cooldown else { return nil }
         let entry = try await master.ask { store async throws(StoreError) in
             try await store.ledger(Cooldown.key(job))

@@ -86,6 +86,8 @@ struct WhyRoutes: Sendable {
         if !waiting.isEmpty {
             var sight = HindranceSight(master)
             facts.hindrance = try await sight.hindrance(of: record.key)
+        } else {
+            facts.hindrance = try await HindranceSight(master).cooldown(of: record.uid, job.spec)
         }
         return VerdictView(facts, of: record.uid)
     }

@@ -143,10 +143,13 @@ struct DkronEndpoint: Endpoint {
         }
         var job = DkronJob.translate(with(url: password?.bare))
         // Most clients send no tags, and release 0.2.0 has run their jobs on one node.
-        job.accepted = [.nodes]
+        job.accepted = [.nodes, .alerts]
         if let objection = job.objection { throw Problem(.badRequest, .relaying(objection)) }
         if let parent = job.parent {
             _ = try await member.operations.editor.job(parent, tenant: caller.tenant)
+        }
+        if let present = try? await member.operations.editor.job(job.name, tenant: caller.tenant) {
+            job.spec = DkronJob.spec(job, over: JobDocument.encodeSpec(present.job.spec))
         }
         let entry = try await member.operations.adopt(
             job.name,
@@ -169,7 +172,7 @@ struct DkronEndpoint: Endpoint {
         let file = call.request.formFields.first { $0.name == "file" }?.value ?? ""
         guard let documents = (try? JSON.parse(Array(file.utf8)))?.array, documents.count <= 1_000
         else { throw Refusals.compat.dkronBackupMalformed() }
-        let jobs = documents.map(DkronJob.translate)
+        let jobs = documents.map(DkronJob.translate(_:))
         let order = jobs.parentsFirst
         var lines: [String] = []
 

@@ -77,7 +77,8 @@ extension XXLJobForms {
         var group = ExecutorGroup()
         group.name = form.text("appname")
         group.title = form.text("title")
-        guard caller.may(.editJob), AppName.isValid(app), group.name.utf8.count <= 255 else {
+        try caller.demand(.editJob)
+        guard AppName.isValid(app), group.name.utf8.count <= 255 else {
             throw .field("appname", Refusals.compat.appNameNeeded(AppName.form))
         }
         guard group.title.utf8.count <= 255 else {

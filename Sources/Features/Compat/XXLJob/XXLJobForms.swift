@@ -165,7 +165,9 @@ struct XXLJobForms: Sendable {
         guard form.text("childJobId").isEmpty else {
             throw .field("childJobId", Refusals.compat.childJobsUnsupported())
         }
-        let job = XXLJob.translate(form, app: app)
+        var job = XXLJob.translate(form, app: app)
+        // XXL-JOB passes over unknown fields of a form, and most forms have an address for alarms.
+        job.accepted = [.unknown, .alerts]
         if let refusal = job.objection { throw Problem(.badRequest, .relaying(refusal)) }
         // A new job is stopped until it is started.
         _ = try await member.operations.adopt(

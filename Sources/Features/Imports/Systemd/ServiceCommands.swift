@@ -120,6 +120,10 @@ struct ServiceCommands {
             }
             return .null
         }
+        let isSearched = commands.contains { $0.step == step && $0.words[0].first != "/" }
+        if isSearched, it.job.spec.text(at: "shell.environment.PATH") != nil {
+            it.change(path, .variables, "its own PATH now finds the program; write the whole path")
+        }
         // `!!` is for kernels without ambient capabilities.
         let isPrivileged = commands.contains { command in
             command.step == step && command.flags.count { "+!".contains($0) } == 1

@@ -31,6 +31,12 @@ enum SystemdService {
         } else if it[section + "DynamicUser"]?.isOn != true {
             it.set("shell.user", "root")
             it.infer("shell.user: root, since it names none", fromMissing: path)
+            // Nothing tells of a copy whether it was enabled, nor whose manager had it.
+            let texts = (it["service"]?.allTexts ?? []).map { $0.replacing("%%", with: "") }
+            let isPersonal = texts.contains { $0.contains("%h") || $0 == "default.target" }
+            if it["enabled"] == nil, isPersonal {
+                it.change(path, .user, "it runs as root, but looks like a user's unit; write User=")
+            }
         }
         let group = it[section + "Group"]?.string.flatMap { try? unit.filling($0) }
         if group == it.job.spec.text(at: "shell.user") {

@@ -9,7 +9,7 @@ struct UnitFile {
     /// Their lines add up, and an empty one takes none back.
     private static let dependencies = [
         "Wants", "Requires", "Requisite", "BindsTo", "Upholds", "Conflicts", "OnSuccess",
-        "OnFailure",
+        "OnFailure", "After",
     ]
     /// Settings whose lines add up; of the others the last counts.
     private static let lists = Set(
@@ -21,6 +21,9 @@ struct UnitFile {
 
     /// By section and key, every value in its order.
     private(set) var sections: [String: [String: [String]]] = [:]
+
+    /// Whether one file has two timers with their services, as `cat *` prints them.
+    private(set) var isJoined = false
 
     /// The units in one file, or in what `systemctl cat` prints, where a comment names each file.
     static func all(in text: String, named fileName: String) -> [String: Self] {
@@ -52,7 +55,9 @@ struct UnitFile {
     mutating func read(_ text: String) {
         var section = ""
         var pending = ""
+        var heads: [String] = []
         for line in Self.lines(of: text) + [""] {
+            if line.hasPrefix("# /") { heads = [] }
             if line.trimmed.hasPrefix("#") || line.trimmed.hasPrefix(";") { continue }
             guard line.utf8.reversed().prefix(while: { $0 == 0x5C }).count.isMultiple(of: 2) else {
                 pending += line.dropLast() + " "
@@ -61,6 +66,11 @@ struct UnitFile {
             let whole = (exchange(&pending, with: "") + line).trimmed
             if whole.hasPrefix("["), whole.hasSuffix("]") {
                 section = String(whole.dropFirst().dropLast())
+                if ["Timer", "Service"].contains(section), !isJoined {
+                    heads = heads.suffix(7) + [section]
+                    let timers = heads.count { $0 == "Timer" }
+                    isJoined = timers > 1 && heads.count - timers > 1
+                }
             } else if let sign = whole.firstIndex(of: "=") {
                 set(
                     String(whole[..<sign].trimmed),

@@ -20,7 +20,7 @@ enum UnitLosses {
         Rule(
             keys: """
                 After Before DefaultDependencies PartOf RefuseManual* IgnoreOnIsolate CollectMode \
-                StartLimit* StopWhenUnneeded RestartSec NotifyAccess
+                StopWhenUnneeded RestartSec NotifyAccess
                 """,
             words: "it is about systemd's own starts and stops"
         ),
@@ -90,6 +90,7 @@ enum UnitLosses {
             kind: .limits,
             words: "it does not have this limit"
         ),
+        Rule(keys: "StartLimit*", kind: .limits, words: "it starts however often", isSwitch: true),
         Rule(
             keys: "Restart",
             kind: .outcome,
@@ -161,6 +162,10 @@ enum UnitLosses {
                     it.lose([path], kind, rule.words)
                 }
             }
+        }
+        let order = "service.Unit.After"
+        if it.texts(at: order).contains(where: { $0.contains(".service") }) {
+            it.change(order, .chain, "it does not wait for a service that is just starting")
         }
     }
 

@@ -94,6 +94,9 @@ struct UnitSearch {
     private func job(_ name: UnitName) -> ImportedJob? {
         do throws(Untranslatable) {
             guard let timer = try unit(name) else { return nil }
+            guard !timer.isJoined else {
+                throw Untranslatable("it has several units; give their folder, or systemctl cat")
+            }
             guard !name.isTemplate else {
                 throw Untranslatable(
                     "it is a template; import an instance, as FOLDER/\(name.base)NAME.timer"

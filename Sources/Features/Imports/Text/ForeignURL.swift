@@ -22,6 +22,16 @@ package struct ForeignURL: Sendable {
         rest = text[authority.endIndex...]
     }
 
+    /// `url` as the field of an HTTP task.
+    static func template(_ url: Value) throws(Untranslatable) -> Value {
+        let url = Self(url.scalar ?? "")
+        let port = url.host.hasPrefix("[") ? "" : url.host.drop { $0 != ":" }.dropFirst()
+        guard port.allSatisfy(\.isNumber) || !url.rest.contains("@") else {
+            throw Untranslatable("it seems to have a password with / ? or #; take that out")
+        }
+        return .verbatim(url.ascii)
+    }
+
     /// Gives it `user`, with the mask for a password.
     mutating func setMasked(user: String) {
         userInfo = Self.escaped(user[...], also: "%/?#@") + ":" + Self.mask

@@ -23,8 +23,12 @@ struct SQLDump {
 
     /// Whether a line of `text` begins as a dump's statements do.
     static func isDump(_ text: String) -> Bool {
-        text.utf8.lazy.split(separator: 0x0A).contains { line in
-            let start = String(decoding: Array(line.prefix(8)), as: UTF8.self).lowercased()
+        let namesTable = text.utf8.firstRange(of: "xxl_job_info".utf8) != nil
+        return text.utf8.lazy.split(separator: 0x0A).contains { line in
+            let start = String(decoding: Array(line.drop { $0 <= 0x20 }.prefix(14)), as: UTF8.self)
+                .lowercased()
+            // An indented line may be a part of a text in YAML.
+            if line.first ?? 0 <= 0x20 { return start.hasPrefix("insert into") && namesTable }
             return ["insert ", "replace ", "create ", "copy "].contains(where: start.hasPrefix)
         }
     }
@@ -37,12 +41,18 @@ struct SQLDump {
             }
         }
         var source = SQLTokens(text)
+        var database = ""
         while let tokens = try source.statement(if: { place(ofTableIn: $0) != nil }) {
             let verb = tokens.first?.name ?? ""
             let lines = verb == "copy" ? source.copiedLines() : []
-            guard let place = place(ofTableIn: tokens), let table = tokens[place].name else {
+            if verb == "use" { database = (tokens.last?.name ?? "") + "." }
+            guard let place = place(ofTableIn: tokens), let name = tokens[place].name else {
                 continue
             }
+            let isQualified = place >= 2 && tokens[place - 1] == .sign(".")
+            let home = isQualified ? (tokens[place - 2].name ?? "") + "." : database
+            let table = home + name
+            columns[table] = columns[table] ?? columns[name]
             var rest = tokens[(place + 1)...]
             let names = Self.list(&rest)?.compactMap { $0.first?.name }
             switch verb {

@@ -29,7 +29,10 @@ struct SQLTokens {
     init(_ text: String) {
         rest = Array(text.utf8)[...]
         let head = String(decoding: rest.prefix(20_000), as: UTF8.self).lowercased()
-        let others = ["postgresql", "standard_conforming", "varchar2", "public.xxl_", "\"xxl_job_"]
+        let others = [
+            "postgresql database dump", "type    : postgresql", "standard_conforming", "varchar2",
+            "public.xxl_", "\"xxl_job_",
+        ]
         hasEscapes = head.contains("`xxl_job_") || !others.contains { head.contains($0) }
     }
 
