@@ -67,8 +67,8 @@ test-monitoring: packages ; ./testnet/trials/run monitoring
 test-workers: packages ; ./testnet/trials/run compat && ./testnet/trials/run worker_package
 # Members of the build in ROTA_OTHER_BUILD=FOLDER are updated to this one while tasks run.
 test-upgrade: packages ; : $${ROTA_OTHER_BUILD:?name the folder of the older programs} && ./testnet/test --filter '^ClusterTests.*/UpgradeTests.swift'
-# The compose file: a container is killed, and all go down and up.
-test-containers: images ; ./testnet/containers
+# Container tasks under kills; then the compose file: a container is killed, and all go down and up. As root.
+test-containers: images ; ./testnet/packages uidmap catatonit slirp4netns busybox-static docker-registry && ./testnet/trials/run container_tasks && ./testnet/containers
 # The packages from install to purge, and a crontab beside Debian's cron, in an emulated machine with systemd.
 test-systemd: deb ; ./testnet/systemd/test
 # The tar file in such a machine, from init to an upgrade.

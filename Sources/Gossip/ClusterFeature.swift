@@ -63,13 +63,15 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case laterPatterns
     /// Executors that a script has entered, and that need not register.
     case executorsByHand
+    /// Tasks of the kind `container`.
+    case containers
 
     package var since: Release {
         switch self {
         case .runEvents, .runQuotas, .flows: Release(0, 2, 0)
         case .jsonNames, .laterQuotas, .broughtFiles, .remadeTenants, .applySets, .storedSecrets,
             .channelFields, .troubleKinds, .serialChains, .plannedQuiet, .timers, .fallbacks,
-            .boundsAndCooldowns, .laterPatterns, .executorsByHand:
+            .boundsAndCooldowns, .laterPatterns, .executorsByHand, .containers:
             Release(0, 3, 0)
         }
     }
@@ -82,7 +84,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
         case .storedSecrets: true
         case .runEvents, .runQuotas, .flows, .jsonNames, .laterQuotas, .broughtFiles,
             .remadeTenants, .applySets, .channelFields, .troubleKinds, .serialChains, .plannedQuiet,
-            .timers, .fallbacks, .boundsAndCooldowns, .laterPatterns, .executorsByHand:
+            .timers, .fallbacks, .boundsAndCooldowns, .laterPatterns, .executorsByHand, .containers:
             false
         }
     }

@@ -75,11 +75,18 @@ package enum ProgressLine: Equatable, Sendable {
 package struct ProgressReader: Equatable, Sendable {
     /// Names that were set; no more than ``ProgressLine/resultLimit`` are.
     private var names: Set<String> = []
+    private var reserved: Set<String> = []
 
     /// The first few results whose last `::set` has not counted.
     package private(set) var dropped: [String: ResultLoss] = [:]
 
     package init() {}
+
+    /// Has lines that set `name` be plain output; it counts to the limit.
+    package mutating func reserve(_ name: String) {
+        names.insert(name)
+        reserved.insert(name)
+    }
 
     /// What `batch` says, in order: of progress and of each name only the last.
     ///
@@ -92,6 +99,7 @@ package struct ProgressReader: Equatable, Sendable {
             case nil: noteRefusal(of: bytes)
             case .progress(let percent, let text):
                 progress = .progress(percent: percent, text: text)
+            case .result(let name, _) where reserved.contains(name): break
             case .result(let name, let value):
                 guard names.contains(name) || names.count < ProgressLine.resultLimit else {
                     return drop(name, .count)
@@ -119,6 +127,7 @@ package struct ProgressReader: Equatable, Sendable {
     }
 
     private mutating func drop(_ name: String, _ loss: ResultLoss) {
+        guard !reserved.contains(name) else { return }
         // An earlier value must not pass for the last, however many others are dropped.
         if dropped.count < ResultLoss.namedLimit || names.contains(name) { dropped[name] = loss }
     }

@@ -66,10 +66,33 @@ extension NodeParts {
         let missing = users.filter { (try? HostUser.named($0)) == nil }.map { user in
             Finding.fail(.settings, Reasons.checks.noUser(path, user), mend: "useradd \(user)")
         }
-        return missing
+        return missing + containerFindings(under: rule)
             + rule.gaps.map {
                 .warn(.settings, $0.reason(in: path), mend: Reasons.checks.editFile(path))
             }
+    }
+
+    /// What a host lacks whose rule allows containers.
+    private func containerFindings(under rule: HostRule) -> [Finding] {
+        guard rule.allowsContainers else { return [] }
+        let packages = Podman.missingPackages.joined(separator: " ")
+        guard packages.isEmpty else {
+            return [.fail(.settings, Reasons.checks.noPodman(), mend: "apt install \(packages)")]
+        }
+        let tables = ["/etc/subuid", "/etc/subgid"].map {
+            String(decoding: (try? FileStore.read($0)) ?? [], as: UTF8.self)
+        }
+        let names = rule.containerUsers(own: settings.host.taskUser ?? HostUser.own.name)
+        return names.compactMap { try? HostUser.named($0) }.compactMap { user in
+            guard user.userID != 0, let range = SubordinateIDs.missing(for: user, in: tables)
+            else { return nil }
+            let ids = "\(range.lowerBound)-\(range.upperBound)"
+            return .warn(
+                .settings,
+                Reasons.checks.noSubordinateIDs(user.name),
+                mend: "usermod --add-subuids \(ids) --add-subgids \(ids) \(user.name)"
+            )
+        }
     }
 
     private func runnerFinding() async -> Finding {

@@ -18,7 +18,7 @@ extension NodeParts {
         var clock = ClockWatch()
         var zoneData = ZoneDataWatch(own: zones.release)
         var missingZones = MissingZoneWatch()
-        var served = ServedTenants.all
+        var offer = HostOffer()
         while !Task.isCancelled {
             let members = gossip.members
             look(at: members, &clock)
@@ -26,7 +26,7 @@ extension NodeParts {
             await tellMissingZones(&missingZones)
             compare(members, &zoneData)
             lookAtDisk()
-            await lookAtTenants(&served)
+            await lookAtTenants(&offer)
             await loop.run {
                 await lookAtRunner()
                 await lookAtSession()
@@ -70,7 +70,7 @@ extension NodeParts {
         )
         if let me = candidates.firstIndex(where: { $0.name == name }) {
             candidates[me].tags.merge(await broker.tags.all) { $1 }
-            candidates[me].tags[ServedTenants.tag] = tenants.served.tagValue
+            tenants.offer.mark(&candidates[me].tags)
         }
         await dispatcher.members(candidates)
     }

@@ -7,18 +7,31 @@ internal import Synchronization
 internal import Vocabulary
 internal import Workers
 
-/// The tenants of the host's rule as it was last read.
+/// What a node tells the others of its host's rule.
+struct HostOffer: Equatable, Sendable {
+    var served = ServedTenants.all
+    var runsContainers = false
+
+    /// Writes it into a node's `tags`.
+    func mark(_ tags: inout [String: String]) {
+        tags[ServedTenants.tag] = served.tagValue
+        tags[ContainerTask.nodeTag] = runsContainers ? "yes" : nil
+    }
+}
+
+/// The host's rule as it was last read.
 final class TenantWatch: Sendable {
     private let host: RunnerHost
     private let memory = RuleMemory()
-    private let known = Mutex(ServedTenants.all)
+    private let known = Mutex(HostOffer())
 
     init(_ host: RunnerHost) {
         self.host = host
         look()
     }
 
-    var served: ServedTenants { known.withLock(\.self) }
+    var offer: HostOffer { known.withLock(\.self) }
+    var served: ServedTenants { offer.served }
 
     /// Whether the rule has `tenant` or `serve` lines now, or cannot be read.
     var mayBeKeptApart: Bool {
@@ -26,24 +39,28 @@ final class TenantWatch: Sendable {
         return memory.steady(rule, at: SystemClock.monotonic).keepsTenantsApart
     }
 
-    /// Reads the rule again, and answers whether it names other tenants now.
+    /// Reads the rule again, and answers whether it offers something else now.
     ///
     /// One that cannot be read changes nothing here: runs then fail and say why.
     @discardableResult
     func look() -> Bool {
         guard let rule = try? host.readRule() else { return false }
-        let found = memory.steady(rule, at: SystemClock.monotonic).served
+        let steady = memory.steady(rule, at: SystemClock.monotonic)
+        let found = HostOffer(
+            served: steady.served,
+            runsContainers: steady.allowsContainers && Podman.missingPackages.isEmpty
+        )
         return known.withLock { exchange(&$0, with: found) } != found
     }
 }
 
 extension NodeParts {
     /// Goes by a rule that was edited while this node runs; `told`: as it was at the last look.
-    func lookAtTenants(_ told: inout ServedTenants) async {
+    func lookAtTenants(_ told: inout HostOffer) async {
         tenants.look()
-        guard exchange(&told, with: tenants.served) != tenants.served else { return }
+        guard exchange(&told, with: tenants.offer) != tenants.offer else { return }
         log.info("tenants.served", ["tenants": tenants.served.tagValue ?? "all"])
-        if settings.ownTags(serving: tenants.served)[ServedTenants.tag] != tenants.served.tagValue {
+        if settings.ownTags(offering: told)[ServedTenants.tag] != tenants.served.tagValue {
             let fields: KeyValuePairs = [
                 "effect": "the rule holds, but other members wait for this node in vain",
                 "next": "give it fewer or shorter tags or tenants",
@@ -55,17 +72,17 @@ extension NodeParts {
     }
 
     func tellTags() async {
-        await gossip.setTags(broker.tags.gossiped(with: settings.ownTags(serving: tenants.served)))
+        await gossip.setTags(broker.tags.gossiped(with: settings.ownTags(offering: tenants.offer)))
     }
 }
 
 extension NodeSettings {
     /// The owner's tags, and what the node says of its host.
-    func ownTags(serving served: ServedTenants) -> [String: String] {
+    func ownTags(offering offer: HostOffer) -> [String: String] {
         // Where the zone databases of two nodes differ, so may the instants of their jobs.
         let plain = tags.merging([ZoneDataWatch.tag: ZoneInfoFiles.version]) { $1 }
         var all = plain
-        all[ServedTenants.tag] = served.tagValue
+        offer.mark(&all)
         // Or a rule that was taken while the node ran would keep it from starting again.
         let choices = [all.merging(member.pingTags) { $1 }, all]
         return choices.first { GossipSettings.canCarry($0) } ?? plain

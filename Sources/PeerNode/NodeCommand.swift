@@ -140,7 +140,8 @@ package enum NodeCommand {
             }
             tags[String(parts[0])] = String(parts[1])
         }
-        for own in [ZoneDataWatch.tag, ServedTenants.tag] where tags[own] != nil {
+        for own in [ZoneDataWatch.tag, ServedTenants.tag, ContainerTask.nodeTag]
+        where tags[own] != nil {
             throw MemberError("--tag \(own)= is the node's own word; use another")
         }
         guard tags.count < 32 else { throw MemberError("More than 31 tags; leave some out") }

@@ -28,7 +28,7 @@ extension NodeParts {
         let loop = EventLoop(name: "rota-node")
         let newsQueue = Mailbox<NodeNews>()
         let tenants = TenantWatch(settings.host)
-        let plan = plan(settings, address: address, serving: tenants.served)
+        let plan = plan(settings, address: address, offering: tenants.offer)
         let services = try await MemberServices.open(plan, openStore: SharedStore.open, log: log) {
             newsQueue.post(.gossip($0))
         }
@@ -209,13 +209,13 @@ extension NodeParts {
     private static func plan(
         _ settings: NodeSettings,
         address: String,
-        serving served: ServedTenants
+        offering offer: HostOffer
     ) -> MemberServices.Plan {
         MemberServices.Plan(
             settings.member,
             role: .node,
             httpAddress: address,
-            tags: settings.ownTags(serving: served)
+            tags: settings.ownTags(offering: offer)
         )
     }
 

@@ -16,12 +16,15 @@ import Vocabulary
         }
     }
 
-    @Test(arguments: ["a", ["a", "b"]] as [Value])
-    func `is read as the mapping that it is said to stand for`(after: Value) throws {
-        let short: Value = ["shell": "date", "retries": 3, "after": after]
+    @Test(arguments: ["a", ["a", "b"]] as [Value], [TaskKind.shell, .container])
+    func `is read as the mapping that it is said to stand for`(after: Value, kind: TaskKind) throws
+    {
+        let short: Value = [kind.rawValue: "date", "retries": 3, "after": after]
         var long: [String: Value] = [:]
         for field in JobSpec.table.descriptions {
-            guard let form = field.shortForm else { continue }
+            guard let form = field.shortForm, TaskKind(rawValue: field.name) ?? kind == kind else {
+                continue
+            }
             long[field.name] = .object(form.members(of: try #require(short[field.name])))
         }
         #expect(try JobSpec(checking: .object(long)).written == short)

@@ -81,6 +81,16 @@ final class RunnerLinkTests: Sendable {
         await runner.end()
     }
 
+    @Test func `a runner of release 0.2.0 is given no job that it could not read`() async throws {
+        let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(1...2))
+        let link = await link()
+        await link.start(.order(.container(ContainerTask(image: .placeholder))))
+        await link.start(.shell("true") { $0.flow.cooldown = .seconds(5) })
+        try await requireEventually { reports.count == 2 }
+        #expect(reports.allSatisfy { $0.reason.hasSuffix("is of an older release; restart it") })
+        await runner.end()
+    }
+
     @Test func `a runner of release 0.2.0 is not given a script`() async throws {
         let runner = try await RunnerFixture(folder: folder, words: SpokenVersions(1...2))
         let link = await link()

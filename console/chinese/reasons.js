@@ -1167,4 +1167,12 @@ export default {
   'group-has-jobs': '执行器组 {app} 还有任务；请先删除它们。',
   'group-renamed': '执行器组不能改名；请保存一个新的组',
   'filter-time-invalid': '请写两个时间，如 2027-01-01 00:00:00 - 2027-01-01 23:59:59',
+  'node-runs-no-containers': '不能运行容器（需要 podman，且主机规则中须有 image 行）',
+  'pull-failed': '无法拉取镜像 {image}：{why}',
+  'image-missing': '此节点上没有镜像 {image}，且 pull 为 never',
+  'container-not-started': '无法启动其容器：{why}',
+  'container-lost': 'podman 不知道其容器如何结束：{why}',
+  'mounted-twice': '有两个挂载指向 {path}；请为每个挂载指定不同的路径',
+  'check-no-podman': '其主机规则允许镜像，但缺少运行容器所需的程序',
+  'check-no-subordinate-ids': '{user} 在 /etc/subuid 和 /etc/subgid 中没有 ID 范围，而多数镜像需要它',
 };

@@ -27,6 +27,18 @@ export const templateParts = (prefix, worded = (/** @type {string} */ label) => 
 ];
 
 /**
+ * @param {string} task
+ * @returns {Placed[]}
+ */
+const limits = task => [
+  [`${task}.limits.memory`, t`Memory limit`],
+  [`${task}.limits.cpu`, t`Processor time limit`],
+  [`${task}.limits.processes`, t`Process limit`],
+  [`${task}.limits.files`, t`Open file limit`],
+  [`${task}.limits.file_size`, t`File size limit`],
+];
+
+/**
  * The kinds of task; the first `main` fields are always seen.
  * @returns {Record<string, { label: string, main: number, fields: Placed[] }>}
  */
@@ -49,11 +61,27 @@ export const tasks = () => ({
       ['shell.skip', t`Nothing to do on`],
       ['shell.umask', t`File mode mask`],
       ['shell.nice', t`Niceness`],
-      ['shell.limits.memory', t`Memory limit`],
-      ['shell.limits.cpu', t`Processor time limit`],
-      ['shell.limits.processes', t`Process limit`],
-      ['shell.limits.files', t`Open file limit`],
-      ['shell.limits.file_size', t`File size limit`],
+      ...limits('shell'),
+    ],
+  },
+  container: {
+    label: t`Container`,
+    main: 2,
+    fields: [
+      ['container.image', t`Image`],
+      ['container.argv', t`Command and arguments, one a line`],
+      ['container.entrypoint', t`Entry point, one word a line`],
+      ['container.environment', t`Environment`],
+      ['container.mounts', t`Mounts`, { form: 'lines' }],
+      ['container.input', t`Input`],
+      ['container.network', t`Network`],
+      ['container.pull', t`When to pull`],
+      ['container.pull_timeout', t`Time to pull`],
+      ['container.user', t`User`],
+      ['container.directory', t`Folder`],
+      ['container.success', t`Exit codes of success`],
+      ['container.skip', t`Nothing to do on`],
+      ...limits('container'),
     ],
   },
   http: {

@@ -166,7 +166,7 @@ const runHeading = (run, usual, isOfDeleted) =>
 
 const taskFields = () =>
   allFields().filter(([name]) =>
-    /^(timeout|kill_grace|retries|keep\.log|shell\.(command|argv|script|limits)|approval|(worker|executor)\.(app|handler)|message\.channel|http\.url|sql\.statement)/.test(
+    /^(timeout|kill_grace|retries|keep\.log|shell\.(command|argv|script|limits)|container($|\.(image|argv|limits))|approval|(worker|executor)\.(app|handler)|message\.channel|http\.url|sql\.statement)/.test(
       name,
     ),
   );

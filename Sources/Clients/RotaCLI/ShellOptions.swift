@@ -49,13 +49,19 @@ enum ShellOptions {
             }
             task[\.program] = .of(words)
         }
+        task[\.umask] = given.textValue("umask")
+        task[\.leftovers] = given.textValue("leftovers")
+        task[\.niceness] = given.numberValue("nice")
+        return .object(task.members.merging(try sharedMembers(given)) { $1 })
+    }
+
+    /// What a command and a container both have.
+    static func sharedMembers(_ given: Invocation) throws(Failure) -> [String: Value] {
+        var task = WrittenFields<ShellTask>()
         task[\.directory] = given.textValue("dir")
         task[\.input] = given.textValue("input")
         task[\.user] = given.textValue("user")
-        task[\.umask] = given.textValue("umask")
-        task[\.leftovers] = given.textValue("leftovers")
         task[\.environment] = try given.mappingValue("env")
-        task[\.niceness] = given.numberValue("nice")
         task[\.limits] = try given.mappingValue("limit")?.object.map {
             .object($0.mapValues(\.asCount))
         }
@@ -67,7 +73,7 @@ enum ShellOptions {
             codes.append(.integer(code))
         }
         if !codes.isEmpty { task[\.successCodes] = .array(codes) }
-        return .object(task.members)
+        return task.members
     }
 }
 

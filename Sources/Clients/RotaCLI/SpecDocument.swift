@@ -148,6 +148,15 @@ enum SpecDocument {
         let forHTTP = ["method", "header", "body", "expect"].filter { given.flag($0) }
         let forShell = ShellOptions.all.filter { given.flag($0) }
         let command = try ShellOptions.command(given, in: world)
+        if given.has(ContainerOptions.image) {
+            if let odd = (["http", "sql"] + forHTTP + sqlOptions).first(where: given.flag) {
+                throw .usage("--\(odd) does not go with --image")
+            }
+            return (.container, try ContainerOptions.task(command, given))
+        }
+        if let odd = ContainerOptions.all.first(where: given.has) {
+            throw .usage("--\(odd.name) goes with --image")
+        }
         if let statement = given.text("sql") {
             guard command == nil, given.text("http") == nil else {
                 throw .usage("--shell, --http and --sql exclude each other. Give one of them")

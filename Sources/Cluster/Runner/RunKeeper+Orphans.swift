@@ -29,7 +29,10 @@ extension RunKeeper {
     /// - Returns: How many runs, and cgroups of runs that are not noted, had processes left.
     @discardableResult
     package func adoptOrphans() async -> Int {
-        defer { folders.removeLeftovers() }
+        defer {
+            folders.removeLeftovers()
+            containers.removeLeftovers()
+        }
         let entries = journal.entries.filter { runs[$0.run] == nil && logs[$0.run] == nil }
         let groups = host.cgroups?.folders ?? []
         guard !entries.isEmpty || !groups.isEmpty else { return 0 }
@@ -88,7 +91,7 @@ extension RunKeeper {
         case .worker, .executor: .handlerSilent
         case .sql: .serverSilent
         case .http(let request): request.isAsynchronous ? .serverSilent : nil
-        case .shell, .approval, .message, .ping: nil
+        case .shell, .container, .approval, .message, .ping: nil
         }
     }
 

@@ -26,6 +26,12 @@ extension RunKeeper {
                 on: loop,
                 receive: receive
             )
+        case .container(let task):
+            let filled = try TaskVariables.giving(values, to: task, of: order.spec)
+            let plan = try tenantHost.plan(for: filled, of: order, secrets: secrets)
+            // Podman refuses all work while a process that it remembers is a zombie.
+            reapStrays(in: snapshotOfThisTurn())
+            return try ContainerRun(plan, by: containers, receive: receive)
         case .http(let task):
             return HTTPRun(
                 task,

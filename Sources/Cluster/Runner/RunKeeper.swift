@@ -43,6 +43,7 @@ package actor RunKeeper {
     let sqlChildren: SQLChildren
     let journal: RunJournal
     let folders: RunFolders
+    let containers: ContainerEngine
     let log: DaemonLog
     private let report: @Sendable (RunReport) -> Void
     private let reapsStrays: Bool
@@ -119,6 +120,12 @@ package actor RunKeeper {
         self.takeOrphanSnapshot = takeOrphanSnapshot
         journal = try RunJournal(dataFolder: dataFolder)
         folders = RunFolders(in: host.temporaryFolder, dataFolder: dataFolder, on: loop, log: log)
+        containers = ContainerEngine(
+            dataFolder: dataFolder,
+            cgroups: host.cgroups,
+            on: loop,
+            log: log
+        )
     }
 
     /// The runs that have not been reported, in no order.
@@ -250,6 +257,16 @@ package actor RunKeeper {
         while folders.isRemoving, SystemClock.monotonic < deadline { await pause() }
     }
 
+    /// Ends what podman keeps between runs; removals that take over 5 s are left to the next life.
+    package func dismissPodman() async {
+        let deadline = SystemClock.monotonic.advanced(by: .seconds(5))
+        while !containers.processIDs.isEmpty, SystemClock.monotonic < deadline { await pause() }
+        guard let cgroup = containers.cgroup else { return }
+        cgroup.end(.kill)
+        while cgroup.isPopulated, SystemClock.monotonic < deadline { await pause() }
+        cgroup.remove()
+    }
+
     /// Lets a moment pass, between two looks at what tells nobody of its end.
     func pause() async {
         await withCheckedContinuation { continuation in
@@ -353,6 +370,9 @@ package actor RunKeeper {
     func receive(_ event: TaskEvent, of run: RunID) {
         switch event {
         case .output(let stream, let bytes): collect(bytes, from: stream, of: run)
+        case .result(let name, let value):
+            logs[run]?.record(result: name, value)
+            note("\(name) \(value)", in: run)
         case .outputClosed: handle(.outputClosed, for: run)
         case .ended(let ending): handle(.ended(ending), for: run)
         }
@@ -444,16 +464,21 @@ extension RunKeeper {
         let snapshot = takeSnapshot()
         var isGone: [(RunID, Bool)] = []
         for run in asking { isGone.append((run, runs[run]?.task?.isGone(in: snapshot) ?? true)) }
-        if reapsStrays, nextReaping.map({ begin >= $0 }) ?? true {
+        if nextReaping.map({ begin >= $0 }) ?? true {
             // A zombie costs nothing but its number; a snapshot of all processes costs much.
             nextReaping = begin.advanced(by: .seconds(1))
-            var leaders = mailers.union(spareIDs)
-            for entry in runs.values { entry.task?.processID.map { _ = leaders.insert($0) } }
-            ChildReaper.reapStrays(in: snapshot, sparing: leaders)
+            reapStrays(in: snapshot)
         }
         let end = SystemClock.monotonic
         nextCheck = end.advanced(by: min(begin.duration(to: end) * 9, .milliseconds(100)))
         for (run, isGone) in isGone { handle(isGone ? .treeGone : .treeAlive, for: run) }
+    }
+
+    func reapStrays(in snapshot: ProcessSnapshot) {
+        guard reapsStrays else { return }
+        var leaders = mailers.union(spareIDs).union(containers.processIDs)
+        for entry in runs.values { entry.task?.processID.map { _ = leaders.insert($0) } }
+        ChildReaper.reapStrays(in: snapshot, sparing: leaders)
     }
 
     /// Keeps one timer on the loop, for the earliest deadline of all runs.

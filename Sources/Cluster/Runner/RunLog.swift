@@ -122,6 +122,13 @@ struct RunLog {
         collector.note(covered(text), at: wall)
     }
 
+    /// Sets a result that the task cannot change.
+    mutating func record(result name: String, _ value: String) {
+        progress.reserve(name)
+        facts.results[name] = value
+        hasNews = true
+    }
+
     /// A secret's three forms in base64 take four times its room in the mask.
     static let passwordBytes = SecretMask.shortest...1_024
 

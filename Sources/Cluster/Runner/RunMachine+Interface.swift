@@ -35,21 +35,29 @@ extension RunMachine {
 
         /// Whether the task runs in an application, which can only be asked to end it.
         package var isRemote = false
+        /// Whether it is a container, whose removal is waited for after its end.
+        package var isContainer = false
 
         package init() {}
 
         package init(_ spec: JobSpec) {
             timeout = spec.timeout
             grace = spec.killGrace
+            if let task = spec.task.process {
+                successCodes = task.successCodes.map { Int32($0) }
+                skips = task.skipCodes.map { .code(Int32($0)) }
+                limits = task.limits
+            }
             switch spec.task {
             case .http(let task):
                 expectedStatus = task.expectedStatus
                 skips = task.skipStatuses.map { .httpStatus($0) }
-            case .shell(let task):
-                successCodes = task.successCodes.map { Int32($0) }
-                skips = task.skipCodes.map { .code(Int32($0)) }
-                limits = task.limits
-                leftovers = task.leftovers
+            case .shell(let task): leftovers = task.leftovers
+            case .container:
+                isContainer = true
+                // By then the calls of podman that a stop waits for have been given up.
+                lingering = Podman.patience
+                killPatience = Podman.patience
             // A tenant's default timeout must not answer for a person.
             case .approval(let task):
                 (timeout, unanswered) = (task.deadline, task.otherwise)

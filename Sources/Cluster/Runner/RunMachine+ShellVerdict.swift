@@ -10,8 +10,8 @@ extension RunMachine.Rules {
         // What a shell answers for a command of its own; sh(1), "Exit status".
         let meaning: String? =
             switch code {
-            case 126: "the shell may not execute the command"
-            case 127: "the shell found no such command"
+            case 126 where !isContainer: "the shell may not execute the command"
+            case 127 where !isContainer: "the shell found no such command"
             case 129...192: limitWords(forSignal: code - 128)
             case _: nil
             }

@@ -246,6 +246,8 @@ package struct RunMachine: Equatable, Sendable {
         case .terminating where rules.isRemote:
             return [.note("its handler ignores the cancellation; the run stays open")]
                 + kill(at: now)
+        case .terminating where rules.isContainer && ending != nil:
+            return kill(at: now)
         case .terminating:
             ignoredTerm = ending == nil
             let note = "still there after its grace; sending KILL"

@@ -68,6 +68,7 @@ package enum RunnerProcess {
         }
         await door.close()
         await keeper.dismissSpares()
+        await keeper.dismissPodman()
         await keeper.awaitRemovals()
         log.info("runner.stopped", ["unrecorded": "\(await keeper.reported.count)"])
         return 0

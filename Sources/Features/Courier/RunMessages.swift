@@ -84,7 +84,7 @@ package struct RunMessages: Sendable {
                 var document = MessageDocument(
                     title:
                         """
-                        Cron <\(shell?.user ?? "rota")@\(run.node)> \
+                        Cron <\(job.task.process?.user ?? "rota")@\(run.node)> \
                         \((command ?? run.name.name).cut(to: 150))\
                         \(hasFailed ? " (failed)" : "")
                         """

@@ -76,6 +76,8 @@ package enum Limits {
     package static let niceness = -20...19
     package static let exitCode = 0...255
     package static let exitCodes = 32
+    static let mounts = 32
+    static let pullTimeout = Duration.seconds(1)...Duration.seconds(86_400)
     package static let taskMemory = 1 << 20...1 << 44
     package static let taskProcesses = 1...1 << 22
     package static let taskFiles = 16...1 << 20

@@ -49,6 +49,8 @@ package enum Obstacle: Equatable, Sendable, CustomStringConvertible {
     case route(NodeName)
     case draining
     case runnerSilent
+    /// Its host lacks podman, or its rule allows no image.
+    case containers
     /// Its clock is off, and another's is not; by how much, as far as we know.
     case clock(Duration?)
     /// Its list is too old, and another's is not.
@@ -67,6 +69,7 @@ package enum Obstacle: Equatable, Sendable, CustomStringConvertible {
         case .route(let name): Reasons.obstacles.routeNamesOther(name)
         case .draining: Reasons.obstacles.nodeDraining()
         case .runnerSilent: Reasons.obstacles.nodeRunnerSilent()
+        case .containers: Reasons.obstacles.nodeRunsNoContainers()
         case .worker(let app, let build, let lastSeen):
             Reasons.obstacles.nodeHasNoWorker(app, build > 0 ? build : nil, lastSeen)
         case .clock(let offset): Reasons.obstacles.nodeClockOff(offset?.magnitude)
@@ -114,6 +117,7 @@ package struct Eligibility: Equatable, Sendable {
         /// Whose workers a node must have, and from which build on.
         package let app: AppName?
         let build: Int
+        let hasContainer: Bool
 
         fileprivate var isZoned: Bool { !zone.isEmpty }
 
@@ -122,6 +126,7 @@ package struct Eligibility: Equatable, Sendable {
             self.tenant = tenant
             app = need?.app
             build = need?.build ?? 0
+            hasContainer = spec.hasContainer
             tags = spec.selector.tags
             nodes = Set(spec.selector.nodes)
             if case .node(let name) = spec.route { only = name } else { only = nil }
@@ -149,6 +154,9 @@ package struct Eligibility: Equatable, Sendable {
             terms.lack(of: candidate).map { .selector($0) }
         }
         if let only = terms.only { keepOut { $0.name == only ? nil : .route(only) } }
+        if terms.hasContainer {
+            keepOut { $0.tags[ContainerTask.nodeTag] == nil ? .containers : nil }
+        }
         keepOut { $0.isDraining ? .draining : nil }
         keepOut { $0.isRunnerSilent ? .runnerSilent : nil }
         keepOut { $0.missingZones.contains(terms.zone) ? .zone(terms.zone) : nil }

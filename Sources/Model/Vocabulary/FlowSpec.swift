@@ -121,6 +121,7 @@ extension JobSpec {
             case .shell(let task): !task.skipCodes.isEmpty
             case .http(let task): !task.skipStatuses.isEmpty
             case .sql(let task): task.skipsWithoutRows
+            case .container(let task): !task.skipCodes.isEmpty
             case .approval, .message, .executor, .ping: true
             case .worker: false
             }

@@ -91,12 +91,12 @@ package struct FieldTemplate: Sendable {
 }
 
 extension JobSpec {
-    /// The values of a shell task's environment that are templates.
+    /// The values of a process's environment that are templates.
     ///
     /// Only those are that name an input of a job that has some: elsewhere braces are just text.
     package var environmentTemplates: [String: String] {
         let hasInputs = !flow.after.isEmpty || !flow.parameters.isEmpty || timers != nil
-        guard case .shell(let task) = task, hasInputs else { return [:] }
+        guard let task = task.process, hasInputs else { return [:] }
         return task.environment.filter { namesInput($1) }
     }
 
@@ -105,6 +105,7 @@ extension JobSpec {
         var texts: [String: [String?]] = [:]
         switch task {
         case .shell: texts["shell.environment"] = environmentTemplates.values.sorted()
+        case .container: texts["container.environment"] = environmentTemplates.values.sorted()
         case .http(let task):
             texts["http.url"] = [task.url]
             texts["http.headers"] = task.headers.values.sorted()
@@ -159,7 +160,7 @@ extension TaskSpec {
             }
         case .sql(let task): [task.connection, task.password]
         case .message(let task): [task.query?.connection, task.query?.password]
-        case .shell, .approval, .worker, .executor, .ping: []
+        case .shell, .container, .approval, .worker, .executor, .ping: []
         }
     }
 }

@@ -153,6 +153,7 @@ package struct JobSpec: Hashable, Sendable {
 /// What a run does.
 package enum TaskSpec: Hashable, Sendable {
     case shell(ShellTask)
+    case container(ContainerTask)
     case http(HTTPTask)
     case sql(SQLTask)
     case approval(ApprovalTask)

@@ -4,7 +4,7 @@
 package struct JobOutline: Hashable, Sendable {
     /// Whose calendars it names, and whose share and quota it counts to.
     package let tenant: String
-    /// Of what runs, it only says which workers are needed.
+    /// Of what runs, it only says what a node needs for it: which workers, or podman.
     package let job: Job
 
     package init(of job: Job, in tenant: String) {
@@ -14,6 +14,7 @@ package struct JobOutline: Hashable, Sendable {
             (task.payload, task.exitsIfDeaf) = (.null, false)
             spec.task = .worker(task)
         }
+        if job.spec.hasContainer { spec.task = .container(ContainerTask(image: .placeholder)) }
         spec.timeZone = job.spec.timeZone
         spec.rules = job.spec.rules
         spec.misfire = job.spec.misfire

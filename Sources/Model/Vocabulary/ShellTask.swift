@@ -1,7 +1,7 @@
 // What a shell task runs, as whom, and within which limits.
 
 /// A command, run in a session of its own.
-package struct ShellTask: Hashable, Sendable {
+package struct ShellTask: Hashable, ProcessTask {
     /// What is started.
     package enum Form: Hashable, Sendable {
         /// A line for the shell.

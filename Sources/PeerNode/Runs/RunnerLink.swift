@@ -2,6 +2,7 @@
 
 internal import LockLease
 package import LogSink
+internal import Manifests
 internal import Messages
 package import Platform
 package import Runner
@@ -582,6 +583,8 @@ package actor RunnerLink {
 extension JobSpec {
     fileprivate var needsVersion3: Bool {
         hasJSONNames || !brought.isEmpty || !secrets.storedNames.isEmpty || timers != nil
+            || hasFallbacks || hasBoundsOrCooldown || hasLaterPatterns || flow.isSerial
+            || hasContainer
     }
 }
 

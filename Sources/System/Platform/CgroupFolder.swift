@@ -48,6 +48,15 @@ package struct CgroupFolder: Equatable, Sendable {
         }
     }
 
+    /// Moves a process into it; one that has ended is no failure.
+    package func adopt(_ processID: Int32) throws(SystemError) {
+        do throws(SystemError) {
+            try Self.write("\(processID)", to: path + "/cgroup.procs")
+        } catch {
+            guard error.code == ESRCH else { throw error }
+        }
+    }
+
     /// The members of it and of the groups below.
     package var processIDs: [Int32] {
         folders.flatMap { folder in

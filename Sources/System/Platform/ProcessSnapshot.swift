@@ -82,7 +82,7 @@ package final class ProcessSnapshot {
 
     func session(_ session: Int32) -> [ProcessEntry] { asked.bySession[session] ?? [] }
 
-    func children(of processID: Int32) -> [ProcessEntry] { asked.byParent[processID] ?? [] }
+    package func children(of parent: Int32) -> [ProcessEntry] { asked.byParent[parent] ?? [] }
 
     /// `entries` with all that came out of them.
     func withOffspring(of entries: [ProcessEntry]) -> [ProcessEntry] {

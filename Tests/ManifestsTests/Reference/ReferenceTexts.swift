@@ -138,6 +138,7 @@ extension TaskKind {
         let address =
             switch self {
             case .shell: "../jobs/tasks.md#shell-tasks"
+            case .container: "../jobs/containers.md"
             case .http: "../jobs/tasks.md#http-tasks"
             case .sql: "../jobs/tasks.md#sql-tasks"
             case .message: "../jobs/messages.md#jobs-that-write"
@@ -152,6 +153,17 @@ extension TaskKind {
 
     var example: String {
         switch self {
+        case .container:
+            """
+            name: report
+            spec:
+              schedule: 0 6 * * *
+              container:
+                image: registry.example/report:1.4
+                argv: [report, --full]
+                mounts: ["/srv/in:/in:ro"]
+                limits: {memory: 1GiB}
+            """
         case .shell:
             """
             name: backup

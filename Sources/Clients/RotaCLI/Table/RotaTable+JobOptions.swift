@@ -9,7 +9,7 @@ extension RotaTable {
     /// Those of `job add`.
     static let jobOptions =
         scheduleOptions + ScheduleQuestions.ruleOptions + [SpecDocument.cooldownOption]
-        + shellOptions + httpOptions + sqlOptions
+        + shellOptions + ContainerOptions.all + httpOptions + sqlOptions
         + policyOptions
 
     private static let scheduleOptions: [Option] = [

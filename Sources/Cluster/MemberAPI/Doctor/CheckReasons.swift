@@ -84,6 +84,14 @@ package final class CheckReasons: Catalogue {
         "check-no-user",
         "{path}: there is no user {user}"
     )
+    package let noPodman = PlainSentence(
+        "check-no-podman",
+        "its host rule allows images, but programs for containers are missing"
+    )
+    package let noSubordinateIDs = Sentence<String>(
+        "check-no-subordinate-ids",
+        "{user} has no range in /etc/subuid and /etc/subgid, which most images need"
+    )
     package let runnerSilent = PlainSentence("check-runner-silent", "its runner does not answer")
     package let runnerOutdated = PlainSentence(
         "check-runner-outdated",

@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// The law of one host; what it does not speak of is allowed, but to become another user.
+/// The law of one host; what it does not speak of is allowed, but other users and containers.
 ///
 /// The list is written by many, and is the same everywhere; this is written by who owns the host.
 /// It can only take away: no list can give a task what this does not allow.
@@ -19,6 +19,11 @@ package struct HostRule: Equatable, Sendable {
     package var directories: [String]?
     /// Data sources that SQL tasks may use; `nil`: any, and any driver of the host's.
     package var databases: [String]?
+    /// What containers may run; empty: there are none.
+    var images: [ImagePattern] = []
+    /// What they may see of the host, by their sources.
+    var mounts: [Mount] = []
+    var allowsHostNetwork = true
     /// The most a task may have.
     ///
     /// One that names no limit has these.
@@ -44,6 +49,9 @@ package struct HostRule: Equatable, Sendable {
         package var users: [String] = []
         /// Where its secrets are.
         package var secretFolders: [String] = []
+        /// What its containers may have besides what all may.
+        var images: [ImagePattern] = []
+        var mounts: [Mount] = []
 
         package init() {}
     }
@@ -59,6 +67,8 @@ package struct HostRule: Equatable, Sendable {
             )
         }
         var rule = self
+        rule.images += tenants[tenant]?.images ?? []
+        rule.mounts += tenants[tenant]?.mounts ?? []
         if let own = tenants[tenant]?.users, !own.isEmpty {
             rule.users = own
         } else {
@@ -214,7 +224,7 @@ extension HostRule {
         throw refusal("the directory \(directory)", "write one in \(all)")
     }
 
-    private func check(_ asked: TaskLimits) throws(HostRefusal) {
+    func check(_ asked: TaskLimits) throws(HostRefusal) {
         let sizes = [
             ("memory", asked.memory, limits.memory),
             ("file_size", asked.fileSize, limits.fileSize),
@@ -239,7 +249,7 @@ extension HostRule {
         }
     }
 
-    private func refusal(_ what: String, _ mend: String) -> HostRefusal {
+    func refusal(_ what: String, _ mend: String) -> HostRefusal {
         let whose = origin.map { "this host's rule, \($0)," } ?? "this host, which has no rule,"
         return HostRefusal(description: "\(whose) does not allow \(what): \(mend)")
     }

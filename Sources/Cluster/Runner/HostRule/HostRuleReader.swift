@@ -29,7 +29,8 @@ package struct HostRuleReader {
         case user, program, directory, database, limit, nice
         case newPrivileges = "new-privileges"
         case jobFiles = "job-files"
-        case serve, tenant
+        case serve, tenant, image, mount
+        case hostNetwork = "host-network"
 
         /// What to write behind it.
         var form: String {
@@ -45,6 +46,10 @@ package struct HostRuleReader {
             case .nice: "write the lowest niceness a task may have, such as nice -5"
             case .newPrivileges: "write new-privileges no"
             case .jobFiles: "write job-files yes"
+            case .image:
+                "write images such as alpine:3.20, or all below a name: registry.example/shop/"
+            case .mount: "write paths of the host such as /srv/out, or /srv/in:ro only to read"
+            case .hostNetwork: "write host-network no"
             case .serve: "write names of tenants, such as serve shop bank"
             case .tenant:
                 "write tenant shop user rota-shop, or tenant shop secrets /etc/rota/secrets/shop"
@@ -54,7 +59,12 @@ package struct HostRuleReader {
         /// Whether it shows, among the values of a line, that two lines have become one.
         ///
         /// Users and data sources may have the other names.
-        var isTelltale: Bool { ![.user, .serve, .tenant].contains(self) }
+        var isTelltale: Bool { ![.user, .serve, .tenant, .image, .mount].contains(self) }
+    }
+
+    /// What follows a tenant's name.
+    private enum TenantWord: String {
+        case user, secrets, image, mount
     }
 
     /// What some programs take for the end of a line, and others do not.
@@ -118,6 +128,9 @@ package struct HostRuleReader {
         case .nice: rule.lowestNiceness = try number(first, values, in: -20...19)
         case .newPrivileges: rule.allowsNewPrivileges = try isYes(word, values)
         case .jobFiles: rule.allowsJobFiles = try isYes(word, values)
+        case .image: rule.images += try images(values)
+        case .mount: rule.mounts += try mounts(values)
+        case .hostNetwork: rule.allowsHostNetwork = try isYes(word, values)
         case .serve: try takeServed(values)
         case .tenant: try takeTenant(values)
         }
@@ -127,6 +140,24 @@ package struct HostRuleReader {
         let odd = values.first { $0.contains { "/:,*!".contains($0) } }
         guard let odd else { return values }
         throw error("\"\(odd)\" is no name of a user; \(Word.user.form)")
+    }
+
+    private func images(_ values: [String]) throws(HostRuleError) -> [ImagePattern] {
+        try values.map { value throws(HostRuleError) in
+            guard Word(rawValue: value) == nil, let pattern = ImagePattern(value) else {
+                throw error("image is \"\(value)\"; \(Word.image.form)")
+            }
+            return pattern
+        }
+    }
+
+    private func mounts(_ values: [String]) throws(HostRuleError) -> [Mount] {
+        try values.map { value throws(HostRuleError) in
+            guard let mount = Mount(value), mount.source == mount.target else {
+                throw error("mount is \"\(value)\"; \(Word.mount.form)")
+            }
+            return mount
+        }
     }
 
     private func folders(_ word: Word, _ values: [String]) throws(HostRuleError) -> [String] {
@@ -159,7 +190,7 @@ package struct HostRuleReader {
     }
 
     private mutating func takeTenant(_ values: [String]) throws(HostRuleError) {
-        guard values.count >= 3, ["user", "secrets"].contains(values[1]) else {
+        guard values.count >= 3, let part = TenantWord(rawValue: values[1]) else {
             let said = values.joined(separator: " ")
             throw error("tenant is \"\(said)\"; \(Word.tenant.form)")
         }
@@ -167,12 +198,13 @@ package struct HostRuleReader {
         let given = Array(values.dropFirst(2))
         try check(tenant: name, behind: .tenant)
         var own = rule.tenants[name] ?? HostRule.TenantRule()
-        if values[1] == "secrets" {
-            own.secretFolders += try folders(.tenant, given)
-        } else if given.dropLast().contains("secrets") {
+        switch part {
+        case .secrets: own.secretFolders += try folders(.tenant, given)
+        case .image: own.images += try images(given)
+        case .mount: own.mounts += try mounts(given)
+        case .user where given.dropLast().contains(TenantWord.secrets.rawValue):
             throw error("secrets stands behind user; begin a new line with tenant \(name) secrets")
-        } else {
-            own.users += try users(given)
+        case .user: own.users += try users(given)
         }
         rule.tenants[name] = own
     }

@@ -46,7 +46,19 @@ extension ProcesslessTask {
 enum TaskEvent: Sendable {
     case output(LogStream, [UInt8])
     case outputClosed
+    /// A name and a value that Rota records, and that the task cannot set.
+    case result(String, String)
     case ended(RunMachine.Ending)
 }
 
 typealias TaskReceiver = @Sendable (TaskEvent) -> Void
+
+extension RunMachine.Ending {
+    /// The same, or `limited` if the kernel has ended the task for its memory.
+    func explained(by cgroup: CgroupFolder?, memoryLimit: Int?) -> Self {
+        guard case .exit(let status) = self, status != .code(0), let memoryLimit, let cgroup,
+            cgroup.memoryKills > 0
+        else { return self }
+        return .limited(status, "killed at its limit of \(SizeText.format(memoryLimit)) of memory")
+    }
+}

@@ -35,11 +35,11 @@ extension TaskVariables {
     /// `task` with its parameters and the results of other jobs in its environment.
     ///
     /// The host's rule judges them afterwards, as it does the rest.
-    static func giving(
+    static func giving<Process: ProcessTask>(
         _ values: [String: String],
-        to task: ShellTask,
+        to task: Process,
         of spec: JobSpec
-    ) throws(SpawnError) -> ShellTask {
+    ) throws(SpawnError) -> Process {
         var task = task
         if task.input == nil, let payload = values[InputName.payload], !payload.isEmpty {
             task.input = payload

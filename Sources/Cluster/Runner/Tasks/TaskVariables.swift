@@ -37,7 +37,16 @@ enum TaskVariables {
             variables["LOGNAME"] = user.name
             if case .program = task.form, !user.shell.isEmpty { variables["SHELL"] = user.shell }
         }
-        variables[TraceContext.variable] = order.grant.trace.traceparent
+        return variables.merging(given(to: task, for: order, secrets: secrets)) { _, own in own }
+    }
+
+    /// What a command and a container both get: the job's variables, its secrets, and Rota's.
+    static func given(
+        to task: some ProcessTask,
+        for order: RunOrder,
+        secrets: [String: String]
+    ) -> [String: String] {
+        var variables = [TraceContext.variable: order.grant.trace.traceparent]
         variables.merge(task.environment) { _, own in own }
         variables.merge(secrets) { _, secret in secret }
         let key = order.grant.key

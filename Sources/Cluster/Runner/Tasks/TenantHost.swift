@@ -55,6 +55,25 @@ struct TenantHost: Sendable {
         return command
     }
 
+    /// What podman is to be told for a container task.
+    ///
+    /// - Throws: ``SpawnError`` if it may not be started here.
+    func plan(
+        for spec: ContainerTask,
+        of order: RunOrder,
+        secrets: [String: String]
+    ) throws(SpawnError) -> ContainerPlan {
+        let own = taskUser ?? HostUser.own.name
+        var task = try SpawnError.forbidding { () throws(HostRefusal) in
+            try rule.permit(container: spec, own: own)
+        }
+        task.environment = TaskVariables.given(to: task, for: order, secrets: secrets)
+        var plan = try ContainerPlan(task, of: order.grant.run, as: Self.lookUp(task.user ?? own))
+        plan.processLimits = cgroups?.limitsOfProcesses(task.limits) ?? task.limits
+        plan.allowsNewPrivileges = rule.allowsNewPrivileges
+        return plan
+    }
+
     /// What to start for work that Rota does for the tenant: as its user, within the rule's limits.
     ///
     /// - Throws: ``SpawnError`` if the rule does not allow that user.

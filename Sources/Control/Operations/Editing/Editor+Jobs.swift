@@ -99,6 +99,13 @@ extension Editor {
         ) {
             $0.hasLaterPatterns
         }
+        try holdBack(
+            "a container",
+            from: fleet.lacking(.containers),
+            whoCannot: "read",
+            in: steps,
+            isUsed: \.hasContainer
+        )
         try holdBackSets(in: steps)
         try holdBackChannelFields(in: steps)
         try await holdBackSecrets(in: steps)

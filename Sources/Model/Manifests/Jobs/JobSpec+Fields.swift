@@ -98,7 +98,7 @@ extension JobSpec: Document {
                 them as variables, HTTP and SQL tasks as `{{secret.NAME}}`.
                 """,
             example: ["TOKEN": "file:/etc/rota/secrets/token"],
-            narrowed: { .secrets(besides: $0.task.shellTask?.environment ?? [:]) }
+            narrowed: { .secrets(besides: $0.task.process?.environment ?? [:]) }
         )
         .checked(checkSecrets),
         Field(

@@ -81,12 +81,14 @@ extension JobSpec {
             place.fault(
                 Reasons.jobs.inputInCommand()
             )
+        case .container(let task) where hasFlow && task.words.contains(where: \.namesInput):
+            place.fault(Reasons.jobs.inputInCommand())
         case .sql(let task)
         where task.connection.namesInput || hasFlow && task.statement.namesInput:
             place.fault(
                 Reasons.jobs.inputInStatement()
             )
-        case .shell, .sql, .http, .approval, .message, .worker, .executor, .ping: break
+        case .shell, .container, .sql, .http, .approval, .message, .worker, .executor, .ping: break
         }
     }
 

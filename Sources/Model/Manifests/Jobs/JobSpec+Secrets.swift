@@ -49,7 +49,7 @@ extension TaskSpec {
     fileprivate var secrets: Set<String> {
         let texts: [String?]
         switch self {
-        case .shell, .approval, .worker, .executor, .ping: texts = []
+        case .shell, .container, .approval, .worker, .executor, .ping: texts = []
         case .message(let task): return task.query.map { Self.sql($0).secrets } ?? []
         case .http(let task):
             var credentials: [String] = []

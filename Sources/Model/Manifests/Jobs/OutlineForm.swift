@@ -62,7 +62,9 @@ package enum OutlineForm {
     ) -> Bool {
         var spec = Array("{".utf8)
         var worker: [UInt8] = []
+        var kind = TaskKind.shell
         let isSound = scanner.forEachField { key, scanner in
+            if key == TaskKind.container.rawValue { kind = .container }
             if key == TaskKind.worker.rawValue {
                 worker = Array("{".utf8)
                 return scanner.forEachField { key, scanner in
@@ -77,7 +79,8 @@ package enum OutlineForm {
         }
         // A spec without a task would be none.
         if worker.isEmpty {
-            append(TaskKind.shell.rawValue, Array("\":\"".utf8)[...], to: &spec)
+            let task = kind == .shell ? "\":\"" : "\"\(ImageName.placeholder.text)\""
+            append(kind.rawValue, Array(task.utf8)[...], to: &spec)
         } else {
             append(TaskKind.worker.rawValue, worker[...] + "}".utf8, to: &spec)
         }

@@ -142,13 +142,15 @@ extension JobSpec {
         switch spec.task {
         case .shell(let task) where task.arguments.contains(where: \.namesTimer):
             place.fault(Reasons.jobs.inputInCommand())
+        case .container(let task) where task.words.contains(where: \.namesTimer):
+            place.fault(Reasons.jobs.inputInCommand())
         case .sql(let task) where task.statement.namesTimer || task.connection.namesTimer:
             place.fault(Reasons.jobs.inputInStatement())
         case .worker(let task):
             for text in task.payload.allTexts.sorted() where text.namesTimer {
                 place.checkPublicTemplate(text)
             }
-        case .shell, .http, .sql: break
+        case .shell, .container, .http, .sql: break
         case .approval, .message, .executor, .ping:
             members.fault(\.timers, Reasons.jobs.timersOfOtherTask(spec.task.kind.rawValue))
         }

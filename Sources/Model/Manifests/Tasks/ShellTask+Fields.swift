@@ -91,35 +91,9 @@ extension ShellTask: Document {
             example: "/srv/backup"
         )
         .known(as: "cwd"),
-        Field(
-            "environment",
-            \.environment,
-            .map(of: .looseText(bytes: Limits.variableBytes), count: Limits.variables) { name, _ in
-                flaw(ofVariable: name)
-            },
-            help: "Its variables, besides those that begin with `ROTA_`.",
-            example: ["LEVEL": "3"]
-        )
-        .known(as: "env"),
-        Field(
-            "input",
-            \.input,
-            .text(bytes: Limits.inputBytes),
-            help: "What it reads on standard input.",
-            example: "yes"
-        )
-        .known(as: "stdin"),
-        Field(
-            "user",
-            \.user,
-            .text(bytes: Limits.userBytes).only(
-                "the name of a user, such as backup",
-                where: isUser
-            ),
-            help: "As whom it runs, if the host's rule allows that user.",
-            example: "backup"
-        )
-        .known(as: "run_as", "username"),
+        environmentField(\.environment),
+        inputField(\.input),
+        userField(\.user),
         Field(
             "umask",
             \.umask,
@@ -135,20 +109,11 @@ extension ShellTask: Document {
             example: 10
         )
         .known(as: "niceness"),
-        Field("limits", \.limits, .document, help: "How much of its node it may take.").known(
-            as: "rlimits"
-        ),
+        limitsField(\.limits),
     ]
 
     private static let ends: [Field<Self>] = [
-        Field(
-            "success",
-            \.successCodes,
-            .successCodes,
-            help: "The exit codes that count as success. If not given: 0.",
-            example: [0, 2]
-        )
-        .known(as: "exit_codes", "success_codes"),
+        successField(\.successCodes),
         Field(
             "leftovers",
             \.leftovers,
@@ -158,13 +123,7 @@ extension ShellTask: Document {
                 are ended (`end`), waited for (`wait`), or go on by themselves (`leave`).
                 """
         ),
-        Field(
-            "skip",
-            \.skipCodes,
-            .exitCodes,
-            help: "The exit codes by which it says that there was nothing to do.",
-            example: [3]
-        ),
+        skipField(\.skipCodes),
     ]
 
     /// The line for the shell, if that is what runs.
@@ -273,24 +232,6 @@ extension Format<[String]> {
             },
             write: list.write
         )
-    }
-}
-
-extension Format<[Int]> {
-    fileprivate static var exitCodes: Self {
-        list(of: .integer(in: Limits.exitCode), count: Limits.exitCodes)
-    }
-
-    /// `[0]` is the same as saying nothing.
-    fileprivate static var successCodes: Self {
-        exitCodes.inspected { value, place in
-            if value == [] { place.fault(Reasons.tasks.noSuccessfulExit()) }
-        }
-        .converted { codes, _ in
-            codes == [0] ? [] : codes
-        } back: {
-            $0
-        }
     }
 }
 

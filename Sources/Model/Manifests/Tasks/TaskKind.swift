@@ -5,7 +5,7 @@ package import Vocabulary
 
 /// What a job may do; its word is the name of the field that says it.
 package enum TaskKind: String, CaseIterable, Sendable {
-    case shell, http, sql, message, approval, worker, executor, ping
+    case shell, http, sql, message, approval, worker, executor, ping, container
 
     var field: Field<JobSpec> {
         switch self {
@@ -13,6 +13,10 @@ package enum TaskKind: String, CaseIterable, Sendable {
             field(\.task.shellTask, help: "Runs a command. A text alone is its `command`.")
                 .known(as: "command")
                 .shortened(to: .field(ShellTask.name(of: \.command)))
+        case .container:
+            field(\.task.containerTask, help: "Runs an image. A text alone is its `image`.")
+                .known(as: "image", "docker")
+                .shortened(to: .field(ContainerTask.name(of: \.image)))
         case .http: field(\.task.httpTask, help: "Sends one HTTP request.")
         case .sql:
             field(
@@ -52,6 +56,7 @@ extension TaskSpec {
     package var kind: TaskKind {
         switch self {
         case .shell: .shell
+        case .container: .container
         case .http: .http
         case .sql: .sql
         case .message: .message
@@ -68,6 +73,11 @@ extension TaskSpec {
     var shellTask: ShellTask? {
         get { if case .shell(let task) = self { task } else { nil } }
         set { self = newValue.map(Self.shell) ?? self }
+    }
+
+    var containerTask: ContainerTask? {
+        get { if case .container(let task) = self { task } else { nil } }
+        set { self = newValue.map(Self.container) ?? self }
     }
 
     var httpTask: HTTPTask? {

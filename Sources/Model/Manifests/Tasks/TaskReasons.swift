@@ -8,6 +8,10 @@ extension Reasons {
 
 /// The faults of commands, requests, statements, pings and files.
 package final class TaskReasons: Catalogue {
+    package let mountedTwice = Sentence<String>(
+        "mounted-twice",
+        "two mounts lead to {path}; give each a path of its own"
+    )
     package let periodAndSchedule = PlainSentence(
         "period-and-schedule",
         "there is a schedule as well; write one of the two"

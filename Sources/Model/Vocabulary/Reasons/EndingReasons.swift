@@ -14,6 +14,22 @@ package final class EndingReasons: Catalogue {
     )
     package let neverStarted = PlainSentence("never-started", "it was never started")
     package let notStarted = Sentence<String>("not-started", "not started: {why}")
+    package let pullFailed = Sentence<String, String>(
+        "pull-failed",
+        "the image {image} could not be pulled: {why}"
+    )
+    package let imageMissing = Sentence<String>(
+        "image-missing",
+        "the image {image} is not on this node, and pull is never"
+    )
+    package let containerNotStarted = Sentence<String>(
+        "container-not-started",
+        "its container could not be started: {why}"
+    )
+    package let containerLost = Sentence<String>(
+        "container-lost",
+        "podman does not know how its container ended: {why}"
+    )
     package let timedOut = Sentence<Duration>(
         "timed-out",
         "took longer than its timeout of {timeout}"

@@ -25,6 +25,10 @@ package final class ObstacleReasons: Catalogue {
         "its clock is off[[ by {offset}]]"
     )
     package let nodeRunnerSilent = PlainSentence("node-runner-silent", "its runner does not answer")
+    package let nodeRunsNoContainers = PlainSentence(
+        "node-runs-no-containers",
+        "runs no containers (that takes podman, and an image line in its host rule)"
+    )
     package let listTooOld = PlainSentence("list-too-old", "its list is too old to decide by")
     package let nodeHasOtherZoneData = Sentence<String, String>(
         "node-has-other-zone-data",

@@ -64,7 +64,7 @@ extension JobSpec {
     package var takesPayload: Bool {
         let isTaken =
             switch task {
-            case .shell(let task): task.input == nil
+            case .shell, .container: task.process?.input == nil
             case .http(let task): task.takesPayload
             case .worker(let task): task.payload == .null
             case .sql, .approval, .message, .executor, .ping: false

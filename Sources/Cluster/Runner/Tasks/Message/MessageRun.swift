@@ -70,7 +70,7 @@ final class MessageRun: RunningTask {
         request.wantsTable = true
         let query = try SQLRun(request, at: host, children: children) { [self] event in
             switch event {
-            case .output: receive(event)
+            case .output, .result: receive(event)
             case .outputClosed: break
             case .ended(.judged(_, failure: nil)) where !state.withLock(\.isEnding): post()
             case .ended(.judged(_, failure: nil)): finish(.failed(Self.unsent))

@@ -69,26 +69,18 @@ final class ShellRun: RunningTask {
                 }
                 if left == 0 { receive(.outputClosed) }
             case .exited(let exit):
-                receive(.ended(Self.ending(exit, in: cgroup, memoryLimit: command.limits.memory)))
+                let limit = command.limits.memory
+                receive(.ended(Self.ending(exit).explained(by: cgroup, memoryLimit: limit)))
             }
         }
     }
 
-    private static func ending(
-        _ exit: ChildExit,
-        in cgroup: CgroupFolder?,
-        memoryLimit: Int?
-    ) -> RunMachine.Ending {
-        let status: ExitStatus
+    private static func ending(_ exit: ChildExit) -> RunMachine.Ending {
         switch exit {
-        case .code(let code): status = .code(code)
-        case .signal(let number): status = .signal(number)
-        case .unknown(let error): return .failed("it has ended, and nobody knows how: \(error)")
+        case .code(let code): .exit(.code(code))
+        case .signal(let number): .exit(.signal(number))
+        case .unknown(let error): .failed("it has ended, and nobody knows how: \(error)")
         }
-        guard status != .code(0), let memoryLimit, let cgroup, cgroup.memoryKills > 0 else {
-            return .exit(status)
-        }
-        return .limited(status, "killed at its limit of \(SizeText.format(memoryLimit)) of memory")
     }
 
     var processID: Int32? { child.processID }

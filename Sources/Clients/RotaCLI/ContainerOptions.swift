@@ -1,0 +1,52 @@
+// The options of an image to run, as the member `container` of a spec.
+
+internal import CommandTable
+internal import Fields
+internal import Manifests
+internal import Vocabulary
+
+/// Builds container tasks from `job add`'s options.
+enum ContainerOptions {
+    static let image = Option.text("image", "IMAGE", "Run in a container of this image")
+    private static let mount = Option.repeated(
+        "mount",
+        "HOST:PATH",
+        "A path of the host that it sees; with :ro only to read"
+    )
+    private static let network = Option.text(
+        "network",
+        "KIND",
+        "The container's network; \(ContainerTask.ifNotGiven(\.network))",
+        from: .choices(ContainerTask.words(of: \.network))
+    )
+    private static let pull = Option.text(
+        "pull",
+        "WHEN",
+        "When the image is pulled; \(ContainerTask.ifNotGiven(\.pull))",
+        from: .choices(ContainerTask.words(of: \.pull))
+    )
+
+    static let all = [image, mount, network, pull]
+
+    /// `command`: What runs in place of the image's own.
+    static func task(_ command: ShellOptions.Command?, _ given: Invocation) throws(Failure) -> Value
+    {
+        if let odd = ["script", "umask", "nice", "leftovers"].first(where: given.flag) {
+            throw .usage("--\(odd) does not go with --\(image.name)")
+        }
+        var task = WrittenFields<ContainerTask>()
+        task.members = try ShellOptions.sharedMembers(given)
+        if case .line(let line) = command {
+            task[\.entrypoint] = .of([given.text("shell-program") ?? ShellTask.blank.shell, "-c"])
+            task[\.arguments] = .of([line])
+        } else if given.flag("shell-program") {
+            throw .usage("--shell-program goes with --shell")
+        }
+        if case .program(let words) = command { task[\.arguments] = .of(words) }
+        task[\.image] = given.textValue(image.name)
+        task[\.mounts] = given.listValue(mount.name)
+        task[\.network] = given.textValue(network.name)
+        task[\.pull] = given.textValue(pull.name)
+        return .object(task.members)
+    }
+}

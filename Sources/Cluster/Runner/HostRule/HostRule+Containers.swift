@@ -1,0 +1,91 @@
+// Which containers the owner of this host allows.
+
+internal import Vocabulary
+
+/// One value of an `image` line.
+struct ImagePattern: Equatable, Sendable, CustomStringConvertible {
+    private enum Scope: Equatable {
+        /// Registry and path, with a slash at the end.
+        case below(String)
+        case repository(String)
+        case reference(String)
+    }
+
+    let description: String
+    private let scope: Scope
+
+    /// Reads the name of an image, or a beginning of such names that ends with `/`.
+    init?(_ text: String) {
+        description = text
+        // Two steps, or `docker.io/` would stand for `docker.io/library/` alone.
+        let rest = text.hasSuffix("/") ? "a/b" : ""
+        guard let name = ImageName(text + rest) else { return nil }
+        if !rest.isEmpty {
+            scope = .below(String(name.repository.dropLast(rest.count)))
+        } else if name.tag == nil, name.digest == nil {
+            scope = .repository(name.repository)
+        } else {
+            scope = .reference(name.reference)
+        }
+    }
+
+    func allows(_ image: ImageName) -> Bool {
+        switch scope {
+        case .below(let beginning): image.repository.hasPrefix(beginning)
+        case .repository(let repository): image.repository == repository
+        case .reference(let reference): image.reference == reference
+        }
+    }
+}
+
+extension HostRule {
+    /// Whether any tenant may run any image.
+    package var allowsContainers: Bool {
+        !images.isEmpty || tenants.values.contains { !$0.images.isEmpty }
+    }
+
+    /// As whom containers run that name no user; `own`: the node's task user.
+    package func containerUsers(own: String) -> [String] {
+        let rules = (served.names ?? Set(tenants.keys).union([""])).map {
+            tenants[$0] ?? TenantRule()
+        }
+        let allowed = rules.filter { !images.isEmpty || !$0.images.isEmpty }
+        return Set(allowed.map { $0.users.first ?? own }).sorted()
+    }
+
+    /// `task` with the limits that it has in all.
+    ///
+    /// `own`: As whom tasks run that name no user.
+    ///
+    /// - Throws: ``HostRefusal`` naming what is not allowed, and the line that would allow it.
+    func permit(container task: ContainerTask, own: String) throws(HostRefusal) -> ContainerTask {
+        try check(user: task.user ?? own, own: own)
+        guard images.contains(where: { $0.allows(task.image) }) else {
+            throw refusal(
+                "the image \(task.image.reference)",
+                "let the host's owner write `image \(task.image.repository)` into it"
+            )
+        }
+        for mount in task.mounts where !allows(mount) {
+            let value = mount.source + (mount.isReadOnly ? ":ro" : "")
+            throw refusal(
+                "a container to \(mount.isReadOnly ? "read" : "write") \(mount.source)",
+                "let the host's owner write `mount \(value)` into it"
+            )
+        }
+        guard task.network != .host || allowsHostNetwork else {
+            throw refusal("a container in the host's network", "write network: private")
+        }
+        try check(task.limits)
+        var permitted = task
+        permitted.limits = task.limits.within(limits)
+        return permitted
+    }
+
+    /// Nothing below an allowed folder: a container could put a link to any other there.
+    private func allows(_ mount: Mount) -> Bool {
+        mounts.contains {
+            $0.source.utf8.elementsEqual(mount.source.utf8) && (mount.isReadOnly || !$0.isReadOnly)
+        }
+    }
+}

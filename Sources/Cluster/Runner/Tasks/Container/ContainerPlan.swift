@@ -1,0 +1,130 @@
+// What podman is told for one container.
+
+internal import Documents
+internal import Platform
+internal import Vocabulary
+
+/// A container that its host allows, as calls of podman.
+struct ContainerPlan: Sendable {
+    /// By which people find Rota's containers; its value is the run.
+    static let label = "rota.run"
+    /// The longest line that podman reads from a file of variables.
+    private static let lineBytes = 65_000
+
+    let run: RunID
+    /// With all its variables, and the limits that it has in all.
+    let task: ContainerTask
+    let user: HostUser
+    /// Those of the limits that no cgroup holds.
+    var processLimits = TaskLimits()
+    var allowsNewPrivileges = true
+
+    /// - Throws: ``SpawnError/forbidden(_:)`` for root, or for a variable that cannot be passed.
+    init(_ task: ContainerTask, of run: RunID, as user: HostUser) throws(SpawnError) {
+        guard user.userID != 0 else {
+            throw .forbidden(
+                "containers do not run as root. Give the job another user, or the node a task-user"
+            )
+        }
+        let unfit = task.environment.filter { Self.line($0, $1) == nil }.keys
+        if let name = unfit.filter(Podman.obeys).min() {
+            throw .forbidden(
+                "the variable \(name) has several lines or a very long one, and podman itself "
+                    + "would act on it. Give it another name"
+            )
+        }
+        self.run = run
+        self.task = task
+        self.user = user
+    }
+
+    var name: String { "rota-\(run.text)" }
+
+    func command(for step: ContainerMachine.Step) -> ChildCommand {
+        switch step {
+        case .findImage:
+            return podman("image", "inspect", "--format={{.Id}} {{.Digest}}", task.image.reference)
+        case .pull: return podman("pull", "--quiet", "docker://" + task.image.reference)
+        case .create(let image): return creation(from: image)
+        case .prepare: return podman("init", name)
+        case .findProcess: return podman("container", "inspect", "--format={{.State.Pid}}", name)
+        case .attach:
+            var command = podman("start", "--attach", "--sig-proxy=false", "--detach-keys=")
+            command.arguments += [interactive, name]
+            command.input = task.input.map { Array($0.utf8) }
+            return command
+        case .readExit:
+            let format = "--format={{.State.Status}} {{.State.ExitCode}}"
+            return podman("container", "inspect", format, name)
+        }
+    }
+
+    /// `nil`: as long as it likes.
+    func patience(for step: ContainerMachine.Step) -> Duration? {
+        switch step {
+        case .pull: task.pullTimeout
+        case .attach: nil
+        case .findImage, .create, .prepare, .findProcess, .readExit: Podman.patience
+        }
+    }
+
+    private var interactive: String { "--interactive=\(task.input != nil)" }
+
+    private func podman(_ words: String...) -> ChildCommand { Podman.command(words, as: user) }
+
+    /// No value is an argument, which every user of the host could read.
+    private func creation(from image: String) -> ChildCommand {
+        var command = podman("create", "--name=\(name)", "--label=\(Self.label)=\(run.text)")
+        var lines = ""
+        for (name, value) in task.environment.sorted(by: { $0.key < $1.key }) {
+            if let line = Self.line(name, value) {
+                lines += line
+            } else {
+                command.environment[name] = value
+                command.arguments.append("--env=\(name)")
+            }
+        }
+        command.input = Array(lines.utf8)
+        command.arguments += options + limitOptions + ["--", image] + task.arguments
+        return command
+    }
+
+    private var options: [String] {
+        var options = [
+            "--env-file=/dev/stdin", "--http-proxy=false", "--pull=never", "--no-healthcheck",
+            // Output with secrets in it must not reach a file or the journal.
+            "--log-driver=none",
+            // The first process passes TERM on, and the kernel ends all others with it.
+            "--init", "--pid=private", "--network=\(task.network.rawValue)", interactive,
+        ]
+        options += task.mounts.map { "--volume=\($0)" }
+        if let directory = task.directory { options.append("--workdir=\(directory)") }
+        if !allowsNewPrivileges { options.append("--security-opt=no-new-privileges") }
+        if !task.entrypoint.isEmpty {
+            let list = JSON.bytes(.array(task.entrypoint.map(Value.string)))
+            options.append("--entrypoint=" + String(decoding: list, as: UTF8.self))
+        }
+        return options
+    }
+
+    private var limitOptions: [String] {
+        let limits = processLimits
+        let counts = [
+            ("data", limits.memory), ("nproc", limits.processes), ("nofile", limits.files),
+            ("fsize", limits.fileSize),
+        ]
+        var options = counts.compactMap { name, most in most.map { "--ulimit=\(name)=\($0)" } }
+        if let seconds = limits.cpuTime?.components.seconds {
+            // At the soft limit comes SIGXCPU, at the hard one KILL.
+            options.append("--ulimit=cpu=\(seconds):\(seconds + 1)")
+        }
+        return options
+    }
+
+    /// A variable in a file of such; `nil` if no line can hold it.
+    private static func line(_ name: String, _ value: String) -> String? {
+        let line = "\(name)=\(value)"
+        let fits = line.utf8.count <= lineBytes && !line.utf8.contains { [0, 10, 13].contains($0) }
+        return fits ? line + "\n" : nil
+    }
+}

@@ -1,0 +1,146 @@
+// Container tasks: carries out what a container's machine decides.
+
+internal import LogSink
+internal import Platform
+internal import Synchronization
+internal import Vocabulary
+
+/// A container under way.
+///
+/// Its end is proven by the kernel, not by podman: when the first process of a namespace has
+/// ended, all others have.
+///
+/// - SeeAlso: pid_namespaces(7).
+final class ContainerRun: RunningTask {
+    private struct State {
+        var machine: ContainerMachine
+        var call: ChildProcess?
+        var firstProcess: ProcessEntry?
+        var isCleanedUp = false
+    }
+
+    private let plan: ContainerPlan
+    private let engine: ContainerEngine
+    private let cgroup: CgroupFolder?
+    private let receive: TaskReceiver
+    private let begin = SystemClock.monotonic
+    private let state: Mutex<State>
+
+    /// Begins; its events come after this has returned.
+    ///
+    /// - Throws: ``SpawnError`` if its note or its cgroup cannot be made.
+    init(
+        _ plan: ContainerPlan,
+        by engine: ContainerEngine,
+        receive: @escaping TaskReceiver
+    ) throws(SpawnError) {
+        do throws(SystemError) {
+            try engine.intend(plan)
+            cgroup = try engine.cgroups?.makeFolder(named: plan.run.text)
+        } catch {
+            engine.forget(plan.name)
+            throw .system(error)
+        }
+        self.plan = plan
+        self.engine = engine
+        self.receive = receive
+        state = Mutex(State(machine: ContainerMachine(plan.task)))
+        handle(.begun)
+    }
+
+    var processID: Int32? { nil }
+
+    func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
+        let programs = livingProcess.map { snapshot.children(of: $0.processID) } ?? []
+        handle(.stop(signal, hasProgram: !programs.isEmpty))
+    }
+
+    func isGone(in snapshot: ProcessSnapshot) -> Bool {
+        guard state.withLock(\.isCleanedUp) else { return false }
+        if let cgroup { return !cgroup.isPopulated }
+        return snapshot.isWhole && livingProcess == nil
+    }
+
+    func pauseOutput() { state.withLock(\.call)?.pauseOutput() }
+    func resumeOutput() { state.withLock(\.call)?.resumeOutput() }
+    func closeOutput() { state.withLock(\.call)?.closeOutput() }
+
+    func release() {
+        // Only after a run was given up is a call left; its answer leads to the removal.
+        state.withLock(\.call)?.end(.kill)
+        cgroup?.remove()
+    }
+
+    private var livingProcess: ProcessEntry? {
+        guard let known = state.withLock(\.firstProcess),
+            let now = ProcessTable.entry(of: known.processID)
+        else { return nil }
+        return now.startTime == known.startTime && !now.isZombie ? now : nil
+    }
+
+    private func handle(_ event: ContainerMachine.Event) {
+        for action in state.withLock({ $0.machine.handle(event) }) {
+            switch action {
+            case .call(let step): call(step)
+            case .cancelCall: state.withLock(\.call)?.end(.kill)
+            case .repair:
+                engine.repair(for: plan.user, brokenAt: begin) { [self] in handle(.begun) }
+            case .confine(let process): handle(.confined(failure: failure(ofConfining: process)))
+            case .signal(let signal): livingProcess.map { ProcessTree.signal(signal, [$0]) }
+            case .note(let text): receive(.output(.note, Array((text + "\n").utf8)))
+            case .recordImage(let image): receive(.result(ContainerTask.imageResult, image))
+            case .end(let ending):
+                receive(.outputClosed)
+                receive(.ended(ending.explained(by: cgroup, memoryLimit: plan.task.limits.memory)))
+            case .cleanUp(isCreated: true):
+                engine.remove(plan.name, of: plan.user) { [self] in finish() }
+            case .cleanUp(isCreated: false):
+                engine.forget(plan.name)
+                finish()
+            }
+        }
+    }
+
+    private func call(_ step: ContainerMachine.Step) {
+        var command = plan.command(for: step)
+        if step == .prepare {
+            // The container sees the cgroup that it is born in; runtimes size their heaps by it.
+            command.cgroup = cgroup
+            command.mark = ProcessMark(plan.run.text)
+        }
+        let forward: @Sendable (ChildStream, [UInt8]) -> Void = { [receive] stream, bytes in
+            receive(.output(stream == .out ? .out : .err, bytes))
+        }
+        let child = engine.call(
+            command,
+            within: plan.patience(for: step),
+            forward: step == .attach ? forward : nil,
+            answer: { [self] in handle(.answered($0)) }
+        )
+        state.withLock { $0.call = child }
+    }
+
+    /// Leaves `process` alone in the run's cgroup, so that limits count the task and not podman.
+    private func failure(ofConfining process: Int32) -> String? {
+        let members = cgroup?.processIDs ?? []
+        // The task's user can make podman name any process, and the runner could end any.
+        guard let entry = ProcessTable.entry(of: process),
+            members.contains(process) || ProcessMark(of: process) == ProcessMark(plan.run.text)
+        else { return "podman names process \(process), which is not of this run" }
+        state.withLock { $0.firstProcess = entry }
+        do throws(SystemError) {
+            for member in members where member != process { try engine.cgroup?.adopt(member) }
+            try cgroup?.adopt(process)
+            _ = try engine.cgroups?.makeFolder(named: plan.run.text, limits: plan.task.limits)
+            return nil
+        } catch {
+            return "\(error)"
+        }
+    }
+
+    private func finish() {
+        // What a failed preparation has left.
+        cgroup?.end(.kill)
+        state.withLock { $0.isCleanedUp = true }
+    }
+}

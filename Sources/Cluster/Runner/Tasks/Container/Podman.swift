@@ -1,0 +1,102 @@
+// How podman is called, and how its answers are read.
+
+internal import Platform
+internal import Vocabulary
+
+/// The program that runs containers, from version 4.3 on.
+///
+/// - SeeAlso: podman(1).
+package enum Podman {
+    /// What a call has come to.
+    enum Answer: Equatable, Sendable {
+        /// With the words that it has printed.
+        case done([String])
+        case failed(String)
+    }
+
+    /// For a call that neither pulls nor runs the task; some storage drivers copy the whole image.
+    static let patience = Duration.seconds(300)
+
+    /// What podman gets of the runner's own variables.
+    private static let inherited = [
+        "CONTAINERS_CONF", "CONTAINERS_REGISTRIES_CONF", "HTTP_PROXY", "HTTPS_PROXY", "NO_PROXY",
+        "http_proxy", "https_proxy", "no_proxy",
+    ]
+
+    /// Where it is installed; `nil` if it is not.
+    package static var program: String? { path(of: "podman") }
+
+    /// Debian's packages that containers need, and whose programs this host lacks.
+    package static var missingPackages: [String] {
+        let programs = [
+            "podman": ["podman"], "uidmap": ["newuidmap"], "catatonit": ["catatonit"],
+            "slirp4netns": ["slirp4netns", "pasta"],
+        ]
+        return programs.filter { $1.allSatisfy { path(of: $0) == nil } }.keys.sorted()
+    }
+
+    static func command(_ words: [String], as user: HostUser) -> ChildCommand {
+        var command = ChildCommand(
+            program: program ?? "/usr/bin/podman",
+            arguments: ["--cgroup-manager=cgroupfs", "--events-backend=none", "--log-level=error"]
+                + words,
+            environment: [
+                "PATH": TaskVariables.searchPath, "HOME": user.home, "USER": user.name,
+                // With a bus, podman would have systemd move it out of the runner's cgroups.
+                "DBUS_SESSION_BUS_ADDRESS": "unix:path=/dev/null",
+            ],
+            directory: "/"
+        )
+        for name in inherited { command.environment[name] = ProcessVariables.value(of: name) }
+        command.identity = user.userID == HostUser.ownID ? nil : user
+        command.endsWithItsStarter = true
+        return command
+    }
+
+    /// Also ends it, and removes the volumes that its image has declared; none there is no failure.
+    static func removal(of name: String, as user: HostUser) -> ChildCommand {
+        command(["rm", "--force", "--time=0", "--volumes", "--ignore", name], as: user)
+    }
+
+    /// Whether it believes in containers whose processes are all gone, and so refuses any work.
+    static func needsRepair(_ failure: String) -> Bool {
+        failure.contains("invalid internal status")
+    }
+
+    static func meansNoImage(_ failure: String) -> Bool { failure.contains("image not known") }
+
+    /// Whether podman, or a library of it, would act on a variable of this name.
+    static func obeys(variable name: String) -> Bool {
+        let prefixes = [
+            "_", "BUILDAH", "CNI_", "CONMON", "CONTAINER", "DBUS_", "LISTEN_", "OCI", "PODMAN",
+            "REGISTRIES_", "REGISTRY_AUTH", "SSL_CERT_", "STORAGE_DRIVER", "STORAGE_OPTS", "XDG_",
+        ]
+        let names = ["DOCKER_CONFIG", "DOCKER_HOST", "GODEBUG", "HOME", "NOTIFY_SOCKET", "TMPDIR"]
+        return VariableCaution.bringsCode(name) || (names + inherited + ["USER"]).contains(name)
+            || prefixes.contains { name.hasPrefix($0) }
+    }
+
+    private static func path(of program: String) -> String? {
+        (TaskVariables.searchPath + ":/usr/libexec/podman").split(separator: ":")
+            .map { "\($0)/\(program)" }.first(where: FileStore.exists)
+    }
+}
+
+extension Podman.Answer {
+    init(_ exit: ChildExit, output: [UInt8], errors: [UInt8]) {
+        guard exit != .code(0) else {
+            let words = String(decoding: output, as: UTF8.self).split(
+                whereSeparator: \.isWhitespace
+            )
+            self = .done(words.map(String.init))
+            return
+        }
+        let lines = String(decoding: errors, as: UTF8.self).split(whereSeparator: \.isNewline)
+        let mark = "Error: "
+        let last = lines.lastIndex { $0.hasPrefix(mark) }.map {
+            lines[$0...].joined(separator: " ").dropFirst(mark.count)
+        }
+        let words = last ?? lines.last ?? "podman has ended without a word"
+        self = .failed(String(words).plain.cut(to: 600))
+    }
+}

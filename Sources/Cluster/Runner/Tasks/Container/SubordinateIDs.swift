@@ -1,0 +1,24 @@
+// The user ids that a user's containers have for the users inside them.
+
+package import Platform
+
+/// Reads `/etc/subuid` and `/etc/subgid`.
+///
+/// - SeeAlso: subuid(5).
+package enum SubordinateIDs {
+    private static let count = 65_536
+
+    /// A free range for `user`, or `nil` if it has one in each of `tables`.
+    ///
+    /// Users with neighbouring ids are offered different ranges, since all may be taken at once.
+    package static func missing(for user: HostUser, in tables: [String]) -> ClosedRange<Int>? {
+        let rows = tables.map { table in
+            table.split(separator: "\n").map { $0.split(separator: ":") }.filter { $0.count == 3 }
+        }
+        let names = [user.name, "\(user.userID)"]
+        if rows.allSatisfy({ $0.contains { names.contains(String($0[0])) } }) { return nil }
+        let ends = rows.joined().map { Int(UInt32($0[1]) ?? 0) + Int(UInt32($0[2]) ?? 0) }
+        let start = max(ends.max() ?? 0, 100_000) + Int(user.userID % 100) * count
+        return start...start + count - 1
+    }
+}

@@ -1,0 +1,136 @@
+// The fields of a container task.
+
+package import Fields
+internal import Messages
+package import Vocabulary
+
+extension ContainerTask: Document {
+    package static let blank = Self(image: .placeholder)
+
+    package static let table = FieldTable<Self>(whatRuns, surroundings, pulls, ends)
+
+    /// The mapping, or the image alone where nothing else is said.
+    package static let format = table.format.or(Format<ImageName>.image) {
+        $0.string != nil
+    } expand: {
+        Self(image: $0)
+    } shorten: { task in
+        task == Self(image: task.image) ? task.image : nil
+    }
+
+    private static let whatRuns: [Field<Self>] = [
+        Field(
+            "image",
+            \.image,
+            Format<ImageName>.image,
+            help: "The image, with a tag or a digest. Without a registry it is one of `docker.io`.",
+            example: "registry.example/report:1.4"
+        )
+        .required(write: "the name of an image"),
+        Field(
+            "argv",
+            \.arguments,
+            .containerWords,
+            help: "The words in place of the image's `CMD`.",
+            example: ["report", "--full"]
+        )
+        .known(as: "args", "cmd", "command"),
+        Field(
+            "entrypoint",
+            \.entrypoint,
+            .containerWords,
+            help: "The words in place of the image's `ENTRYPOINT`; its `CMD` is then left out.",
+            example: ["/bin/sh", "-c"]
+        ),
+    ]
+
+    private static let surroundings: [Field<Self>] = [
+        Field(
+            "directory",
+            \.directory,
+            .path,
+            help: "The folder of the container in which it starts. If not given: the image's.",
+            example: "/app"
+        )
+        .known(as: "workdir", "working_dir"),
+        environmentField(\.environment),
+        inputField(\.input),
+        userField(\.user),
+        Field(
+            "mounts",
+            \.mounts,
+            .list(of: Format<Mount>.mount, count: Limits.mounts),
+            help: "Paths of the host that it sees, as `HOST:CONTAINER`; with `:ro` only to read.",
+            example: ["/srv/in:/in:ro"]
+        )
+        .known(as: "volumes")
+        .checked { task, members in
+            var targets: Set<String> = []
+            for mount in task.mounts where !targets.insert(mount.target).inserted {
+                members.fault(\.mounts, Reasons.tasks.mountedTwice(mount.target))
+            }
+        },
+        Field(
+            "network",
+            \.network,
+            .word,
+            help: "A network of its own with a way out (`private`), its host's, or none."
+        ),
+        limitsField(\.limits),
+    ]
+
+    private static let pulls: [Field<Self>] = [
+        Field(
+            "pull",
+            \.pull,
+            .word,
+            help: "When the image is pulled: if the node lacks it, before each run, or never."
+        )
+        .known(as: "pull_policy"),
+        Field(
+            "pull_timeout",
+            \.pullTimeout,
+            .duration(in: Limits.pullTimeout),
+            help: "How long a pull may take.",
+            example: "30m"
+        ),
+    ]
+
+    private static let ends = [successField(\.successCodes), skipField(\.skipCodes)]
+}
+
+extension Format<ImageName> {
+    fileprivate static var image: Self {
+        parsed(
+            .phrase(
+                forms: ["NAME:TAG", "NAME@sha256:HEX"],
+                pattern: "^[a-z0-9][A-Za-z0-9._:/@-]*$"
+            ),
+            advice: "an image such as registry.example/report:1.4, with its name in lower case",
+            parse: { ImageName($0) },
+            text: { $0.text }
+        )
+    }
+}
+
+extension Format<Mount> {
+    fileprivate static var mount: Self {
+        parsed(
+            .phrase(forms: ["HOST:CONTAINER", "HOST:CONTAINER:ro"], pattern: "^/"),
+            advice: "two paths that start with /, such as /srv/out:/out or /srv/in:/in:ro",
+            parse: { Mount($0) },
+            text: { $0.description }
+        )
+    }
+}
+
+extension Format<[String]> {
+    fileprivate static var containerWords: Self {
+        let limit = ShellTask.Limits.commandBytes
+        return list(of: Format<String>.text(bytes: limit), count: Limits.arguments)
+            .refined { words, place in
+                let bytes = words.reduce(0) { $0 + $1.utf8.count + 1 }
+                return place.demand(bytes <= limit, Reasons.tasks.commandTooLong(limit))
+            }
+    }
+}

@@ -1,0 +1,94 @@
+// The fields that commands and containers share.
+
+internal import Fields
+internal import Messages
+internal import Vocabulary
+
+// Each takes its property: a key path made here would not equal the one by which code names it.
+extension ProcessTask where Self: Document {
+    static func environmentField(_ path: Field<Self>.Path<[String: String]>) -> Field<Self> {
+        Field(
+            "environment",
+            path,
+            .map(
+                of: .looseText(bytes: ShellTask.Limits.variableBytes),
+                count: ShellTask.Limits.variables
+            ) { name, _ in
+                ShellTask.flaw(ofVariable: name)
+            },
+            help: "Its variables, besides those that begin with `ROTA_`.",
+            example: ["LEVEL": "3"]
+        )
+        .known(as: "env")
+    }
+
+    static func inputField(_ path: Field<Self>.Path<String?>) -> Field<Self> {
+        Field(
+            "input",
+            path,
+            .text(bytes: Limits.inputBytes),
+            help: "What it reads on standard input.",
+            example: "yes"
+        )
+        .known(as: "stdin")
+    }
+
+    static func userField(_ path: Field<Self>.Path<String?>) -> Field<Self> {
+        Field(
+            "user",
+            path,
+            .text(bytes: Limits.userBytes).only(
+                "the name of a user, such as backup",
+                where: ShellTask.isUser
+            ),
+            help: "As whom it runs, if the host's rule allows that user.",
+            example: "backup"
+        )
+        .known(as: "run_as", "username")
+    }
+
+    static func limitsField(_ path: Field<Self>.Path<TaskLimits>) -> Field<Self> {
+        Field("limits", path, .document, help: "How much of its node it may take.").known(
+            as: "rlimits"
+        )
+    }
+
+    static func successField(_ path: Field<Self>.Path<[Int]>) -> Field<Self> {
+        Field(
+            "success",
+            path,
+            .successCodes,
+            help: "The exit codes that count as success. If not given: 0.",
+            example: [0, 2]
+        )
+        .known(as: "exit_codes", "success_codes")
+    }
+
+    static func skipField(_ path: Field<Self>.Path<[Int]>) -> Field<Self> {
+        Field(
+            "skip",
+            path,
+            .exitCodes,
+            help: "The exit codes by which it says that there was nothing to do.",
+            example: [3]
+        )
+    }
+}
+
+extension Format<[Int]> {
+    fileprivate static var exitCodes: Self {
+        list(of: .integer(in: Limits.exitCode), count: Limits.exitCodes)
+    }
+
+    /// `[0]` is the same as saying nothing.
+    fileprivate static var successCodes: Self {
+        exitCodes.inspected { value, place in
+            if value == [] { place.fault(Reasons.tasks.noSuccessfulExit()) }
+        }
+        .converted { codes, _ in
+            codes == [0] ? [] : codes
+        } back: {
+            $0
+        }
+    }
+}

@@ -1,0 +1,132 @@
+// Containers without podman: the order of its calls, its words, and what the host allows.
+
+import Platform
+import Testing
+import Vocabulary
+
+@testable import Runner
+
+private let digest = "sha256:" + String(repeating: "a", count: 64)
+
+private func task(_ image: String = "r.example/shop/a:1") throws -> ContainerTask {
+    ContainerTask(image: try #require(ImageName(image)))
+}
+
+@Suite struct `The life of a container` {
+    private static let good: [ContainerMachine.Event] = [
+        .begun, .answered(.failed("image not known")), .answered(.done([])),
+        .answered(.done(["id", digest])), .answered(.done([])), .answered(.done([])),
+        .answered(.done(["42"])), .confined(failure: nil), .answered(.failed("exit 125")),
+        .answered(.done(["exited", "125"])),
+    ]
+
+    private func actions(
+        _ events: some Sequence<ContainerMachine.Event>,
+        pull: ContainerTask.Pull = .missing
+    ) throws -> [ContainerMachine.Action] {
+        var task = try task()
+        task.pull = pull
+        var machine = ContainerMachine(task)
+        return events.flatMap { machine.handle($0) }
+    }
+
+    @Test func `ends with the task's own code, even one that podman uses`() throws {
+        #expect(
+            try actions(Self.good) == [
+                .call(.findImage), .note("pulling r.example/shop/a:1"), .call(.pull),
+                .call(.findImage), .recordImage("r.example/shop/a@" + digest),
+                .call(.create(imageID: "id")), .call(.prepare), .call(.findProcess), .confine(42),
+                .call(.attach), .call(.readExit), .signal(.kill), .end(.exit(.code(125))),
+                .cleanUp(isCreated: true),
+            ]
+        )
+    }
+
+    @Test(arguments: 1...6)
+    func `has no exit code if a call fails before the task`(count: Int) throws {
+        let reason =
+            count == 2
+            ? Reasons.endings.pullFailed("r.example/shop/a:1", "no")
+            : Reasons.endings.containerNotStarted("no")
+        let last = try actions(Self.good.prefix(count) + [.answered(.failed("no"))]).suffix(2)
+        #expect(last == [.end(.failed(reason.text)), .cleanUp(isCreated: count >= 4)])
+    }
+
+    @Test(arguments: 1...6)
+    func `never begins after a stop`(count: Int) throws {
+        let stop = ContainerMachine.Event.stop(.terminate, hasProgram: false)
+        let all = try actions(Self.good.prefix(count) + [stop, Self.good[count]])
+        #expect(!all.contains(.confine(42)) && all.last == .cleanUp(isCreated: count >= 4))
+    }
+
+    @Test func `has podman repaired, once`() throws {
+        let broken: [ContainerMachine.Event] = [
+            .begun, .answered(.failed("invalid internal status")),
+        ]
+        #expect(try actions(broken).last == .repair)
+        #expect(try actions(broken + broken).last == .cleanUp(isCreated: false))
+    }
+
+    @Test func `pulls as its job says`() throws {
+        #expect(try actions([.begun, Self.good[3]], pull: .always).last == .call(.pull))
+        #expect(try actions(Self.good.prefix(2), pull: .never).last == .cleanUp(isCreated: false))
+    }
+}
+
+@Suite struct `A host with containers` {
+    private func allows(_ task: ContainerTask, _ rule: String, tenant: String = "a") throws -> Bool
+    {
+        let narrowed = try HostRuleReader.read(rule, path: "host.rule").narrowed(to: tenant)
+        return (try? narrowed.permit(container: task, own: "li")) != nil
+    }
+
+    @Test(arguments: [
+        ("alpine", "docker.io/library/alpine:3", true), ("alpine:3", "alpine:4", false),
+        ("r.example/shop/", "r.example/shop/a/b", true), ("docker.io/", "li/a", true),
+        ("r.example/shop/", "r.example/shopping/a", false), ("alpine", "alpine/a", false),
+        ("alpine:3", "alpine:3@" + digest, false),
+    ])
+    func `allows the images of its rule`(pattern: String, image: String, isAllowed: Bool) throws {
+        #expect(try allows(task(image), "image " + pattern) == isAllowed)
+    }
+
+    @Test(arguments: [
+        ("/in:/a:ro", true), ("/in:/a", false), ("/out/:/a", true), ("/out/link:/a", false),
+    ])
+    func `allows exactly the mounts of its rule`(mount: String, isAllowed: Bool) throws {
+        var task = try task("alpine")
+        task.mounts = [try #require(Mount(mount))]
+        #expect(try allows(task, "image alpine\nmount /in:ro /out") == isAllowed)
+    }
+
+    @Test func `keeps a tenant's images, and its own network, from others`() throws {
+        var task = try task("alpine")
+        #expect(try allows(task, "tenant a image alpine"))
+        #expect(try !allows(task, "tenant b image alpine"))
+        task.network = .host
+        #expect(try !allows(task, "image alpine\nhost-network no"))
+    }
+
+    @Test(arguments: ["dir:/tmp", "--privileged", "A", "a b", "a/../b", "a@sha256:0", ""])
+    func `knows no image by such a name`(text: String) { #expect(ImageName(text) == nil) }
+
+    @Test func `shows no value among podman's arguments, and lets none steer podman`() throws {
+        let user = try #require(try HostUser.named("nobody"))
+        var task = try task()
+        task.environment = ["LD_PRELOAD": "sesame", "KEY": "open\nsesame"]
+        let call = try ContainerPlan(task, of: RunID("r"), as: user).command(
+            for: .create(imageID: "i")
+        )
+        #expect(!call.arguments.joined().contains("sesame"))
+        #expect(call.environment["LD_PRELOAD"] == nil && call.environment["KEY"] != nil)
+        task.environment = ["CONTAINERS_CONF": "a\nb"]
+        #expect(throws: SpawnError.self) { try ContainerPlan(task, of: RunID("r"), as: user) }
+    }
+
+    @Test func `offers a user ids that nobody has`() throws {
+        let user = try #require(try HostUser.named("nobody"))
+        #expect(SubordinateIDs.missing(for: user, in: ["nobody:1:9", "nobody:1:9"]) == nil)
+        let range = SubordinateIDs.missing(for: user, in: ["nobody:1:9", "li:90000000:9"])
+        #expect(try #require(range).lowerBound >= 90_000_009)
+    }
+}
