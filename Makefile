@@ -69,6 +69,8 @@ test-workers: packages ; ./testnet/trials/run compat && ./testnet/trials/run wor
 test-upgrade: packages ; : $${ROTA_OTHER_BUILD:?name the folder of the older programs} && ./testnet/test --filter '^ClusterTests.*/UpgradeTests.swift'
 # Container tasks under kills; then the compose file: a container is killed, and all go down and up. As root.
 test-containers: images ; ./testnet/packages uidmap catatonit slirp4netns busybox-static docker-registry && ./testnet/trials/run container_tasks && ./testnet/containers
+# Pod tasks under faults, and the Helm chart, on a real kubelet; as root, with Kubernetes 1.34 and helm on the PATH.
+test-kubernetes: images ; ./testnet/trials/run pods && ./testnet/trials/run chart
 # The packages from install to purge, and a crontab beside Debian's cron, in an emulated machine with systemd.
 test-systemd: deb ; ./testnet/systemd/test
 # The tar file in such a machine, from init to an upgrade.

@@ -188,7 +188,8 @@ let package = Package(
             "Runner",
             in: .cluster,
             on: [
-                "Documents", "HTTPClient", "LockLease", "LogSink", "Manifests", "Messages", "ODBC",
+                "Documents", "Fields", "HTTPClient", "LockLease", "LogSink", "Manifests",
+                "Messages", "ODBC",
                 "Platform", "Sealing", "Spreadsheet", "Vocabulary", "Workers",
             ]
         ),
@@ -544,7 +545,8 @@ let package = Package(
             on: [
                 "Documents", "HTTPClient", "HTTPService", "LockLease", "LogSink", "Messages",
                 "Platform", "RunnerFixtures", "Vocabulary", "Workers",
-            ]
+            ],
+            exclude: ["Recorded"]
         ),
         tests(
             of: "Membership",

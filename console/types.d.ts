@@ -1531,6 +1531,10 @@ declare namespace API {
     kill: RunKill | null;
     /** Whether its node's session is gone. */
     lost: boolean;
+    /** Its Pod, as `CLUSTER/NAMESPACE/NAME`. */
+    pod?: string;
+    /** The run that has taken its Pod over. */
+    successor?: string;
     /** Of a single run: why it may still be at work. */
     unconfirmed?: RunDoubt | null;
     /** Of a single run: the id of its trace. */

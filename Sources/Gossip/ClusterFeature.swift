@@ -63,7 +63,7 @@ package enum ClusterFeature: CaseIterable, Sendable {
     case laterPatterns
     /// Executors that a script has entered, and that need not register.
     case executorsByHand
-    /// Tasks of the kind `container`.
+    /// Tasks of the kinds `container` and `pod`.
     case containers
 
     package var since: Release {

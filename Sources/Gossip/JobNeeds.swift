@@ -45,7 +45,7 @@ extension ClusterFeature {
         case .fallbacks: job.hasFallbacks
         case .boundsAndCooldowns: job.hasBoundsOrCooldown
         case .laterPatterns: job.hasLaterPatterns
-        case .containers: job.hasContainer
+        case .containers: job.hasContainer || job.pod != nil
         case .jsonNames: job.hasJSONNames
         case .broughtFiles: !job.brought.isEmpty
         case .storedSecrets: !job.secrets.storedNames.isEmpty

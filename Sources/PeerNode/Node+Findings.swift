@@ -31,6 +31,7 @@ extension NodeParts {
                 mend: "journalctl -u rota-node"
             )
         return [session, await runnerFinding(), cgroupFinding()] + ruleFindings() + traceFindings()
+            + (await PodWarden(self).findings())
     }
 
     private func traceFindings() -> [Finding] {
@@ -79,12 +80,17 @@ extension NodeParts {
         guard packages.isEmpty else {
             return [.fail(.settings, Reasons.checks.noPodman(), mend: "apt install \(packages)")]
         }
-        let tables = ["/etc/subuid", "/etc/subgid"].map {
-            String(decoding: (try? FileStore.read($0)) ?? [], as: UTF8.self)
-        }
+        let tables = SubordinateIDs.tables
         let names = rule.containerUsers(own: settings.host.taskUser ?? HostUser.own.name)
         return names.compactMap { try? HostUser.named($0) }.compactMap { user in
-            guard user.userID != 0, let range = SubordinateIDs.missing(for: user, in: tables)
+            guard user.userID != 0 else {
+                return .warn(
+                    .settings,
+                    Reasons.checks.containersAsRoot(),
+                    mend: "task-user = rota-task"
+                )
+            }
+            guard let range = SubordinateIDs.missing(for: user, in: tables)
             else { return nil }
             let ids = "\(range.lowerBound)-\(range.upperBound)"
             return .warn(
@@ -115,6 +121,9 @@ extension NodeParts {
     private func cgroupFinding() -> Finding {
         func text(at path: String) -> String? { try? SavedText.oneLine(FileStore.read(path)) }
         let mend = Reasons.checks.useUnits()
+        if Finding.isInImage {
+            return .ok(.cgroups, "its container's limits hold for all runs together")
+        }
         guard let group = text(at: RunnerPlace.cgroupFile(in: settings.member.dataFolder)) else {
             return .warn(.cgroups, Reasons.checks.noCgroups(), mend: mend)
         }

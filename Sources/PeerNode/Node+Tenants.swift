@@ -11,11 +11,14 @@ internal import Workers
 struct HostOffer: Equatable, Sendable {
     var served = ServedTenants.all
     var runsContainers = false
+    /// The names of Kubernetes clusters, in order.
+    var clusters: [String] = []
 
     /// Writes it into a node's `tags`.
     func mark(_ tags: inout [String: String]) {
         tags[ServedTenants.tag] = served.tagValue
         tags[ContainerTask.nodeTag] = runsContainers ? "yes" : nil
+        tags[PodTask.nodeTag] = clusters.isEmpty ? nil : clusters.joined(separator: ",")
     }
 }
 
@@ -49,6 +52,10 @@ final class TenantWatch: Sendable {
         let found = HostOffer(
             served: steady.served,
             runsContainers: steady.allowsContainers && Podman.missingPackages.isEmpty
+                && steady.containerUsers(own: host.taskUser ?? HostUser.own.name).contains(
+                    where: SubordinateIDs.areReady
+                ),
+            clusters: Set(steady.podSites.keys.map(\.cluster)).sorted()
         )
         return known.withLock { exchange(&$0, with: found) } != found
     }
@@ -60,7 +67,9 @@ extension NodeParts {
         tenants.look()
         guard exchange(&told, with: tenants.offer) != tenants.offer else { return }
         log.info("tenants.served", ["tenants": tenants.served.tagValue ?? "all"])
-        if settings.ownTags(offering: told)[ServedTenants.tag] != tenants.served.tagValue {
+        var wanted = settings.ownTags(offering: told)
+        told.mark(&wanted)
+        if wanted != settings.ownTags(offering: told) {
             let fields: KeyValuePairs = [
                 "effect": "the rule holds, but other members wait for this node in vain",
                 "next": "give it fewer or shorter tags or tenants",

@@ -100,6 +100,7 @@ package struct Node: Sendable {
             { await parts.compat.watchPings() },
             { await parts.catchUpWindows() },
             { await parts.spans?.run() },
+            { await PodWarden(parts).run() },
         ]
     }
 

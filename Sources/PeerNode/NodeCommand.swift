@@ -1,6 +1,7 @@
 // The command line of `rota-node`.
 
 package import CommandTable
+internal import Gossip
 internal import HTTPClient
 internal import HostSetup
 internal import LogSink
@@ -64,6 +65,9 @@ package enum NodeCommand {
     ) throws -> NodeSettings {
         var settings = NodeSettings(shared.settings)
         settings.tags = try tags(invocation.texts("tag"))
+        if invocation.text("after-stop") == "forgotten" {
+            settings.tags[Member.transientTag] = "yes"
+        }
         settings.slots = invocation.number("slots") ?? settings.slots
         if let rate = invocation.number("catch-up-rate") { settings.scheduling.catchUpRate = rate }
         if let term = invocation.duration("session-term") {
@@ -140,7 +144,7 @@ package enum NodeCommand {
             }
             tags[String(parts[0])] = String(parts[1])
         }
-        for own in [ZoneDataWatch.tag, ServedTenants.tag, ContainerTask.nodeTag]
+        for own in [ZoneDataWatch.tag, ServedTenants.tag, ContainerTask.nodeTag, PodTask.nodeTag]
         where tags[own] != nil {
             throw MemberError("--tag \(own)= is the node's own word; use another")
         }

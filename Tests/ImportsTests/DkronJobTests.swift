@@ -18,6 +18,11 @@ import Vocabulary
         return try ImportKind.dkron.job(of: plain.setting(steps[...], to: .string(value)))
     }
 
+    @Test func `runs on one node once its tags say so`() throws {
+        let spec = DkronJob.spec(try job("owner", "li"), over: ["shell": "id", "shards": "nodes"])
+        #expect(spec["shards"] == nil)
+    }
+
     @Test func `is not shown with a user that an older release has dropped`() {
         let sent: Value = [
             "executor": "shell", "executor_config": ["command": "id", "su": "nobody"],

@@ -25,7 +25,7 @@ struct FlowBench {
         var members: [String: JobGraph.Member] = [:]
         for (name, value) in specs {
             let spec = try JobDocument.decodeSpec(
-                value.with(["shell": value["shell"] ?? "true"]),
+                value["pod"] != nil ? value : value.with(["shell": value["shell"] ?? "true"]),
                 zones: ZoneCatalog(release: "") { _ in nil }
             )
             members[name] = (

@@ -27,6 +27,12 @@ import Vocabulary
         #expect(read == ["headers": ["A": .string(text)], "labels": [.string(text)]])
     }
 
+    @Test func `are none in the spec of a Pod`() throws {
+        let text = "spec: {pod: {labels: {a: 1}, spec: {name: 1}}}"
+        let pod = try YAML.parse(Array(text.utf8), texts: .ofManifests).first?["spec"]?["pod"]
+        #expect(pod == ["labels": ["a": "1"], "spec": ["name": 1]])
+    }
+
     @Test func `are told from others by where they stand`() throws {
         let text = """
             name: 2024

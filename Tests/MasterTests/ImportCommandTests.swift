@@ -84,7 +84,8 @@ import Vocabulary
         await desk.done("job add a --shell mine")
         #expect(await desk.rota(try line()).code == .failed)
         #expect(try await desk.get("jobs/a").text(at: "spec.shell") == "mine")
-        await desk.done(try line() + " --yes")
+        await desk.done(try line("disabled: true") + " --yes --accept all")
+        #expect(try await desk.get("jobs/a").text(at: "status.paused.reason") == "disabled")
         #expect(try await desk.get("jobs/a")["spec"]?["shell"] == nil)
         try await desk.yard.end()
     }
@@ -94,7 +95,7 @@ import Vocabulary
         #expect(await desk.done(try line() + " --accept all").output.contains("(stays paused)"))
         await desk.done("job resume a")
         #expect(await desk.done(try line("disabled: true")).output.contains("stays on"))
-        #expect(try await desk.get("jobs/a").text(at: "status.pause.reason") == nil)
+        #expect(try await desk.get("jobs/a").text(at: "status.paused.reason") == nil)
         await desk.done("job pause a --for 1h")
         #expect(await desk.rota(try line(host: "b")).output.contains("ends by itself"))
         try await desk.yard.end()

@@ -272,7 +272,7 @@ import Vocabulary
         #expect(
             try refused(worker) == [
                 "later", "shell", "http", "sql", "message", "approval", "executor", "ping",
-                "container", "secrets", "mailto", "hook",
+                "container", "pod", "secrets", "mailto", "hook",
             ]
         )
     }

@@ -102,7 +102,7 @@ import Vocabulary
             ["http": ["url": "http://a.example", "expect_body": "a.*?b"]],
             ["shell": "true", "schedule": "@daily", "cooldown": "1m"],
             ["shell": "true", "schedule": "@daily", "last_day": "2040-01-01"],
-            ["container": "alpine"],
+            ["container": "alpine"], ["pod": ["spec": ["containers": [["name": "a"]]]]],
         ] as [Value]
     )
     func `waits with newer fields for the last older member`(spec: Value) async throws {

@@ -255,4 +255,12 @@ export default {
   'When the image is pulled: if the node lacks it, before each run, or never.':
     '何时拉取镜像：节点上没有时、每次运行前，或从不。',
   'How long a pull may take.': '拉取镜像的最长时间。',
+  'Runs a Pod in Kubernetes.': '在 Kubernetes 中运行一个 Pod。',
+  "The Kubernetes cluster, by its name in the nodes' host rule.": 'Kubernetes 集群，使用其在节点主机规则中的名称。',
+  'Where the Pod is created, if the host rule allows it to the tenant.': '创建 Pod 的位置，须由主机规则允许该租户使用。',
+  "The Pod's `spec`, as Kubernetes takes it.": 'Pod 的 `spec`，格式与 Kubernetes 相同。',
+  "The container whose log and end are the run's. If not given: the first.": '以哪个容器的日志和结果作为运行的日志和结果。默认为第一个。',
+  'How long the Pod may wait, as for room or for its image.': 'Pod 最多可等待多久，例如等待资源或镜像。',
+  "The Pod's labels.": 'Pod 的标签。',
+  "The Pod's annotations.": 'Pod 的注解。',
 };

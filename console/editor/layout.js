@@ -84,6 +84,22 @@ export const tasks = () => ({
       ...limits('container'),
     ],
   },
+  pod: {
+    label: t`Kubernetes Pod`,
+    main: 3,
+    fields: [
+      ['pod.cluster', t`Kubernetes cluster`],
+      ['pod.namespace', t`Namespace`],
+      ['pod.spec', t`Spec of the Pod`],
+      ['pod.container', t`Container`],
+      ['pod.start_within', t`Time to start`],
+      ['pod.environment', t`Environment`],
+      ['pod.labels', t`Labels of the Pod`],
+      ['pod.annotations', t`Annotations`],
+      ['pod.success', t`Exit codes of success`],
+      ['pod.skip', t`Nothing to do on`],
+    ],
+  },
   http: {
     label: 'HTTP',
     main: 2,

@@ -109,7 +109,7 @@ function course(run, zone) {
 }
 
 /** @param {Run} run */
-function runValues({ parameters, given, results, dropped, trace_id }) {
+function runValues({ parameters, given, results, dropped, trace_id, pod }) {
   const pairs = (/** @type {Record<string, string>} */ values = {}) =>
     Object.keys(values).length > 0 &&
     h(
@@ -124,6 +124,7 @@ function runValues({ parameters, given, results, dropped, trace_id }) {
       t`Dropped results`,
       dropped?.map(lost => h('p.held', h('code', lost.name), ' ', sentence(lost.why_coded ?? lost.why))),
     ],
+    [t`Kubernetes Pod`, pod && h('code', pod)],
     [t`Trace ID`, trace_id && h('code', trace_id)],
   ]);
 }
@@ -166,7 +167,7 @@ const runHeading = (run, usual, isOfDeleted) =>
 
 const taskFields = () =>
   allFields().filter(([name]) =>
-    /^(timeout|kill_grace|retries|keep\.log|shell\.(command|argv|script|limits)|container($|\.(image|argv|limits))|approval|(worker|executor)\.(app|handler)|message\.channel|http\.url|sql\.statement)/.test(
+    /^(timeout|kill_grace|retries|keep\.log|shell\.(command|argv|script|limits)|container($|\.(image|argv|limits))|pod\.(cluster|namespace)|approval|(worker|executor)\.(app|handler)|message\.channel|http\.url|sql\.statement)/.test(
       name,
     ),
   );

@@ -2,7 +2,6 @@
 
 internal import API
 internal import Crontab
-internal import Fields
 internal import Manifests
 internal import Vocabulary
 
@@ -97,13 +96,6 @@ enum CrontabSending {
         }
     }
 
-    /// With UTC written out, or the tenant's zone would take its place.
-    private static func zoned(_ manifest: Value) -> Value {
-        let name = JobSpec.name(of: \.timeZone)
-        guard let spec = manifest["spec"] else { return manifest }
-        return manifest.with(["spec": spec.with([name: spec[name] ?? "UTC"])])
-    }
-
     private static func batches(of manifests: [Value]) -> [Batch] {
         var batches: [Batch] = []
         var bytes = 0
@@ -114,7 +106,7 @@ enum CrontabSending {
                 batches.append(Batch(start: index))
                 bytes = 0
             }
-            batches[batches.count - 1].items.append(zoned(manifest))
+            batches[batches.count - 1].items.append(manifest)
             bytes += size
         }
         return batches

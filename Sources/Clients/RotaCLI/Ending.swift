@@ -19,7 +19,8 @@ enum Ending {
         let id = given.run
         guard !WaitingStarts.isID(id) else { return try await cancel(start: id, session) }
         guard !given.flag("graph") else { return try await killChain(of: id, session) }
-        let run = try await session.api.get(Endpoints.run(RunID(id)))
+        var run = try await session.api.get(Endpoints.run(RunID(id)))
+        while let next = run.successor { run = try await session.api.get(Endpoints.run(next)) }
         guard isOpen(run.content) else {
             if EndInDoubt(run.content) == nil {
                 session.note("run \(id) has ended already: \(run.state.text.plain)")
@@ -43,7 +44,10 @@ enum Ending {
             return .done
         }
         let deadline = Deadline(given.duration(Running.timeout), session.world.clock)
-        let ended = try await Running.end(of: RunID(id), deadline, session)
+        var ended = try await Running.end(of: RunID(id), deadline, session)
+        while let next = ended.successor {
+            ended = try await Running.end(of: next, deadline, session)
+        }
         if let doubt = EndInDoubt(ended.content) {
             print(ended, session)
             throw doubt.failure()

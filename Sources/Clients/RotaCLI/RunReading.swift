@@ -187,6 +187,7 @@ enum RunReading {
             lines.append(("parts", parts.words + (other ?? "")))
         }
         lines += [("fence", "\(run.fence)"), ("revision", run.revision.description)]
+        if let pod = run.pod { lines.append(("pod", pod)) }
         if let trace = run.traceID { lines.append(("trace id", trace)) }
         if let kill = run.kill { lines.append(("kill", "ordered by \(kill.author)")) }
         if let doubt = EndInDoubt(run) {

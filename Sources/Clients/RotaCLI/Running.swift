@@ -242,7 +242,7 @@ enum Running {
         _ deadline: Deadline,
         _ session: Session
     ) async throws(Failure) -> RunID? {
-        guard !run.wentWell else { return nil }
+        guard !run.wentWell, run.successor == nil else { return run.successor }
         let number = run.attempt
         let search = AttemptSearch(job: run.job, instant: run.instant, attempt: number + 1)
         var asking = PatientAsking(session, deadline)

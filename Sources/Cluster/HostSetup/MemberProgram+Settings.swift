@@ -38,6 +38,12 @@ extension MemberProgram {
             "child: the node starts its runner; service: systemd does (child)",
             from: .choices(["child", "service"])
         ),
+        .text(
+            "after-stop",
+            "HOW",
+            "Whether it stays in the list of members once it is stopped (listed)",
+            from: .choices(["listed", "forgotten"])
+        ),
         .text("log-store", "URL", "Where output is kept (a file in --data)"),
         .text(
             "log-store-file",

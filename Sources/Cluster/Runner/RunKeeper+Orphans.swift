@@ -69,6 +69,11 @@ extension RunKeeper {
     private func conclude(_ entry: RunJournal.Entry, hasSurvivors: Bool) {
         // A note without an order was cut short: nothing was started by it.
         guard let order = entry.order else { return journal.forget(entry.run) }
+        guard order.spec.pod == nil else {
+            let reason = "\(RunMachine.runnerEndedWords); \(Reasons.endings.podUnwatched())"
+            conclude(RunReport(order.grant, .returned, nil, reason), of: order)
+            return endLog(leftOpenBy: order, saying: reason)
+        }
         let isOfThisBoot = journal.isOfThisBoot(entry)
         if case .worker(let task) = order.spec.task {
             let death = isOfThisBoot ? SystemClock.monotonic : MonotonicInstant(sinceBoot: .zero)
@@ -91,7 +96,7 @@ extension RunKeeper {
         case .worker, .executor: .handlerSilent
         case .sql: .serverSilent
         case .http(let request): request.isAsynchronous ? .serverSilent : nil
-        case .shell, .container, .approval, .message, .ping: nil
+        case .shell, .container, .pod, .approval, .message, .ping: nil
         }
     }
 

@@ -27,11 +27,8 @@ extension RunKeeper {
                 receive: receive
             )
         case .container(let task):
-            let filled = try TaskVariables.giving(values, to: task, of: order.spec)
-            let plan = try tenantHost.plan(for: filled, of: order, secrets: secrets)
-            // Podman refuses all work while a process that it remembers is a zombie.
-            reapStrays(in: snapshotOfThisTurn())
-            return try ContainerRun(plan, by: containers, receive: receive)
+            return try start(task, of: order, at: tenantHost, values, secrets)
+        case .pod(let task): return try start(task, of: order, at: tenantHost, values)
         case .http(let task):
             return HTTPRun(
                 task,
@@ -68,6 +65,45 @@ extension RunKeeper {
             let request = try SQLRequest(task, for: order, values: values, rule: tenantHost.rule)
             return try SQLRun(request, at: tenantHost, children: sqlChildren, receive: receive)
         }
+    }
+
+    private func start(
+        _ task: ContainerTask,
+        of order: RunOrder,
+        at host: TenantHost,
+        _ values: [String: String],
+        _ secrets: [String: String]
+    ) throws(SpawnError) -> ContainerRun {
+        let filled = try TaskVariables.giving(values, to: task, of: order.spec)
+        let plan = try host.plan(for: filled, of: order, secrets: secrets)
+        // Podman refuses all work while a process that it remembers is a zombie.
+        reapStrays(in: snapshotOfThisTurn())
+        return try ContainerRun(plan, by: containers, receive: receiver(for: order.grant.run))
+    }
+
+    private func start(
+        _ task: PodTask,
+        of order: RunOrder,
+        at host: TenantHost,
+        _ values: [String: String]
+    ) throws(SpawnError) -> PodRun {
+        let cluster = try SpawnError.forbidding { () throws(HostRefusal) in
+            try host.rule.permit(task.site)
+        }
+        return PodRun(
+            PodPlan(try TaskVariables.filling(task, of: order.spec, with: values), for: order),
+            at: PodAPI(cluster, namespace: task.site.namespace, through: http),
+            on: loop,
+            mayStart: { [weak self] in await self?.letPodStart(order) ?? false },
+            receive: receiver(for: order.grant.run)
+        )
+    }
+
+    /// Whether the Pod of `order` may start now; if so, its run is never again reported as unbegun.
+    private func letPodStart(_ order: RunOrder) -> Bool {
+        guard isTrusted(order), runs[order.grant.run] != nil else { return false }
+        runs[order.grant.run]?.machine.isGateOpened = true
+        return true
     }
 
     /// Where the end of asynchronous work can be told, if the node has told its own address.

@@ -168,13 +168,16 @@ package actor RunKeeper {
     private func begin(_ order: RunOrder) {
         let run = order.grant.run
         guard runs[run] == nil, finished[run] == nil, unrecorded[run] == nil else { return }
-        runs[run] = Active(order: order, machine: RunMachine(RunMachine.Rules(order.spec)))
+        var rules = RunMachine.Rules(order.spec)
+        rules.isAdopted = order.adoptedPod != nil
+        runs[run] = Active(order: order, machine: RunMachine(rules))
         logs[run] = RunLog(job: order.grant.key.job, keep: order.spec.keep)
         logs[run]?.isHeldBack = order.grant.cause.timer != nil
         if isStopping {
             handle(.shutdown(patience: .zero), for: run)
         } else if let kill = earlyKills[run] {
-            handle(.kill(author: kill.author, grace: kill.grace), for: run)
+            if rules.isAdopted { handle(.granted, for: run) }
+            self.kill(kill)
         } else {
             handle(.granted, for: run)
         }
@@ -183,6 +186,7 @@ package actor RunKeeper {
     /// Ends a run; one that is not here yet will not be started, one that is over is left alone.
     package func kill(_ order: KillOrder) {
         if runs[order.run] != nil {
+            if let grace = order.grace { (runs[order.run]?.task as? PodRun)?.set(grace: grace) }
             handle(.kill(author: order.author, grace: order.grace), for: order.run)
         } else if finished[order.run] == nil {
             earlyKills[order.run] = order
@@ -372,7 +376,7 @@ package actor RunKeeper {
         case .output(let stream, let bytes): collect(bytes, from: stream, of: run)
         case .result(let name, let value):
             logs[run]?.record(result: name, value)
-            note("\(name) \(value)", in: run)
+            if !value.isEmpty { note("\(name) \(value)", in: run) }
         case .outputClosed: handle(.outputClosed, for: run)
         case .ended(let ending): handle(.ended(ending), for: run)
         }

@@ -122,10 +122,10 @@ struct RunLog {
         collector.note(covered(text), at: wall)
     }
 
-    /// Sets a result that the task cannot change.
+    /// Sets a result that the task cannot change; an empty one is none.
     mutating func record(result name: String, _ value: String) {
         progress.reserve(name)
-        facts.results[name] = value
+        facts.results[name] = value.isEmpty ? nil : value
         hasNews = true
     }
 

@@ -37,22 +37,35 @@ extension RunMachine {
         package var isRemote = false
         /// Whether it is a container, whose removal is waited for after its end.
         package var isContainer = false
+        /// Whether the task goes on when this node leaves, for another one to watch.
+        package var outlivesNode = false
+        /// Whether it is at work already, since an earlier run has started it.
+        package var isAdopted = false
 
         package init() {}
 
         package init(_ spec: JobSpec) {
             timeout = spec.timeout
             grace = spec.killGrace
-            if let task = spec.task.process {
+            limits = spec.task.process?.limits ?? limits
+            if let task = spec.task.program {
                 successCodes = task.successCodes.map { Int32($0) }
                 skips = task.skipCodes.map { .code(Int32($0)) }
-                limits = task.limits
             }
             switch spec.task {
             case .http(let task):
                 expectedStatus = task.expectedStatus
                 skips = task.skipStatuses.map { .httpStatus($0) }
             case .shell(let task): leftovers = task.leftovers
+            case .pod(let task):
+                // Kubernetes keeps the timeout, whoever watches.
+                timeout = nil
+                // It also sends KILL; only after that is there a reason for doubt.
+                grace = (task.grace ?? grace) + .seconds(5)
+                isContainer = true
+                outlivesNode = true
+                killPatience = RunMachine.ever
+                poll = .seconds(1)
             case .container:
                 isContainer = true
                 // By then the calls of podman that a stop waits for have been given up.
@@ -85,6 +98,12 @@ extension RunMachine {
         case cancelled(String)
         /// A request or statement was given up, and its server may go on with the work.
         case abandoned(String)
+        /// Whoever ran the task has ended it at this time limit.
+        case overdue(ExitStatus?, Duration)
+        /// Its Pod is gone without an exit code.
+        case vanished
+        /// This node cannot reach it; another may.
+        case unreachable(String)
     }
 
     /// What happened to the run.

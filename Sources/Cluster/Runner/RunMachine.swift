@@ -52,6 +52,8 @@ package struct RunMachine: Equatable, Sendable {
     private var shutdownAt: MonotonicInstant?
     private var nextPoll: MonotonicInstant?
     private var ending: Ending?
+    /// Whether its Pod may have been let start.
+    package var isGateOpened = false
     private var isTreeGone = false
     private var isOutputClosed = false
     private var ignoredTerm = false
@@ -75,6 +77,7 @@ package struct RunMachine: Equatable, Sendable {
 
     package mutating func handle(_ event: Event, at now: MonotonicInstant) -> [Action] {
         guard phase != .finished else { return [] }
+        if let actions = leave(at: event) { return actions }
         switch event {
         case .granted:
             guard phase == .idle else { return [] }
@@ -115,6 +118,28 @@ package struct RunMachine: Equatable, Sendable {
         }
     }
 
+    /// Lets go of a task that outlives this node, if `event` would end another.
+    private mutating func leave(at event: Event) -> [Action]? {
+        guard rules.outlivesNode else { return nil }
+        let cause: String
+        switch event {
+        case .sessionLost: cause = words(for: .sessionLost)
+        case .shutdown: cause = words(for: .shutdown)
+        case .kill(KillOrder.mover, _): cause = "its node is drained, or may watch it no longer"
+        case .ended(.unreachable(let why)): cause = why
+        case .startFailed(let why) where rules.isAdopted: cause = why
+        case .granted, .started, .inherited, .startFailed, .ended, .outputClosed, .treeGone,
+            .treeAlive, .leftovers, .kill, .deadlineReached:
+            return nil
+        }
+        phase = .finished
+        let reason =
+            rules.isAdopted || isGateOpened
+            ? "\(cause); \(Reasons.endings.podUnwatched())"
+            : "\(Reasons.endings.podNotBegun()); \(cause)"
+        return [.note(reason), .finish(.returned, nil, reason: reason)]
+    }
+
     private mutating func started(at now: MonotonicInstant) -> [Action] {
         guard phase == .starting else { return [] }
         phase = .running
@@ -125,7 +150,7 @@ package struct RunMachine: Equatable, Sendable {
 
     private mutating func ended(_ ending: Ending, at now: MonotonicInstant) -> [Action] {
         guard self.ending == nil else { return [] }
-        if rules.isRemote, phase != .idle {
+        if rules.isRemote || rules.outlivesNode, phase != .idle {
             self.ending = ending
             return finish()
         }
@@ -243,6 +268,13 @@ package struct RunMachine: Equatable, Sendable {
         case .lingering, .flushing:
             let note = "the output is still held open by a process outside the run; not read on"
             return [.closeOutput, .note(note)] + finish()
+        case .terminating where rules.outlivesNode:
+            return [
+                .note(
+                    "the kill is not proven yet; the run stays open until Kubernetes tells its end"
+                )
+            ]
+                + kill(at: now)
         case .terminating where rules.isRemote:
             return [.note("its handler ignores the cancellation; the run stays open")]
                 + kill(at: now)
@@ -307,8 +339,8 @@ extension RunMachine {
     private var status: ExitStatus? {
         switch ending {
         case .exit(let status), .limited(let status, _): status
-        case .judged(let status, failure: _): status
-        case .failed, .noRows, .told, .cancelled, .abandoned, nil: nil
+        case .judged(let status, failure: _), .overdue(let status, _): status
+        case .failed, .noRows, .told, .cancelled, .abandoned, .vanished, .unreachable, nil: nil
         }
     }
 
@@ -316,8 +348,8 @@ extension RunMachine {
     private var doubtNote: String? {
         switch ending {
         case .told(let state, _): state == .lost ? UnconfirmedEnd.handlerNote : nil
-        case .abandoned: UnconfirmedEnd.serverNote
-        case .exit, .limited, .failed, .judged, .noRows, .cancelled, nil: nil
+        case .abandoned, .vanished, .unreachable: UnconfirmedEnd.serverNote
+        case .exit, .limited, .failed, .judged, .noRows, .cancelled, .overdue, nil: nil
         }
     }
 
@@ -326,7 +358,8 @@ extension RunMachine {
         switch ending {
         case .cancelled, .judged: true
         case .told(let state, _): state != .lost
-        case .exit, .limited, .failed, .noRows, .abandoned, nil: false
+        case .exit, .limited, .failed, .noRows, .abandoned, .overdue, .vanished, .unreachable, nil:
+            false
         }
     }
 
@@ -356,7 +389,9 @@ extension RunMachine {
         case .noRows: (.skipped, Reasons.endings.noRows().text)
         case .exit(let status): verdict(for: status)
         case .told(let state, let why): (state, why)
-        case .cancelled(let why): (.lost, why)
+        case .overdue(_, let limit): (.timedOut, words(for: .timeout(limit)))
+        case .vanished: (.lost, Reasons.endings.podGone().text)
+        case .cancelled(let why), .unreachable(let why): (.lost, why)
         case .limited(_, let why): (.failed, why)
         case .failed(let why), .abandoned(let why): (.failed, why)
         case .judged(_, failure: let why): (why == nil ? .succeeded : .failed, why ?? "")

@@ -76,3 +76,13 @@ package struct RunReport: Equatable, Sendable {
         )
     }
 }
+
+extension RunOrder {
+    /// The name of the Pod that an earlier run has created for this one.
+    package var adoptedPod: String? { spec.pod == nil ? nil : grant.inputs[PodTie.input] }
+}
+
+extension KillOrder {
+    /// In the place of a person's name, where a node only lets go of a Pod.
+    package static let mover = "node: handover"
+}

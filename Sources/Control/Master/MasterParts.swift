@@ -64,7 +64,7 @@ struct MasterParts: Sendable {
     func listedMembers() async -> [Member] {
         var listed: [Member] = []
         for member in gossip.members where await !replica.hasRemoved(member) {
-            listed.append(member)
+            if !member.isForgotten { listed.append(member) }
         }
         return listed.sorted { $0.name < $1.name }
     }

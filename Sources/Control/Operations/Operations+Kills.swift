@@ -22,8 +22,20 @@ extension Operations {
         grace: Duration? = nil,
         as caller: Caller
     ) async throws(Problem) -> RunRecord {
-        try await kill(id, grace: grace, cancellingTimer: true, as: caller)
+        var run = try await kill(id, grace: grace, cancellingTimer: true, as: caller)
+        while let successor = run.values.pod?.successor {
+            run = try await kill(successor, grace: grace, cancellingTimer: true, as: caller)
+        }
+        guard run.isUnwatched, let order = run.kill,
+            order.requestedAt.duration(to: clock.now) >= Self.podPatience
+        else { return run }
+        let reason = Reasons.endings.podGone().text + "; " + UnconfirmedEnd.serverNote
+        _ = try await steer(.decide(run.key.job, run.id, .lost, reason: reason), of: run.name.name)
+        return try await self.run(run.id, of: caller)
     }
+
+    /// A second kill after so long gives up a Pod that no node watches.
+    private static let podPatience = Duration.seconds(30)
 
     /// `cancellingTimer`: Whether the timer that the run belongs to is given up with it.
     func kill(

@@ -71,7 +71,8 @@ extension Operations {
                 NodeDocument.isDraining(drain.body)
             else { continue }
             let isOverdue = NodeDocument.deadline(drain.body).map { $0 <= clock.now } ?? false
-            for run in runs where run.kill == nil {
+            // A node hands its Pods on by itself.
+            for run in runs where run.kill == nil && !run.outlivesNode {
                 var caller = Caller(name: drain.author, tenant: run.name.tenant, role: .operator)
                 caller.source = AuditSource(name: drain.author, via: "drain of \(node)")
                 if case .approval? = await editor.replica.spec(of: run.key.job)?.task {

@@ -42,6 +42,7 @@ package final class WaitReasons: Catalogue {
         "awaits-worker",
         "for a worker of {app}; none is there, or all are drained"
     )
+    package let awaitsKubernetes = Sentence<String>("awaits-kubernetes", "for Kubernetes: {why}")
     package let awaitsCooldown = Sentence<Instant>(
         "awaits-cooldown",
         "for its cooldown to end, at {end}"

@@ -83,6 +83,8 @@ package struct WhyFacts: Sendable {
     /// Of a job that follows others: its first job, and whether that has begun this instant.
     package var first: (name: String, hasBegun: Bool)?
     package var step: FlowStep?
+    /// What the Pod of its open run waits for.
+    package var podWait: Reason?
     /// How full its pool is.
     package var pool: Reason?
     /// What keeps all nodes from a start of it that is due.

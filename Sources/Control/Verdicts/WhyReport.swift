@@ -275,6 +275,7 @@ package struct WhyReport: Equatable, Sendable {
     private mutating func ran(_ facts: WhyFacts) {
         for run in facts.runs { say(.attempt, Self.attempt(run, facts)) }
         guard let first = facts.runs.first, let last = facts.runs.last else { return }
+        if let wait = facts.podWait { say(.waiting, wait) }
         if let wait = last.approvalWait(facts.job.spec) { say(.approval, wait) }
         let delay = facts.at.duration(to: first.claimedAt)
         switch first.cause {
@@ -292,7 +293,8 @@ package struct WhyReport: Equatable, Sendable {
     }
 
     private static func isLost(_ run: RunRecord, _ facts: WhyFacts) -> Bool {
-        run.state == .lost || run.state.isOpen && !facts.living.contains(run.session)
+        run.state == .lost
+            || run.state.isOpen && !run.outlivesNode && !facts.living.contains(run.session)
     }
 
     private static func attempt(_ run: RunRecord, _ facts: WhyFacts) -> Reason {

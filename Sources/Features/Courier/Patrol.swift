@@ -271,6 +271,10 @@ extension AlertMachine {
         func incident(_ kind: Incident.Kind, _ reason: Reason) -> Incident {
             Incident(run.topic(kind), since: run.claimedAt, reason: reason.text, run: run, job: job)
         }
+        // A takeover takes seconds, also at an upgrade.
+        if run.isUnwatched, (run.values.pod?.leftAt ?? now).duration(to: now) >= .seconds(60) {
+            raise(incident(.lost, Reasons.endings.podUnwatched()), at: now)
+        }
         var length = Reasons.incidents.stillRunning(run.node)
         if case .approval = job.task {
             raise(incident(.approval, Reasons.incidents.approvalWanted(run.id)), at: now)

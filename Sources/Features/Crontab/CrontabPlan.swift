@@ -187,7 +187,8 @@ private struct CrontabSpecWriter {
         spec["schedule"] = .string(entry.schedule)
         spec["shell"] = .object(task)
         spec["labels"] = [.string(wishes.label)]
-        spec[JobSpec.name(of: \.timeZone)] = (settings.zone ?? wishes.zone).map { .string($0) }
+        // Even UTC is written out, or the tenant's zone would take its place.
+        spec[JobSpec.name(of: \.timeZone)] = .string(settings.zone ?? wishes.zone ?? "UTC")
         spec["owner"] = settings.mailTo.map { .string($0) }
         if !settings.mailboxes.isEmpty { spec["mailto"] = .of(settings.mailboxes) }
         spec["jitter"] = settings.jitter.map { .string(DurationText.format($0)) }

@@ -46,6 +46,8 @@ extension DkronJob {
             sent.spec.texts("labels") + present.texts("labels").filter { !$0.contains("=") }
         fields["labels"] = .of(labels)
         for name in specFields where shown[name] == sent.spec[name] { fields[name] = present[name] }
+        // Tags say both.
+        if shown["where"] != sent.spec["where"] { fields["shards"] = sent.spec["shards"] }
         return .object(fields)
     }
 

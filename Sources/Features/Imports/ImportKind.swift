@@ -9,6 +9,12 @@ package enum ImportKind: String, CaseIterable, Sendable {
     case systemd, kubernetes, dkron, cronicle
     case xxlJob = "xxl-job"
 
+    /// The kind of task that a CronJob of Kubernetes becomes.
+    package enum CronJobForm: Equatable, Sendable {
+        case command, container
+        case pod(cluster: String)
+    }
+
     /// What the person who imports has said.
     package struct Wishes: Sendable {
         /// Stands before every name.
@@ -21,6 +27,7 @@ package enum ImportKind: String, CaseIterable, Sendable {
         package var apps: [String: String] = [:]
         /// The differences for which no job is paused.
         package var accepted: Set<Difference> = []
+        package var form = CronJobForm.command
 
         package init() {}
     }
@@ -73,7 +80,8 @@ package enum ImportKind: String, CaseIterable, Sendable {
         let text = given ?? ""
         switch self {
         case .systemd: return UnitSearch(given, at: path, among: files).plan()
-        case .kubernetes: return KubernetesCronJob.plan(of: try Self.rows(in: text))
+        case .kubernetes:
+            return KubernetesCronJob.plan(of: try Self.rows(in: text), as: wishes.form)
         case .dkron: return Plan(jobs: try Self.rows(in: text).map(DkronJob.translate(forImport:)))
         case .cronicle:
             let jobs = CronicleEvent.translate(

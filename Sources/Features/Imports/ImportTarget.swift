@@ -24,8 +24,9 @@ package struct ImportTarget {
     package func meet(_ job: inout ImportedJob, of kind: ImportKind, overwrites: Bool) {
         guard job.refusal == nil else { return }
         let present = jobs[job.name]
-        job.isPresentPaused = present.map { $0.pause != nil }
-        if let present, !present.spec.texts("labels").contains(kind.label), !overwrites {
+        let isOwn = present?.spec.texts("labels").contains(kind.label) == true
+        if isOwn || present?.pause != nil { job.isPresentPaused = present?.pause != nil }
+        if present != nil, !isOwn, !overwrites {
             job.fields["name"] = .refused("another job has it; add --prefix, or --yes to overwrite")
         }
         if let id = job.spec["executor"]?.count("id"), let other = namesByExecutorID[id],

@@ -2,18 +2,18 @@
 
 internal import Vocabulary
 
-/// The container's command becomes a task on a node, without its image, and so is paused.
+/// Translates a CronJob into a Pod, a container, or a command without its image.
 ///
 /// - SeeAlso: Kubernetes API reference, batch/v1 CronJob.
 enum KubernetesCronJob {
-    private static let job = "spec.jobTemplate.spec."
-    private static let pod = job + "template.spec."
-    private static let container = pod + "containers.0."
+    static let job = "spec.jobTemplate.spec."
+    static let pod = job + "template.spec."
+    static let container = pod + "containers.0."
 
     private static let byteLimit = 1 << 20
 
     /// Objects of other kinds are passed over, unless a CronJob is inside them.
-    static func plan(of objects: [Value]) -> ImportKind.Plan {
+    static func plan(of objects: [Value], as form: ImportKind.CronJobForm) -> ImportKind.Plan {
         func hasCronJob(_ value: Value) -> Bool {
             value["spec"]?["jobTemplate"] != nil
                 || (value.array ?? Array((value.object ?? [:]).values)).contains(where: hasCronJob)
@@ -21,7 +21,7 @@ enum KubernetesCronJob {
         var plan = ImportKind.Plan()
         for object in objects {
             if object["kind"] == "CronJob" || hasCronJob(object) {
-                plan.jobs.append(translate(object))
+                plan.jobs.append(translate(object, as: form))
             } else if object["kind"] != nil {
                 plan.passedOver.append(
                     object.text("kind") + "/" + (object.text(at: "metadata.name") ?? "")
@@ -31,7 +31,10 @@ enum KubernetesCronJob {
         return plan
     }
 
-    static func translate(_ source: Value) -> ImportedJob {
+    static func translate(
+        _ source: Value,
+        as form: ImportKind.CronJobForm = .command
+    ) -> ImportedJob {
         let space = source.text(at: "metadata.namespace") ?? "default"
         let title =
             (space == "default" ? "" : space + "/") + (source.text(at: "metadata.name") ?? "")
@@ -78,7 +81,7 @@ enum KubernetesCronJob {
             "Rota keeps more runs; keep.runs says how many"
         )
         readJob(&it)
-        readContainer(&it)
+        readTask(&it, as: form)
         return it.finished()
     }
 
@@ -104,12 +107,17 @@ enum KubernetesCronJob {
             it.change(job + "parallelism", .limits, "one part for each completion starts at once")
         }
         it.credit(pod + "restartPolicy", to: "retries.limit")
+    }
+
+    private static func readTask(_ it: inout Translation, as form: ImportKind.CronJobForm) {
+        if case .pod(let cluster) = form { return readTemplate(&it, for: cluster) }
         it.take(seconds: pod + "terminationGracePeriodSeconds", as: SpecPath.killGrace)
         it.take(pod + "nodeSelector", as: "where.tags")
         readPod(&it)
         for path in [pod + "initContainers", pod + "containers.1"] where it[path] != nil {
-            it.refuse(path, "a job has one task; make a job of each container, with after")
+            it.refuse(path, "a job has one task; add --cluster NAME to keep the whole Pod")
         }
+        readContainer(&it, keepingImage: form == .container)
     }
 
     private static func readPod(_ it: inout Translation) {
@@ -145,13 +153,18 @@ enum KubernetesCronJob {
         )
     }
 
-    private static func readContainer(_ it: inout Translation) {
+    private static func readContainer(_ it: inout Translation, keepingImage: Bool) {
         it.leave([container + "name"], "the job's name is enough")
         it.leave([container + "imagePullPolicy", pod + "imagePullSecrets"], "no image is pulled")
-        it.take(container + "workingDir", as: "shell.directory")
+        let task = keepingImage ? "container" : "shell"
+        it.take(container + "workingDir", as: task + ".directory")
         var expansion = KubernetesExpansion()
-        let (environment, missing) = readVariables(&it, &expansion)
-        readCommand(&it, environment, &expansion)
+        let (environment, missing) = readVariables(&it, &expansion, into: task + ".environment")
+        if keepingImage {
+            readImage(&it, environment, &expansion)
+        } else {
+            readCommand(&it, environment, &expansion)
+        }
         if let reason = expansion.refusal { it.refuse(container + "env", reason) }
         let command = ["command", "args"].map { container + $0 }
         for path in command {
@@ -161,6 +174,7 @@ enum KubernetesCronJob {
             it.refuse(path, "write a list of texts, with numbers in quotes")
         }
         it.refuse(command + [container + "workingDir"], naming: missing)
+        guard !keepingImage else { return }
         let unset = Set(command.flatMap(it.texts).flatMap { VariableUses(in: $0).inherited })
             .subtracting(missing.kept).subtracting(missing.names)
         it.change(
@@ -174,9 +188,10 @@ enum KubernetesCronJob {
     /// Takes the variables that have a value; of two with one name the later counts.
     private static func readVariables(
         _ it: inout Translation,
-        _ expansion: inout KubernetesExpansion
+        _ expansion: inout KubernetesExpansion,
+        into target: String
     ) -> (environment: [String: String], missing: MissingVariables) {
-        it.lose([container + "envFrom"], .image, "put these into secrets or shell.environment")
+        it.lose([container + "envFrom"], .image, "put these into secrets or " + target)
         var missing = MissingVariables()
         missing.unlisted = (it[container + "envFrom"]?.array ?? []).map {
             ($0.text("prefix"), "envFrom")
@@ -195,7 +210,7 @@ enum KubernetesCronJob {
                 continue
             }
             let text = expansion.text(of: entry["value"], by: environment)
-            it.credit(path, to: "shell.environment")
+            it.credit(path, to: target)
             if let value = it[path + ".value"], value.scalar == nil {
                 it.refuse(path, "write its value in quotes")
             }
@@ -212,7 +227,7 @@ enum KubernetesCronJob {
             if let reason = missing.refusal(of: [text]) { it.refuse(path, reason) }
         }
         if !environment.isEmpty {
-            it.set("shell.environment", .object(environment.mapValues(Value.string)))
+            it.set(target, .object(environment.mapValues(Value.string)))
         }
         return (environment, missing)
     }

@@ -16,6 +16,8 @@ package enum FlowOrder: Equatable, Sendable {
     case mark(Mark)
     /// Takes back those of these starts of one job's backfill that have not begun.
     case takeBack([RunKey])
+    /// A node's order: closes a run whose Pod nobody watches, and opens `as` for the same Pod.
+    case adopt(UID, RunID, as: RunID, by: NodeName, SessionID)
     /// Changes nothing; is refused if the chain of this first job is busy.
     case askTurn(UID)
     /// Changes nothing; answers what the order would come to.

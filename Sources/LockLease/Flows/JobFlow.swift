@@ -28,6 +28,8 @@ package struct JobFlow: Equatable, Sendable {
     var plannedPauses: [Pause] = []
     var isSerial = false
     var cooldown: Duration?
+    /// Where its runs are Pods.
+    var site: PodSite?
 
     init() {}
 
@@ -49,6 +51,7 @@ package struct JobFlow: Equatable, Sendable {
         plannedPauses = job.plannedPauses.map { Pause(reason: "", since: $0.since, until: $0.end) }
         isSerial = flow.isSerial
         cooldown = flow.cooldown
+        site = job.spec.pod?.site
     }
 
     var isFollower: Bool { !needs.isEmpty && within == nil }
@@ -83,7 +86,8 @@ extension JobFlow {
             for instant in [pause.since, pause.end] { writer.put(instant) }
         }
         writer.put(isSerial)
-        if let cooldown { writer.put(cooldown) }
+        if cooldown != nil || site != nil { writer.put(cooldown ?? .zero) }
+        if let site { writer.put(site.description) }
         return writer.bytes
     }
 
@@ -111,6 +115,8 @@ extension JobFlow {
         }
         isSerial = try reader.flag()
         cooldown = reader.isAtEnd ? nil : try reader.duration()
+        if cooldown == .zero { cooldown = nil }
+        site = reader.isAtEnd ? nil : PodSite(try reader.text())
     }
 }
 

@@ -144,7 +144,7 @@ extension StoreModel {
             fence: fence,
             revision: job.revision,
             node: NodeName(""),
-            session: SessionID(0),
+            session: .nobody,
             state: .open,
             claimedAt: now
         )

@@ -21,6 +21,10 @@ extension StoreModel {
                 at: now
             )
             outcome.jobs = [job.name.name]
+        case .adopt(let job, let run, let successor, let node, let session):
+            guard has(.work(job)), let former = runs[run], former.record.isUnwatched else { break }
+            adopt(former, as: successor, by: node, session, at: now)
+            outcome.jobs = [former.record.name.name]
         case .rerun(let order): outcome = rerun(order, at: now)
         case .mark(let order): outcome = mark(order, at: now)
         case .takeBack(let starts): outcome = takeBack(starts, at: now)

@@ -186,6 +186,9 @@ extension StoreModel {
             claimedAt: claim.now.advanced(by: .zero - length)
         )
         if let step { record.values = step.values(for: key) }
+        record.values.pod = job.gate.flow?.site.map {
+            PodTie(site: $0, job: job.name.name, run: id)
+        }
         runs[id] = StoredRun(record: record, lineage: lineage)
         openRuns.insert(id)
         tell(.claimed(record), at: claim.now)

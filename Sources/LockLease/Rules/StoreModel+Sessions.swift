@@ -190,6 +190,7 @@ extension StoreModel {
         var run = run
         let key = run.record.key
         facts?.subject = key.job
+        if leavePod(of: run, ending, at: now) { return (nil, false) }
         jobs[key.job]?.cursor.open -= 1
         if let job = jobs[key.job]?.cursor, !job.isDeleted, !ending.isFinal,
             let next = run.lineage.next(
@@ -233,7 +234,7 @@ extension StoreModel {
         return (run.retry, hasPending(key.job))
     }
 
-    private mutating func record(_ ending: RunEnding, of run: StoredRun, _ now: Instant) {
+    mutating func record(_ ending: RunEnding, of run: StoredRun, _ now: Instant) {
         var run = run
         run.record.state = ending.state
         run.record.exit = ending.exit

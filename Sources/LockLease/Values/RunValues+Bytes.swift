@@ -3,6 +3,8 @@
 package import Vocabulary
 
 extension RunValues {
+    private static let noOrigin = ChainOrigin(first: UID(""), run: nil)
+
     /// None if there are no values.
     package var bytes: [UInt8] {
         guard !isEmpty else { return [] }
@@ -10,7 +12,13 @@ extension RunValues {
         for texts in [inputs, startParameters, results] { writer.put(named: texts) { $0.put($1) } }
         writer.put(losses: dropped)
         writer.put(isMark)
-        if let origin { writer.put(origin) }
+        // A Pod stands behind the origin, so an empty one keeps its place.
+        if origin != nil || pod != nil { writer.put(origin ?? Self.noOrigin) }
+        if let pod {
+            for text in [pod.site.description, pod.name] { writer.put(text) }
+            writer.put(pod.successor) { $0.put($1.text) }
+            writer.put(pod.leftAt) { $0.put($1) }
+        }
         return writer.bytes
     }
 
@@ -26,6 +34,11 @@ extension RunValues {
             dropped = try reader.losses()
             isMark = try reader.flag()
             if !reader.isAtEnd { origin = try reader.chainOrigin() }
+            if origin == Self.noOrigin { origin = nil }
+            guard !reader.isAtEnd, let site = PodSite(try reader.text()) else { return }
+            pod = PodTie(site: site, name: try reader.text())
+            pod?.successor = try reader.flag() ? RunID(reader.text()) : nil
+            pod?.leftAt = try reader.flag() ? reader.instant() : nil
         } catch { self = Self() }
     }
 }

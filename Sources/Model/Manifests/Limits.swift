@@ -76,6 +76,7 @@ package enum Limits {
     package static let niceness = -20...19
     package static let exitCode = 0...255
     package static let exitCodes = 32
+    static let podWait = Duration.seconds(1)...Duration.seconds(7 * 86_400)
     static let mounts = 32
     static let pullTimeout = Duration.seconds(1)...Duration.seconds(86_400)
     package static let taskMemory = 1 << 20...1 << 44

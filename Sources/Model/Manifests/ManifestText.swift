@@ -9,7 +9,7 @@ extension TextFields {
         among: (ManifestKind.allCases.map(\.shape) + [TenantSpec.format.shape])
             .flatMap(\.allFields),
         and: ["name"]
-    )
+    ).with(data: PodTask.name(of: \.spec), onlyIn: TaskKind.pod.rawValue)
 }
 
 extension KeyOrder {

@@ -60,7 +60,7 @@ extension JobSpec: ObjectSpec {
         case .message(let message):
             all.append(Reference(.channel, message.channel, to: message.recipients))
             if let name = message.template.string { all.append(Reference(.template, name)) }
-        case .shell, .container, .http, .sql, .approval, .worker, .executor, .ping: break
+        case .shell, .container, .pod, .http, .sql, .approval, .worker, .executor, .ping: break
         }
         all += secrets.storedNames.map { Reference(.secret, $0) }
         if let name = hook?.secret, !secrets.storedNames.contains(name) {

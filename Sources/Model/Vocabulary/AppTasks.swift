@@ -78,7 +78,7 @@ extension TaskSpec {
         switch self {
         case .worker(let task): task.app
         case .executor(let task): task.app
-        case .shell, .container, .http, .sql, .approval, .message, .ping: nil
+        case .shell, .container, .pod, .http, .sql, .approval, .message, .ping: nil
         }
     }
 
@@ -86,7 +86,7 @@ extension TaskSpec {
     package var hasOwnInputs: Bool {
         switch self {
         case .executor, .ping: true
-        case .shell, .container, .http, .sql, .approval, .message, .worker: false
+        case .shell, .container, .pod, .http, .sql, .approval, .message, .worker: false
         }
     }
 }

@@ -31,6 +31,11 @@ package struct Candidate: Equatable, Sendable {
 
     package var served: ServedTenants { ServedTenants(tags: tags) }
 
+    /// Whether it runs Pods in the Kubernetes cluster of this name.
+    package func reaches(_ cluster: String) -> Bool {
+        tags[PodTask.nodeTag]?.parts(between: ",").contains(cluster) == true
+    }
+
     /// How busy it is, in eighths of its slots, from 0 to 8.
     ///
     /// Coarse, so that members who heard of its load at different times mostly agree.
@@ -51,6 +56,8 @@ package enum Obstacle: Equatable, Sendable, CustomStringConvertible {
     case runnerSilent
     /// Its host lacks podman, or its rule allows no image.
     case containers
+    /// Its rule allows no namespace of this Kubernetes cluster.
+    case cluster(String)
     /// Its clock is off, and another's is not; by how much, as far as we know.
     case clock(Duration?)
     /// Its list is too old, and another's is not.
@@ -69,6 +76,7 @@ package enum Obstacle: Equatable, Sendable, CustomStringConvertible {
         case .route(let name): Reasons.obstacles.routeNamesOther(name)
         case .draining: Reasons.obstacles.nodeDraining()
         case .runnerSilent: Reasons.obstacles.nodeRunnerSilent()
+        case .cluster(let name): Reasons.obstacles.nodeLacksCluster(name)
         case .containers: Reasons.obstacles.nodeRunsNoContainers()
         case .worker(let app, let build, let lastSeen):
             Reasons.obstacles.nodeHasNoWorker(app, build > 0 ? build : nil, lastSeen)
@@ -118,6 +126,7 @@ package struct Eligibility: Equatable, Sendable {
         package let app: AppName?
         let build: Int
         let hasContainer: Bool
+        let cluster: String?
 
         fileprivate var isZoned: Bool { !zone.isEmpty }
 
@@ -127,6 +136,7 @@ package struct Eligibility: Equatable, Sendable {
             app = need?.app
             build = need?.build ?? 0
             hasContainer = spec.hasContainer
+            cluster = spec.pod?.site.cluster
             tags = spec.selector.tags
             nodes = Set(spec.selector.nodes)
             if case .node(let name) = spec.route { only = name } else { only = nil }
@@ -154,6 +164,9 @@ package struct Eligibility: Equatable, Sendable {
             terms.lack(of: candidate).map { .selector($0) }
         }
         if let only = terms.only { keepOut { $0.name == only ? nil : .route(only) } }
+        if let cluster = terms.cluster {
+            keepOut { $0.reaches(cluster) ? nil : .cluster(cluster) }
+        }
         if terms.hasContainer {
             keepOut { $0.tags[ContainerTask.nodeTag] == nil ? .containers : nil }
         }

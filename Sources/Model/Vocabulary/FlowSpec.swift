@@ -122,7 +122,7 @@ extension JobSpec {
             case .http(let task): !task.skipStatuses.isEmpty
             case .sql(let task): task.skipsWithoutRows
             case .container(let task): !task.skipCodes.isEmpty
-            case .approval, .message, .executor, .ping: true
+            case .approval, .message, .executor, .ping, .pod: true
             case .worker: false
             }
         return isNewTask || flow != FlowSpec()

@@ -96,7 +96,7 @@ extension JobSpec {
     /// Only those are that name an input of a job that has some: elsewhere braces are just text.
     package var environmentTemplates: [String: String] {
         let hasInputs = !flow.after.isEmpty || !flow.parameters.isEmpty || timers != nil
-        guard let task = task.process, hasInputs else { return [:] }
+        guard let task = task.program, hasInputs else { return [:] }
         return task.environment.filter { namesInput($1) }
     }
 
@@ -105,6 +105,7 @@ extension JobSpec {
         var texts: [String: [String?]] = [:]
         switch task {
         case .shell: texts["shell.environment"] = environmentTemplates.values.sorted()
+        case .pod: texts["pod.environment"] = environmentTemplates.values.sorted()
         case .container: texts["container.environment"] = environmentTemplates.values.sorted()
         case .http(let task):
             texts["http.url"] = [task.url]
@@ -160,7 +161,7 @@ extension TaskSpec {
             }
         case .sql(let task): [task.connection, task.password]
         case .message(let task): [task.query?.connection, task.query?.password]
-        case .shell, .container, .approval, .worker, .executor, .ping: []
+        case .shell, .container, .pod, .approval, .worker, .executor, .ping: []
         }
     }
 }

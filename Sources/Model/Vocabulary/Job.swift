@@ -154,6 +154,7 @@ package struct JobSpec: Hashable, Sendable {
 package enum TaskSpec: Hashable, Sendable {
     case shell(ShellTask)
     case container(ContainerTask)
+    case pod(PodTask)
     case http(HTTPTask)
     case sql(SQLTask)
     case approval(ApprovalTask)

@@ -4,7 +4,7 @@
 package struct JobOutline: Hashable, Sendable {
     /// Whose calendars it names, and whose share and quota it counts to.
     package let tenant: String
-    /// Of what runs, it only says what a node needs for it: which workers, or podman.
+    /// Of what runs, it only says what a node needs for it: workers, podman or a cluster.
     package let job: Job
 
     package init(of job: Job, in tenant: String) {
@@ -15,6 +15,7 @@ package struct JobOutline: Hashable, Sendable {
             spec.task = .worker(task)
         }
         if job.spec.hasContainer { spec.task = .container(ContainerTask(image: .placeholder)) }
+        if let pod = job.spec.pod { spec.task = .pod(PodTask(anyOf: pod.site.cluster)) }
         spec.timeZone = job.spec.timeZone
         spec.rules = job.spec.rules
         spec.misfire = job.spec.misfire

@@ -26,7 +26,7 @@ extension JobSpec {
     /// Every text that is filled before the task starts.
     private var taskTemplates: [String] {
         switch task {
-        case .shell, .container: Array(environmentTemplates.values)
+        case .shell, .container, .pod: Array(environmentTemplates.values)
         case .http(let task): task.templates
         case .sql(let task): task.templates
         case .message(let task): task.query?.templates ?? []

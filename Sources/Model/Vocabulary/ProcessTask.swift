@@ -1,17 +1,21 @@
-// What commands and containers have in common.
+// What commands, containers and Pods have in common.
 
-/// A task that is a process on its node: it has variables and an input, and ends with a code.
-package protocol ProcessTask: Sendable {
+/// A task that has variables, and ends with an exit code.
+package protocol ProgramTask: Sendable {
     var environment: [String: String] { get set }
+    /// Exit codes that count as success; empty: 0.
+    var successCodes: [Int] { get set }
+    /// Exit codes by which the task says that it had nothing to do.
+    var skipCodes: [Int] { get set }
+}
+
+/// A program that is a process on its node.
+package protocol ProcessTask: ProgramTask {
     /// Text for standard input; `nil`: none.
     var input: String? { get set }
     /// A user of the host; `nil`: the node's task user.
     var user: String? { get set }
     var limits: TaskLimits { get set }
-    /// Exit codes that count as success; empty: 0.
-    var successCodes: [Int] { get set }
-    /// Exit codes by which the task says that it had nothing to do.
-    var skipCodes: [Int] { get set }
 }
 
 extension TaskSpec {
@@ -20,7 +24,12 @@ extension TaskSpec {
         switch self {
         case .shell(let task): task
         case .container(let task): task
-        case .http, .sql, .approval, .message, .worker, .executor, .ping: nil
+        case .pod, .http, .sql, .approval, .message, .worker, .executor, .ping: nil
         }
+    }
+
+    /// The task, if it is a process or a Pod.
+    package var program: (any ProgramTask)? {
+        if case .pod(let task) = self { task } else { process }
     }
 }

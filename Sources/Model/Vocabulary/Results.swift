@@ -56,12 +56,13 @@ package struct RunValues: Equatable, Sendable {
     /// Whether a person has said how it ended, and nothing ran.
     package var isMark = false
     package var origin: ChainOrigin?
+    package var pod: PodTie?
 
     package init() {}
 
     package var isEmpty: Bool {
         inputs.isEmpty && startParameters.isEmpty && results.isEmpty && dropped.isEmpty && !isMark
-            && origin == nil
+            && origin == nil && pod == nil
     }
 }
 

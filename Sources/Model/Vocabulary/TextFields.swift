@@ -17,12 +17,16 @@ package struct TextFields: Sendable {
         case textOrTexts
         /// An application's own document: every value in it is what it looks like.
         case data
+        /// A mapping in which one field is data, though others of its name are not.
+        case holder
 
         /// Whether a scalar here is text.
         package var isText: Bool { self == .text || self == .textOrTexts }
     }
 
     private var places: [String: Place] = [:]
+
+    private var heldName: String?
 
     /// None: every value is what it looks like.
     package static let none = Self(single: [], several: [], data: [])
@@ -34,6 +38,15 @@ package struct TextFields: Sendable {
         for name in data { places[name] = .data }
     }
 
+    /// The same, where the field `name` is data only within the field `holder`.
+    package func with(data name: String, onlyIn holder: String) -> Self {
+        var fields = self
+        fields.places[name] = nil
+        fields.places[holder] = .holder
+        fields.heldName = name
+        return fields
+    }
+
     /// What the field called `name` is, in a mapping that is itself `parent`.
     package func place(of name: String, in parent: Place = .other) -> Place {
         // Most documents are read without any, and should not pay for hashing each name.
@@ -41,7 +54,8 @@ package struct TextFields: Sendable {
         return switch parent {
         case .texts, .textOrTexts: .text
         case .data: .data
-        case .text, .other: places[name] ?? .other
+        case .holder where name == heldName: .data
+        case .text, .other, .holder: places[name] ?? .other
         }
     }
 
@@ -50,7 +64,7 @@ package struct TextFields: Sendable {
         switch list {
         case .texts, .textOrTexts: .text
         case .data: .data
-        case .text, .other: .other
+        case .text, .other, .holder: .other
         }
     }
 }

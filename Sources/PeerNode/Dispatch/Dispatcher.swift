@@ -183,6 +183,9 @@ package actor Dispatcher: ListHolder {
         return open.filter { !machine.isOpen($0.id) }
     }
 
+    /// The session, while it may be relied on.
+    var trustedSession: SessionID? { isTrusted ? machine.session : nil }
+
     /// Whether the session may be relied on right now.
     package var isTrusted: Bool {
         machine.isTrusted(at: SystemClock.monotonic)

@@ -2,7 +2,6 @@
 
 internal import LockLease
 package import LogSink
-internal import Manifests
 internal import Messages
 package import Platform
 package import Runner
@@ -153,7 +152,8 @@ package actor RunnerLink {
     }
 
     private func fail(_ order: RunOrder, _ why: String) {
-        receive(.report(RunReport(order.grant, .failed, nil, why)))
+        let state: RunState = order.adoptedPod == nil ? .failed : .returned
+        receive(.report(RunReport(order.grant, state, nil, why)))
     }
 
     /// Whether the host's rule keeps tenants apart, and the runner would not.
@@ -164,6 +164,10 @@ package actor RunnerLink {
         guard isReady else {
             if ordered[order.run] != nil { lateKills[order.run] = order }
             return
+        }
+        guard ordered[order.run]?.spec.pod == nil else {
+            // Only the runner can tell whether its Pod is at work.
+            return send(.kill(order), after: [order.run])
         }
         guard let waiting = ordered[order.run], queue.remove(waiting) else {
             return send(.kill(order))
@@ -289,6 +293,9 @@ package actor RunnerLink {
     }
 
     func giveBack(_ run: RunID) { send(.giveBack(run), after: [run]) }
+
+    /// The orders whose tasks are Pods.
+    var podOrders: [RunOrder] { ordered.values.filter { $0.spec.pod != nil } }
 
     func has(_ run: RunID) -> Bool { ordered[run] != nil }
 
@@ -577,19 +584,5 @@ package actor RunnerLink {
     private func stopped() {
         stopWaiter?.resume()
         stopWaiter = nil
-    }
-}
-
-extension JobSpec {
-    fileprivate var needsVersion3: Bool {
-        hasJSONNames || !brought.isEmpty || !secrets.storedNames.isEmpty || timers != nil
-            || hasFallbacks || hasBoundsOrCooldown || hasLaterPatterns || flow.isSerial
-            || hasContainer
-    }
-}
-
-extension Delivery {
-    fileprivate var needsVersion3: Bool {
-        !secrets.values.isEmpty || channel.needsRelease3 || message.alert?.isOfRun == true
     }
 }

@@ -148,7 +148,7 @@ package actor SessionKeeper {
         guard let session else { return }
         while true {
             let lost = try await store.takeOver(dead, by: session, limit: 100)
-            if !lost.isEmpty { tell(.tookOver(lost)) }
+            if !lost.isEmpty { tell(.tookOver(lost.filter { !$0.outlivesNode })) }
             if lost.count < 100 { return }
         }
     }

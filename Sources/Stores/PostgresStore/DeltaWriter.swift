@@ -239,10 +239,17 @@ struct DeltaWriter {
         let opened = delta.runs.put.filter { $0.isNew && $0.value.record.state.isOpen }.map(\.value)
         let changed = delta.runs.put.filter { !$0.isNew }.map(\.value)
         let closed = changed.filter { !$0.record.state.isOpen }
-        let killed = changed.filter { $0.record.state.isOpen }
+        let killed =
+            changed.filter { $0.record.state.isOpen } + opened.filter { $0.record.kill != nil }
+        let unwatched = changed.filter(\.record.isUnwatched).map(\.record.id)
         if !opened.isEmpty { add(Self.openRun, "new_run", opened.map(\.opening)) }
         if !killed.isEmpty { add(Self.killRun, "run_kill", killed.map(\.kill)) }
         if !closed.isEmpty { add(Self.closeRun, "run_end", closed.map(\.ending)) }
+        guard !unwatched.isEmpty else { return }
+        add(
+            "UPDATE open_run SET session=$1 WHERE id=ANY($2)",
+            [.integer(SessionID.nobody), .texts(unwatched)]
+        )
     }
 
     /// Apart from the types of runs, which older releases send as well; most runs have none.

@@ -74,11 +74,17 @@ extension StoreFile {
         }
         for entry in delta.runs.put {
             switch (entry.isNew, entry.value.record.state.isOpen) {
-            case (true, true): try open(entry.value)
+            case (true, true):
+                try open(entry.value)
+                if entry.value.record.kill != nil { try update(entry.value) }
             case (true, false): try restore(entry.value)
             case (false, _): try update(entry.value)
             }
             let record = entry.value.record
+            if record.isUnwatched {
+                let values: [SQLValue] = [.integer(record.session.rawValue), .text(record.id.text)]
+                try run("UPDATE run SET session=? WHERE id=?", values)
+            }
             if !record.values.isEmpty, record.values != before.runs[record.id]?.record.values {
                 let values: [SQLValue] = [.blob(record.values.bytes), .text(record.id.text)]
                 try run("UPDATE run SET given=? WHERE id=?", values)

@@ -138,6 +138,7 @@ extension TaskKind {
         let address =
             switch self {
             case .shell: "../jobs/tasks.md#shell-tasks"
+            case .pod: "../jobs/kubernetes.md"
             case .container: "../jobs/containers.md"
             case .http: "../jobs/tasks.md#http-tasks"
             case .sql: "../jobs/tasks.md#sql-tasks"
@@ -153,6 +154,16 @@ extension TaskKind {
 
     var example: String {
         switch self {
+        case .pod:
+            """
+            name: report
+            spec:
+              schedule: 0 6 * * *
+              pod:
+                namespace: shop
+                spec:
+                  containers: [{name: report, image: "registry.example/report:1.4"}]
+            """
         case .container:
             """
             name: report

@@ -203,6 +203,13 @@ enum ForeignImport {
             )
         }
         if given.flag("without-image") { wishes.accepted.insert(.image) }
+        if given.flag("container") { wishes.form = .container }
+        if let cluster = given.text("cluster") {
+            guard wishes.form == .command else {
+                throw .usage("--cluster does not go with --container")
+            }
+            wishes.form = .pod(cluster: cluster)
+        }
         wishes.selector = try SpecDocument.selector(given)
         for text in given.texts("app") {
             let parts = text.split(separator: "=", maxSplits: 1).map(String.init)

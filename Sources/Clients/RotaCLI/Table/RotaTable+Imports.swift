@@ -16,7 +16,10 @@ extension RotaTable {
             "Kubernetes CronJobs",
             "Their YAML or JSON",
             "kubectl get cronjobs -A -o yaml",
-            more: [withoutImage]
+            more: [
+                .text("cluster", "NAME", "Make Pods in this cluster of the nodes' host rule"),
+                .flag("container", "Make containers on the nodes"), withoutImage,
+            ]
         ),
         importing(
             "dkron",

@@ -84,6 +84,10 @@ package final class CheckReasons: Catalogue {
         "check-no-user",
         "{path}: there is no user {user}"
     )
+    package let containersAsRoot = PlainSentence(
+        "check-containers-as-root",
+        "its tasks run as root, and containers do not"
+    )
     package let noPodman = PlainSentence(
         "check-no-podman",
         "its host rule allows images, but programs for containers are missing"
@@ -91,6 +95,22 @@ package final class CheckReasons: Catalogue {
     package let noSubordinateIDs = Sentence<String>(
         "check-no-subordinate-ids",
         "{user} has no range in /etc/subuid and /etc/subgid, which most images need"
+    )
+    package let namespaceClosed = Sentence<String, String>(
+        "check-namespace-closed",
+        "it cannot list the Pods of {site}: {why}"
+    )
+    package let newerImage = PlainSentence(
+        "check-newer-image",
+        "run the newest image in all containers"
+    )
+    package let clockOfMachine = PlainSentence(
+        "check-clock-of-machine",
+        "run a time service on the machine of its container"
+    )
+    package let seeContainer = PlainSentence(
+        "check-see-container",
+        "see whether all containers run, and read their logs"
     )
     package let runnerSilent = PlainSentence("check-runner-silent", "its runner does not answer")
     package let runnerOutdated = PlainSentence(

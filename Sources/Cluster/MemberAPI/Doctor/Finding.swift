@@ -2,6 +2,7 @@
 
 package import API
 package import Operations
+internal import Platform
 package import Vocabulary
 
 /// A reason, or bare text: a command, another program's words, or what only a terminal shows.
@@ -50,6 +51,24 @@ package struct Finding: Equatable, Sendable {
         Self(check: check, status: .fail, reason: detail.asReason, remedy: mend.asReason)
     }
 
+    /// Whether this program runs in one of Rota's images.
+    package static let isInImage = ProcessVariables.value(of: "ROTA_IMAGE") != nil
+
+    /// The same, with advice that needs neither a package manager nor systemd.
+    package var forImage: Self {
+        let tools = ["apt ", "systemctl ", "journalctl ", "timedatectl "]
+        guard tools.contains(where: mend.hasPrefix) else { return self }
+        let advice =
+            if check == .clock {
+                Reasons.checks.clockOfMachine()
+            } else if mend.hasPrefix("apt ") {
+                Reasons.checks.newerImage()
+            } else {
+                Reasons.checks.seeContainer()
+            }
+        return Self(check: check, status: status, reason: reason, remedy: advice)
+    }
+
     /// What holds up all messages fails, and what one tenant lacks is a warning.
     package static func of(_ trouble: CourierTrouble) -> Self {
         guard let tenant = trouble.tenant else {
@@ -62,7 +81,7 @@ package struct Finding: Equatable, Sendable {
 extension [Finding] {
     /// As the API has them; `member` is empty for the cluster as a whole.
     package func views(of member: String) -> [Written<FindingView>] {
-        map { finding in
+        (Finding.isInImage ? map(\.forImage) : self).map { finding in
             var view = FindingView()
             view.member = member
             view.check = Word(finding.check)

@@ -10,9 +10,14 @@ extension HostRule {
         case sharedUser(tenant: String)
     }
 
-    /// By tenant; none if the rule gives no tenant anything.
+    /// By tenant; none if the rule gives no tenant anything of this host.
     package var gaps: [Gap] {
-        guard !tenants.isEmpty else { return [] }
+        let givesAny = tenants.values.contains { rule in
+            var local = rule
+            local.sites = []
+            return local != TenantRule()
+        }
+        guard givesAny else { return [] }
         guard let names = served.names else { return [.noServeLine] }
         let unserved = tenants.keys.filter { !names.contains($0) }.sorted()
         let sharing = names.filter { tenants[$0]?.users.isEmpty != false }.sorted()

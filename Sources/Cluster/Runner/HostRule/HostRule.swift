@@ -2,7 +2,7 @@
 
 package import Vocabulary
 
-/// The law of one host; what it does not speak of is allowed, but other users and containers.
+/// The law of one host; what it does not speak of is allowed, but other users and images.
 ///
 /// The list is written by many, and is the same everywhere; this is written by who owns the host.
 /// It can only take away: no list can give a task what this does not allow.
@@ -24,6 +24,10 @@ package struct HostRule: Equatable, Sendable {
     /// What they may see of the host, by their sources.
     var mounts: [Mount] = []
     var allowsHostNetwork = true
+    /// By their names in jobs.
+    var clusters: [String: KubernetesCluster] = [:]
+    /// Where Pods may be created.
+    var sites: [PodSite] = []
     /// The most a task may have.
     ///
     /// One that names no limit has these.
@@ -52,6 +56,7 @@ package struct HostRule: Equatable, Sendable {
         /// What its containers may have besides what all may.
         var images: [ImagePattern] = []
         var mounts: [Mount] = []
+        var sites: [PodSite] = []
 
         package init() {}
     }
@@ -68,6 +73,7 @@ package struct HostRule: Equatable, Sendable {
         }
         var rule = self
         rule.images += tenants[tenant]?.images ?? []
+        rule.sites += tenants[tenant]?.sites ?? []
         rule.mounts += tenants[tenant]?.mounts ?? []
         if let own = tenants[tenant]?.users, !own.isEmpty {
             rule.users = own

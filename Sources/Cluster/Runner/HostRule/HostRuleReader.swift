@@ -29,7 +29,7 @@ package struct HostRuleReader {
         case user, program, directory, database, limit, nice
         case newPrivileges = "new-privileges"
         case jobFiles = "job-files"
-        case serve, tenant, image, mount
+        case serve, tenant, image, mount, cluster, namespace
         case hostNetwork = "host-network"
 
         /// What to write behind it.
@@ -49,6 +49,8 @@ package struct HostRuleReader {
             case .image:
                 "write images such as alpine:3.20, or all below a name: registry.example/shop/"
             case .mount: "write paths of the host such as /srv/out, or /srv/in:ro only to read"
+            case .cluster: "write cluster NAME https://HOST:PORT AUTHORITY-FILE TOKEN-FILE"
+            case .namespace: "write namespaces with their clusters, such as prod/shop"
             case .hostNetwork: "write host-network no"
             case .serve: "write names of tenants, such as serve shop bank"
             case .tenant:
@@ -59,12 +61,14 @@ package struct HostRuleReader {
         /// Whether it shows, among the values of a line, that two lines have become one.
         ///
         /// Users and data sources may have the other names.
-        var isTelltale: Bool { ![.user, .serve, .tenant, .image, .mount].contains(self) }
+        var isTelltale: Bool {
+            ![.user, .serve, .tenant, .image, .mount, .cluster, .namespace].contains(self)
+        }
     }
 
     /// What follows a tenant's name.
     private enum TenantWord: String {
-        case user, secrets, image, mount
+        case user, secrets, image, mount, namespace
     }
 
     /// What some programs take for the end of a line, and others do not.
@@ -130,6 +134,8 @@ package struct HostRuleReader {
         case .jobFiles: rule.allowsJobFiles = try isYes(word, values)
         case .image: rule.images += try images(values)
         case .mount: rule.mounts += try mounts(values)
+        case .cluster: try takeCluster(values)
+        case .namespace: rule.sites += try sites(values)
         case .hostNetwork: rule.allowsHostNetwork = try isYes(word, values)
         case .serve: try takeServed(values)
         case .tenant: try takeTenant(values)
@@ -148,6 +154,30 @@ package struct HostRuleReader {
                 throw error("image is \"\(value)\"; \(Word.image.form)")
             }
             return pattern
+        }
+    }
+
+    private mutating func takeCluster(_ values: [String]) throws(HostRuleError) {
+        guard values.count == 4, PodSite.isName(values[0]), values[1].hasPrefix("https://") else {
+            throw error("this is no cluster; \(Word.cluster.form)")
+        }
+        let files = try paths(.cluster, Array(values[2...]))
+        rule.clusters[values[0]] = KubernetesCluster(
+            address: values[1],
+            authorityFile: files[0],
+            tokenFile: files[1]
+        )
+    }
+
+    private func sites(_ values: [String]) throws(HostRuleError) -> [PodSite] {
+        try values.map { value throws(HostRuleError) in
+            guard let site = PodSite(value) else {
+                throw error("namespace is \"\(value)\"; \(Word.namespace.form)")
+            }
+            guard rule.cluster(named: site.cluster) != nil else {
+                throw error("there is no cluster \(site.cluster) above; \(Word.cluster.form)")
+            }
+            return site
         }
     }
 
@@ -201,6 +231,7 @@ package struct HostRuleReader {
         switch part {
         case .secrets: own.secretFolders += try folders(.tenant, given)
         case .image: own.images += try images(given)
+        case .namespace: own.sites += try sites(given)
         case .mount: own.mounts += try mounts(given)
         case .user where given.dropLast().contains(TenantWord.secrets.rawValue):
             throw error("secrets stands behind user; begin a new line with tenant \(name) secrets")

@@ -44,6 +44,16 @@ extension TaskVariables {
         if task.input == nil, let payload = values[InputName.payload], !payload.isEmpty {
             task.input = payload
         }
+        return try filling(task, of: spec, with: values)
+    }
+
+    /// `task` with its parameters and results as variables.
+    static func filling<Program: ProgramTask>(
+        _ task: Program,
+        of spec: JobSpec,
+        with values: [String: String]
+    ) throws(SpawnError) -> Program {
+        var task = task
         for name in spec.flow.parameters.keys {
             task.environment[name] = values[InputName.parameter(name)]
         }

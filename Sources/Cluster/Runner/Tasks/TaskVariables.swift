@@ -40,9 +40,9 @@ enum TaskVariables {
         return variables.merging(given(to: task, for: order, secrets: secrets)) { _, own in own }
     }
 
-    /// What a command and a container both get: the job's variables, its secrets, and Rota's.
+    /// What every program gets: the job's variables, its secrets, and Rota's.
     static func given(
-        to task: some ProcessTask,
+        to task: some ProgramTask,
         for order: RunOrder,
         secrets: [String: String]
     ) -> [String: String] {

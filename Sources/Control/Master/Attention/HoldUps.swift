@@ -21,13 +21,19 @@ struct HoldUps: Sendable {
         let now = master.clock.now
         var entries: [TroubleList.Entry] = []
         var jobs: Set<UID> = []
-        for run in running.reversed() where jobs.insert(run.key.job).inserted {
-            guard try await isHoldingUp(run, at: now) else { continue }
-            let what = Reasons.troubles.jobHeldUp(run.claimedAt, run.node)
-            let hint = "rota run kill \(run.id)"
+        for run in running.filter(\.isUnwatched) + running.reversed()
+        where jobs.insert(run.key.job).inserted {
+            if !run.isUnwatched, try await !isHoldingUp(run, at: now) { continue }
+            let what =
+                run.isUnwatched
+                ? Reasons.endings.podUnwatched()
+                : Reasons.troubles.jobHeldUp(run.claimedAt, run.node)
+            let hint = run.isUnwatched ? "rota doctor" : "rota run kill \(run.id)"
             var view = AttentionView(.blocking, job: run.name.name, what, hint: hint)
             view.run = run.id
-            entries.append(.init(run.topic(.notStarted), view, since: run.claimedAt))
+            entries.append(
+                .init(run.topic(run.isUnwatched ? .lost : .notStarted), view, since: run.claimedAt)
+            )
         }
         return entries
     }

@@ -9,6 +9,7 @@ internal import Documents
 internal import Gossip
 internal import HTTPService
 internal import LockLease
+internal import LogSink
 internal import MemberAPI
 internal import Operations
 internal import Platform
@@ -124,6 +125,12 @@ struct WhyRoutes: Sendable {
         }
     }
 
+    private func podWait(_ run: RunRecord) async -> Reason? {
+        guard !run.isUnwatched else { return Reasons.endings.podUnwatched() }
+        let words = await master.logs.facts(of: run)?.results[PodTask.waitResult]
+        return words.map { Reasons.waits.awaitsKubernetes($0) }
+    }
+
     private func addFlow(of record: ObjectRecord, to facts: inout WhyFacts) async throws(Problem) {
         guard JobFlow(facts.job) != nil else { return }
         let key = RunKey(job: record.uid, instant: facts.at)
@@ -193,6 +200,7 @@ struct WhyRoutes: Sendable {
         if facts.runs.contains(where: \.state.isOpen) {
             facts.living = try await master.liveSessions()
         }
+        if let run = facts.runs.last(where: \.outlivesNode) { facts.podWait = await podWait(run) }
         facts.placement = Placement(
             of: record.uid,
             facts.job.spec,

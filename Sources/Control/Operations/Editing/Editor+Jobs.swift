@@ -100,11 +100,11 @@ extension Editor {
             $0.hasLaterPatterns
         }
         try holdBack(
-            "a container",
+            "a container or a Pod",
             from: fleet.lacking(.containers),
             whoCannot: "read",
             in: steps,
-            isUsed: \.hasContainer
+            isUsed: { $0.hasContainer || $0.pod != nil }
         )
         try holdBackSets(in: steps)
         try holdBackChannelFields(in: steps)

@@ -18,7 +18,7 @@ extension DkronEndpoint {
         switch spec.task {
         case .shell(let task): task.brought.isEmpty
         case .http: true
-        case .container, .sql, .approval, .message, .worker, .executor, .ping: false
+        case .container, .pod, .sql, .approval, .message, .worker, .executor, .ping: false
         }
     }
 

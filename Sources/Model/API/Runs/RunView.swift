@@ -49,11 +49,14 @@ package struct RunView: Payload {
     package var mark: Mark?
     package var lastLine: String?
     package var traceID: String?
+    package var pod: String?
+    package var successor: RunID?
 
     package init() {}
 
     /// `isLost`: Whether the run is open and its session is gone.
     package init(_ run: RunRecord, isLost: Bool = false) {
+        let isLost = isLost && !run.outlivesNode
         id = run.id
         job = run.name.name
         tenant = run.name.tenant
@@ -74,6 +77,11 @@ package struct RunView: Payload {
         kill = run.kill.map(Kill.init)
         self.isLost = isLost
         mark = Mark(run)
+        pod = run.values.pod.map { "\($0.site)/\($0.name)" }
+        successor = run.values.pod?.successor
+        guard run.isUnwatched else { return }
+        ending = Reasons.endings.podUnwatched()
+        reason = Reasons.endings.podUnwatched().text
     }
 
     /// Whether it is over, and what comes after it may go on.
@@ -104,6 +112,8 @@ package struct RunView: Payload {
             .always("lost", \.isLost, "Whether its node's session is gone."),
         ],
         [
+            .optional("pod", \.pod, "Its Pod, as `CLUSTER/NAMESPACE/NAME`.", as: "prod/shop/a-01m"),
+            .optional("successor", \.successor, "The run that has taken its Pod over."),
             .optional("unconfirmed", \.doubt, "Of a single run: why it may still be at work."),
             .optional(
                 "trace_id",

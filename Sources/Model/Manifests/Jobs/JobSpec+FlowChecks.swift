@@ -81,6 +81,8 @@ extension JobSpec {
             place.fault(
                 Reasons.jobs.inputInCommand()
             )
+        case .pod(let task) where hasFlow && task.spec.allTexts.contains(where: \.namesInput):
+            place.fault(Reasons.jobs.inputInCommand())
         case .container(let task) where hasFlow && task.words.contains(where: \.namesInput):
             place.fault(Reasons.jobs.inputInCommand())
         case .sql(let task)
@@ -88,7 +90,8 @@ extension JobSpec {
             place.fault(
                 Reasons.jobs.inputInStatement()
             )
-        case .shell, .container, .sql, .http, .approval, .message, .worker, .executor, .ping: break
+        case .shell, .container, .pod, .sql, .http, .approval, .message, .worker, .executor, .ping:
+            break
         }
     }
 

@@ -34,6 +34,9 @@ extension JobSpec {
         if spec.task.app != nil, !spec.secrets.isEmpty {
             members.fault(\.secrets, Reasons.jobs.secretsOfApp())
         }
+        if spec.pod != nil, !spec.secrets.isEmpty {
+            members.fault(\.secrets, Reasons.tasks.secretsOfPod())
+        }
         for name in spec.task.secrets.sorted()
         where spec.secrets[name] == nil && members[\.secrets]?[name] == nil {
             members.fault(
@@ -49,7 +52,7 @@ extension TaskSpec {
     fileprivate var secrets: Set<String> {
         let texts: [String?]
         switch self {
-        case .shell, .container, .approval, .worker, .executor, .ping: texts = []
+        case .shell, .container, .pod, .approval, .worker, .executor, .ping: texts = []
         case .message(let task): return task.query.map { Self.sql($0).secrets } ?? []
         case .http(let task):
             var credentials: [String] = []

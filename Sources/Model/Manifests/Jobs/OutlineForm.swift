@@ -29,6 +29,8 @@ package enum OutlineForm {
     private static let ofSpec = Names(JobSpec.table)
     private static let ofWorker = Names(WorkerTask.table)
     private static let specName = Job.name(of: \.spec)
+    private static let clusterName = PodTask.name(of: \.site.cluster)
+    private static let anyCommand = JSON.bytes(":")
     private static let tenantName = "tenant"
 
     /// The outline in `body`, a job of `tenant`; `nil` if it is none, or has fields that this
@@ -63,8 +65,23 @@ package enum OutlineForm {
         var spec = Array("{".utf8)
         var worker: [UInt8] = []
         var kind = TaskKind.shell
+        var standIn = anyCommand
         let isSound = scanner.forEachField { key, scanner in
-            if key == TaskKind.container.rawValue { kind = .container }
+            if key == TaskKind.container.rawValue {
+                kind = .container
+                standIn = JSON.bytes(.string(ImageName.placeholder.text))
+            }
+            if key == TaskKind.pod.rawValue {
+                var cluster = PodSite.standardName
+                defer { standIn = JSON.bytes(PodTask(anyOf: cluster).written) }
+                kind = .pod
+                return scanner.forEachField { key, scanner in
+                    guard let value = scanner.value() else { return false }
+                    guard key == clusterName else { return true }
+                    cluster = (try? JSON.parse(Array(body[value])))?.string ?? ""
+                    return true
+                }
+            }
             if key == TaskKind.worker.rawValue {
                 worker = Array("{".utf8)
                 return scanner.forEachField { key, scanner in
@@ -79,8 +96,7 @@ package enum OutlineForm {
         }
         // A spec without a task would be none.
         if worker.isEmpty {
-            let task = kind == .shell ? "\":\"" : "\"\(ImageName.placeholder.text)\""
-            append(kind.rawValue, Array(task.utf8)[...], to: &spec)
+            append(kind.rawValue, standIn[...], to: &spec)
         } else {
             append(TaskKind.worker.rawValue, worker[...] + "}".utf8, to: &spec)
         }

@@ -151,7 +151,7 @@ extension JobSpec {
                 place.checkPublicTemplate(text)
             }
         case .shell, .container, .http, .sql: break
-        case .approval, .message, .executor, .ping:
+        case .approval, .message, .executor, .ping, .pod:
             members.fault(\.timers, Reasons.jobs.timersOfOtherTask(spec.task.kind.rawValue))
         }
         if !spec.flow.after.isEmpty || spec.flow.shards != nil || spec.flow.isSerial {

@@ -35,7 +35,7 @@ extension JobSpec {
                 members.place[name]
                     .fault(Reasons.tasks.scheduleOfPing())
             }
-        case .shell, .container, .http, .sql, .approval, .worker, .executor: break
+        case .shell, .container, .pod, .http, .sql, .approval, .worker, .executor: break
         }
     }
 }

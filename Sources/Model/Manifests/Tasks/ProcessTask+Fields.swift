@@ -1,11 +1,11 @@
-// The fields that commands and containers share.
+// The fields that commands, containers and Pods share.
 
 internal import Fields
 internal import Messages
 internal import Vocabulary
 
 // Each takes its property: a key path made here would not equal the one by which code names it.
-extension ProcessTask where Self: Document {
+extension ProgramTask where Self: Document {
     static func environmentField(_ path: Field<Self>.Path<[String: String]>) -> Field<Self> {
         Field(
             "environment",

@@ -5,7 +5,7 @@ package import Vocabulary
 
 /// What a job may do; its word is the name of the field that says it.
 package enum TaskKind: String, CaseIterable, Sendable {
-    case shell, http, sql, message, approval, worker, executor, ping, container
+    case shell, http, sql, message, approval, worker, executor, ping, container, pod
 
     var field: Field<JobSpec> {
         switch self {
@@ -17,6 +17,7 @@ package enum TaskKind: String, CaseIterable, Sendable {
             field(\.task.containerTask, help: "Runs an image. A text alone is its `image`.")
                 .known(as: "image", "docker")
                 .shortened(to: .field(ContainerTask.name(of: \.image)))
+        case .pod: field(\.task.podTask, help: "Runs a Pod in Kubernetes.")
         case .http: field(\.task.httpTask, help: "Sends one HTTP request.")
         case .sql:
             field(
@@ -57,6 +58,7 @@ extension TaskSpec {
         switch self {
         case .shell: .shell
         case .container: .container
+        case .pod: .pod
         case .http: .http
         case .sql: .sql
         case .message: .message
@@ -78,6 +80,11 @@ extension TaskSpec {
     var containerTask: ContainerTask? {
         get { if case .container(let task) = self { task } else { nil } }
         set { self = newValue.map(Self.container) ?? self }
+    }
+
+    var podTask: PodTask? {
+        get { if case .pod(let task) = self { task } else { nil } }
+        set { self = newValue.map(Self.pod) ?? self }
     }
 
     var httpTask: HTTPTask? {

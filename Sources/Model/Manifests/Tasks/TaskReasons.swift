@@ -12,6 +12,26 @@ package final class TaskReasons: Catalogue {
         "mounted-twice",
         "two mounts lead to {path}; give each a path of its own"
     )
+    package let podWithoutContainers = PlainSentence(
+        "pod-without-containers",
+        "this has no containers with names; write the spec of a Pod"
+    )
+    package let podRestarts = PlainSentence(
+        "pod-restarts",
+        "each attempt has a Pod of its own; remove restartPolicy, and write retries"
+    )
+    package let podHasNode = PlainSentence(
+        "pod-has-node",
+        "a Pod with nodeName cannot be held back; write nodeSelector with kubernetes.io/hostname"
+    )
+    package let noSuchContainer = Sentence<String>(
+        "no-such-container",
+        "the Pod has no such container; write one of {names}"
+    )
+    package let secretsOfPod = PlainSentence(
+        "secrets-of-pod",
+        "all who may read the Pod would see them; write secretKeyRef in its spec"
+    )
     package let periodAndSchedule = PlainSentence(
         "period-and-schedule",
         "there is a schedule as well; write one of the two"

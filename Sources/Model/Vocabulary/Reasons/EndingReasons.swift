@@ -30,6 +30,31 @@ package final class EndingReasons: Catalogue {
         "container-lost",
         "podman does not know how its container ended: {why}"
     )
+    package let podRefused = Sentence<String>(
+        "pod-refused",
+        "Kubernetes has refused its Pod: {why}"
+    )
+    package let podNotStarted = Sentence<Duration, String>(
+        "pod-not-started",
+        "its Pod has not started within {limit}: {why}"
+    )
+    package let podFailed = Sentence<String>("pod-failed", "its Pod has failed: {why}")
+    package let podGone = PlainSentence(
+        "pod-gone",
+        "its Pod is gone or out of reach, and nobody has seen it end"
+    )
+    package let podUnwatched = PlainSentence(
+        "pod-unwatched",
+        "its Pod goes on, and waits for another node to watch it"
+    )
+    package let podNotBegun = PlainSentence(
+        "pod-not-begun",
+        "its node has left before its Pod could start"
+    )
+    package let podTakenOver = Sentence<RunID, NodeName>(
+        "pod-taken-over",
+        "its Pod goes on as run {run}, watched by {node}"
+    )
     package let timedOut = Sentence<Duration>(
         "timed-out",
         "took longer than its timeout of {timeout}"

@@ -29,6 +29,10 @@ package final class ObstacleReasons: Catalogue {
         "node-runs-no-containers",
         "runs no containers (that takes podman, and an image line in its host rule)"
     )
+    package let nodeLacksCluster = Sentence<String>(
+        "node-lacks-cluster",
+        "has no namespace of the Kubernetes cluster {cluster} in its host rule"
+    )
     package let listTooOld = PlainSentence("list-too-old", "its list is too old to decide by")
     package let nodeHasOtherZoneData = Sentence<String, String>(
         "node-has-other-zone-data",

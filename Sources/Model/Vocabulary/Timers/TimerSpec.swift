@@ -67,7 +67,7 @@ extension JobSpec {
             case .shell, .container: task.process?.input == nil
             case .http(let task): task.takesPayload
             case .worker(let task): task.payload == .null
-            case .sql, .approval, .message, .executor, .ping: false
+            case .sql, .approval, .message, .executor, .ping, .pod: false
             }
         return isTaken || inputTemplates.contains { $0.template.names.contains(InputName.payload) }
     }

@@ -108,8 +108,13 @@ extension EtcdSlice {
             return
         }
         write.opened.append(run.value)
-        if run.isNew {
-            cursor.open.insert(id)
+        let former = model.runs[id]?.record.session
+        if let former, former != record.session {
+            write.operations.append(.delete(keys.open(id, by: former)))
+            write.operations.append(.delete(keys.kill(id, for: former)))
+        }
+        if run.isNew { cursor.open.insert(id) }
+        if former != record.session {
             write.operations.append(
                 .put(keys.open(id, by: record.session), Array(record.key.job.text.utf8))
             )

@@ -95,7 +95,7 @@ final class ContainerEngine: Sendable {
     /// A note that stays costs the next life one call.
     func forget(_ name: String) { try? FileStore.remove("\(notes)/\(name)") }
 
-    /// Removes a container; one that stays keeps its note.
+    /// Removes a container; one that stays keeps its note, and is tried again every minute.
     func remove(
         _ name: String,
         of user: HostUser,
@@ -112,7 +112,11 @@ final class ContainerEngine: Sendable {
                 }
             case .failed where tries > 1:
                 return remove(name, of: user, tries: tries - 1, then: done)
-            case .failed(let why): log.warning("run.container-left", ["name": name, "error": why])
+            case .failed(let why):
+                log.warning("run.container-left", ["name": name, "error": why])
+                loop.call(at: SystemClock.monotonic.advanced(by: .seconds(60))) { [weak self] in
+                    self?.remove(name, of: user) {}
+                }
             }
             done()
         }

@@ -8,6 +8,19 @@ package import Platform
 package enum SubordinateIDs {
     private static let count = 65_536
 
+    /// The texts of both files on this host.
+    package static var tables: [String] {
+        ["/etc/subuid", "/etc/subgid"].map {
+            String(decoding: (try? FileStore.read($0)) ?? [], as: UTF8.self)
+        }
+    }
+
+    /// Whether the user of this name is not root, and has its ranges.
+    package static func areReady(for name: String) -> Bool {
+        guard let user = try? HostUser.named(name) else { return false }
+        return user.userID != 0 && missing(for: user, in: tables) == nil
+    }
+
     /// A free range for `user`, or `nil` if it has one in each of `tables`.
     ///
     /// Users with neighbouring ids are offered different ranges, since all may be taken at once.

@@ -1,0 +1,52 @@
+// Where the owner of this host lets it create Pods.
+
+internal import Platform
+package import Vocabulary
+
+/// How a Kubernetes cluster is reached.
+package struct KubernetesCluster: Equatable, Sendable {
+    let address: String
+    let authorityFile: String
+    /// Read for each request, since a kubelet renews it.
+    let tokenFile: String
+
+    /// The one in which this process runs, with its Pod's own account.
+    fileprivate static var surrounding: Self? {
+        guard let host = ProcessVariables.value(of: "KUBERNETES_SERVICE_HOST") else { return nil }
+        let port = ProcessVariables.value(of: "KUBERNETES_SERVICE_PORT") ?? "443"
+        let folder = "/var/run/secrets/kubernetes.io/serviceaccount/"
+        return Self(
+            address: "https://" + (host.contains(":") ? "[\(host)]" : host) + ":" + port,
+            authorityFile: folder + "ca.crt",
+            tokenFile: folder + "token"
+        )
+    }
+}
+
+extension HostRule {
+    /// Where any tenant may have Pods.
+    package var podSites: [PodSite: KubernetesCluster] {
+        (sites + tenants.values.flatMap(\.sites)).reduce(into: [:]) {
+            $0[$1] = cluster(named: $1.cluster)
+        }
+    }
+
+    /// Whether `tenant` may have Pods at `site`.
+    package func allows(_ site: PodSite, to tenant: String) -> Bool {
+        (try? narrowed(to: tenant).permit(site)) != nil
+    }
+
+    func cluster(named name: String) -> KubernetesCluster? {
+        clusters[name] ?? (name == PodSite.standardName ? .surrounding : nil)
+    }
+
+    func permit(_ site: PodSite) throws(HostRefusal) -> KubernetesCluster {
+        guard sites.contains(site), let cluster = cluster(named: site.cluster) else {
+            throw refusal(
+                "Pods in \(site)",
+                "let the host's owner write `namespace \(site)` into it"
+            )
+        }
+        return cluster
+    }
+}

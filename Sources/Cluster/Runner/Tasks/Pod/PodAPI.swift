@@ -1,0 +1,182 @@
+// The requests that Rota makes of Kubernetes.
+
+internal import Documents
+internal import HTTPClient
+internal import Platform
+internal import Vocabulary
+
+/// What Kubernetes has said of one Pod.
+enum PodAnswer: Equatable, Sendable {
+    case done(Value)
+    case exists, missing
+    /// It has done nothing, and would refuse the same again.
+    case refused(String)
+    /// It may have done it, or may do it later.
+    case unanswered(String)
+
+    /// Only Kubernetes' own word counts, and not a proxy's status.
+    init(status: Int, body: Value) {
+        let words = (body["message"]?.string ?? "HTTP \(status)").plain.cut(to: 600)
+        let isOfPod = body.text(at: "details.kind") == "pods"
+        self =
+            switch status {
+            case 200..<300 where body["kind"] == "Pod" || body["kind"] == "PodList": .done(body)
+            case 404 where isOfPod: .missing
+            case 409 where body["reason"] == "AlreadyExists": .exists
+            case 403 where words.contains("exceeded quota"): .unanswered(words)
+            case 400...404, 413, 422: .refused(words)
+            case _: .unanswered(words)
+            }
+    }
+}
+
+/// The Pods of one namespace.
+///
+/// - SeeAlso: Kubernetes API reference, core/v1 Pod, "Operations".
+package struct PodAPI: Sendable {
+    /// Why Pods could not be listed or removed.
+    package struct Failure: Error {
+        package let words: String
+    }
+
+    private let cluster: KubernetesCluster
+    private let url: String
+    private let http: any HTTPSending
+
+    package init(_ cluster: KubernetesCluster, namespace: String, through http: any HTTPSending) {
+        let slash = cluster.address.hasSuffix("/") ? "" : "/"
+        self.cluster = cluster
+        self.http = http
+        url = "\(cluster.address)\(slash)api/v1/namespaces/\(namespace)/pods"
+    }
+
+    /// A page of the Pods that any Rota has created; `next` is empty behind the last one.
+    package func list(
+        from cursor: String = "",
+        limit: Int = 100
+    ) async throws(Failure) -> (pods: [PodState], next: String) {
+        let query = "?labelSelector=\(PodMark.run)&limit=\(limit)&continue="
+        let page = try Self.document(await send("GET", query + TaskTemplate.escapedForURL(cursor)))
+        return (page.items("items").map(PodState.init), page.text(at: "metadata.continue") ?? "")
+    }
+
+    /// A blank one if there is none.
+    package func pod(named name: String) async throws(Failure) -> PodState {
+        PodState(try Self.document(await send("GET", "/" + name)))
+    }
+
+    /// Deletes `pod`, which ends what is left of it, and lets Kubernetes forget it.
+    package func remove(_ pod: PodState) async throws(Failure) {
+        if !pod.isDeleted {
+            _ = try Self.document(await delete(pod.name, pod.uid, grace: nil))
+        }
+        guard let place = pod.finalizer else { return }
+        let steps = Self.removal(
+            of: .string(PodMark.finalizer),
+            at: "/metadata/finalizers/\(place)"
+        )
+        _ = try Self.document(await patch(pod.name, pod.uid, steps))
+    }
+
+    func send(_ call: PodMachine.Call, about plan: PodPlan) async -> PodAnswer {
+        switch call {
+        case .create: return await send("POST", "?fieldValidation=Strict", plan.manifest)
+        case .read: return await send("GET", "/" + plan.name)
+        case .openGate(let uid, let place):
+            let gate: Value = ["name": .string(PodMark.gate)]
+            return await patch(
+                plan.name,
+                uid,
+                Self.removal(of: gate, at: "/spec/schedulingGates/\(place)")
+            )
+        case .expire(let uid):
+            let step: Value = ["op": "add", "path": "/spec/activeDeadlineSeconds", "value": 1]
+            return await patch(plan.name, uid, [step])
+        case .delete(let uid, let grace):
+            return await delete(plan.name, uid, grace: grace)
+        }
+    }
+
+    /// Hands on the log of a container, each line with its time, until that or its file ends.
+    func readLog(
+        of pod: String,
+        _ container: String,
+        since: String?,
+        isFollowed: Bool,
+        through valve: TransferValve,
+        receive: @escaping @Sendable (HTTPStreamEvent) -> Void
+    ) async throws(Failure) {
+        var query =
+            "?timestamps=true&follow=\(isFollowed)&container="
+            + TaskTemplate.escapedForURL(container)
+        if let since { query += "&sinceTime=" + TaskTemplate.escapedForURL(since) }
+        var call = try request("GET", "/\(pod)/log" + query)
+        // A connection may die without a word.
+        call.timeout = .seconds(isFollowed ? 600 : 120)
+        call.maximumResponse = .max
+        call.valve = valve
+        do { try await http.stream(call, receive: receive) } catch {
+            throw Failure(words: "\(error)")
+        }
+    }
+
+    private func delete(_ name: String, _ uid: String, grace: Duration?) async -> PodAnswer {
+        let options: Value = ["preconditions": ["uid": .string(uid)]]
+        // With no grace at all, Kubernetes would not wait for its kubelet.
+        return await send(
+            "DELETE",
+            "/" + name,
+            options.with(
+                grace.map { ["gracePeriodSeconds": .integer(max(1, $0.components.seconds))] } ?? [:]
+            )
+        )
+    }
+
+    private func patch(_ name: String, _ uid: String, _ steps: [Value]) async -> PodAnswer {
+        let test: Value = ["op": "test", "path": "/metadata/uid", "value": .string(uid)]
+        return await send("PATCH", "/" + name, .array([test] + steps))
+    }
+
+    private static func removal(of value: Value, at path: String) -> [Value] {
+        [
+            ["op": "test", "path": .string(path), "value": value],
+            ["op": "remove", "path": .string(path)],
+        ]
+    }
+
+    private static func document(_ answer: PodAnswer) throws(Failure) -> Value {
+        switch answer {
+        case .done(let document): document
+        case .exists, .missing: .null
+        case .refused(let words), .unanswered(let words): throw Failure(words: words)
+        }
+    }
+
+    private func send(_ method: String, _ path: String, _ body: Value? = nil) async -> PodAnswer {
+        do {
+            var call = try request(method, path)
+            let type = method == "PATCH" ? "json-patch+json" : "json"
+            call.headers.append(("Content-Type", "application/" + type))
+            call.body = body.map { JSON.bytes($0) } ?? []
+            let answer = try await http.send(call)
+            let document = (try? JSON.parse(answer.body, limit: call.maximumResponse)) ?? .null
+            return PodAnswer(status: answer.status, body: document)
+        } catch {
+            return .unanswered((error as? Failure)?.words ?? "\(error)")
+        }
+    }
+
+    private func request(_ method: String, _ path: String) throws(Failure) -> HTTPCall {
+        let token: String
+        do {
+            token = try SavedText.oneLine(FileStore.read(cluster.tokenFile, limit: 64 << 10))
+        } catch { throw Failure(words: "its token cannot be read: \(error)") }
+        return HTTPCall(
+            method: method,
+            url: url + path,
+            headers: [("Authorization", "Bearer " + token), ("User-Agent", "rota/\(rotaVersion)")],
+            identity: HTTPIdentity(authorities: cluster.authorityFile),
+            proxy: .none
+        )
+    }
+}

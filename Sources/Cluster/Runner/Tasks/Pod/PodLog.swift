@@ -1,0 +1,103 @@
+// One log, put together from several readings.
+
+internal import Vocabulary
+
+/// Takes the times off a container's lines, and by them leaves out what it has had before.
+///
+/// A reading ends when the kubelet rotates the file, and the next one has only the new file.
+struct PodLog {
+    enum Piece: Equatable {
+        case text([UInt8])
+        /// Nothing shows that what follows comes right behind what was before.
+        case seam
+    }
+
+    /// The lines of two streams are not quite in the order of their times.
+    private static let memory = 1_000
+    /// A longer line is handed on before its end.
+    private static let lineBytes = 1 << 20
+
+    /// The times of the last lines; a kubelet writes them all with the same number of digits.
+    private var recent: ArraySlice<String> = []
+    /// While a reading has brought nothing new: how many lines of each time may come again.
+    private var repeats: [String: Int]?
+    private var oldest = ""
+    private var overlaps = false
+    private var unfinished: [UInt8] = []
+    /// Within a long line: whether it is new.
+    private var isRestKept: Bool?
+    private var isLineCut = false
+    /// What the kubelet has written in place of a line.
+    private(set) var complaint: String?
+
+    /// Begins a reading, and answers from which time on it is to be.
+    mutating func begin() -> String? {
+        isLineCut = isLineCut || isRestKept == true
+        unfinished = []
+        isRestKept = nil
+        complaint = nil
+        overlaps = false
+        guard let first = recent.min() else { return nil }
+        oldest = first
+        repeats = recent.reduce(into: [:]) { $0[$1, default: 0] += 1 }
+        return first
+    }
+
+    mutating func take(_ chunk: [UInt8]) -> [Piece] {
+        let hadSeam = isAtSeam
+        var text: [UInt8] = []
+        var rest = chunk[...]
+        while let end = rest.firstIndex(of: 0x0A) {
+            unfinished += rest[...end]
+            rest = rest[(end + 1)...]
+            flush(into: &text)
+            isRestKept = nil
+        }
+        unfinished += rest
+        if unfinished.count > Self.lineBytes { flush(into: &text) }
+        let hasGap = exchange(&isLineCut, with: false) || !text.isEmpty && hadSeam && !overlaps
+        return (hasGap ? [.seam] : []) + (text.isEmpty ? [] : [.text(text)])
+    }
+
+    /// Ends the last reading, whose last line need not end.
+    mutating func end() -> [Piece] {
+        let hadSeam = isAtSeam
+        var text: [UInt8] = []
+        if !unfinished.isEmpty { flush(into: &text) }
+        return (hadSeam && !overlaps && complaint == nil ? [.seam] : [])
+            + (text.isEmpty ? [] : [.text(text)])
+    }
+
+    private var isAtSeam: Bool { repeats != nil && !overlaps }
+
+    private mutating func flush(into text: inout [UInt8]) {
+        var line = exchange(&unfinished, with: [])[...]
+        if isRestKept == nil {
+            let time = line.prefix(40).prefix { $0 != 0x20 }
+            guard time.count >= 20, time[4] == UInt8(ascii: "-"), time[10] == UInt8(ascii: "T")
+            else {
+                complaint = String(decoding: line.prefix(300), as: UTF8.self).plain
+                return
+            }
+            isRestKept = isNew(String(decoding: time, as: UTF8.self))
+            line = line.dropFirst(time.count + 1)
+        }
+        if isRestKept == true { text += line }
+    }
+
+    private mutating func isNew(_ time: String) -> Bool {
+        if repeats != nil, time < oldest || repeats?[time] ?? 0 > 0 {
+            repeats?[time]? -= 1
+            overlaps = true
+            return false
+        }
+        repeats = nil
+        recent.append(time)
+        if recent.count >= 2 * Self.memory {
+            // Lines of one time are forgotten together, or some of them would count as new.
+            let border = recent[recent.endIndex - Self.memory]
+            if recent.first != border { recent = ArraySlice(Array(recent.drop { $0 != border })) }
+        }
+        return true
+    }
+}

@@ -1,0 +1,137 @@
+// The life of one Pod, as one node sees it.
+
+internal import Vocabulary
+
+/// Decides what Kubernetes is asked next, and when the run is over.
+///
+/// A Pod is created with a gate, and that is opened by its uid. So a request that arrives late can
+/// only make a Pod that never starts. Once a Pod may be at work, only Kubernetes ends the run.
+struct PodMachine: Sendable {
+    enum Call: Equatable, Sendable {
+        case create, read
+        /// Only while the run's session is trusted.
+        case openGate(uid: String, place: Int)
+        /// Has its deadline pass, which ends it and keeps its log.
+        case expire(uid: String)
+        /// `grace`: In place of the Pod's own.
+        case delete(uid: String, grace: Duration? = nil)
+    }
+
+    enum Action: Equatable, Sendable {
+        /// What the run waits for; empty: nothing any more.
+        case wait(String)
+        /// Copies the log of this container from now on; once.
+        case follow(String, image: String)
+        case end(RunMachine.Ending)
+        case pause(Duration)
+        case note(String)
+        /// Leaves it to a node that reaches Kubernetes.
+        case leave(String)
+    }
+
+    private static let silenceLimit = Duration.seconds(60)
+    /// How often a kubelet looks for logs to rotate.
+    private static let rotationInterval = Duration.seconds(10)
+
+    private let startWithin: Duration
+    private var mayCreate: Bool
+    /// Whether anybody may have opened its gate.
+    private var mayStart: Bool
+    /// The last answer, if that was the Pod.
+    private var pod: PodState?
+    private var waitingSince: MonotonicInstant
+    private var wait = ""
+    /// What it has waited for too long.
+    private var vainWait: String?
+    private var isFollowed = false
+    private var isGraceSent = false
+    private var seenAt: MonotonicInstant
+    var isKilled = false
+    /// What a kill has asked for.
+    var grace: Duration?
+
+    init(startWithin: Duration, isAdopted: Bool, at now: MonotonicInstant) {
+        self.startWithin = startWithin
+        mayCreate = !isAdopted
+        mayStart = isAdopted
+        waitingSince = now
+        seenAt = now
+    }
+
+    var call: Call {
+        guard let pod else { return mayCreate ? .create : .read }
+        guard isKilled || vainWait != nil else {
+            return pod.gate.map { .openGate(uid: pod.uid, place: $0) } ?? .read
+        }
+        if grace != nil, !isGraceSent { return .delete(uid: pod.uid, grace: grace) }
+        if pod.isDeleted { return .read }
+        guard pod.hasStarted else { return .delete(uid: pod.uid) }
+        return pod.deadline == 1 ? .read : .expire(uid: pod.uid)
+    }
+
+    /// Takes in the answer to `asked`.
+    mutating func hear(_ answer: PodAnswer, to asked: Call, at now: MonotonicInstant) -> [Action] {
+        pod = nil
+        switch (asked, answer) {
+        case (_, .done(let document)):
+            if case .delete(_, grace: _?) = asked { isGraceSent = true }
+            return see(PodState(document), at: now)
+        case (.create, .exists):
+            mayCreate = false
+            return []
+        case (.create, .refused(let why)):
+            return say("") + [.end(.failed(Reasons.endings.podRefused(why).text))]
+        case (_, .missing): return say("") + [.end(.vanished)]
+        case (_, .exists): return [.pause(.seconds(1))]
+        case (_, .refused(let why)), (_, .unanswered(let why)):
+            if case .openGate = asked, answer == .unanswered(why) { mayStart = true }
+            if !mayStart, isKilled || isOverdue(at: now) { return say("") + [.end(unstarted(why))] }
+            if mayStart, seenAt.duration(to: now) >= Self.silenceLimit { return [.leave(why)] }
+            return say(why) + [.pause(.seconds(1))]
+        }
+    }
+
+    private mutating func see(_ pod: PodState, at now: MonotonicInstant) -> [Action] {
+        self.pod = pod
+        mayCreate = false
+        mayStart = mayStart || pod.gate == nil
+        var actions: [Action] = []
+        if let speaker = pod.speaker, !exchange(&isFollowed, with: true) {
+            if seenAt.duration(to: now) >= Self.rotationInterval {
+                actions = [.note("its log is read late; a long one may lack its beginning")]
+            }
+            actions.append(.follow(speaker, image: pod.image))
+        }
+        seenAt = now
+        if let ending = pod.ending {
+            return say("") + actions + [
+                .end(pod.hasStarted ? ending : vainWait.map(unstarted) ?? ending)
+            ]
+        }
+        if pod.hasStarted || pod.isPreparing {
+            waitingSince = now
+            actions =
+                say(isKilled ? "the kill is not proven until the container has ended" : "")
+                + actions
+        } else {
+            if pod.gate == nil { actions += say(pod.wait) }
+            if isOverdue(at: now), vainWait == nil { vainWait = wait.isEmpty ? pod.wait : wait }
+        }
+        guard call == .read else { return actions }
+        // The end of its log is heard at once, so a Pod at work is seldom asked for.
+        let isCalm = pod.hasStarted && !isKilled || waitingSince.duration(to: now) > .seconds(20)
+        return actions + [.pause(isCalm ? .seconds(3) : .milliseconds(400))]
+    }
+
+    private func isOverdue(at now: MonotonicInstant) -> Bool {
+        waitingSince.duration(to: now) >= startWithin
+    }
+
+    private func unstarted(_ why: String) -> RunMachine.Ending {
+        .failed(Reasons.endings.podNotStarted(startWithin, why).text)
+    }
+
+    private mutating func say(_ words: String) -> [Action] {
+        exchange(&wait, with: words) == words ? [] : [.wait(words)]
+    }
+}

@@ -1,0 +1,171 @@
+// Pod tasks: carries out what a Pod's machine decides, and copies the log.
+
+internal import HTTPClient
+internal import LogSink
+internal import Platform
+internal import Synchronization
+internal import Vocabulary
+
+/// A Pod that this runner watches; releasing it does nothing to the Pod.
+final class PodRun: ProcesslessTask {
+    private struct State {
+        var machine: PodMachine
+        var work: Task<Void, Never>?
+        /// Cancelled to look at once.
+        var pause: Task<Void, Never>?
+        var hasEnded = false
+    }
+
+    /// Readings of an ended container's log that may fail before the rest is given up.
+    private static let lastTries = 5
+
+    private let plan: PodPlan
+    private let api: PodAPI
+    private let mayStart: @Sendable () async -> Bool
+    private let tell: TaskReceiver
+    private let state: Mutex<State>
+    private let log = Mutex(PodLog())
+    /// Of the reading under way.
+    private let logStatus = Atomic(0)
+    private let valve = TransferValve()
+
+    init(
+        _ plan: PodPlan,
+        at api: PodAPI,
+        on loop: EventLoop,
+        mayStart: @escaping @Sendable () async -> Bool,
+        receive: @escaping TaskReceiver
+    ) {
+        let machine = PodMachine(
+            startWithin: plan.startWithin,
+            isAdopted: plan.manifest == nil,
+            at: SystemClock.monotonic
+        )
+        self.plan = plan
+        self.api = api
+        self.mayStart = mayStart
+        tell = { event in loop.call { receive(event) } }
+        state = Mutex(State(machine: machine))
+        let work = Task { await watch() }
+        state.withLock { $0.work = work }
+    }
+
+    func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
+        state.withLock {
+            $0.machine.isKilled = true
+
+            $0.pause?.cancel()
+        }
+    }
+
+    /// Has a kill give it `grace` in place of the Pod's own.
+    func set(grace: Duration) { state.withLock { $0.machine.grace = grace } }
+
+    func pauseOutput() { valve.close() }
+    func resumeOutput() { valve.open() }
+    func release() { state.withLock { $0.work.take() }?.cancel() }
+
+    private func note(_ text: String) { tell(.output(.note, Array("\(text)\n".utf8))) }
+
+    private func watch() async {
+        let rest = ", taken over; its log is read again, from the kubelet's last rotation on"
+        note("pod \(plan.name)" + (plan.manifest == nil ? rest : ""))
+        var copying: Task<Void, Never>?
+        defer { copying?.cancel() }
+        while !Task.isCancelled {
+            let call = state.withLock(\.machine.call)
+            if case .openGate = call, await !mayStart() {
+                await pause(.milliseconds(100))
+                continue
+            }
+            let answer = await api.send(call, about: plan)
+            guard !Task.isCancelled else { return }
+            let actions = state.withLock {
+                $0.machine.hear(answer, to: call, at: SystemClock.monotonic)
+            }
+            for action in actions {
+                switch action {
+                case .wait(let words): tell(.result(PodTask.waitResult, words))
+                case .follow(let container, let image):
+                    tell(.result(ContainerTask.imageResult, image))
+                    copying = Task { await copyLog(of: container) }
+                case .note(let text): note(text)
+                case .leave(let why): return tell(.ended(.unreachable(why)))
+                case .pause(let length): await pause(length)
+                case .end(let ending):
+                    state.withLock { $0.hasEnded = true }
+                    if let copying, ending != .vanished { await wait(for: copying) }
+                    return tell(.ended(ending))
+                }
+            }
+        }
+    }
+
+    private func pause(_ length: Duration) async {
+        let pause = Task<Void, Never> { try? await Task.sleep(for: length) }
+        state.withLock { $0.pause = pause }
+        await wait(for: pause)
+    }
+
+    private func wait(for task: Task<Void, Never>) async {
+        await withTaskCancellationHandler {
+            await task.value
+        } onCancel: {
+            task.cancel()
+        }
+    }
+
+    /// Reads until one reading is whole that has begun after the container's end.
+    private func copyLog(of container: String) async {
+        var tries = Self.lastTries
+        var told: String?
+        while !Task.isCancelled {
+            let isLast = state.withLock(\.hasEnded)
+            let failure = await read(container, isLast: isLast)
+            guard !Task.isCancelled else { return }
+            if isLast {
+                guard let failure else { return }
+                tries -= 1
+                if tries == 0 { return note("the end of its log may be missing: \(failure)") }
+            } else if let failure, logStatus.load(ordering: .relaxed) != 200,
+                exchange(&told, with: failure) != failure
+            {
+                note("its log cannot be read now, and lines may be lost: \(failure)")
+            }
+            state.withLock { $0.pause?.cancel() }
+            try? await Task.sleep(for: .milliseconds(failure == nil ? 250 : 500))
+        }
+    }
+
+    /// Answers why the reading is not whole.
+    private func read(_ container: String, isLast: Bool) async -> String? {
+        let since = log.withLock { $0.begin() }
+        logStatus.store(0, ordering: .relaxed)
+        do {
+            try await api.readLog(
+                of: plan.name,
+                container,
+                since: since,
+                isFollowed: !isLast,
+                through: valve
+            ) { [self] event in
+                switch event {
+                case .head(let status, _): logStatus.store(status, ordering: .relaxed)
+                case .chunk(let bytes): pass(log.withLock { $0.take(bytes) })
+                }
+            }
+        } catch { return error.words }
+        let status = logStatus.load(ordering: .relaxed)
+        if isLast, status == 200 { pass(log.withLock { $0.end() }) }
+        return log.withLock(\.complaint) ?? (status == 200 ? nil : "HTTP \(status)")
+    }
+
+    private func pass(_ pieces: [PodLog.Piece]) {
+        for piece in pieces {
+            switch piece {
+            case .text(let bytes): tell(.output(.out, bytes))
+            case .seam: note("the log was rotated or cut off here; output may be missing")
+            }
+        }
+    }
+}

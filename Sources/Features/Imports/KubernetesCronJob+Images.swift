@@ -1,0 +1,66 @@
+// CronJobs that keep their images.
+
+internal import Vocabulary
+
+extension KubernetesCronJob {
+    /// Kubernetes' own, between TERM and KILL.
+    private static let standardGrace: Value = "30s"
+
+    /// Takes the Pod's template over as it is.
+    static func readTemplate(_ it: inout Translation, for cluster: String) {
+        it.set("pod.cluster", .string(cluster))
+        it.set("pod.namespace", it["metadata.namespace"] ?? .string(PodSite.standardName))
+        it.credit("metadata.namespace", to: "pod.namespace")
+        it.set(SpecPath.killGrace, standardGrace)
+        it.take(job + "template.spec", as: "pod.spec") { spec in
+            .object((spec.object ?? [:]).filter { $0.key != "restartPolicy" })
+        }
+        it.credit(job + "template.metadata", to: "pod")
+        for name in ["labels", "annotations"] {
+            it.take(job + "template.metadata." + name, as: "pod." + name)
+        }
+        if it[job + "completionMode"] == "Indexed", it.job.spec["shards"] == nil {
+            it.set("pod.environment.JOB_COMPLETION_INDEX", "0")
+        }
+        it.lose(
+            [pod + "containers.1"],
+            .outcome,
+            "the run ends with the first container; see pod.container"
+        )
+        let ofJobs = ["job-name']", "controller-uid']", "job-completion-index']"]
+        if it.job.spec.allTexts.contains(where: { ofJobs.contains(where: $0.hasSuffix) }) {
+            it.change(pod + "containers", .variables, "it reads a label that only a Job sets")
+        }
+    }
+
+    static func readImage(
+        _ it: inout Translation,
+        _ environment: [String: String],
+        _ expansion: inout KubernetesExpansion
+    ) {
+        it.take(container + "image", as: "container.image")
+        for (path, target) in [("command", "entrypoint"), ("args", "argv")] {
+            it.take(container + path, as: "container." + target) { words in
+                .of((words.array ?? []).map { expansion.text(of: $0, by: environment) })
+            }
+        }
+        let image = ImageName(it[container + "image"]?.string ?? "")
+        if image?.reference.hasSuffix(":latest") == true { it.set("container.pull", "always") }
+        it.take(
+            container + "imagePullPolicy",
+            as: "container.pull",
+            from: ["Always": "always", "IfNotPresent": "missing", "Never": "never"]
+        )
+        it.take(pod + "hostNetwork", as: "container.network") { $0.isOn ? "host" : .null }
+        if it[pod + "terminationGracePeriodSeconds"] == nil {
+            it.set(SpecPath.killGrace, standardGrace)
+        }
+        it.lose([pod + "imagePullSecrets"], .image, "each node has to sign in to the registry")
+        it.lose([pod + "volumes", container + "volumeMounts"], .image, "write container.mounts")
+        it.lose([container + "resources"], .limits, "it has none; write container.limits")
+        it.lose(ifOn: [pod + "hostPID"], .image, "it sees only its own processes")
+        if it[job + "completionMode"] == "Indexed" {
+            it.change(job + "completionMode", .variables, "it has ROTA_SHARD in place of its index")
+        }
+    }
+}

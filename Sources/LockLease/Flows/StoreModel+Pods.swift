@@ -1,0 +1,67 @@
+// Runs whose work outlives their node.
+//
+// One run is open for as long as the Pod is at work. So overlap, pools, quotas, chains and kills
+// need not know that its node has changed.
+
+internal import Vocabulary
+
+extension StoreModel {
+    /// Keeps `run` open for another node, if only its node has left; answers whether it did.
+    mutating func leavePod(of run: StoredRun, _ ending: RunEnding, at now: Instant) -> Bool {
+        let withoutPod = [Reasons.endings.podGone(), Reasons.endings.podNotBegun()]
+        guard run.record.outlivesNode, ending.state == .lost || ending.state == .returned,
+            !withoutPod.contains(where: { ending.reason.hasPrefix($0.text) })
+        else { return false }
+        runs[run.record.id]?.record.session = .nobody
+        runs[run.record.id]?.record.values.pod?.leftAt = now
+        return true
+    }
+
+    /// Hands the Pod of `former` to a new run, with its start and its kill; no limit counts that.
+    ///
+    /// If `session` has ended meanwhile, its takeover frees the Pod again.
+    mutating func adopt(
+        _ former: StoredRun,
+        as id: RunID,
+        by node: NodeName,
+        _ session: SessionID,
+        at now: Instant
+    ) {
+        let key = former.record.key
+        guard let fence = jobs[key.job]?.cursor.takeFence() else { return }
+        jobs[key.job]?.cursor.open -= 1
+        var next = former.record
+        next.id = id
+        next.key = RunKey(
+            job: key.job,
+            instant: key.instant,
+            shard: key.shard,
+            attempt: key.attempt + 1
+        )
+        if !next.cause.isPart { next.cause = .nodeLoss(of: former.record.id) }
+        next.fence = fence
+        next.node = node
+        next.session = session
+        next.values.pod?.leftAt = nil
+        next.kill = former.record.kill.map {
+            KillOrder(run: id, author: $0.author, grace: $0.grace, requestedAt: $0.requestedAt)
+        }
+        if job(key.job)?.gate.flow != nil {
+            var step = step(key.job, key.instant)
+            step.attempt = max(step.attempt, next.key.attempt)
+            save(step, key.job, key.instant, at: now)
+        }
+        var closed = former
+        closed.record.values.pod?.successor = id
+        let reason = Reasons.endings.podTakenOver(id, node).text
+        record(
+            RunEnding(state: .returned, exit: nil, reason: reason, retryDelay: .zero),
+            of: closed,
+            now
+        )
+        amend(endOf: former.record.id, to: .attempt)
+        runs[id] = StoredRun(record: next, lineage: former.lineage)
+        openRuns.insert(id)
+        tell(.claimed(next), at: now)
+    }
+}

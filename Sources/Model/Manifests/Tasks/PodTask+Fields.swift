@@ -1,0 +1,96 @@
+// The fields of a Pod task.
+
+internal import Documents
+package import Fields
+package import Vocabulary
+
+extension PodTask: Document {
+    package static let blank = Self()
+
+    package static let table = FieldTable<Self>(place, content, marks)
+
+    private static let specBytes = 128 << 10
+
+    private static let place: [Field<Self>] = [
+        Field(
+            "cluster",
+            \.site.cluster,
+            .kubernetesName,
+            help: "The Kubernetes cluster, by its name in the nodes' host rule.",
+            example: "prod"
+        ),
+        Field(
+            "namespace",
+            \.site.namespace,
+            .kubernetesName,
+            help: "Where the Pod is created, if the host rule allows it to the tenant.",
+            example: "shop"
+        ),
+    ]
+
+    private static let content: [Field<Self>] = [
+        Field(
+            "spec",
+            \.spec,
+            Format<Value>.data.checked(check),
+            help: "The Pod's `spec`, as Kubernetes takes it.",
+            example: ["containers": [["name": "report", "image": "registry.example/report:1.4"]]]
+        )
+        .required(write: "the spec of a Pod"),
+        Field(
+            "container",
+            \.container,
+            .kubernetesName,
+            help: "The container whose log and end are the run's. If not given: the first.",
+            example: "report"
+        )
+        .checked { task, members in
+            guard let name = task.container, !task.containerNames.contains(name) else { return }
+            let names = task.containerNames.map(\.plain).joined(separator: ", ").cut(to: 200)
+            members.fault(\.container, Reasons.tasks.noSuchContainer(names))
+        },
+        Field(
+            "start_within",
+            \.startWithin,
+            .duration(in: Limits.podWait),
+            help: "How long the Pod may wait, as for room or for its image.",
+            example: "30m"
+        ),
+        environmentField(\.environment), successField(\.successCodes), skipField(\.skipCodes),
+    ]
+
+    private static let marks: [Field<Self>] = [
+        Field(
+            "labels",
+            \.labels,
+            .map(of: .looseText(bytes: 63), count: 64),
+            help: "The Pod's labels.",
+            example: ["app": "report"]
+        ),
+        Field(
+            "annotations",
+            \.annotations,
+            .map(of: .looseText(bytes: 16 << 10), count: 64),
+            help: "The Pod's annotations.",
+            example: ["team": "shop"]
+        ),
+    ]
+
+    /// Only what Rota depends on; Kubernetes checks the rest when the Pod is created.
+    private static func check(_ spec: Value, at place: Place) {
+        let size = JSON.bytes(spec).count
+        if size > specBytes { place.fault(Reasons.fields.tooManyBytes(size, specBytes)) }
+        let names = spec.items("containers").map { $0.text("name") }
+        if names.isEmpty || !names.allSatisfy(PodSite.isName) {
+            place.fault(Reasons.tasks.podWithoutContainers())
+        }
+        if spec["restartPolicy"] ?? "Never" != "Never" { place.fault(Reasons.tasks.podRestarts()) }
+        if !spec.text("nodeName").isEmpty { place.fault(Reasons.tasks.podHasNode()) }
+    }
+}
+
+extension Format<String> {
+    fileprivate static var kubernetesName: Self {
+        text(bytes: 63).only("a name of a-z, 0-9 and -", where: PodSite.isName)
+    }
+}

@@ -1,0 +1,38 @@
+// Which Pod a run stands for.
+
+/// What the store keeps of a run's Pod, so that any node finds it whatever becomes of the job.
+package struct PodTie: Equatable, Sendable {
+    /// The input by which a run is given the name of a Pod that an earlier run has created.
+    package static let input = "rota.pod"
+
+    package let site: PodSite
+    package let name: String
+    /// The run that has taken the Pod over from this one.
+    package var successor: RunID?
+    /// When its node has left it.
+    package var leftAt: Instant?
+
+    package init(site: PodSite, name: String) {
+        self.site = site
+        self.name = name
+    }
+
+    /// Of the run that creates it; the name fits a host name.
+    package init(site: PodSite, job: String, run: RunID) {
+        let words = job.prefix(36).split { !$0.isLetter && !$0.isNumber }.map(String.init)
+        self.init(site: site, name: (words + [run.text.lowercased()]).joined(separator: "-"))
+    }
+}
+
+extension SessionID {
+    /// Stands in a run that no node has.
+    package static let nobody = Self(0)
+}
+
+extension RunRecord {
+    /// Whether its work goes on when its node is lost.
+    package var outlivesNode: Bool { state.isOpen && values.pod != nil }
+
+    /// Whether its Pod waits for a node to take it over.
+    package var isUnwatched: Bool { outlivesNode && session == .nobody }
+}

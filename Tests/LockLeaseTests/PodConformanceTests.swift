@@ -1,0 +1,121 @@
+import LockLease
+import Testing
+import Vocabulary
+
+/// What these are to catch: a second Pod beside the first, and a Pod that nobody finds or kills.
+@Suite struct `The run of a Pod` {
+    private static let spec: Value = [
+        "schedule": "* * * * *",
+        "pod": ["namespace": "shop", "spec": ["containers": [["name": "a"]]]],
+    ]
+
+    private func unwatched(_ flow: FlowBench) async throws -> [RunRecord] {
+        var filter = RunFilter()
+        filter.session = .nobody
+        filter.states = [.open]
+        return try await flow.bench.other.runs(filter)
+    }
+
+    /// Two nodes try it, and the first one wins.
+    private func adopt(_ flow: FlowBench, by session: SessionID) async throws -> Grant {
+        let former = try #require(try await unwatched(flow).first)
+        let ids = (1...2).map { _ in RunID(flow.bench.fresh("run-")) }
+        for (id, store) in zip(ids, [flow.bench.store, flow.bench.other]) {
+            _ = try await store.steer(
+                .adopt(former.key.job, former.id, as: id, by: NodeName("n2"), session),
+                posting: []
+            )
+        }
+        let run = try #require(try await flow.bench.other.run(ids[0]))
+        let closed = try await flow.bench.store.run(former.id)
+        #expect(try await flow.bench.store.run(ids[1]) == nil)
+        #expect(closed?.state == .returned && closed?.values.pod?.successor == run.id)
+        #expect(run.claimedAt == former.claimedAt && former.values.pod?.leftAt != nil)
+        #expect(
+            run.values.pod?.name == former.values.pod?.name
+                && run.values.pod?.site.namespace == "shop"
+        )
+        return Grant(run: run.id, key: run.key, cause: run.cause, fence: run.fence, digest: .zero)
+    }
+
+    @Test(arguments: BackEnd.allCases, [true, false])
+    func `outlives its session, and keeps its kill`(_ backEnd: BackEnd, isClosed: Bool) async throws
+    {
+        let flow = try await FlowBench(backEnd, ["a": Self.spec])
+        let store = flow.bench.store
+        let first = try #require(try await flow.tick("a").first)
+        let heir = try await flow.bench.session("n2")
+        _ = try await store.kill(flow.bench.order(first.run))
+        if isClosed {
+            try await store.closeSession(flow.session)
+        } else {
+            try await flow.bench.expire(flow.session)
+        }
+        _ = try await store.takeOver(flow.session, by: heir, limit: 100)
+        #expect(try await store.sessions().allSatisfy { $0.openRuns == 0 })
+        try await flow.end([first])
+        let next = try await adopt(flow, by: heir)
+        #expect(try await store.renew(heir).kills.map(\.run) == [next.run])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `keeps its place and its retries while nodes change`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(
+            backEnd,
+            ["a": Self.spec.with(["retries": 1]), "b": ["after": "a"]]
+        )
+        var run = try #require(try await flow.tick("a").first)
+        for (minute, state) in [(Int64(2), RunState.returned), (3, .lost)] {
+            try await flow.end([run], as: state)
+            #expect(try await flow.tick("a", minute: minute) == [])
+            #expect(try await flow.due() == [])
+            run = try await adopt(flow, by: flow.session)
+        }
+        try await flow.end([run], as: .failed)
+        try await flow.end(flow.take())
+        #expect(try await flow.due() == ["b"])
+        #expect(try await Set(flow.runs("a").map(\.values.pod?.name)).count == 2)
+    }
+
+    @Test(arguments: BackEnd.allCases, ["paused", "edited", "deleted"])
+    func `is taken over whatever becomes of its job`(_ backEnd: BackEnd, fate: String) async throws
+    {
+        var flow = try await FlowBench(backEnd, ["a": Self.spec])
+        let first = try await flow.tick("a")
+        try await flow.put(["a": fate == "edited" ? [:] : Self.spec], paused: "a")
+        if fate == "deleted" { _ = try await flow.bench.delete("a") }
+        try await flow.end(first, as: .returned)
+        let next = try await adopt(flow, by: flow.session)
+        try await flow.end([next])
+        #expect(try await flow.bench.store.run(next.run)?.state == .succeeded)
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `stays one part of its instant`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(
+            backEnd,
+            ["a": Self.spec.with(["shards": 2]), "b": ["after": "a"]]
+        )
+        try await flow.tick("a")
+        let parts = try await flow.take()
+        try await flow.end(parts.prefix(1), as: .returned)
+        try await flow.end(parts.suffix(1))
+        #expect(try await flow.due() == [])
+        try await flow.end([adopt(flow, by: flow.session)])
+        #expect(try await flow.due() == ["b"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `is lost once its Pod is gone`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(backEnd, ["a": Self.spec.with(["node_loss": "retry(1)"])])
+        let run = try #require(try await flow.tick("a").first)
+        try await flow.end([run], as: .returned)
+        let reason = Reasons.endings.podGone().text
+        _ = try await flow.bench.store.steer(
+            .decide(run.key.job, run.run, .lost, reason: reason),
+            posting: []
+        )
+        #expect(try await unwatched(flow) == [])
+        #expect(try await flow.take().map(\.key.attempt) == [2])
+    }
+}

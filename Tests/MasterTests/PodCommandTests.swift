@@ -1,0 +1,115 @@
+import API
+import Courier
+import LockLease
+import MemberAPI
+import Messages
+import RotaCLI
+import TestSupport
+import Testing
+import Vocabulary
+
+@Suite struct `A job that is an image` {
+    private static let cronJob = """
+        kind: CronJob
+        metadata: {name: a}
+        spec:
+          schedule: '@yearly'
+          jobTemplate: {spec: {template: {metadata: {labels: {app: a}}, spec: {
+            restartPolicy: OnFailure, containers: [{name: a, image: alpine, args: [$$1]}]}}}}
+        """
+
+    private func desk(importing options: String) async throws -> Desk {
+        let desk = try await Desk(at: ClusterYard())
+        let folder = try TestFolder()
+        let path = try folder.write(Self.cronJob, to: "a.yaml")
+        #expect(
+            await desk.done("job import kubernetes \(path) \(options)").output.contains(
+                "no changes"
+            )
+        )
+        withExtendedLifetime(folder) {}
+        return desk
+    }
+
+    /// Starts the job, and has its node leave.
+    private func leavePod(_ desk: Desk) async throws -> (TestRuns, Grant) {
+        await desk.done("job run a")
+        let runs = try await TestRuns(desk.yard)
+        let run = try #require(try await runs.take().first)
+        try await runs.finish([run], as: .returned)
+        return (runs, run)
+    }
+
+    @Test func `is imported or added as a container`() async throws {
+        let desk = try await desk(importing: "--container")
+        let expected: Value = ["image": "alpine", "argv": ["$1"], "pull": "always"]
+        await desk.done("job add b --image alpine --pull always --argv $1")
+        #expect(
+            try await desk.get("jobs").column("spec").map { $0["container"] } == [
+                expected, expected,
+            ]
+        )
+        try await desk.yard.end()
+    }
+
+    @Test func `is imported as a Pod, which refuses what it cannot obey`() async throws {
+        let desk = try await desk(importing: "--cluster prod")
+        let spec: Value = ["containers": [["name": "a", "image": "alpine", "args": ["$$1"]]]]
+        let expected: Value = ["cluster": "prod", "labels": ["app": "a"], "spec": spec]
+        #expect(try await desk.get("jobs/a")["spec"]?["pod"] == expected)
+        for (edit, words) in [
+            "pod.container=b": "one of a", "pod.spec.restartPolicy=Always": "write retries",
+            "pod.spec.nodeName=k1": "nodeSelector", "secrets.A=file:/a": "secretKeyRef",
+            "pod.namespace=../a": "a name of",
+        ] { #expect(await desk.rota("job set a " + edit).errors.contains(words), "\(edit)") }
+        try await desk.yard.end()
+    }
+
+    @Test func `shows a Pod that nobody watches, and kills it by its first run`() async throws {
+        let desk = try await desk(importing: "--cluster prod")
+        let (runs, first) = try await leavePod(desk)
+        #expect(try await desk.get("runs/\(first.run)")["lost"] == false)
+        for line in ["status", "why a", "run show a"] {
+            #expect(await desk.rota(line).output.contains("its Pod goes on"), "\(line)")
+        }
+        let next = RunID("7" + first.run.text.dropFirst())
+        _ = try await desk.yard.store.steer(
+            .adopt(first.key.job, first.run, as: next, by: NodeName("n9"), runs.session),
+            posting: []
+        )
+        await desk.done("kill \(first.run) --yes")
+        #expect(try await desk.yard.store.run(next)?.kill != nil)
+        try await desk.yard.end()
+    }
+
+    @Test(arguments: [(0, RunState.open), (31, .lost)])
+    func `gives such a Pod up at a second kill`(seconds: Int, state: RunState) async throws {
+        let desk = try await desk(importing: "--cluster prod")
+        let (_, grant) = try await leavePod(desk)
+        let time = try #require(try await desk.yard.store.run(grant.run)).claimedAt.advanced(
+            by: .seconds(-seconds)
+        )
+        _ = try await desk.yard.store.kill(
+            KillOrder(run: grant.run, author: "li", grace: nil, requestedAt: time)
+        )
+        await desk.done("kill \(grant.run) --yes")
+        #expect(try await desk.yard.store.run(grant.run)?.state == state)
+        try await desk.yard.end()
+    }
+
+    @Test(arguments: [(5, 0), (61, 1)])
+    func `raises an alert when nobody takes its Pod over`(seconds: Int, count: Int) async throws {
+        let desk = try await desk(importing: "--cluster prod")
+        let run = try #require(try await desk.yard.store.run(leavePod(desk).1.run))
+        let now = try #require(run.values.pod?.leftAt).advanced(by: .seconds(seconds))
+        var alerts = AlertMachine([])
+        alerts.saw(open: run, of: JobSpec(task: .pod(PodTask())), at: now)
+        #expect(alerts.incidents.count == count)
+        try await desk.yard.end()
+    }
+
+    @Test func `gets advice that fits an image`() {
+        let finding = Finding.zoneData("2020a", lacking: "Asia/Tokyo", at: .epoch)
+        #expect(finding.mend.hasPrefix("apt") && finding.forImage.mend.contains("newest image"))
+    }
+}

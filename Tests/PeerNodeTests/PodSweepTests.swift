@@ -1,0 +1,79 @@
+import LockLease
+import Runner
+import Testing
+import Vocabulary
+
+@testable import PeerNode
+
+/// What these are to catch: a healthy Pod that is removed, or an exit code that nobody has read.
+@Suite struct `The sweep of Pods` {
+    private let store = InMemoryLeaseStore { .epoch }
+    private let job = UID("uid-a")
+    private let session: SessionID
+
+    /// The run `r1` is open.
+    init() async throws {
+        let key = ObjectKey(tenant: "default", kind: .job, name: "a")
+        let gate = JobGate(Job(spec: JobSpec(task: .pod(PodTask(anyOf: "prod")))))
+        let edit = ObjectEdit(
+            key: key,
+            expecting: .any,
+            uid: job,
+            change: .put(body: [], gate: gate)
+        )
+        let revision = try await store.commit([edit], id: RequestID("1"), author: "li").position
+            .revision
+        let node = NodeIdentity(name: NodeName("n1"), bootID: "b", processID: 1, address: "")
+        session = try await store.openSession(node, term: .seconds(600))
+        let start = try await store.trigger(key, id: RequestID("2"), author: "li")
+        let item = ClaimItem(
+            job: job,
+            revision: revision,
+            subject: .trigger(start.id, run: RunID("r1"))
+        )
+        _ = try await store.claim(session, id: RequestID("3"), items: [item])
+    }
+
+    private func removes(
+        _ name: String,
+        run: Value,
+        job: Value = "uid-a",
+        phase: Value = "Failed"
+    ) async throws -> Bool {
+        let metadata: Value = [
+            "name": .string(name), "labels": ["rota/run": run, "rota/job": job],
+            "creationTimestamp": .of(Instant.epoch),
+        ]
+        let pod = PodState(["metadata": metadata, "status": ["phase": phase]])
+        return try await PodSweep(store: store).isOver(pod, at: Instant(unixSeconds: 9_999))
+    }
+
+    @Test func `waits for the last run of a Pod`() async throws {
+        let steps: [FlowOrder] = [
+            .decide(job, RunID("r1"), .returned, reason: ""),
+            .adopt(job, RunID("r1"), as: RunID("r2"), by: NodeName("n1"), session),
+            .decide(job, RunID("r2"), .failed, reason: ""),
+        ]
+        for step in steps {
+            #expect(try await !removes("a-r1", run: "r1"))
+            #expect(try await !removes("a-r1", run: "pruned"))
+            _ = try await store.steer(step, posting: [])
+        }
+        #expect(try await removes("a-r1", run: "r1"))
+        #expect(try await !removes("a-copy", run: "r1"))
+    }
+
+    @Test func `lets a Pod finish whose run a restore has closed`() async throws {
+        _ = try await store.acceptHistory()
+        #expect(try await !removes("a-r1", run: "r1", phase: "Running"))
+        #expect(try await removes("a-r1", run: "r1"))
+    }
+
+    @Test func `takes a Pod without a record only if it is idle, and of a job of ours`()
+        async throws
+    {
+        #expect(try await removes("a-r9", run: "r9"))
+        #expect(try await !removes("a-r9", run: "r9", phase: "Running"))
+        #expect(try await !removes("a-r9", run: "r9", job: "another"))
+    }
+}

@@ -1,0 +1,155 @@
+// The rules of Pods, against what Kubernetes 1.34 has said in `testnet/trials/pods.py`.
+
+import Documents
+import Platform
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Runner
+
+/// A machine with all that it has asked and done.
+private struct Transcript {
+    var machine: PodMachine
+    var now = MonotonicInstant(sinceBoot: .zero)
+    var calls: [PodMachine.Call] = []
+    var ending: RunMachine.Ending?
+    var followed: [String] = []
+
+    init(isAdopted: Bool = false) {
+        machine = PodMachine(startWithin: .seconds(20), isAdopted: isAdopted, at: now)
+    }
+
+    var failure: String { if case .failed(let why) = ending { why } else { "" } }
+
+    mutating func hear(_ answer: PodAnswer, after seconds: Int = 0) {
+        guard ending == nil else { return }
+        let call = machine.call
+        calls.append(call)
+        now = now.advanced(by: .seconds(seconds))
+        for action in machine.hear(answer, to: call, at: now) {
+            if case .end(let end) = action { ending = end }
+            if case .follow(let container, _) = action { followed.append(container) }
+        }
+    }
+
+    mutating func see(_ pods: some Sequence<Value>) { for pod in pods { hear(.done(pod)) } }
+}
+
+/// One Pod after each of its changes.
+private func recorded(_ name: String) throws -> [Value] {
+    let path = Repository.path("Tests/RunnerTests/Recorded/\(name).jsonl")
+    return try FileStore.read(path).split(separator: 0x0A).map { try JSON.parse(Array($0)) }
+}
+
+@Suite struct `The life of a Pod` {
+    private static func failed(_ why: String) -> String { Reasons.endings.podFailed(why).text }
+
+    private static let ends: [(String, RunMachine.Ending)] = [
+        ("good", .exit(.code(0))), ("bad", .exit(.code(3))), ("sidecar", .exit(.code(0))),
+        ("slow", .overdue(.code(0), .seconds(15))),
+        ("greedy", .limited(.code(137), failed("OOMKilled"))),
+        ("deleted", .limited(.code(0), failed("it was deleted"))),
+        ("unprepared", .failed(failed("the init container first ended with exit 4"))),
+    ]
+
+    @Test(arguments: ends)
+    func `ends the same, whenever another node takes over`(
+        name: String,
+        end: RunMachine.Ending
+    ) throws {
+        let pods = try recorded(name)
+        var first = Transcript()
+        first.see(pods)
+        #expect(first.ending == end && first.followed == [name == "unprepared" ? "first" : "main"])
+        #expect(
+            first.calls.filter { $0 != .read } == [
+                .create, .openGate(uid: PodState(pods[0]).uid, place: 0),
+            ]
+        )
+        for start in first.calls.indices {
+            var heir = Transcript(isAdopted: true)
+            heir.see(pods[start...])
+            #expect(heir.ending == end && !heir.calls.contains(.create))
+        }
+    }
+
+    @Test func `names a program that its image lacks`() throws {
+        var run = Transcript()
+        run.see(try recorded("no-program"))
+        #expect(String(describing: run.ending).contains("StartError"))
+    }
+
+    @Test(arguments: [
+        ("no-image", "ErrImageNeverPull"), ("no-secret", "not found"),
+        ("no-room", "Insufficient cpu"),
+    ])
+    func `waits in vain only until it can start no more`(name: String, words: String) throws {
+        let pods = try recorded(name)
+        let waiting = pods.prefix { !PodState($0).isDeleted }
+        var run = Transcript()
+        run.see(waiting)
+        #expect(run.machine.call == .read)
+        run.hear(.done(try #require(waiting.last)), after: 20)
+        #expect(run.machine.call == .delete(uid: PodState(pods[0]).uid))
+        #expect(run.ending == nil)
+        run.see(pods[waiting.endIndex...])
+        #expect(run.failure.contains("within 20s") && run.failure.contains(words))
+    }
+
+    @Test func `is killed when its container has ended, and no sooner`() throws {
+        let pods = try recorded("killed")
+        let before = pods.prefix { PodState($0).deadline == nil }
+        let uid = PodState(pods[0]).uid
+        var run = Transcript()
+        run.see(before)
+        run.machine.isKilled = true
+        run.hear(.unanswered("away"), after: 999)
+        run.see(pods[(before.endIndex - 1)...before.endIndex])
+        #expect(run.calls.suffix(3) == [.expire(uid: uid), .read, .expire(uid: uid)])
+        run.machine.grace = .seconds(9)
+        #expect(run.ending == nil && run.machine.call == .delete(uid: uid, grace: .seconds(9)))
+        run.see(pods[before.endIndex...])
+        #expect(run.ending == .overdue(.code(137), .seconds(1)))
+    }
+
+    @Test func `is never created again once it has been there`() {
+        var run = Transcript()
+        for answer in [PodAnswer.unanswered("cut"), .exists, .unanswered("cut"), .missing] {
+            run.hear(answer)
+        }
+        #expect(run.calls == [.create, .create, .read, .read] && run.ending == .vanished)
+    }
+
+    @Test(arguments: [0, 1])
+    func `is given up in silence only if its gate is shut`(seen: Int) throws {
+        var run = Transcript()
+        run.see(try recorded("good").prefix(seen))
+        for _ in 1...3 { run.hear(.unanswered("away"), after: 999) }
+        #expect((run.ending == nil) == (seen == 1))
+    }
+
+    @Test func `is left to others by a node that cannot reach it`() {
+        var run = Transcript(isAdopted: true)
+        let later = run.now.advanced(by: .seconds(60))
+        #expect(
+            run.machine.hear(.refused("Unauthorized"), to: .read, at: later) == [
+                .leave("Unauthorized")
+            ]
+        )
+    }
+
+    @Test func `keeps its exit code if it starts at the last moment`() throws {
+        let pods = try recorded("good")
+        var run = Transcript()
+        run.hear(.done(pods[1]), after: 20)
+        run.see(pods[2...])
+        #expect(run.ending == .exit(.code(0)))
+    }
+
+    @Test func `is missing only if Kubernetes says so`() {
+        #expect(PodAnswer(status: 404, body: ["details": ["kind": "pods"]]) == .missing)
+        #expect(PodAnswer(status: 404, body: .null) == .refused("HTTP 404"))
+        #expect(PodAnswer(status: 200, body: .null) == .unanswered("HTTP 200"))
+    }
+}

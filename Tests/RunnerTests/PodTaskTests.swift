@@ -1,0 +1,141 @@
+// What a Pod is made of, how its log is put together, and how a node lets go of it.
+
+import LockLease
+import RunnerFixtures
+import Testing
+import Vocabulary
+
+@testable import Runner
+
+@Suite struct `A Pod task` {
+    private let task = PodTask(anyOf: "prod")
+
+    @Test func `is held back, bounded, and gets its values as they are`() throws {
+        var task = task
+        task.spec = [
+            "containers": [["name": "a"], ["name": "b", "env": [["name": "A"], ["name": "B"]]]]
+        ]
+        task.container = "b"
+        task.environment = ["A": "$(B)"]
+        var order = RunOrder.order(.pod(task)) { $0.timeout = .milliseconds(1_500) }
+        let spec = try #require(PodPlan(task, for: order).manifest?["spec"])
+        let variables = spec.items("containers").map {
+            $0.items("env").filter { $0.text("name").count == 1 }
+        }
+        #expect(variables == [[], [["name": "A", "value": "$$(B)"], ["name": "B"]]])
+        #expect(spec["activeDeadlineSeconds"] == 2 && spec.items("schedulingGates").count == 1)
+        order.grant.inputs[PodTie.input] = "former"
+        #expect(PodPlan(task, for: order).manifest == nil)
+    }
+
+    @Test(arguments: ["a", "shop/a._b", String(repeating: "a/", count: 60)])
+    func `has a name that Kubernetes takes`(job: String) {
+        let run = RunID("01MAZPP32J48MQDVRKTZRMGHWQ")
+        #expect(PodSite.isName(PodTie(site: task.site, job: job, run: run).name))
+    }
+
+    @Test(arguments: [
+        RunMachine.Event.sessionLost(grace: nil), .shutdown(patience: .seconds(20)),
+        .kill(author: KillOrder.mover, grace: nil), .startFailed("the disk is full"),
+        .ended(.unreachable("away")),
+    ])
+    func `gets no signal when its node leaves`(event: RunMachine.Event) {
+        var rules = RunMachine.Rules(JobSpec(task: .pod(task)))
+        rules.isAdopted = true
+        var machine = RunMachine(rules)
+        let actions = [.granted, .started, event].flatMap {
+            machine.handle($0, at: MonotonicInstant(sinceBoot: .zero))
+        }
+        let isReturned = if case .finish(.returned, _, _) = actions.last { true } else { false }
+        #expect(isReturned && !actions.contains { if case .end = $0 { true } else { false } })
+    }
+
+    @Test(arguments: [true, false])
+    func `is begun anew only if its gate was never opened`(isOpened: Bool) {
+        var machine = RunMachine(RunMachine.Rules(JobSpec(task: .pod(task))))
+        machine.isGateOpened = isOpened
+        let actions = machine.handle(
+            .shutdown(patience: .zero),
+            at: MonotonicInstant(sinceBoot: .zero)
+        )
+        #expect("\(actions)".contains(Reasons.endings.podNotBegun().text) != isOpened)
+    }
+
+    @Test func `reads the modes of files as kubectl does`() {
+        var task = task
+        task.spec = task.spec.with(["volumes": [["secret": ["defaultMode": "0400"]]]])
+        let manifest = PodPlan(task, for: .order(.pod(task))).manifest
+        #expect(manifest?.text(at: "spec.volumes.0.secret.defaultMode") == "256")
+    }
+
+    @Test func `carries the terms by which it is judged`() throws {
+        var task = PodTask(anyOf: PodSite.standardName)
+        task.successCodes = [3]
+        task.startWithin = .seconds(7_200)
+        #expect(
+            PodState(try #require(PodPlan(task, for: .order(.pod(task))).manifest)).terms == task
+        )
+    }
+
+    @Test func `is allowed in its tenant's namespaces only`() throws {
+        let lines = "tenant a namespace prod/default"
+        let rule = try HostRuleReader.read("cluster prod https://k /a /t\n" + lines, path: "r")
+        #expect(rule.allows(task.site, to: "a") && !rule.allows(task.site, to: "b"))
+        #expect(rule.gaps == [])
+        for text in [lines, "cluster prod http://k /a /t"] {
+            #expect(throws: HostRuleError.self) { try HostRuleReader.read(text, path: "r") }
+        }
+    }
+}
+
+@Suite struct `The log of a Pod` {
+    /// Three lines share each time.
+    private func line(_ number: Int) -> String {
+        "2027-01-01T00:00:00.\(100_000_000 + number / 3)Z \(number)\n"
+    }
+
+    private func text(of pieces: [PodLog.Piece]) -> String {
+        pieces.map {
+            if case .text(let bytes) = $0 { String(decoding: bytes, as: UTF8.self) } else { "|" }
+        }.joined()
+    }
+
+    @Test(arguments: 1...5 as ClosedRange<UInt64>)
+    func `has each line once, wherever its readings break`(seed: UInt64) {
+        var chance = SeededGenerator(seed: seed)
+        let file = Array((0..<2_500).map(line).joined().utf8.dropLast())
+        var log = PodLog()
+        var pieces: [PodLog.Piece] = []
+        for length in (1...4).map({ _ in Int.random(in: 0..<file.count, using: &chance) }) + [
+            file.count, file.count,
+        ] {
+            let middle = Int.random(in: 0...length, using: &chance)
+            _ = log.begin()
+            pieces += log.take(Array(file[..<middle]))
+            pieces += log.take(Array(file[middle..<length]))
+        }
+        #expect(text(of: pieces + log.end()) == (0..<2_500).map { "\($0)" }.joined(separator: "\n"))
+    }
+
+    @Test(arguments: [([9], "0\n|9\n"), ([], "0\n|"), ([0, 9], "0\n9\n")])
+    func `says where lines may be missing`(second: [Int], expected: String) {
+        var log = PodLog()
+        let first = log.take(Array(line(0).utf8))
+        #expect(log.begin() == "2027-01-01T00:00:00.100000000Z")
+        let rest = log.take(Array(second.map(line).joined().utf8))
+        #expect(text(of: first + rest + log.end()) == expected)
+    }
+
+    @Test func `says that a very long line was cut`() {
+        var log = PodLog()
+        _ = log.take(line(0).utf8.dropLast() + [UInt8](repeating: 0x2E, count: 1 << 20))
+        _ = log.begin()
+        #expect(log.take(Array(line(0).utf8)) == [.seam])
+    }
+
+    @Test func `does not take the kubelet's words for output`() {
+        var log = PodLog()
+        let pieces = log.take(Array("unable to retrieve container logs".utf8)) + log.end()
+        #expect(pieces == [] && log.complaint == "unable to retrieve container logs")
+    }
+}
