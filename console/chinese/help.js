@@ -240,25 +240,23 @@ export default {
   'It is not due before this day of its time zone, or before this exact time.': '在其时区的这一天之前，或在这一确切时间之前，不会到期。',
   'It is not due after this day of its time zone, or after this exact time.': '在其时区的这一天之后，或在这一确切时间之后，不会到期。',
   'How long after the end of a run the next one starts at the earliest.': '一次运行结束后，至少再过多久才启动下一次。',
-  'Runs an image. A text alone is its `image`.': '运行镜像。只写一段文本时即为 `image`。',
-  'The image, with a tag or a digest. Without a registry it is one of `docker.io`.':
-    '镜像，可带标签或摘要。未写仓库地址时取自 `docker.io`。',
-  "The words in place of the image's `CMD`.": '用于代替镜像的 `CMD`。',
-  "The words in place of the image's `ENTRYPOINT`; its `CMD` is then left out.":
-    '用于代替镜像的 `ENTRYPOINT`；此时不再使用镜像的 `CMD`。',
+  'The image, with a tag or a digest. Without a registry it is one of docker.io.':
+    '镜像，可带标签或摘要。未写仓库地址时取自 docker.io。',
+  "The words in place of the image's CMD.": '用于代替镜像的 CMD。',
+  "The words in place of the image's ENTRYPOINT; its CMD is then left out.":
+    '用于代替镜像的 ENTRYPOINT；此时不再使用镜像的 CMD。',
   "The folder of the container in which it starts. If not given: the image's.":
     '容器内的工作目录。默认使用镜像的设置。',
-  'Paths of the host that it sees, as `HOST:CONTAINER`; with `:ro` only to read.':
-    '容器可见的主机路径，写作 `HOST:CONTAINER`；加 `:ro` 为只读。',
-  "A network of its own with a way out (`private`), its host's, or none.":
-    '可访问外部的独立网络（`private`）、主机网络，或无网络。',
+  'Paths of the host that it sees, as HOST:CONTAINER; with :ro only to read.':
+    '容器可见的主机路径，写作 HOST:CONTAINER；加 :ro 为只读。',
+  "A network of its own with a way out (private), its host's, or none.":
+    '可访问外部的独立网络（private）、主机网络，或无网络。',
   'When the image is pulled: if the node lacks it, before each run, or never.':
     '何时拉取镜像：节点上没有时、每次运行前，或从不。',
   'How long a pull may take.': '拉取镜像的最长时间。',
-  'Runs a Pod in Kubernetes.': '在 Kubernetes 中运行一个 Pod。',
   "The Kubernetes cluster, by its name in the nodes' host rule.": 'Kubernetes 集群，使用其在节点主机规则中的名称。',
   'Where the Pod is created, if the host rule allows it to the tenant.': '创建 Pod 的位置，须由主机规则允许该租户使用。',
-  "The Pod's `spec`, as Kubernetes takes it.": 'Pod 的 `spec`，格式与 Kubernetes 相同。',
+  "The Pod's spec, as Kubernetes takes it.": 'Pod 的 spec，格式与 Kubernetes 相同。',
   "The container whose log and end are the run's. If not given: the first.": '以哪个容器的日志和结果作为运行的日志和结果。默认为第一个。',
   'How long the Pod may wait, as for room or for its image.': 'Pod 最多可等待多久，例如等待资源或镜像。',
   "The Pod's labels.": 'Pod 的标签。',

@@ -1177,7 +1177,7 @@ export default {
   'check-no-subordinate-ids': '{user} 在 /etc/subuid 和 /etc/subgid 中没有 ID 范围，而多数镜像需要它',
   'node-lacks-cluster': '其主机规则中没有 Kubernetes 集群 {cluster} 的命名空间',
   'pod-refused': 'Kubernetes 拒绝了其 Pod：{why}',
-  'pod-not-started': '其 Pod 未在 {limit} 内启动：{why}',
+  'pod-not-started': '其 Pod 未在 {limit:length}内启动：{why}',
   'pod-failed': '其 Pod 已失败：{why}',
   'pod-gone': '其 Pod 已消失或无法访问，且无人见到它结束',
   'pod-unwatched': '其 Pod 继续运行，正等待另一个节点接管',

@@ -85,7 +85,7 @@ export const tasks = () => ({
     ],
   },
   pod: {
-    label: t`Kubernetes Pod`,
+    label: t`Pod`,
     main: 3,
     fields: [
       ['pod.cluster', t`Kubernetes cluster`],

@@ -124,7 +124,7 @@ function runValues({ parameters, given, results, dropped, trace_id, pod }) {
       t`Dropped results`,
       dropped?.map(lost => h('p.held', h('code', lost.name), ' ', sentence(lost.why_coded ?? lost.why))),
     ],
-    [t`Kubernetes Pod`, pod && h('code', pod)],
+    [t`Pod`, pod && h('code', pod)],
     [t`Trace ID`, trace_id && h('code', trace_id)],
   ]);
 }

@@ -20,7 +20,7 @@ SAMPLES: dict[str, tuple[dict[str, Any], dict[str, Any]]] = {
     "key": ({}, {"env": [{"name": "KEY", "valueFrom": {"secretKeyRef": {"name": "keys", "key": "KEY"}}}]}),
     "settings": ({}, {"envFrom": [{"configMapRef": {"name": "settings"}}], "args": ["$(LEVEL)", "$$", "{{a}}", "0.50", "no", ""]}),
     "limited": ({"activeDeadlineSeconds": 300}, {"resources": {"limits": {"cpu": "500m", "memory": "64Mi"}, "requests": {"cpu": "1m"}}}),
-    "confined": ({"securityContext": {"runAsUser": 1000}, "serviceAccountName": "rota"}, {"securityContext": {"readOnlyRootFilesystem": True}}),
+    "confined": ({"securityContext": {"runAsUser": 1000}, "serviceAccountName": "rota"}, {"securityContext": {"runAsNonRoot": True}}),
     "placed": ({"nodeSelector": {"kubernetes.io/os": "linux"}, "tolerations": [{"key": "batch", "operator": "Exists"}]}, {}),
     "restarting": ({"restartPolicy": "OnFailure", "terminationGracePeriodSeconds": 0}, {}),
 }

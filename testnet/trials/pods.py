@@ -4,7 +4,6 @@ import json
 import os
 import random
 import signal
-import subprocess
 import sys
 import time
 from contextlib import suppress
@@ -106,7 +105,7 @@ def ends(site: Site) -> None:
     check("rota why quotes Kubernetes", eventually(lambda: "Insufficient cpu" in site.cluster.rota("why", "no-room", codes=range(9))))
     ended = {name: site.end(run) for name, run in runs.items()}
     for name, (_, state, code, words) in cases.items():
-        check(f"{name} ends with its reason", (ended[name]["state"], ended[name]["code"]) == (state, code) and words in ended[name]["reason"])
+        check(f"{name} ends as it should", (ended[name]["state"], ended[name]["code"]) == (state, code) and words in ended[name]["reason"])
     check("a variable arrives as it is written", ended["good"]["results"]["a"] == "$(ROTA_JOB)$$")
     check("the log is that of the init container that has failed", "sorry" in ended["unprepared"]["log"])
     run = site.begin("deleted", polite)
@@ -202,7 +201,7 @@ def imports(site: Site) -> None:
     runs = {name: site.cluster.ask("POST", f"jobs/shop%2F{name}/runs", {}, wait="30s")["run"] for name in SAMPLES}
     for name in SAMPLES:
         kubectl("-n", "shop", "create", "job", f"their-{name}", f"--from=cronjob/{name}")
-    subprocess.run(["kubectl", "-n", "shop", "wait", "--for=condition=Complete", "--timeout=2m", "jobs", "--all"], check=True, stdout=subprocess.DEVNULL)
+    kubectl("-n", "shop", "wait", "--for=condition=Complete", "--timeout=2m", "jobs", "--all")
     for name, run in runs.items():
         state = site.end(run)["state"]
         ours, theirs = (without_own_marks(site.history(f"{prefix}-{name}-")[-1]) for prefix in ("shop", "their"))
