@@ -36,6 +36,8 @@ def enter_network() -> None:
     steps = ["link set lo up", "link add pods address 02:00:00:00:00:01 type bridge", f"address add {ADDRESS}/24 dev pods"]
     for step in [*steps, "link set pods up", "route add default dev pods"]:
         subprocess.run(["ip", *step.split()], check=True)
+    # For Services; it holds in this network only.
+    Path("/proc/sys/net/ipv4/ip_forward").write_text("1")
 
 
 def kubectl(*words: str, given: Any = None, may_fail: bool = False) -> str:
@@ -118,7 +120,7 @@ class Kubernetes:
         self.write("kubelet.json", settings)
         box = images.write(self.folder / "box.tar", IMAGE, ["sleep", "1000000"])
         self.start(f"unshare --mount --pid --mount-proc --kill-child {ROOT}/testnet/kubelet {box} {' '.join(map(str, archives))}")
-        eventually(lambda: " Ready" in kubectl("get", "nodes"), 300, "the kubelet is ready")
+        eventually(lambda: " Ready" in kubectl("get", "nodes"), 120, "the kubelet is ready")
         self.start(
             "kube-proxy --kubeconfig config --hostname-override machine --masquerade-all --oom-score-adj 0 --conntrack-max-per-core 0"
             " --conntrack-tcp-timeout-close-wait 0 --conntrack-tcp-timeout-established 0"
@@ -146,8 +148,12 @@ def running(*archives: Path) -> Iterator[Kubernetes]:
     """With the namespace `shop`, and the images of `archives` beside IMAGE."""
     with ExitStack() as stack:
         kubernetes = Kubernetes(stack)
-        kubernetes.start_control_plane()
-        kubernetes.start_machine(list(archives))
+        try:
+            kubernetes.start_control_plane()
+            kubernetes.start_machine(list(archives))
+        except AssertionError:
+            subprocess.run(["tail", "-n", "5", *kubernetes.folder.glob("*.log")])
+            raise
         kubectl("create", "namespace", "shop")
         eventually(lambda: "default" in kubectl("get", "serviceaccounts", "-n", "shop"))
         yield kubernetes
