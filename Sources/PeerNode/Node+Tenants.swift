@@ -26,6 +26,8 @@ struct HostOffer: Equatable, Sendable {
 final class TenantWatch: Sendable {
     private let host: RunnerHost
     private let memory = RuleMemory()
+    /// The Kubernetes clusters that do not answer this node.
+    let unreached = Mutex<Set<String>>([])
     private let known = Mutex(HostOffer())
 
     init(_ host: RunnerHost) {
@@ -55,7 +57,9 @@ final class TenantWatch: Sendable {
                 && steady.containerUsers(own: host.taskUser ?? HostUser.own.name).contains(
                     where: SubordinateIDs.areReady
                 ),
-            clusters: Set(steady.podSites.keys.map(\.cluster)).sorted()
+            clusters: Set(steady.podSites.keys.map(\.cluster)).subtracting(
+                unreached.withLock(\.self)
+            ).sorted()
         )
         return known.withLock { exchange(&$0, with: found) } != found
     }

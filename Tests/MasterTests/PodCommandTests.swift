@@ -60,7 +60,7 @@ import Vocabulary
         for (edit, words) in [
             "pod.container=b": "one of a", "pod.spec.restartPolicy=Always": "write retries",
             "pod.spec.nodeName=k1": "nodeSelector", "secrets.A=file:/a": "secretKeyRef",
-            "pod.namespace=../a": "a name of",
+            "pod.spec.containers[0].image=b": "whole list", "pod.namespace=../a": "a name of",
         ] { #expect(await desk.rota("job set a " + edit).errors.contains(words), "\(edit)") }
         try await desk.yard.end()
     }

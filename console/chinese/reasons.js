@@ -55,7 +55,7 @@ export const words = {
   reader: '查看者',
   release: '版本',
   replacement: '替换',
-  returned: '无 Worker 领取',
+  returned: '已转交',
   run: '运行',
   running: '运行中',
   'runs under way': '正在进行的运行',
@@ -1175,7 +1175,7 @@ export default {
   'mounted-twice': '有两个挂载指向 {path}；请为每个挂载指定不同的路径',
   'check-no-podman': '其主机规则允许镜像，但缺少运行容器所需的程序',
   'check-no-subordinate-ids': '{user} 在 /etc/subuid 和 /etc/subgid 中没有 ID 范围，而多数镜像需要它',
-  'node-lacks-cluster': '其主机规则中没有 Kubernetes 集群 {cluster} 的命名空间',
+  'node-lacks-cluster': '无法访问 Kubernetes 集群 {cluster}（请查看其主机规则和 rota doctor）',
   'pod-refused': 'Kubernetes 拒绝了其 Pod：{why}',
   'pod-not-started': '其 Pod 未在 {limit:length}内启动：{why}',
   'pod-failed': '其 Pod 已失败：{why}',
@@ -1194,4 +1194,5 @@ export default {
   'check-see-container': '请检查所有容器是否在运行，并查看其日志',
   'pod-not-begun': '其节点在 Pod 启动之前已离开',
   'check-containers-as-root': '其任务以 root 运行，而容器不能以 root 运行',
+  'pod-field-indexed': 'Pod 没有此字段；请填写整个列表，或使用 rota job edit',
 };

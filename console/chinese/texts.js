@@ -313,6 +313,7 @@ export default {
   Greatest: '最大值',
   Grid: '网格',
   'Hand it back': '取消认领',
+  'Handed on': '已转交',
   Handler: '处理函数',
   Handlers: '处理函数',
   'Header with the token': '携带令牌的请求头',

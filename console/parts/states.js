@@ -21,7 +21,7 @@ const STATES = {
   killed: ['held', 'M5.5 5.5h5v5h-5z', () => t`Killed`],
   paused: ['held', 'M6 5v6M10 5v6', () => t`Paused`],
   skipped: ['quiet', 'M5 8h6', () => t`Nothing to do`],
-  returned: ['quiet', 'M11 8H5l2.5-2.5', () => t`No worker took it`],
+  returned: ['quiet', 'M11 8H5l2.5-2.5', () => t`Handed on`],
   'not-run': ['quiet', 'M5 11l6-6', () => t`Not run`],
   waiting: ['quiet', 'M4.5 8v.1M8 8v.1M11.5 8v.1', () => t`Waiting`],
   done: ['good', 'M4.5 8.5l2.5 2.5 4.5-5.5', () => t`Done`],
@@ -86,7 +86,7 @@ export function outcomeText(run) {
   if (run.state === 'succeeded') return t`Succeeded in ${length}`;
   if (run.state === 'timed-out') return t`Ran out of time after ${length}`;
   if (run.state === 'skipped') return t`Nothing to do`;
-  if (run.state === 'returned') return t`No worker took it`;
+  if (run.state === 'returned') return run.pod ? t`Handed on` : t`No worker took it`;
   if (run.state === 'lost' && isLostWithWorker(run)) return t`Lost with its worker`;
   if (run.state === 'lost') return t`Lost with its node ${run.node}`;
   if (run.state === 'killed') return t`Killed by ${run.kill?.by ?? run.node} after ${length}`;

@@ -27,7 +27,7 @@ class Site:
         self.shared = control.folder / "shared"
         self.shared.mkdir()
         kubectl("-n", "shop", "create", "serviceaccount", "rota")
-        kubectl("-n", "shop", "create", "role", "rota", "--verb=create,get,list,patch,delete", "--resource=pods,pods/log")
+        kubectl("-n", "shop", "create", "role", "rota", "--verb=create,get,list,patch,delete", "--resource=pods,pods/log,events")
         kubectl("-n", "shop", "create", "rolebinding", "rota", "--role=rota", "--serviceaccount=shop:rota")
         token = control.folder / "token"
         token.write_text(kubectl("-n", "shop", "create", "token", "rota", "--duration=24h"))
@@ -92,6 +92,7 @@ def ends(site: Site) -> None:
         "bad": (site.job("exit 3"), "failed", 3, "exit 3"),
         "no-image": (site.job("", task=soon, image="localhost/none:1", imagePullPolicy="Never"), "failed", None, "ErrImageNeverPull"),
         "no-secret": (site.job("", task=soon, envFrom=[{"secretRef": {"name": "none"}}]), "failed", None, 'secret "none" not found'),
+        "no-volume": (site.job("", {"volumes": [{"name": "shared", "secret": {"secretName": "x"}}]}, soon), "failed", None, "FailedMount"),
         "no-room": (site.job("", task=soon, resources={"requests": {"cpu": "999"}}), "failed", None, "Insufficient cpu"),
         "no-program": (site.job("", command=["/none"]), "failed", 128, "StartError"),
         "greedy": (site.job("sleep 2; tail /dev/zero", resources={"limits": {"memory": "32Mi"}}), "failed", 137, "OOMKilled"),
@@ -115,7 +116,7 @@ def ends(site: Site) -> None:
     site.cluster.rota("kill", run, "--wait", "--yes")
     check("a kill is over when the container is", site.end(run)["code"] == 137)
     if os.environ.get("RECORD_GOLDEN"):
-        record(site, [*cases, "deleted", "killed"])
+        record(site, [*(cases.keys() - {"no-volume"}), "deleted", "killed"])
 
 
 def record(site: Site, names: list[str]) -> None:
@@ -143,12 +144,14 @@ def handovers(site: Site) -> None:
     cluster = site.cluster
     run = site.begin("moved", "until [ -e /shared/go ]; do sleep 0.2; done; echo ::set a=1")
     cluster.add({"behind": {"after": "moved", "shell": {"command": 'test "$A" = 1', "environment": {"A": "{{after.moved.a}}"}}}})
+    os.kill(int((cluster.folder / site.last(run)["node"] / "runner/pid").read_text()), signal.SIGKILL)
+    check("a Pod outlives its runner", eventually(lambda: site.last(run)["id"] != run))
     node = site.last(run)["node"]
     cluster.rota("node", "drain", node, "--yes")
     check("a drained node hands its Pod on", eventually(lambda: site.last(run)["node"] != node))
     cluster.rota("node", "undrain", node)
     (site.shared / "go").touch()
-    check("which succeeds, with all of its log", "ready" in site.end(run)["log"])
+    check("which succeeds, with all of its log", "ready" in site.end(run)["log"] and site.last(run)["state"] == "succeeded")
     check("and the next job gets its result", eventually(lambda: list(cluster.all("runs", job="behind", state="succeeded"))))
     run = site.begin("orphan", "sleep 600", kill_grace="1s")
     node = site.last(run)["node"]

@@ -92,6 +92,8 @@ def main() -> None:
             return run
 
         first = watched(0)
+        variables = {"ROTA_URL": cluster.url, "ROTA_TOKEN": cluster.token}
+        follower = subprocess.Popen([cluster.programs / "rota", "run", "logs", "-f", first["id"]], env=variables, stdout=subprocess.PIPE)
         cluster.rota("node", "drain", first["node"], "--yes")
         second = watched(first["attempt"])
         cluster.rota("node", "undrain", first["node"])
@@ -99,9 +101,14 @@ def main() -> None:
         third = watched(second["attempt"])
         check("a drain and a stop hand the Pod on, untouched", third["pod"] == first["pod"] and changes == ["create", "schedulingGates"])
         check("the stopped node is forgotten", eventually(lambda: second["node"] not in cluster.rota("node", "list", "-o", "name")))
+        neighbour = subprocess.Popen(["/bin/cat"], stdin=subprocess.PIPE, env={"ROTA_RUN_ID": third["id"]}, start_new_session=True)
         os.kill(int((cluster.folder / third["node"] / "runner/pid").read_text()), signal.SIGKILL)
         check("a kill outlives the runner", "killed, exit 137" in cluster.rota("kill", first["id"], "--wait", "--yes", "--timeout=90s"))
+        check("whose successor spares the processes of a Pod on its own machine", neighbour.poll() is None)
         check("and then the Pod is removed", eventually(lambda: {"delete", "finalizers"} <= set(changes)))
+        check("its log is followed from run to run", follower.communicate(timeout=60)[0].count(b"ready") > 1)
+        (cluster.folder / "k.token").write_text("outdated")
+        check("nodes with a wrong token take no Pods", eventually(lambda: "prod" not in cluster.rota("node", "list", "-o", "wide")))
 
 
 if __name__ == "__main__":

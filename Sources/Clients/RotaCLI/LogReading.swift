@@ -34,7 +34,25 @@ enum LogReading {
             try await follower.follow(writer, lines == nil ? .unreached : .reached)
         }
         writer.finish()
+        if given.flag("follow") { try await followSuccessors(of: RunID(id), session) }
         return .done
+    }
+
+    /// Goes on with the runs that have taken a Pod over.
+    private static func followSuccessors(of first: RunID, _ session: Session) async throws(Failure)
+    {
+        guard (try? await session.api.get(Endpoints.run(first)))?.pod != nil else { return }
+        let deadline = Deadline(nil, session.world.clock)
+        var id = first
+        while let next = try await Running.end(of: id, deadline, session).successor {
+            id = next
+            let writer = LogWriter(session, holding: nil, LogForm(session.settings.format))
+            try await LogFollower(run: id.text, session: session, deadline: deadline).follow(
+                writer,
+                .reached
+            )
+            writer.finish()
+        }
     }
 
     /// Prints the lines that have `text` in them.

@@ -48,7 +48,8 @@ extension RunKeeper {
         let open = entries.filter { $0.report == nil }
         let orphans = Orphans(
             // A run that was reported as ended may have left what no KILL had ended by then.
-            runs: entries,
+            // A Pod on this very machine has the mark of its run too, and goes on.
+            runs: entries.filter { $0.order?.spec.pod == nil },
             groups: groups.map(\.folder),
             journal: journal
         )

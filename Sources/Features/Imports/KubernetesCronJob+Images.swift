@@ -10,6 +10,7 @@ extension KubernetesCronJob {
     static func readTemplate(_ it: inout Translation, for cluster: String) {
         it.set("pod.cluster", .string(cluster))
         it.set("pod.namespace", it["metadata.namespace"] ?? .string(PodSite.standardName))
+        it.infer("pod.namespace: default, since it names none", fromMissing: "metadata.namespace")
         it.credit("metadata.namespace", to: "pod.namespace")
         it.set(SpecPath.killGrace, standardGrace)
         it.take(job + "template.spec", as: "pod.spec") { spec in
@@ -55,12 +56,13 @@ extension KubernetesCronJob {
         if it[pod + "terminationGracePeriodSeconds"] == nil {
             it.set(SpecPath.killGrace, standardGrace)
         }
+        it.lose([container + "workingDir"], .image, "nobody makes it if the image lacks it")
         it.lose([pod + "imagePullSecrets"], .image, "each node has to sign in to the registry")
         it.lose([pod + "volumes", container + "volumeMounts"], .image, "write container.mounts")
         it.lose([container + "resources"], .limits, "it has none; write container.limits")
         it.lose(ifOn: [pod + "hostPID"], .image, "it sees only its own processes")
         if it[job + "completionMode"] == "Indexed" {
-            it.change(job + "completionMode", .variables, "it has ROTA_SHARD in place of its index")
+            it.refuse(job + "completionMode", "only a Pod gets its index; add --cluster NAME")
         }
     }
 }

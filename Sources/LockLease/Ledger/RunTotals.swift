@@ -67,7 +67,8 @@ package struct RunTotals: Equatable, Sendable {
             // A mark has not run; its event has no values to say so.
             guard !run.node.text.isEmpty else { return }
             let length = run.claimedAt.duration(to: run.finishedAt ?? run.claimedAt)
-            duration.add(length)
+            // The next attempt stands for one that was returned.
+            if run.state != .returned { duration.add(length) }
             if run.state == .succeeded { successes.add(length) }
             if RunState.troubles.contains(run.state) { failures &+= 1 }
             if run.cause.isOfSchedule { lateness.add(run.key.instant.duration(to: run.claimedAt)) }

@@ -44,7 +44,7 @@ extension HostRule {
         guard sites.contains(site), let cluster = cluster(named: site.cluster) else {
             throw refusal(
                 "Pods in \(site)",
-                "let the host's owner write `namespace \(site)` into it"
+                "let the host's owner write `tenant NAME namespace \(site)` into it"
             )
         }
         return cluster

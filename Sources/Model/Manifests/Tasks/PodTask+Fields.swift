@@ -80,6 +80,10 @@ extension PodTask: Document {
     private static func check(_ spec: Value, at place: Place) {
         let size = JSON.bytes(spec).count
         if size > specBytes { place.fault(Reasons.fields.tooManyBytes(size, specBytes)) }
+        // As `rota job set` makes it of `containers[0].image`.
+        for name in (spec.object ?? [:]).keys.sorted() where name.contains("[") {
+            place[name].fault(Reasons.tasks.podFieldIndexed())
+        }
         let names = spec.items("containers").map { $0.text("name") }
         if names.isEmpty || !names.allSatisfy(PodSite.isName) {
             place.fault(Reasons.tasks.podWithoutContainers())

@@ -16,6 +16,10 @@ package final class TaskReasons: Catalogue {
         "pod-without-containers",
         "this has no containers with names; write the spec of a Pod"
     )
+    package let podFieldIndexed = PlainSentence(
+        "pod-field-indexed",
+        "a Pod has no such field; write the whole list, or use rota job edit"
+    )
     package let podRestarts = PlainSentence(
         "pod-restarts",
         "each attempt has a Pod of its own; remove restartPolicy, and write retries"

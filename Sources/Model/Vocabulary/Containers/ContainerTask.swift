@@ -18,7 +18,7 @@ package struct ContainerTask: Hashable, ProcessTask {
     /// The tag of a node that runs containers.
     package static let nodeTag = "rota.containers"
     /// The result that names the image of a run by its digest.
-    package static let imageResult = "image"
+    package static let imageResult = "rota_image"
 
     package var image: ImageName
     /// In place of the image's `ENTRYPOINT`, and then without its `CMD`; empty: the image's.

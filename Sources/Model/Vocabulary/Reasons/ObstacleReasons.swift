@@ -31,7 +31,7 @@ package final class ObstacleReasons: Catalogue {
     )
     package let nodeLacksCluster = Sentence<String>(
         "node-lacks-cluster",
-        "has no namespace of the Kubernetes cluster {cluster} in its host rule"
+        "does not reach the Kubernetes cluster {cluster} (see its host rule, and rota doctor)"
     )
     package let listTooOld = PlainSentence("list-too-old", "its list is too old to decide by")
     package let nodeHasOtherZoneData = Sentence<String, String>(

@@ -20,11 +20,12 @@ enum PodAnswer: Equatable, Sendable {
         let isOfPod = body.text(at: "details.kind") == "pods"
         self =
             switch status {
-            case 200..<300 where body["kind"] == "Pod" || body["kind"] == "PodList": .done(body)
+            case 200..<300 where ["Pod", "PodList", "EventList"].contains(body.text("kind")):
+                .done(body)
             case 404 where isOfPod: .missing
             case 409 where body["reason"] == "AlreadyExists": .exists
             case 403 where words.contains("exceeded quota"): .unanswered(words)
-            case 400...404, 413, 422: .refused(words)
+            case 400, 403, 404, 413, 422: .refused(words)
             case _: .unanswered(words)
             }
     }
@@ -47,7 +48,7 @@ package struct PodAPI: Sendable {
         let slash = cluster.address.hasSuffix("/") ? "" : "/"
         self.cluster = cluster
         self.http = http
-        url = "\(cluster.address)\(slash)api/v1/namespaces/\(namespace)/pods"
+        url = "\(cluster.address)\(slash)api/v1/namespaces/\(namespace)/"
     }
 
     /// A page of the Pods that any Rota has created; `next` is empty behind the last one.
@@ -81,7 +82,7 @@ package struct PodAPI: Sendable {
     func send(_ call: PodMachine.Call, about plan: PodPlan) async -> PodAnswer {
         switch call {
         case .create: return await send("POST", "?fieldValidation=Strict", plan.manifest)
-        case .read: return await send("GET", "/" + plan.name)
+        case .read: return await withWarning(send("GET", "/" + plan.name))
         case .openGate(let uid, let place):
             let gate: Value = ["name": .string(PodMark.gate)]
             return await patch(
@@ -110,7 +111,7 @@ package struct PodAPI: Sendable {
             "?timestamps=true&follow=\(isFollowed)&container="
             + TaskTemplate.escapedForURL(container)
         if let since { query += "&sinceTime=" + TaskTemplate.escapedForURL(since) }
-        var call = try request("GET", "/\(pod)/log" + query)
+        var call = try request("GET", "pods/\(pod)/log" + query)
         // A connection may die without a word.
         call.timeout = .seconds(isFollowed ? 600 : 120)
         call.maximumResponse = .max
@@ -118,6 +119,18 @@ package struct PodAPI: Sendable {
         do { try await http.stream(call, receive: receive) } catch {
             throw Failure(words: "\(error)")
         }
+    }
+
+    /// Only events tell of a volume that cannot be mounted, if Rota may list them.
+    private func withWarning(_ answer: PodAnswer) async -> PodAnswer {
+        guard case .done(let pod) = answer, PodState(pod).waitsWithoutReason else { return answer }
+        let selector = TaskTemplate.escapedForURL(
+            "type=Warning,involvedObject.uid=" + PodState(pod).uid
+        )
+        guard case .done(let list) = await send("GET", "?fieldSelector=" + selector, of: "events"),
+            let event = list.items("items").last
+        else { return answer }
+        return .done(pod.with([PodState.warningField: event]))
     }
 
     private func delete(_ name: String, _ uid: String, grace: Duration?) async -> PodAnswer {
@@ -152,9 +165,14 @@ package struct PodAPI: Sendable {
         }
     }
 
-    private func send(_ method: String, _ path: String, _ body: Value? = nil) async -> PodAnswer {
+    private func send(
+        _ method: String,
+        _ path: String,
+        _ body: Value? = nil,
+        of kind: String = "pods"
+    ) async -> PodAnswer {
         do {
-            var call = try request(method, path)
+            var call = try request(method, kind + path)
             let type = method == "PATCH" ? "json-patch+json" : "json"
             call.headers.append(("Content-Type", "application/" + type))
             call.body = body.map { JSON.bytes($0) } ?? []

@@ -95,6 +95,7 @@ final class PodRun: ProcesslessTask {
                 case .end(let ending):
                     state.withLock { $0.hasEnded = true }
                     if let copying, ending != .vanished { await wait(for: copying) }
+                    if case .failed(let why) = ending { note(why) }
                     return tell(.ended(ending))
                 }
             }

@@ -9,12 +9,17 @@ package import Vocabulary
 ///
 /// - SeeAlso: Kubernetes API reference, core/v1 Pod.
 package struct PodState: Equatable, Sendable {
+    /// Where Rota adds the last warning among its events.
+    static let warningField = "warning"
+
+    private let warning: Value?
     private let metadata: Value
     private let spec: Value
     private let status: Value
 
     package init(_ document: Value) {
         metadata = document["metadata"] ?? [:]
+        warning = document[Self.warningField]
         spec = document["spec"] ?? [:]
         status = document["status"] ?? [:]
     }
@@ -51,12 +56,19 @@ package struct PodState: Equatable, Sendable {
     /// The container whose log tells of the run: its own, or the init container that has failed.
     var speaker: String? { hasStarted ? container : failedStep?.text("name") }
 
+    var waitsWithoutReason: Bool {
+        !isPreparing && ["ContainerCreating", "PodInitializing"].contains(wait)
+    }
+
     /// Kubernetes' reason why it has not started.
     var wait: String {
+        if let warning { return Self.words(warning) }
         let waits = (status.items("initContainerStatuses") + [own]).compactMap {
             $0["state"]?["waiting"]
         }
-        let unplaced = conditions("PodScheduled", are: "False")
+        let unplaced = conditions("PodScheduled", are: "False").filter {
+            $0["reason"] != "SchedulingGated" || spec["schedulingGates"] != nil
+        }
         let all = (unplaced + waits).map(Self.words)
         return all.first { $0 != "PodInitializing" } ?? all.first ?? "Pending"
     }
