@@ -99,9 +99,9 @@ import Vocabulary
         try await flow.tick("a")
         let parts = try await flow.take()
         try await flow.end(parts.prefix(1), as: .returned)
-        try await flow.end(parts.suffix(1))
-        #expect(try await flow.due() == [])
         try await flow.end([adopt(flow, by: flow.session)])
+        #expect(try await flow.due() == [])
+        try await flow.end(parts.suffix(1))
         #expect(try await flow.due() == ["b"])
     }
 

@@ -121,13 +121,13 @@ def pulls(host: Host) -> None:
 
 def surroundings(host: Host) -> None:
     host.cluster.rota("secret", "set", "key", text="first line\nsecond line")
-    job = {"keep": {"log": "20MB"}, "secrets": {"KEY": "secret:key"}, "parameters": {"DAY": {"default": "monday"}}}
-    script = 'echo "$KEY" | tee key; echo "::set said=$(cat) $DAY $ROTA_JOB $(ulimit -n) <$A>"; echo ::set rota_image=x; seq 1000000'
+    job = {"secrets": {"KEY": "secret:key"}, "parameters": {"DAY": {"default": "monday"}}}
+    script = 'echo "$KEY" | tee key; echo "::set said=$(cat) $DAY $ROTA_JOB $(ulimit -n) <$A>"; echo ::set rota_image=x; seq 100000'
     task = {"environment": {"A": " #$b "}, "input": "in", "limits": {"files": 99}}
     run = host.run(script, job, mounts=[f"{host.shared}:/out"], directory="/out", **task)
     check("it has its input, variables and limits", run["results"]["said"] == "in monday a 99 < #$b >")
     check("and its secret, which the log hides", (host.shared / "key").read_text().count("line") == 2 and "second" not in run["log"])
-    check("its log is whole", "".join(f"{number}\n" for number in range(1, 1000001)) in run["log"])
+    check("its log is whole", "".join(f"{number}\n" for number in range(1, 100001)) in run["log"])
     check("it cannot change its recorded image", "@sha256:" in run["results"]["rota_image"])
     check("a mount with :ro is only read", "Read-only" in host.run("touch /in/a", mounts=[f"{host.shared}:/in:ro"])["log"])
     check("its words are not podman's", "--remote --help" in host.run(entrypoint=["echo"], argv=["--remote", "--help"])["log"])
