@@ -107,6 +107,8 @@ def commands_below(*path: str) -> Iterator[tuple[str, ...]]:
 def faults_of(line: str) -> Iterator[str]:
     # An image is called like its program.
     line = line.replace("rota-node rota-node", "rota-node")
+    # So are a namespace and a release; a command for a container stands behind two dashes.
+    line = re.sub(r"\b(?:kubectl|helm) (?:(?! -- )[^|])*", "OTHER", line)
     for match in re.finditer(r"(?:^|[\s(/])(rota(?:-node|-master)?)((?: +[^\s|;&)#]+)*)", re.sub(r"'[^']*'|\"[^\"]*\"", "TEXT", line)):
         path = (match[1],)
         words = match[2].split()
