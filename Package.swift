@@ -28,6 +28,8 @@ enum Group: String {
     case system = "Sources/System"
     case c = "Sources/System/C"
     case programs = "Sources/Programs"
+    case benchmarks = "Benchmarks"
+    case tests = "Tests"
 
     func path(of name: String) -> String { "\(rawValue)/\(name)" }
 }
@@ -332,106 +334,75 @@ let package = Package(
         tool("cron-judge", of: "CronJudge"),
 
         // What the race programs below have in common.
-        .target(
-            name: "RaceWords",
-            dependencies: ["Platform"],
-            path: "Benchmarks/RaceWords",
-            swiftSettings: settings
-        ),
+        module("RaceWords", in: .benchmarks, on: ["Platform"]),
 
         // Processes that race for claims, under faults or beside the bare store.
-        .target(
-            name: "StoreRace",
-            dependencies: ["LockLease", "Platform", "RaceWords", "StoreOpening", "Vocabulary"],
-            path: "Benchmarks/StoreRace",
-            swiftSettings: settings
+        module(
+            "StoreRace",
+            in: .benchmarks,
+            on: ["LockLease", "Platform", "RaceWords", "StoreOpening", "Vocabulary"]
         ),
         tool("store-race", of: "StoreRace"),
 
         // Clusters of small processes that race against other people's gossip.
-        .target(
-            name: "GossipRace",
-            dependencies: [
+        module(
+            "GossipRace",
+            in: .benchmarks,
+            on: [
                 "Gossip", "JobList", "LockLease", "Membership", "PeerNode", "Platform", "RaceWords",
                 "Sealing", "StoreOpening", "Vocabulary",
-            ],
-            path: "Benchmarks/GossipRace",
-            swiftSettings: settings
+            ]
         ),
         tool("gossip-race", of: "GossipRace"),
 
         // Whole lists between processes, beside bare loops.
-        .target(
-            name: "ListRace",
-            dependencies: [
+        module(
+            "ListRace",
+            in: .benchmarks,
+            on: [
                 "Gossip", "HTTPService", "JobList", "LockLease", "Manifests", "MemberAPI",
                 "Membership", "Platform", "RaceWords", "Sealing", "StoreOpening", "Vocabulary",
-            ],
-            path: "Benchmarks/ListRace",
-            swiftSettings: settings
+            ]
         ),
         tool("list-race", of: "ListRace"),
 
         // The scheduler's index with millions of jobs.
-        .target(
-            name: "SchedulerRace",
-            dependencies: [
+        module(
+            "SchedulerRace",
+            in: .benchmarks,
+            on: [
                 "CronEval", "Gossip", "JobList", "LockLease", "Manifests", "PeerNode", "Platform",
                 "Scheduler", "StoreOpening", "Vocabulary",
-            ],
-            path: "Benchmarks/SchedulerRace",
-            swiftSettings: settings
+            ]
         ),
         tool("scheduler-race", of: "SchedulerRace"),
 
         // Whole clusters that run jobs, beside other schedulers and a bare loop of spawns.
-        .target(
-            name: "RunRace",
-            dependencies: [
+        module(
+            "RunRace",
+            in: .benchmarks,
+            on: [
                 "Vocabulary", "Platform", "HTTPClient", "Sealing", "CronEval", "LockLease",
                 "Scheduler", "Manifests", "MemberAPI", "StoreOpening",
-            ],
-            path: "Benchmarks/RunRace",
-            swiftSettings: settings
+            ]
         ),
         tool("run-race", of: "RunRace"),
 
         // What tests of several modules need.
-        .target(
-            name: "TestSupport",
-            dependencies: ["Platform", "Vocabulary"],
-            path: "Tests/TestSupport",
-            swiftSettings: settings
-        ),
-        .target(
-            name: "LogFixtures",
-            dependencies: ["LogSink", "Vocabulary"],
-            path: "Tests/LogFixtures",
-            swiftSettings: settings
-        ),
-        .target(
-            name: "ListFixtures",
-            dependencies: ["JobList", "LockLease", "Platform", "Vocabulary"],
-            path: "Tests/ListFixtures",
-            swiftSettings: settings
-        ),
-        .target(
-            name: "RunnerFixtures",
-            dependencies: [
+        module("TestSupport", in: .tests, on: ["Platform", "Vocabulary"]),
+        module("LogFixtures", in: .tests, on: ["LogSink", "Vocabulary"]),
+        module("ListFixtures", in: .tests, on: ["JobList", "LockLease", "Platform", "Vocabulary"]),
+        module(
+            "RunnerFixtures",
+            in: .tests,
+            on: [
                 "HTTPClient", "LockLease", "LogSink", "Platform", "Runner", "TestSupport",
                 "Vocabulary",
-            ],
-            path: "Tests/RunnerFixtures",
-            swiftSettings: settings
+            ]
         ),
 
         // Proofs and simulators, each with a program of its own.
-        .target(
-            name: "CronProof",
-            dependencies: ["CronEval", "Platform", "Vocabulary"],
-            path: "Tests/CronProof",
-            swiftSettings: settings
-        ),
+        module("CronProof", in: .tests, on: ["CronEval", "Platform", "Vocabulary"]),
         tool("prove-cron", of: "CronProof", in: "Tests"),
         .target(
             name: "GossipSimulator",
