@@ -37,7 +37,7 @@ package struct JobNeeds: Hashable, Sendable {
 
 extension ClusterFeature {
     /// Whether a node without it cannot run `job` as it is written.
-    fileprivate func isNeeded(by job: JobSpec) -> Bool {
+    package func isNeeded(by job: JobSpec) -> Bool {
         switch self {
         case .flows: job.needsFlows
         case .serialChains: job.flow.isSerial

@@ -300,6 +300,8 @@ package struct Completion: Equatable, Sendable {
     package let retryDelay: Duration
     /// Whether no attempt follows, whatever the job allows.
     package var isFinal = false
+    /// Whether its Pod is gone or can never start, so that there is none to take over.
+    package var hasNoPod = false
     /// What its task has printed with `::set`, for the jobs after it.
     package var results: [String: String] = [:]
     package var dropped: [String: ResultLoss] = [:]

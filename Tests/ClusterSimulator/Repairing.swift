@@ -130,7 +130,7 @@ final class Repairing {
         case .decide(_, _, let state, _): "answer \(state)"
         case .rerun(let order): "retry (\(order.scope)) at \(order.instant)"
         case .mark(let order): "mark \(order.state) at \(order.instant)"
-        case .takeBack, .askTurn, .adopt, .plan: "another order"
+        case .takeBack, .askTurn, .adopt, .giveUp, .plan: "another order"
         }
     }
 

@@ -109,13 +109,40 @@ import Vocabulary
     func `is lost once its Pod is gone`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowBench(backEnd, ["a": Self.spec.with(["node_loss": "retry(1)"])])
         let run = try #require(try await flow.tick("a").first)
-        try await flow.end([run], as: .returned)
-        let reason = Reasons.endings.podGone().text
-        _ = try await flow.bench.store.steer(
-            .decide(run.key.job, run.run, .lost, reason: reason),
-            posting: []
+        var end = Completion(
+            run: run.run,
+            fence: run.fence,
+            state: .lost,
+            exit: nil,
+            reason: "",
+            retryDelay: .zero
         )
+        end.hasNoPod = true
+        _ = try await flow.bench.store.finish(flow.session, completions: [end])
         #expect(try await unwatched(flow) == [])
         #expect(try await flow.take().map(\.key.attempt) == [2])
+    }
+
+    @Test(arguments: BackEnd.allCases, [true, false])
+    func `is given up only while nobody watches`(_ backEnd: BackEnd, isLeft: Bool) async throws {
+        let flow = try await FlowBench(backEnd, ["a": Self.spec])
+        let run = try #require(try await flow.tick("a").first)
+        if isLeft { try await flow.end([run], as: .returned) }
+        _ = try await flow.bench.store.steer(.giveUp(run.key.job, run.run), posting: [])
+        #expect(try await flow.bench.other.run(run.run)?.state == (isLeft ? .lost : .open))
+    }
+
+    @Test(arguments: BackEnd.allCases, [true, false])
+    func `is closed by a restore, and still names its Pod`(
+        _ backEnd: BackEnd,
+        isLeft: Bool
+    ) async throws {
+        let flow = try await FlowBench(backEnd, ["a": Self.spec])
+        let grant = try #require(try await flow.tick("a").first)
+        if isLeft { try await flow.end([grant], as: .returned) }
+        _ = try await flow.bench.store.acceptHistory()
+        let run = try #require(try await flow.bench.store.run(grant.run))
+        #expect(run.state == .lost && run.reason == StoreHistory.reason && run.values.pod != nil)
+        #expect(try await unwatched(flow) == [])
     }
 }

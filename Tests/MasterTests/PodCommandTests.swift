@@ -112,4 +112,12 @@ import Vocabulary
         let finding = Finding.zoneData("2020a", lacking: "Asia/Tokyo", at: .epoch)
         #expect(finding.mend.hasPrefix("apt") && finding.forImage.mend.contains("newest image"))
     }
+
+    @Test func `keeps its tenant from being removed while its Pod goes on`() async throws {
+        let desk = try await desk(importing: "--cluster prod")
+        _ = try await leavePod(desk)
+        await desk.done("job rm a --yes")
+        #expect(await desk.rota("tenant rm default --yes").errors.contains("runs under way"))
+        try await desk.yard.end()
+    }
 }

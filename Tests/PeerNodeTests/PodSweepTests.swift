@@ -76,4 +76,29 @@ import Vocabulary
         #expect(try await !removes("a-r9", run: "r9", phase: "Running"))
         #expect(try await !removes("a-r9", run: "r9", job: "another"))
     }
+
+    @Test func `spares a Pod that was taken over without a reply`() async throws {
+        _ = try await store.steer(.decide(job, RunID("r1"), .returned, reason: ""), posting: [])
+        let former = try #require(await store.run(RunID("r1")))
+        let lossy = LossyStore(store: store)
+        let run = try await lossy.adopt(former, as: RunID("r2"), by: NodeName("n1"), session)
+        #expect(run?.values.pod?.name == "a-r1" && run?.session == session)
+        #expect(try await lossy.adopt(former, as: RunID("r3"), by: NodeName("n2"), session) == nil)
+        #expect(try await !removes("a-r1", run: "r1"))
+    }
+}
+
+/// Carries out orders, and loses its replies.
+private struct LossyStore: PartialStore {
+    let store: any LeaseStore
+
+    func steer(
+        _ order: FlowOrder,
+        posting writes: [LedgerWrite]
+    ) async throws(StoreError) -> FlowOutcome {
+        _ = try await store.steer(order, posting: writes)
+        throw .unknown("the reply is lost")
+    }
+
+    func run(_ id: RunID) async throws(StoreError) -> RunRecord? { try await store.run(id) }
 }

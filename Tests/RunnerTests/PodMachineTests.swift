@@ -15,6 +15,8 @@ private struct Transcript {
     var calls: [PodMachine.Call] = []
     var ending: RunMachine.Ending?
     var followed: [String] = []
+    var waits: [String] = []
+    var leaving: String?
 
     init(isAdopted: Bool = false) {
         machine = PodMachine(startWithin: .seconds(20), isAdopted: isAdopted, at: now)
@@ -23,12 +25,14 @@ private struct Transcript {
     var failure: String { if case .failed(let why) = ending { why } else { "" } }
 
     mutating func hear(_ answer: PodAnswer, after seconds: Int = 0) {
-        guard ending == nil else { return }
+        guard ending == nil, leaving == nil else { return }
         let call = machine.call
         calls.append(call)
         now = now.advanced(by: .seconds(seconds))
         for action in machine.hear(answer, to: call, at: now) {
             if case .end(let end) = action { ending = end }
+            if case .wait(let words) = action { waits.append(words) }
+            if case .leave(let why) = action { leaving = why }
             if case .follow(let container, _) = action { followed.append(container) }
         }
     }
@@ -104,7 +108,7 @@ private func recorded(_ name: String) throws -> [Value] {
         var run = Transcript()
         run.see(before)
         run.machine.isKilled = true
-        run.hear(.unanswered("away"), after: 999)
+        run.hear(.unanswered("away"), after: 59)
         run.see(pods[(before.endIndex - 1)...before.endIndex])
         #expect(run.calls.suffix(3) == [.expire(uid: uid), .read, .expire(uid: uid)])
         run.machine.grace = .seconds(9)
@@ -139,6 +143,34 @@ private func recorded(_ name: String) throws -> [Value] {
         )
     }
 
+    @Test(arguments: ["killed", "no-room"])
+    func `is left to others by a node that may read it and not end it`(name: String) throws {
+        let pod = try #require(
+            try recorded(name).last { PodState($0).deadline == nil && !PodState($0).isDeleted }
+        )
+        var run = Transcript(isAdopted: true)
+        run.machine.isKilled = true
+        for _ in 0...2 {
+            #expect(run.leaving == nil)
+            run.hear(.done(pod), after: 30)
+            run.hear(.refused("forbidden"))
+        }
+        #expect(run.leaving == "forbidden" && run.ending == nil)
+        #expect(run.waits.dropFirst() == ["forbidden"])
+    }
+
+    @Test func `forgets a refusal once it is killed after all`() throws {
+        let pods = try recorded("killed")
+        let expired = try #require(pods.firstIndex { PodState($0).deadline != nil })
+        var run = Transcript(isAdopted: true)
+        run.machine.isKilled = true
+        run.hear(.done(pods[expired - 1]))
+        run.hear(.unanswered("cut"))
+        run.hear(.done(pods[expired]), after: 99)
+        run.hear(.unanswered("cut"))
+        #expect(run.leaving == nil && run.waits.count == 4)
+    }
+
     @Test func `keeps its exit code if it starts at the last moment`() throws {
         let pods = try recorded("good")
         var run = Transcript()
@@ -148,8 +180,41 @@ private func recorded(_ name: String) throws -> [Value] {
     }
 
     @Test func `is missing only if Kubernetes says so`() {
-        #expect(PodAnswer(status: 404, body: ["details": ["kind": "pods"]]) == .missing)
         #expect(PodAnswer(status: 404, body: .null) == .refused("HTTP 404"))
         #expect(PodAnswer(status: 200, body: .null) == .unanswered("HTTP 200"))
+    }
+
+    @Test func `knows which refusals may pass`() throws {
+        let meanings = try recorded("refusals").map { refusal in
+            let answer = PodAnswer(
+                status: refusal.count("status") ?? 0,
+                body: refusal["body"] ?? .null
+            )
+            return refusal.text("case") + ": " + "\(answer)".prefix { $0 != "(" }
+        }
+        #expect(
+            meanings == [
+                "no Pod: missing", "same name: exists", "misspelt: refused", "invalid: refused",
+                "no right: refused",
+                "wrong token: unanswered", "patch of another uid: refused",
+                "deletion of another uid: unanswered", "quota: unanswered",
+            ]
+        )
+    }
+
+    @Test func `fails when it is evicted, whatever its exit code`() throws {
+        var run = Transcript()
+        run.see(try recorded("evicted"))
+        let why = Self.failed("EvictionByEvictionAPI: Eviction API: evicting")
+        #expect(run.ending == .limited(.code(0), why))
+    }
+
+    @Test func `is told by an event what its state does not say`() throws {
+        let pod = try #require(try recorded("no-volume").first { PodState($0).waitsWithoutReason })
+        let event = try #require(try recorded("warning").first)
+        var run = Transcript(isAdopted: true)
+        run.see([pod, pod.with([PodState.warningField: event])])
+        #expect(run.waits.first == "ContainerCreating")
+        #expect(run.waits.last?.hasSuffix(#"secret "x" not found"#) == true)
     }
 }

@@ -24,7 +24,8 @@ import Vocabulary
         }
         #expect(variables == [[], [["name": "A", "value": "$$(B)"], ["name": "B"]]])
         #expect(spec["activeDeadlineSeconds"] == 2 && spec.items("schedulingGates").count == 1)
-        order.grant.inputs[PodTie.input] = "former"
+        order.adoptedPod = "former"
+        #expect(RunOrder(order.value)?.adoptedPod == "former")
         #expect(PodPlan(task, for: order).manifest == nil)
     }
 
@@ -36,7 +37,7 @@ import Vocabulary
 
     @Test(arguments: [
         RunMachine.Event.sessionLost(grace: nil), .shutdown(patience: .seconds(20)),
-        .kill(author: KillOrder.mover, grace: nil), .startFailed("the disk is full"),
+        .handOver, .startFailed("the disk is full"),
         .ended(.unreachable("away")),
     ])
     func `gets no signal when its node leaves`(event: RunMachine.Event) {
@@ -59,6 +60,19 @@ import Vocabulary
             at: MonotonicInstant(sinceBoot: .zero)
         )
         #expect("\(actions)".contains(Reasons.endings.podNotBegun().text) != isOpened)
+        #expect(machine.hasNoPod != isOpened)
+    }
+
+    @Test(arguments: [RunMachine.Ending.vanished, .unreachable("away")])
+    func `tells its node whether it is gone`(ending: RunMachine.Ending) {
+        var machine = RunMachine(RunMachine.Rules(JobSpec(task: .pod(task))))
+        machine.isGateOpened = true
+        for event in [RunMachine.Event.granted, .started, .ended(ending)] {
+            _ = machine.handle(event, at: MonotonicInstant(sinceBoot: .zero))
+        }
+        var report = RunReport(RunOrder.order(.pod(task)).grant, .lost, nil, "")
+        report.hasNoPod = machine.hasNoPod
+        #expect(RunReport(report.value)?.hasNoPod == (ending == .vanished))
     }
 
     @Test func `reads the modes of files as kubectl does`() {

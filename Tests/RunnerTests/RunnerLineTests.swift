@@ -130,6 +130,10 @@ import Vocabulary
         #expect(ofPolicy == "age at bytes runs")
     }
 
+    @Test func `of a handover names its run`() throws {
+        try pin(.handOver(run), #"{"run":"R","word":"hand-over"}"#, needs: "run word")
+    }
+
     @Test func `of a request of version 2 needs little`() throws {
         let settled = #"{"message":"m","run":"R","succeeded":true,"word":"settled"}"#
         try pin(.settled(run, .init(succeeded: true, message: "m")), settled, needs: "word")

@@ -4,9 +4,11 @@ import json
 import os
 import random
 import signal
+import ssl
 import sys
 import time
 from contextlib import suppress
+from http.client import HTTPSConnection
 from typing import Any
 
 import kubernetes
@@ -112,22 +114,64 @@ def ends(site: Site) -> None:
     run = site.begin("deleted", polite)
     kubectl("-n", "shop", "delete", "pod", "-l", f"rota/run={run}", "--wait=false")
     check("a Pod that somebody deletes has failed", "it was deleted" in site.end(run)["reason"])
+    run = site.begin("evicted", polite)
+    eviction = {"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": f"evicted-{run.lower()}"}}
+    kubectl("create", "--raw", f"/api/v1/namespaces/shop/pods/evicted-{run.lower()}/eviction", "-f", "-", given=eviction)
+    check("as has one that is evicted", "Eviction" in site.end(run)["reason"])
     run = site.begin("killed", "sleep 600", kill_grace="2s")
     site.cluster.rota("kill", run, "--wait", "--yes")
     check("a kill is over when the container is", site.end(run)["code"] == 137)
     if os.environ.get("RECORD_GOLDEN"):
-        record(site, [*(cases.keys() - {"no-volume"}), "deleted", "killed"])
+        record(site, [*cases, "deleted", "evicted", "killed"])
+        save("refusals", refusals(site))
+        save("warning", json.loads(kubectl("-n", "shop", "get", "events", "--field-selector=reason=FailedMount", "-ojson"))["items"][:1])
 
 
 def record(site: Site, names: list[str]) -> None:
     """Each Pod as it was after each change, without its long parts that say nothing of its state."""
     for name in names:
-        lines = []
-        for pod in site.history(name + "-0"):
+        states = site.history(name + "-0")
+        for pod in states:
             del pod["metadata"]["managedFields"], pod["spec"]["containers"], pod["spec"]["volumes"], pod["spec"]["tolerations"]
-            lines.append(json.dumps(pod, separators=(",", ":")) + "\n")
-        if lines:
-            (ROOT / f"Tests/RunnerTests/Recorded/{name}.jsonl").write_text("".join(lines))
+        if states:
+            save(name, states)
+
+
+def save(name: str, documents: list[Document]) -> None:
+    lines = [json.dumps(document, separators=(",", ":")) + "\n" for document in documents]
+    (ROOT / f"Tests/RunnerTests/Recorded/{name}.jsonl").write_text("".join(lines))
+
+
+def refusals(site: Site) -> list[Document]:
+    """What Kubernetes answers to requests of Rota's account that it does not carry out."""
+
+    def ask(case: str, method: str, path: str, body: Any = None, token: str = "") -> Document:
+        server = HTTPSConnection(kubernetes.ADDRESS, 6443, context=ssl.create_default_context(cafile=site.control.authority))
+        headers = {
+            "Authorization": "Bearer " + (token or (site.control.folder / "token").read_text().strip()),
+            "Content-Type": "application/json-patch+json" if method == "PATCH" else "application/json",
+        }
+        server.request(method, f"/api/v1/namespaces/{path}?fieldValidation=Strict", body and json.dumps(body), headers)
+        answer = server.getresponse()
+        return {"case": case, "status": answer.status, "body": json.load(answer)}
+
+    pod = {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "sample"}, "spec": {"containers": [box("main", "true")]}}
+    kubectl("-n", "shop", "create", "-f", "-", given=pod)
+    answers = [
+        ask("no Pod", "GET", "shop/pods/none"),
+        ask("same name", "POST", "shop/pods", pod),
+        ask("misspelt", "POST", "shop/pods", pod | {"specc": {}}),
+        ask("invalid", "POST", "shop/pods", pod | {"spec": {}}),
+        ask("no right", "POST", "default/pods", pod),
+        ask("wrong token", "GET", "shop/pods/sample", token="outdated"),
+        ask("patch of another uid", "PATCH", "shop/pods/sample", [{"op": "test", "path": "/metadata/uid", "value": "other"}]),
+        ask("deletion of another uid", "DELETE", "shop/pods/sample", {"preconditions": {"uid": "other"}}),
+    ]
+    kubectl("-n", "shop", "create", "quota", "none", "--hard=pods=0")
+    eventually(lambda: "exceeded" in str(ask("", "POST", "shop/pods", pod)))
+    answers.append(ask("quota", "POST", "shop/pods", pod))
+    kubectl("-n", "shop", "delete", "quota/none", "pod/sample")
+    return answers
 
 
 def long_log(site: Site) -> None:

@@ -8,6 +8,7 @@ internal import Vocabulary
 extension RunOrder {
     private enum Key: String {
         case run, cause, detail, fence, digest, tenant, name, body, inputs, node, session, first
+        case pod
     }
 
     var value: Value {
@@ -24,6 +25,7 @@ extension RunOrder {
             members[.inputs] = .object(grant.inputs.mapValues { .string($0) })
         }
         members[.first] = grant.firstJob.map { .string($0.text) }
+        members[.pod] = adoptedPod.map(Value.string)
         members[.node] = .string(node.text)
         members[.session] = .integer(session.rawValue)
         return members.value
@@ -54,6 +56,7 @@ extension RunOrder {
             node: NodeName(node),
             session: SessionID(session)
         )
+        adoptedPod = members[.pod]?.string
         grant.firstJob = members[.first]?.string.map { UID($0) }
         grant.inputs = members[.inputs]?.object?.compactMapValues(\.string) ?? [:]
     }
@@ -62,6 +65,7 @@ extension RunOrder {
 extension RunReport {
     private enum Key: String {
         case run, fence, state, exit, results, dropped, reason, retry, silent
+        case noPod = "no_pod"
     }
 
     var value: Value {
@@ -76,6 +80,7 @@ extension RunReport {
         }
         members[.reason] = .string(reason)
         if isSilent { members[.silent] = true }
+        if hasNoPod { members[.noPod] = true }
         members[.retry] = retry.map { .integer($0.milliseconds) }
         return members.value
     }
@@ -95,6 +100,7 @@ extension RunReport {
             reason: members.text(.reason)
         )
         isSilent = members[.silent] == true
+        hasNoPod = members[.noPod] == true
         retry = members[.retry]?.integer.map { .milliseconds($0) }
         results = members[.results]?.object?.compactMapValues(\.string) ?? [:]
         dropped =

@@ -389,6 +389,7 @@ package actor RunKeeper {
         let reason = logs[run]?.covered(words) ?? words
         log.debug("run.finished", ["run": run.text, "state": state.rawValue, "reason": reason])
         var report = RunReport(entry.order.grant, state, exit, reason)
+        report.hasNoPod = entry.machine.hasNoPod
         report.isSilent = state.wentWell && logs[run]?.isHeldBack == true
         if report.isSilent { logs[run] = nil }
         if let results = logs[run]?.results(at: SystemClock.wall) {

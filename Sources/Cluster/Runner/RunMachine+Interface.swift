@@ -131,6 +131,8 @@ extension RunMachine {
         case sessionLost(grace: Duration?)
         /// The node stops; the run may go on for `patience` before it is ended.
         case shutdown(patience: Duration)
+        /// Another node is to watch its Pod; other tasks take no notice.
+        case handOver
         /// A wake-up asked for earlier, or a stale one.
         case deadlineReached
     }

@@ -54,6 +54,8 @@ package struct RunMachine: Equatable, Sendable {
     private var ending: Ending?
     /// Whether its Pod may have been let start.
     package var isGateOpened = false
+    /// Whether it has finished with no Pod for another node to take over.
+    package private(set) var hasNoPod = false
     private var isTreeGone = false
     private var isOutputClosed = false
     private var ignoredTerm = false
@@ -103,7 +105,7 @@ package struct RunMachine: Equatable, Sendable {
             guard ending != nil else { return [] }
             isTreeGone = true
             return settle(at: now)
-        case .treeAlive:
+        case .treeAlive, .handOver:
             return []
         case .leftovers(let names):
             return noteLeftovers(names)
@@ -125,7 +127,7 @@ package struct RunMachine: Equatable, Sendable {
         switch event {
         case .sessionLost: cause = words(for: .sessionLost)
         case .shutdown: cause = words(for: .shutdown)
-        case .kill(KillOrder.mover, _): cause = "its node is drained, or may watch it no longer"
+        case .handOver: cause = "its node is drained, or may watch it no longer"
         case .ended(.unreachable(let why)): cause = why
         case .startFailed(let why) where rules.isAdopted: cause = why
         case .granted, .started, .inherited, .startFailed, .ended, .outputClosed, .treeGone,
@@ -133,10 +135,11 @@ package struct RunMachine: Equatable, Sendable {
             return nil
         }
         phase = .finished
+        hasNoPod = !rules.isAdopted && !isGateOpened
         let reason =
-            rules.isAdopted || isGateOpened
-            ? "\(cause); \(Reasons.endings.podUnwatched())"
-            : "\(Reasons.endings.podNotBegun()); \(cause)"
+            hasNoPod
+            ? "\(Reasons.endings.podNotBegun()); \(cause)"
+            : "\(cause); \(Reasons.endings.podUnwatched())"
         return [.note(reason), .finish(.returned, nil, reason: reason)]
     }
 
@@ -317,6 +320,7 @@ package struct RunMachine: Equatable, Sendable {
 
     private mutating func finish() -> [Action] {
         phase = .finished
+        hasNoPod = ending == .vanished
         var (state, reason) = verdict
         if let doubtNote { reason += "; " + doubtNote }
         if state == .lost, stop != nil, rules.isRemote, hasHandlerStopped {

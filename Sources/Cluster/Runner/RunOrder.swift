@@ -13,6 +13,8 @@ package struct RunOrder: Equatable, Sendable {
     package let session: SessionID
     /// The values of the tenant's secrets that it names; its document, as in the journal, has none.
     package var secrets = OpenedSecrets()
+    /// The name of the Pod that an earlier run has created for this one.
+    package var adoptedPod: String?
 
     package init(
         grant: Grant,
@@ -47,6 +49,8 @@ package struct RunReport: Equatable, Sendable {
     package var retry: Duration?
     /// Whether it has left no log at all, as a timer's run does that goes well without a word.
     package var isSilent = false
+    /// Whether its Pod is gone or can never start, so that there is none to take over.
+    package var hasNoPod = false
 
     package init(
         run: RunID,
@@ -75,14 +79,4 @@ package struct RunReport: Equatable, Sendable {
             reason: reason
         )
     }
-}
-
-extension RunOrder {
-    /// The name of the Pod that an earlier run has created for this one.
-    package var adoptedPod: String? { spec.pod == nil ? nil : grant.inputs[PodTie.input] }
-}
-
-extension KillOrder {
-    /// In the place of a person's name, where a node only lets go of a Pod.
-    package static let mover = "node: handover"
 }

@@ -182,6 +182,7 @@ package actor RunnerServer {
             prolongHold()
             node?.send(RunnerNews.worked(number, answer.value).line)
         case .giveBack(let run): keeper.assumeIsolated { $0.giveBack(run) }
+        case .handOver(let run): keeper.assumeIsolated { $0.handle(.handOver, for: run) }
         case .prune(let policy): prune(policy)
         case .stop(let grace): stop(grace)
         }

@@ -31,6 +31,8 @@ package enum RunnerRequest: Equatable, Sendable {
     case work(Int64, Value)
     /// No worker has taken the run.
     case giveBack(RunID)
+    /// Stop watching the Pod of this run; since version 3.
+    case handOver(RunID)
     case prune(LogRetention)
     /// End all runs, after at most `grace`, answer ``RunnerNews/stopped``, and exit.
     case stop(grace: Duration)
@@ -104,6 +106,8 @@ extension RunnerRequest {
         // Since version 2.
         case deliver, settled, work
         case giveBack = "give-back"
+        // Since version 3.
+        case handOver = "hand-over"
     }
 
     package var line: [UInt8] {
@@ -124,6 +128,7 @@ extension RunnerRequest {
         case .settled(let run, let outcome): (.settled, outcome.members(of: run))
         case .work(let number, let report): (.work, Line(report, number: number))
         case .giveBack(let run): (.giveBack, [.run: .string(run.text)])
+        case .handOver(let run): (.handOver, [.run: .string(run.text)])
         case .hold(let path): (.hold, [.path: .string(path)])
         case .rely(nil): (.distrust, [:])
         case .rely(let trust?): (.trust, trust.members)
@@ -171,6 +176,7 @@ extension RunnerRequest {
                 CallbackOutcome(succeeded: line[.succeeded] == true, message: line.text(.message))
             )
         case .work: return .work(line.number ?? 0, line.value)
+        case .handOver: return line.run.map { .handOver($0) }
         case .giveBack: return .giveBack(RunID(line.text(.run)))
         }
     }

@@ -29,8 +29,7 @@ extension Operations {
         guard run.isUnwatched, let order = run.kill,
             order.requestedAt.duration(to: clock.now) >= Self.podPatience
         else { return run }
-        let reason = Reasons.endings.podGone().text + "; " + UnconfirmedEnd.serverNote
-        _ = try await steer(.decide(run.key.job, run.id, .lost, reason: reason), of: run.name.name)
+        _ = try await steer(.giveUp(run.key.job, run.id), of: run.name.name)
         return try await self.run(run.id, of: caller)
     }
 

@@ -8,13 +8,20 @@ internal import Vocabulary
 extension StoreModel {
     /// Keeps `run` open for another node, if only its node has left; answers whether it did.
     mutating func leavePod(of run: StoredRun, _ ending: RunEnding, at now: Instant) -> Bool {
-        let withoutPod = [Reasons.endings.podGone(), Reasons.endings.podNotBegun()]
         guard run.record.outlivesNode, ending.state == .lost || ending.state == .returned,
-            !withoutPod.contains(where: { ending.reason.hasPrefix($0.text) })
+            !ending.hasNoPod
         else { return false }
         runs[run.record.id]?.record.session = .nobody
         runs[run.record.id]?.record.values.pod?.leftAt = now
         return true
+    }
+
+    /// Closes `run`, whose Pod nobody watches, as lost.
+    mutating func giveUp(_ run: StoredRun, at now: Instant) {
+        let reason = Reasons.endings.podGone().text + "; " + UnconfirmedEnd.serverNote
+        var ending = RunEnding(state: .lost, exit: nil, reason: reason, retryDelay: .zero)
+        ending.hasNoPod = true
+        _ = close(run, ending, at: now)
     }
 
     /// Hands the Pod of `former` to a new run, with its start and its kill; no limit counts that.

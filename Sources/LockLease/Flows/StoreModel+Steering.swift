@@ -25,6 +25,10 @@ extension StoreModel {
             guard has(.work(job)), let former = runs[run], former.record.isUnwatched else { break }
             adopt(former, as: successor, by: node, session, at: now)
             outcome.jobs = [former.record.name.name]
+        case .giveUp(let job, let id):
+            guard has(.work(job)), let run = runs[id], run.record.isUnwatched else { break }
+            giveUp(run, at: now)
+            outcome.jobs = [run.record.name.name]
         case .rerun(let order): outcome = rerun(order, at: now)
         case .mark(let order): outcome = mark(order, at: now)
         case .takeBack(let starts): outcome = takeBack(starts, at: now)

@@ -11,6 +11,7 @@ struct RunEnding {
     var results: [String: String] = [:]
     var dropped: [String: ResultLoss] = [:]
     var isFinal = false
+    var hasNoPod = false
 }
 
 extension Completion {
@@ -24,7 +25,8 @@ extension Completion {
             retryDelay: retryDelay,
             results: results,
             dropped: dropped,
-            isFinal: isFinal
+            isFinal: isFinal,
+            hasNoPod: hasNoPod
         )
     }
 }

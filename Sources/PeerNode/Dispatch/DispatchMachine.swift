@@ -466,6 +466,7 @@ package struct EndedRun: Sendable {
         )
         completion.results = report.results
         completion.dropped = report.dropped
+        completion.hasNoPod = report.hasNoPod
         completion.lane = lane
         completion.isFinal = completion.retryDelay < .zero
         return completion

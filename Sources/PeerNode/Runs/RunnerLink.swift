@@ -294,6 +294,8 @@ package actor RunnerLink {
 
     func giveBack(_ run: RunID) { send(.giveBack(run), after: [run]) }
 
+    func handOver(_ run: RunID) { send(.handOver(run), after: [run]) }
+
     /// The orders whose tasks are Pods.
     var podOrders: [RunOrder] { ordered.values.filter { $0.spec.pod != nil } }
 

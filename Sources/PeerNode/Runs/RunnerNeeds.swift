@@ -1,5 +1,6 @@
 // What a runner of release 0.2.0 could not read.
 
+internal import Gossip
 internal import Manifests
 internal import Messages
 internal import Runner
@@ -7,9 +8,9 @@ internal import Vocabulary
 
 extension JobSpec {
     var needsVersion3: Bool {
-        hasJSONNames || !brought.isEmpty || !secrets.storedNames.isEmpty || timers != nil
-            || hasFallbacks || hasBoundsOrCooldown || hasLaterPatterns || flow.isSerial
-            || hasContainer || pod != nil
+        ClusterFeature.allCases.contains {
+            $0.since > ClusterFeature.flows.since && $0.isNeeded(by: self)
+        }
     }
 }
 

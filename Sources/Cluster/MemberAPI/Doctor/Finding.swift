@@ -54,17 +54,19 @@ package struct Finding: Equatable, Sendable {
     /// Whether this program runs in one of Rota's images.
     package static let isInImage = ProcessVariables.value(of: "ROTA_IMAGE") != nil
 
+    /// The programs that an image lacks.
+    private enum HostTool: String {
+        case apt, systemctl, journalctl, timedatectl
+    }
+
     /// The same, with advice that needs neither a package manager nor systemd.
     package var forImage: Self {
-        let tools = ["apt ", "systemctl ", "journalctl ", "timedatectl "]
-        guard tools.contains(where: mend.hasPrefix) else { return self }
+        guard let tool = HostTool(rawValue: String(mend.prefix { $0 != " " })) else { return self }
         let advice =
-            if check == .clock {
-                Reasons.checks.clockOfMachine()
-            } else if mend.hasPrefix("apt ") {
-                Reasons.checks.newerImage()
-            } else {
-                Reasons.checks.seeContainer()
+            switch tool {
+            case .apt where check == .clock, .timedatectl: Reasons.checks.clockOfMachine()
+            case .apt: Reasons.checks.newerImage()
+            case .systemctl, .journalctl: Reasons.checks.seeContainer()
             }
         return Self(check: check, status: status, reason: reason, remedy: advice)
     }

@@ -2,9 +2,6 @@
 
 /// What the store keeps of a run's Pod, so that any node finds it whatever becomes of the job.
 package struct PodTie: Equatable, Sendable {
-    /// The input by which a run is given the name of a Pod that an earlier run has created.
-    package static let input = "rota.pod"
-
     package let site: PodSite
     package let name: String
     /// The run that has taken the Pod over from this one.

@@ -46,6 +46,8 @@ struct PodMachine: Sendable {
     private var isFollowed = false
     private var isGraceSent = false
     private var seenAt: MonotonicInstant
+    /// Since when the change that it needs has failed, although it may still be read.
+    private var refusedSince: MonotonicInstant?
     var isKilled = false
     /// What a kill has asked for.
     var grace: Duration?
@@ -66,7 +68,7 @@ struct PodMachine: Sendable {
         if grace != nil, !isGraceSent { return .delete(uid: pod.uid, grace: grace) }
         if pod.isDeleted { return .read }
         guard pod.hasStarted else { return .delete(uid: pod.uid) }
-        return pod.deadline == 1 ? .read : .expire(uid: pod.uid)
+        return pod.deadline == .seconds(1) ? .read : .expire(uid: pod.uid)
     }
 
     /// Takes in the answer to `asked`.
@@ -74,6 +76,7 @@ struct PodMachine: Sendable {
         pod = nil
         switch (asked, answer) {
         case (_, .done(let document)):
+            if asked != .read { refusedSince = nil }
             if case .delete(_, grace: _?) = asked { isGraceSent = true }
             return see(PodState(document), at: now)
         case (.create, .exists):
@@ -86,7 +89,9 @@ struct PodMachine: Sendable {
         case (_, .refused(let why)), (_, .unanswered(let why)):
             if case .openGate = asked, answer == .unanswered(why) { mayStart = true }
             if !mayStart, isKilled || isOverdue(at: now) { return say("") + [.end(unstarted(why))] }
-            if mayStart, seenAt.duration(to: now) >= Self.silenceLimit { return [.leave(why)] }
+            if asked != .read, asked != .create { refusedSince = refusedSince ?? now }
+            let failingFor = min(seenAt, refusedSince ?? seenAt).duration(to: now)
+            if mayStart, failingFor >= Self.silenceLimit { return [.leave(why)] }
             return say(why) + [.pause(.seconds(1))]
         }
     }
@@ -108,13 +113,13 @@ struct PodMachine: Sendable {
                 .end(pod.hasStarted ? ending : vainWait.map(unstarted) ?? ending)
             ]
         }
+        if call == .read { refusedSince = nil }
         if pod.hasStarted || pod.isPreparing {
             waitingSince = now
-            actions =
-                say(isKilled ? "the kill is not proven until the container has ended" : "")
-                + actions
+            let words = isKilled ? "the kill is not proven until the container has ended" : ""
+            if refusedSince == nil { actions = say(words) + actions }
         } else {
-            if pod.gate == nil { actions += say(pod.wait) }
+            if pod.gate == nil, refusedSince == nil { actions += say(pod.wait) }
             if isOverdue(at: now), vainWait == nil { vainWait = wait.isEmpty ? pod.wait : wait }
         }
         guard call == .read else { return actions }

@@ -53,7 +53,6 @@ final class PodRun: ProcesslessTask {
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
         state.withLock {
             $0.machine.isKilled = true
-
             $0.pause?.cancel()
         }
     }

@@ -5,147 +5,110 @@ internal import Fields
 internal import Manifests
 package import Vocabulary
 
-/// A Pod as Kubernetes has answered it.
-///
-/// - SeeAlso: Kubernetes API reference, core/v1 Pod.
+/// A Pod as Kubernetes has answered it, and what that means for its run.
 package struct PodState: Equatable, Sendable {
     /// Where Rota adds the last warning among its events.
     static let warningField = "warning"
 
-    private let warning: Value?
-    private let metadata: Value
-    private let spec: Value
-    private let status: Value
+    private let pod: PodDocument
+    private let warning: PodDocument.Remark?
 
     package init(_ document: Value) {
-        metadata = document["metadata"] ?? [:]
-        warning = document[Self.warningField]
-        spec = document["spec"] ?? [:]
-        status = document["status"] ?? [:]
+        pod = PodDocument(document)
+        warning = document[Self.warningField].map(PodDocument.Remark.init)
     }
 
-    package var name: String { metadata.text("name") }
+    package var name: String { pod.metadata.name }
     /// The run that has created it.
-    package var run: RunID { RunID(metadata["labels"]?.text(PodMark.run) ?? "") }
-    package var job: UID { UID(metadata["labels"]?.text(PodMark.job) ?? "") }
-    package var createdAt: Instant? { metadata["creationTimestamp"]?.instant }
+    package var run: RunID { RunID(pod.metadata.labels[PodMark.run] ?? "") }
+    package var job: UID { UID(pod.metadata.labels[PodMark.job] ?? "") }
+    package var createdAt: Instant? { pod.metadata.createdAt }
     /// Whether its container has ended, or was never let start.
     package var isIdle: Bool { ending != nil || gate != nil }
 
     /// What its job has said of its start and its end, whatever that says now.
     package var terms: PodTask {
-        let text = metadata["annotations"]?.text(PodMark.terms) ?? ""
+        let text = pod.metadata.annotations[PodMark.terms] ?? ""
         return (try? PodTask(checking: JSON.parse(Array(text.utf8))))
             ?? PodTask(anyOf: PodSite.standardName)
     }
 
-    var uid: String { metadata.text("uid") }
-    var isDeleted: Bool { metadata["deletionTimestamp"]?.instant != nil }
-    var deadline: Int? { spec.count("activeDeadlineSeconds") }
-    var container: String { metadata["annotations"]?.text(PodMark.container) ?? "" }
-    var image: String { own.text("imageID") }
-    var hasStarted: Bool { own["state"]?["running"] != nil || Self.end(of: own) != nil }
+    var uid: String { pod.metadata.uid }
+    var isDeleted: Bool { pod.metadata.deletedAt != nil }
+    var deadline: Duration? { pod.spec.deadline }
+    var container: String { pod.metadata.annotations[PodMark.container] ?? "" }
+    var image: String { own?.image ?? "" }
+    var hasStarted: Bool { own?.isRunning == true || own?.end != nil }
 
     /// The places of Rota's own gate and finalizer, while it has them.
-    var gate: Int? { spec.items("schedulingGates").firstIndex { $0.text("name") == PodMark.gate } }
-    var finalizer: Int? { metadata.items("finalizers").firstIndex(of: .string(PodMark.finalizer)) }
+    var gate: Int? { pod.spec.gates.firstIndex(of: PodMark.gate) }
+    var finalizer: Int? { pod.metadata.finalizers.firstIndex(of: PodMark.finalizer) }
 
     /// Whether an init container is at work.
-    var isPreparing: Bool { steps.contains { $0["state"]?["running"] != nil } }
+    var isPreparing: Bool { steps.contains(where: \.isRunning) }
 
     /// The container whose log tells of the run: its own, or the init container that has failed.
-    var speaker: String? { hasStarted ? container : failedStep?.text("name") }
+    var speaker: String? { hasStarted ? container : failedStep?.name }
 
     var waitsWithoutReason: Bool {
-        !isPreparing && ["ContainerCreating", "PodInitializing"].contains(wait)
+        !isPreparing && [.creating, .initializing].contains(obstacle?.code)
     }
 
     /// Kubernetes' reason why it has not started.
-    var wait: String {
-        if let warning { return Self.words(warning) }
-        let waits = (status.items("initContainerStatuses") + [own]).compactMap {
-            $0["state"]?["waiting"]
-        }
-        let unplaced = conditions("PodScheduled", are: "False").filter {
-            $0["reason"] != "SchedulingGated" || spec["schedulingGates"] != nil
-        }
-        let all = (unplaced + waits).map(Self.words)
-        return all.first { $0 != "PodInitializing" } ?? all.first ?? "Pending"
+    var wait: String { obstacle?.words ?? "Pending" }
+
+    private var obstacle: PodDocument.Remark? {
+        // The condition outlasts the last gate.
+        let isOutdated = pod.status.unplaced?.code == .gated && pod.spec.gates.isEmpty
+        let outer = [warning, isOutdated ? nil : pod.status.unplaced]
+        let all = (outer + pod.status.initContainers.map(\.wait) + [own?.wait]).compactMap(\.self)
+        return all.first { $0.code != .initializing } ?? all.first
     }
 
     /// How the run's container has ended; `nil` while it is at work, or may yet start.
     var ending: RunMachine.Ending? {
-        if let end = Self.end(of: own) { return ending(by: end) }
-        let isNeverPlaced = isDeleted && spec.text("nodeName").isEmpty
-        guard status["phase"] == "Failed" || isNeverPlaced else { return nil }
+        if let end = own?.end { return ending(by: end) }
+        guard pod.status.hasFailed || isDeleted && !pod.spec.isPlaced else { return nil }
         // Kubernetes has given up a silent kubelet, or the kubelet has lost the container.
-        if hasStarted || own["lastState"]?["terminated"] != nil { return .vanished }
+        if hasStarted || own?.hasEndedBefore == true { return .vanished }
         if let overdue { return .overdue(nil, overdue) }
         let step = failedStep.map {
-            "the init container \($0.text("name")) ended with exit "
-                + ($0.text(at: "state.terminated.exitCode") ?? "")
+            "the init container \($0.name) ended with exit \($0.end?.exitCode ?? 0)"
         }
         return .failed(Reasons.endings.podFailed(disruption ?? step ?? wait).text)
     }
 
-    private func ending(by end: Value) -> RunMachine.Ending {
-        let exit = ExitStatus.code(Int32(clamping: end.count("exitCode") ?? -1))
-        let time = end["finishedAt"]?.instant ?? .epoch
+    private func ending(by end: PodDocument.End) -> RunMachine.Ending {
+        let exit = ExitStatus.code(end.exitCode)
         // With a sidecar, or while nobody watches, the Pod may be ended long after its container.
-        if let overdue, let start = status["startTime"]?.instant,
-            start.duration(to: time) >= overdue
-        {
+        if let overdue, let start = pod.status.startedAt, start.duration(to: end.time) >= overdue {
             return .overdue(exit, overdue)
         }
-        let grace = Duration.seconds(metadata.count("deletionGracePeriodSeconds") ?? 0)
-        let deletion = metadata["deletionTimestamp"]?.instant?.advanced(by: .zero - grace)
-        let eviction = conditions("DisruptionTarget", are: "True").first?["lastTransitionTime"]
-        let isCutShort = [deletion, eviction?.instant].contains { $0.map { $0 <= time } ?? false }
-        if let disruption, isCutShort || eviction == nil && status["reason"] == "Evicted" {
+        let cuts = [pod.metadata.deletedAt, pod.status.evictedAt].compactMap(\.self)
+        let isEvictedUndated = pod.status.evictedAt == nil && pod.status.remark.code == .evicted
+        if let disruption, isEvictedUndated || cuts.contains(where: { $0 <= end.time }) {
             return .limited(exit, Reasons.endings.podFailed(disruption).text)
         }
-        guard !["Completed", "Error", ""].contains(end.text("reason")), exit != .code(0) else {
+        guard end.exitCode != 0, ![.completed, .error, .unsaid].contains(end.remark.code) else {
             return .exit(exit)
         }
-        return .limited(exit, Reasons.endings.podFailed(Self.words(end)).text)
+        return .limited(exit, Reasons.endings.podFailed(end.remark.words).text)
     }
 
-    private var own: Value {
-        status.items("containerStatuses").first { $0.text("name") == container } ?? [:]
-    }
+    private var own: PodDocument.Container? { pod.status.containers.first { $0.name == container } }
 
     /// The init containers that are no sidecars.
-    private var steps: [Value] {
-        let sidecars = spec.items("initContainers").filter { $0["restartPolicy"] == "Always" }
-        return status.items("initContainerStatuses").filter { step in
-            !sidecars.contains { $0["name"] == step["name"] }
-        }
+    private var steps: [PodDocument.Container] {
+        pod.status.initContainers.filter { !pod.spec.sidecars.contains($0.name) }
     }
 
-    private var failedStep: Value? { steps.first { Self.end(of: $0)?["exitCode"] ?? 0 != 0 } }
+    private var failedStep: PodDocument.Container? { steps.first { $0.end?.exitCode ?? 0 != 0 } }
 
-    private var overdue: Duration? {
-        status["reason"] == "DeadlineExceeded" ? deadline.map { .seconds($0) } : nil
-    }
+    private var overdue: Duration? { pod.status.remark.code == .deadlineExceeded ? deadline : nil }
 
     /// Why somebody else has ended it.
     private var disruption: String? {
-        let causes = ([status] + conditions("DisruptionTarget", are: "True")).map(Self.words)
+        let causes = [pod.status.remark.words, pod.status.eviction?.words ?? ""]
         return causes.first { !$0.isEmpty } ?? (isDeleted ? "it was deleted" : nil)
-    }
-
-    private func conditions(_ type: Value, are state: Value) -> [Value] {
-        status.items("conditions").filter { $0["type"] == type && $0["status"] == state }
-    }
-
-    /// A kubelet makes up an exit code for a container that it does not know.
-    private static func end(of container: Value) -> Value? {
-        let end = container["state"]?["terminated"]
-        return end?["reason"] == "ContainerStatusUnknown" ? nil : end
-    }
-
-    private static func words(_ value: Value) -> String {
-        [value.text("reason"), value.text("message")].filter { !$0.isEmpty }
-            .joined(separator: ": ").plain.cut(to: 600)
     }
 }

@@ -1,0 +1,144 @@
+// The fields of a Pod that Rota reads.
+
+internal import Vocabulary
+
+/// A Pod's document as types; what it lacks is empty.
+///
+/// - SeeAlso: Kubernetes API reference, core/v1 Pod.
+struct PodDocument: Equatable, Sendable {
+    let metadata: Metadata
+    let spec: Spec
+    let status: Status
+
+    init(_ value: Value) {
+        metadata = Metadata(value["metadata"] ?? .null)
+        spec = Spec(value["spec"] ?? .null)
+        status = Status(value["status"] ?? .null)
+    }
+
+    struct Metadata: Equatable, Sendable {
+        let name: String
+        let uid: String
+        let labels: [String: String]
+        let annotations: [String: String]
+        let finalizers: [String]
+        let createdAt: Instant?
+        /// When its deletion was asked for; Kubernetes notes the end of the grace.
+        let deletedAt: Instant?
+
+        init(_ value: Value) {
+            let grace = Duration.seconds(value.count("deletionGracePeriodSeconds") ?? 0)
+            name = value.text("name")
+            uid = value.text("uid")
+            labels = value["labels"]?.object?.compactMapValues(\.string) ?? [:]
+            annotations = value["annotations"]?.object?.compactMapValues(\.string) ?? [:]
+            finalizers = value.items("finalizers").map { $0.string ?? "" }
+            createdAt = value["creationTimestamp"]?.instant
+            deletedAt = value["deletionTimestamp"]?.instant?.advanced(by: .zero - grace)
+        }
+    }
+
+    struct Spec: Equatable, Sendable {
+        let deadline: Duration?
+        let gates: [String]
+        /// The init containers that go on beside the others.
+        let sidecars: [String]
+        let isPlaced: Bool
+
+        init(_ value: Value) {
+            deadline = value.count("activeDeadlineSeconds").map { .seconds($0) }
+            gates = value.items("schedulingGates").map { $0.text("name") }
+            sidecars = value.items("initContainers").filter { $0["restartPolicy"] == "Always" }
+                .map { $0.text("name") }
+            isPlaced = !value.text("nodeName").isEmpty
+        }
+    }
+
+    struct Status: Equatable, Sendable {
+        let hasFailed: Bool
+        let remark: Remark
+        let startedAt: Instant?
+        let initContainers: [Container]
+        let containers: [Container]
+        /// Why it has no machine.
+        let unplaced: Remark?
+        /// Why it is being taken off its machine, and since when.
+        let eviction: Remark?
+        let evictedAt: Instant?
+
+        init(_ value: Value) {
+            func condition(_ type: Value, is state: Value) -> Value? {
+                value.items("conditions").first { $0["type"] == type && $0["status"] == state }
+            }
+            let disruption = condition("DisruptionTarget", is: "True")
+            hasFailed = value["phase"] == "Failed"
+            remark = Remark(value)
+            startedAt = value["startTime"]?.instant
+            initContainers = value.items("initContainerStatuses").map(Container.init)
+            containers = value.items("containerStatuses").map(Container.init)
+            unplaced = condition("PodScheduled", is: "False").map(Remark.init)
+            eviction = disruption.map(Remark.init)
+            evictedAt = disruption?["lastTransitionTime"]?.instant
+        }
+    }
+
+    struct Container: Equatable, Sendable {
+        let name: String
+        let image: String
+        let wait: Remark?
+        let isRunning: Bool
+        let end: End?
+        let hasEndedBefore: Bool
+
+        init(_ value: Value) {
+            let state = value["state"]
+            let told = state?["terminated"].map(End.init)
+            name = value.text("name")
+            image = value.text("imageID")
+            wait = state?["waiting"].map(Remark.init)
+            isRunning = state?["running"] != nil
+            // A kubelet makes up an exit code for a container that it does not know.
+            end = told?.remark.code == .statusUnknown ? nil : told
+            hasEndedBefore = value["lastState"]?["terminated"] != nil
+        }
+    }
+
+    struct End: Equatable, Sendable {
+        let exitCode: Int32
+        let time: Instant
+        let remark: Remark
+
+        init(_ value: Value) {
+            exitCode = Int32(clamping: value.count("exitCode") ?? -1)
+            time = value["finishedAt"]?.instant ?? .epoch
+            remark = Remark(value)
+        }
+    }
+
+    /// The `reason` and `message` of a state, a condition or an event.
+    struct Remark: Equatable, Sendable {
+        /// The reasons that decide something.
+        enum Code: String {
+            case unsaid = ""
+            case gated = "SchedulingGated"
+            case initializing = "PodInitializing"
+            case creating = "ContainerCreating"
+            case completed = "Completed"
+            case error = "Error"
+            case statusUnknown = "ContainerStatusUnknown"
+            case deadlineExceeded = "DeadlineExceeded"
+            case evicted = "Evicted"
+        }
+
+        let code: Code?
+        /// Both, fit to be quoted.
+        let words: String
+
+        init(_ value: Value) {
+            let reason = value.text("reason")
+            code = Code(rawValue: reason)
+            words = [reason, value.text("message")].filter { !$0.isEmpty }
+                .joined(separator: ": ").plain.cut(to: 600)
+        }
+    }
+}

@@ -1,0 +1,46 @@
+import Testing
+import Vocabulary
+
+@testable import PeerNode
+
+/// What these are to catch: a Pod that wanders between nodes, and one that nobody takes.
+@Suite struct `The custody of Pods` {
+    private var custody = PodCustody()
+    private var pod = PodTie(site: PodTask(anyOf: "prod").site, name: "a-r1")
+    private let run = RunID("r2")
+
+    /// Those of `seconds` in which the Pod is taken, if it is free in each.
+    private mutating func takings(in seconds: Range<Int64>, isDraining: Bool = false) -> [Int64] {
+        seconds.filter { second in
+            let now = MonotonicInstant(sinceBoot: .seconds(second))
+            custody.beginRound(isDraining: isDraining, at: now)
+            guard custody.takes(pod, at: now, Instant(unixSeconds: second)) else { return false }
+            custody.took(pod, as: run, at: now)
+            return true
+        }
+    }
+
+    @Test mutating func `tries a Pod ever more seldom, and forgets that in time`() {
+        #expect(takings(in: 0..<800) == [0, 15, 45, 105, 225, 465, 705])
+        #expect(takings(in: 2_000..<2_020) == [2_000, 2_015])
+    }
+
+    @Test mutating func `keeps in a drain what nobody else has taken, until the next drain`() {
+        pod.leftAt = Instant(unixSeconds: 100)
+        #expect(takings(in: 100..<120, isDraining: true) == [115])
+        #expect(!custody.wantsRelief(of: run, in: "prod"))
+        #expect(custody.wantsRelief(of: RunID("r3"), in: "prod"))
+        for isDraining in [false, true] {
+            #expect(takings(in: 120..<121, isDraining: isDraining) == [])
+            #expect(custody.wantsRelief(of: run, in: "prod") == isDraining)
+        }
+    }
+
+    @Test mutating func `hands Pods on after three silent probes in a row`() {
+        let wishes = ["prod", "prod", "test", "prod", "prod", "prod", "test"].map { cluster in
+            custody.probed(silent: [cluster])
+            return custody.wantsRelief(of: run, in: "prod")
+        }
+        #expect(wishes == [false, false, false, false, false, true, false])
+    }
+}
