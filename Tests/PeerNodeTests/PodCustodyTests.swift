@@ -21,7 +21,7 @@ import Vocabulary
     }
 
     @Test mutating func `tries a Pod ever more seldom, and forgets that in time`() {
-        #expect(takings(in: 0..<800) == [0, 15, 45, 105, 225, 465, 705])
+        #expect(takings(in: 0..<250) == [0, 15, 45, 105, 165, 225])
         #expect(takings(in: 2_000..<2_020) == [2_000, 2_015])
     }
 

@@ -143,26 +143,36 @@ private func recorded(_ name: String) throws -> [Value] {
         )
     }
 
-    @Test(arguments: ["killed", "no-room"])
-    func `is left to others by a node that may read it and not end it`(name: String) throws {
+    @Test(arguments: ["killed", "no-room"], [false, true])
+    func `is handed on once if its kill is refused`(name: String, isAdopted: Bool) throws {
         let pod = try #require(
             try recorded(name).last { PodState($0).deadline == nil && !PodState($0).isDeleted }
         )
-        var run = Transcript(isAdopted: true)
+        var run = Transcript(isAdopted: isAdopted)
         run.machine.isKilled = true
         for _ in 0...2 {
             #expect(run.leaving == nil)
             run.hear(.done(pod), after: 30)
             run.hear(.refused("forbidden"))
         }
-        #expect(run.leaving == "forbidden" && run.ending == nil)
+        #expect(run.leaving == (isAdopted ? nil : "forbidden") && run.ending == nil)
         #expect(run.waits.dropFirst() == ["forbidden"])
+    }
+
+    @Test func `stays, to be deleted, if its gate cannot be opened`() throws {
+        let gated = try #require(try recorded("good").first)
+        var run = Transcript()
+        for _ in 1...20 {
+            run.hear(.done(gated), after: 5)
+            run.hear(.unanswered("the webhook is down"))
+        }
+        #expect(run.leaving == nil && run.calls.last == .delete(uid: PodState(gated).uid))
     }
 
     @Test func `forgets a refusal once it is killed after all`() throws {
         let pods = try recorded("killed")
         let expired = try #require(pods.firstIndex { PodState($0).deadline != nil })
-        var run = Transcript(isAdopted: true)
+        var run = Transcript()
         run.machine.isKilled = true
         run.hear(.done(pods[expired - 1]))
         run.hear(.unanswered("cut"))

@@ -34,6 +34,7 @@ struct PodMachine: Sendable {
     private static let rotationInterval = Duration.seconds(10)
 
     private let startWithin: Duration
+    private let isAdopted: Bool
     private var mayCreate: Bool
     /// Whether anybody may have opened its gate.
     private var mayStart: Bool
@@ -54,6 +55,7 @@ struct PodMachine: Sendable {
 
     init(startWithin: Duration, isAdopted: Bool, at now: MonotonicInstant) {
         self.startWithin = startWithin
+        self.isAdopted = isAdopted
         mayCreate = !isAdopted
         mayStart = isAdopted
         waitingSince = now
@@ -90,7 +92,9 @@ struct PodMachine: Sendable {
             if case .openGate = asked, answer == .unanswered(why) { mayStart = true }
             if !mayStart, isKilled || isOverdue(at: now) { return say("") + [.end(unstarted(why))] }
             if asked != .read, asked != .create { refusedSince = refusedSince ?? now }
-            let failingFor = min(seenAt, refusedSince ?? seenAt).duration(to: now)
+            // Once only: nodes that share an account would pass it round for ever.
+            let killRefusedSince = isKilled && !isAdopted ? refusedSince : nil
+            let failingFor = min(seenAt, killRefusedSince ?? seenAt).duration(to: now)
             if mayStart, failingFor >= Self.silenceLimit { return [.leave(why)] }
             return say(why) + [.pause(.seconds(1))]
         }
