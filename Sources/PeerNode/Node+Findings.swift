@@ -1,6 +1,7 @@
 // What a node says of its own health, to systemd and to `rota doctor`.
 
 internal import API
+internal import Gossip
 internal import MemberAPI
 internal import Membership
 internal import Platform
@@ -31,7 +32,18 @@ extension NodeParts {
                 mend: "journalctl -u rota-node"
             )
         return [session, await runnerFinding(), cgroupFinding()] + ruleFindings() + traceFindings()
-            + (await PodWarden(self).findings())
+            + keyFindings() + (await PodWarden(self).findings())
+    }
+
+    /// A node that is forgotten when it stops comes back with its key file and nothing else.
+    private func keyFindings() -> [Finding] {
+        let ring = keys.keys.ring
+        guard settings.tags[Member.transientTag] != nil, let path = settings.member.keyFile,
+            let given = try? MemberOptions.key(at: path), given.used != ring.used
+        else { return [] }
+        return [
+            .fail(.settings, Reasons.checks.keyFileOutdated(path), mend: Reasons.checks.saveKeys())
+        ]
     }
 
     private func traceFindings() -> [Finding] {

@@ -91,6 +91,14 @@ import Vocabulary
         )
     }
 
+    @Test func `is refused with the advice of the rule's owner`() throws {
+        let rule = try HostRuleReader.read("advice ask the database team", path: "r")
+        let refusal = #expect(throws: HostRefusal.self) {
+            try rule.narrowed(to: "a").permit(task.site)
+        }
+        #expect(refusal?.description.hasSuffix("prod/default: ask the database team") == true)
+    }
+
     @Test func `is allowed in its tenant's namespaces only`() throws {
         let lines = "tenant a namespace prod/default"
         let rule = try HostRuleReader.read("cluster prod https://k /a /t\n" + lines, path: "r")

@@ -16,6 +16,16 @@ shellTasks: false
 # How many seconds other runs than Pods may take to finish when their node is stopped.
 grace: 20
 
+# Of the masters' Service.
+serviceType: ClusterIP
+
+# For Rota's own Pods, as Kubernetes has them. A volume may bring the database's authority, or /etc/odbc.ini.
+nodeSelector: {}
+tolerations: []
+podAnnotations: {}
+volumes: []
+volumeMounts: []
+
 master:
   replicas: 2
   args: [] # further flags of rota-master serve

@@ -41,16 +41,27 @@ def save(role: str, folder: Path) -> Path:
     return folder / f"{role}.tar"
 
 
-def install(control: kubernetes.Kubernetes) -> None:
+def name_store(url: str) -> None:
+    kubectl("-n", "rota", "delete", "secret", "rota-store", "--ignore-not-found")
+    kubectl("-n", "rota", "create", "secret", "generic", "rota-store", "--from-literal=url=" + url)
+
+
+def fails_to_install(release: str) -> bool:
+    return subprocess.run(["helm", "-n", "rota", "install", release, CHART, "--timeout=15s", *VALUES], capture_output=True).returncode != 0
+
+
+def install(control: kubernetes.Kubernetes) -> str:
+    """Answers the store's URL."""
     start = [str(ROOT / "testnet/postgres"), "start", tempfile.mkdtemp(prefix="rota-store-"), "--while", str(os.getpid())]
     url = subprocess.check_output(start, text=True).strip()
     (local,) = re.findall(r"127\.0\.0\.1:\d+", url)
     control.start(f"socat TCP-LISTEN:5432,bind={ADDRESS},fork,nodelay TCP:{local},nodelay")
     kubectl("create", "namespace", "rota")
     kubectl("label", "namespace", "rota", "pod-security.kubernetes.io/enforce=restricted")
-    kubectl("-n", "rota", "create", "secret", "generic", "rota-store", "--from-literal=url=" + url.replace(local, ADDRESS))
+    name_store(url.replace(local, ADDRESS))
     check("helm lint is clean", "0 chart(s) failed" in helm("lint", "--strict", CHART, *VALUES))
     check("helm install ends well", helm("install", "rota", CHART, "--wait", "--timeout=3m", *VALUES))
+    return url.replace(local, ADDRESS)
 
 
 def first_steps() -> None:
@@ -58,7 +69,7 @@ def first_steps() -> None:
     check("helm test passes, with advice that fits a container", not re.search("apt |systemctl|units|host.rule", said))
     rota("job", "add", "shell", "--shell", "id")
     rota("job", "run", "shell", "--wait")
-    check("shell tasks are refused", "does not allow" in runs("shell")[0]["reason"])
+    check("shell tasks are refused", "shellTasks" in runs("shell")[0]["reason"])
     files = kubectl("-n", "rota", "exec", "rota-node-0", "--", "ls", "/etc/rota/keys/")
     check("nodes lack the authority's key", "authority.key" not in files)
     link = ["rota-master", "user", "link", "admin", "--public-url", "https://localhost:8470"]
@@ -97,13 +108,29 @@ def upheavals() -> None:
     check("and no Pod is left", eventually(lambda: not pods()))
 
 
+def mistakes(url: str) -> None:
+    helm("uninstall", "rota", "--wait")
+    refused = fails_to_install("other") and "Secret other-keys" in kubectl("-n", "rota", "logs", "--tail=1", "-l", "job-name=other-set-up")
+    check("another release makes no new keys for the old database", refused)
+    kubectl("-n", "rota", "delete", "job/other-set-up", "secret/rota-store", "secret/rota-admin")
+    check("an install without a database fails", fails_to_install("rota"))
+    name_store(url)
+    helm("upgrade", "--install", "rota", CHART, "--wait", *VALUES)
+    check("and is mended by an upgrade", "long" in rota("job", "list"))
+    helm("uninstall", "rota", "--wait")
+    name_store(url.partition("?")[0] + "?schema=empty")
+    helm("install", "rota", CHART, "--wait", *VALUES)
+    check("an empty database gets a new admin", eventually(lambda: "0 jobs" in rota("status")))
+
+
 def main() -> None:
     kubernetes.enter_network()
     with tempfile.TemporaryDirectory() as folder, kubernetes.running(*(save(role, Path(folder)) for role in ("master", "node"))) as control:
-        install(control)
+        url = install(control)
         first_steps()
         change_key()
         upheavals()
+        mistakes(url)
 
 
 if __name__ == "__main__":

@@ -47,7 +47,11 @@ def main() -> None:
     check("and to Pods only", resources == {"pods", "pods/log", "events"})
     check("Rota's own namespace is refused", "could read its keys" in helm("template", "--set", "namespaces.a={rota}").stderr)
     check("no upgrade writes a key", not any(each["kind"] == "Secret" for each in chart.values()))
-    check("set-up runs once", chart["/Job/cron-set-up"]["metadata"]["annotations"]["helm.sh/hook"] == "pre-install")
+    placed = render("nodeSelector.disk=fast,volumes[0].name=trust,volumeMounts[0].name=trust")
+    for name in "Job/cron-set-up", "StatefulSet/cron-master", "StatefulSet/cron-node":
+        spec = placed["/" + name]["spec"]["template"]["spec"]
+        has_volume = all({"name": "trust"} in found for found in (spec["volumes"], spec["containers"][0]["volumeMounts"]))
+        check(f"{name} has the owner's place and volume", has_volume and spec["nodeSelector"] == {"disk": "fast"})
     for role in ("master", "node"):
         pod = chart[f"/StatefulSet/cron-{role}"]["spec"]["template"]
         budget = chart[f"/PodDisruptionBudget/cron-{role}"]["spec"]

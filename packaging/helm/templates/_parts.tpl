@@ -8,6 +8,8 @@ app.kubernetes.io/component: {{ last . }}
 
 {{- define "rota.pod" -}}
 imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+nodeSelector: {{ toJson .Values.nodeSelector }}
+tolerations: {{ toJson .Values.tolerations }}
 securityContext: {runAsNonRoot: true, runAsUser: 8470, fsGroup: 8470, seccompProfile: {type: RuntimeDefault}}
 {{- end }}
 

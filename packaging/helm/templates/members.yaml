@@ -13,7 +13,7 @@ spec:
   replicas: {{ $own.replicas }}
   selector: {matchLabels: {{ $labels }}}
   template:
-    metadata: {labels: {{ $labels }}}
+    metadata: {labels: {{ $labels }}, annotations: {{ toJson $.Values.podAnnotations }}}
     spec:
       {{- include "rota.pod" $ | nindent 6 }}
       {{- if eq $role "node" }}
@@ -55,7 +55,9 @@ spec:
             - {name: settings, mountPath: /etc/rota, readOnly: true}
             - {name: data, mountPath: /var/lib/rota}
             - {name: scratch, mountPath: /tmp}
+            {{- with $.Values.volumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
+        {{- with $.Values.volumes }}{{ toYaml . | nindent 8 }}{{ end }}
         - {name: data, emptyDir: {}}
         - {name: scratch, emptyDir: {}}
         - name: settings
@@ -93,7 +95,7 @@ data:
     host-rule = /etc/rota/host.rule
     after-stop = forgotten
   host.rule: |
-    # The chart writes this file from its values shellTasks and namespaces.
+    advice the chart's values shellTasks and namespaces say what is allowed
     {{- if not $.Values.shellTasks }}
     program /usr/bin/false
     {{- end }}
@@ -112,5 +114,6 @@ apiVersion: v1
 kind: Service
 metadata: {name: {{ .Release.Name }}}
 spec:
+  type: {{ .Values.serviceType }}
   selector: {{- include "rota.labels" (list . "master") | nindent 4 }}
   ports: [{name: https, port: 8470}]

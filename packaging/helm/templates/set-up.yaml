@@ -1,5 +1,5 @@
 {{- $name := printf "%s-set-up" .Release.Name }}
-{{- $hook := dict "helm.sh/hook" "pre-install" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
+{{- $hook := dict "helm.sh/hook" "pre-install,pre-upgrade" "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded" }}
 {{- $first := dict "name" $name "annotations" (merge (dict "helm.sh/hook-weight" "-1") $hook) | toJson -}}
 apiVersion: v1
 kind: ServiceAccount
@@ -11,6 +11,7 @@ metadata: {{ $first }}
 rules:
   - {apiGroups: [""], resources: [secrets], verbs: [create]}
   - {apiGroups: [""], resources: [secrets], verbs: [get], resourceNames: [{{ .Release.Name }}-keys, {{ .Release.Name }}-admin]}
+  - {apiGroups: [""], resources: [secrets], verbs: [delete], resourceNames: [{{ .Release.Name }}-admin]}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -30,9 +31,13 @@ spec:
       containers:
         - name: set-up
           {{- include "rota.container" (list . "master") | nindent 10 }}
-          args: [bash, -c, {{ .Files.Get "set-up" | toJson }}, set-up, {{ .Release.Name }}]
+          args: [bash, -c, {{ .Files.Get "set-up" | toJson }}, set-up, {{ .Release.Name }}, {{ ternary "install" "upgrade" .Release.IsInstall }}]
           workingDir: /tmp
-          volumeMounts: [{name: store, mountPath: /etc/rota}, {name: scratch, mountPath: /tmp}]
+          volumeMounts:
+            - {name: store, mountPath: /etc/rota}
+            - {name: scratch, mountPath: /tmp}
+            {{- with .Values.volumeMounts }}{{ toYaml . | nindent 12 }}{{ end }}
       volumes:
+        {{- with .Values.volumes }}{{ toYaml . | nindent 8 }}{{ end }}
         - {name: store, secret: {secretName: {{ .Values.storeSecret }}, defaultMode: 0440}}
         - {name: scratch, emptyDir: {medium: Memory}}

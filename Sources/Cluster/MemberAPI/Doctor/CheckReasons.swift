@@ -100,6 +100,14 @@ package final class CheckReasons: Catalogue {
         "check-namespace-closed",
         "it cannot list the Pods of {site}: {why}"
     )
+    package let keyFileOutdated = Sentence<String>(
+        "check-key-file-outdated",
+        "{path} is older than the key in use, which is lost if all members are replaced"
+    )
+    package let saveKeys = PlainSentence(
+        "check-save-keys",
+        "save the file keys of a master's data folder in its place: see Rota on Kubernetes, Keys"
+    )
     package let newerImage = PlainSentence(
         "check-newer-image",
         "run the newest image in all containers"

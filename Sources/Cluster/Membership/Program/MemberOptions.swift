@@ -79,19 +79,18 @@ package struct MemberOptions: Sendable {
         let storeURL = try Self.storeURL(invocation)
         let listen = try Self.address("listen", invocation)
         let gossip = try Self.address("gossip", invocation)
-        let keyRing = try Self.key(
-            at: try Self.needed(
-                "cluster-key-file",
-                "made by: rota-master key generate > cluster.key",
-                invocation
-            )
+        let keyFile = try Self.needed(
+            "cluster-key-file",
+            "made by: rota-master key generate > cluster.key",
+            invocation
         )
         var settings = MemberSettings(
             name: name,
             dataFolder: dataFolder,
             storeURL: storeURL,
-            keyRing: keyRing
+            keyRing: try Self.key(at: keyFile)
         )
+        settings.keyFile = keyFile
         (settings.listen, settings.gossip) = (listen, gossip)
         guard SocketAddress(gossip) != nil else {
             throw MemberError(
@@ -202,7 +201,7 @@ package struct MemberOptions: Sendable {
         return text
     }
 
-    private static func key(at path: String) throws(MemberError) -> KeyRing {
+    package static func key(at path: String) throws(MemberError) -> KeyRing {
         do {
             let bytes = try FileStore.read(path, limit: KeyRing.fileLimit)
             return try KeyRing(file: bytes)

@@ -17,6 +17,8 @@ package struct MemberSettings: Sendable {
     package var storeURL: String
     /// From the operator's file; the folder may have a later one.
     package var keyRing: KeyRing
+    /// Where that was read.
+    package var keyFile: String?
     /// Where HTTP is served, `host:port`; port 0 takes any free one.
     package var listen = "127.0.0.1:0"
     /// Where gossip is spoken, `host:port`, UDP and TCP; port 0 takes any free one.

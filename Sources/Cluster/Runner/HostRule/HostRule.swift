@@ -9,6 +9,8 @@ package import Vocabulary
 package struct HostRule: Equatable, Sendable {
     /// Where it was read, for messages; `nil`: there is none, and this is the standard one.
     package var origin: String?
+    /// What its owner has refusals say, in place of what to write.
+    var advice: String?
     /// As whom tasks may run; `nil`: only as the node's task user.
     package var users: [String]?
     /// Paths of programs, or of folders of such, which end with `/`; `nil`: any program.
@@ -257,7 +259,7 @@ extension HostRule {
 
     func refusal(_ what: String, _ mend: String) -> HostRefusal {
         let whose = origin.map { "this host's rule, \($0)," } ?? "this host, which has no rule,"
-        return HostRefusal(description: "\(whose) does not allow \(what): \(mend)")
+        return HostRefusal(description: "\(whose) does not allow \(what): \(advice ?? mend)")
     }
 
     /// Whether a path says where it leads: `..` would lead out of any folder.

@@ -31,6 +31,7 @@ package struct HostRuleReader {
         case jobFiles = "job-files"
         case serve, tenant, image, mount, cluster, namespace
         case hostNetwork = "host-network"
+        case advice
 
         /// What to write behind it.
         var form: String {
@@ -52,6 +53,7 @@ package struct HostRuleReader {
             case .cluster: "write cluster NAME https://HOST:PORT AUTHORITY-FILE TOKEN-FILE"
             case .namespace: "write namespaces with their clusters, such as prod/shop"
             case .hostNetwork: "write host-network no"
+            case .advice: "write what a refused run is to say, such as advice ask the platform team"
             case .serve: "write names of tenants, such as serve shop bank"
             case .tenant:
                 "write tenant shop user rota-shop, or tenant shop secrets /etc/rota/secrets/shop"
@@ -62,7 +64,7 @@ package struct HostRuleReader {
         ///
         /// Users and data sources may have the other names.
         var isTelltale: Bool {
-            ![.user, .serve, .tenant, .image, .mount, .cluster, .namespace].contains(self)
+            ![.user, .serve, .tenant, .image, .mount, .cluster, .namespace, .advice].contains(self)
         }
     }
 
@@ -118,12 +120,13 @@ package struct HostRuleReader {
             throw error("there is no rule \"\(first)\": \(advice)")
         }
         guard !values.isEmpty else { throw error("\(first) says nothing; \(word.form)") }
-        if word != .serve, word != .tenant,
+        if word != .serve, word != .tenant, word != .advice,
             let second = values.dropLast().first(where: { Word(rawValue: $0)?.isTelltale == true })
         {
             throw error("\(second) stands behind \(first); begin a new line with it")
         }
         switch word {
+        case .advice: rule.advice = values.joined(separator: " ")
         case .user: rule.users = (rule.users ?? []) + (try users(values))
         case .program: rule.programs = (rule.programs ?? []) + (try paths(word, values))
         case .directory: rule.directories = (rule.directories ?? []) + (try folders(word, values))
