@@ -1,6 +1,6 @@
 // What the race of timers needs beside Rota, in C so that it leaves the cores to those who race.
 //
-//   load receive PORT                      answers 204; GET /seen says "COUNT FIRST LAST", /forget resets
+//   load receive PORT                      answers 204, or "ok" to POST /ok; GET /seen says "COUNT FIRST LAST", /forget resets
 //   load put PORT TOKEN JOB COUNT TIME     eight clients set a timer with each request
 //   load insert DATABASE COUNT TIME        eight clients commit a row of the bare table each
 //   load empty DATABASE PORT               eight clients empty it by SKIP LOCKED, with a call for each row
@@ -75,6 +75,7 @@ static void answer(int peer, const char *request) {
         clock_gettime(CLOCK_REALTIME, &now);
         last = now.tv_sec + now.tv_nsec / 1e9;
         if (count++ == 0) first = last;
+        if (strncmp(request, "POST /ok", 8) == 0) strcpy(text, "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok");
     }
     demand(write(peer, text, strlen(text)) > 0, "a caller has left");
 }
