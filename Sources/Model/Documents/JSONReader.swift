@@ -168,7 +168,7 @@ struct JSONReader {
                 return try string((unescaped + bytes[start..<position])[...], at: open)
             case UInt8(ascii: "\\"):
                 unescaped += bytes[start..<position]
-                unescaped += String(try escape()).utf8
+                UTF8.encode(try escape()) { unescaped.append($0) }
                 start = position
             case 0..<0x20: throw failure(.controlCharacter(UInt32(byte)))
             case _: position += 1
@@ -178,6 +178,7 @@ struct JSONReader {
     }
 
     private func string(_ slice: ArraySlice<UInt8>, at open: Int) throws(DocumentError) -> String {
+        if slice.allSatisfy({ $0 < 0x80 }) { return String(decoding: slice, as: UTF8.self) }
         guard let text = String(validating: slice, as: UTF8.self) else {
             throw failure(.notUTF8, at: open)
         }

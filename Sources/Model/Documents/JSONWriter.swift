@@ -12,13 +12,14 @@ struct JSONWriter {
     /// `isPretty`: One field or item a line, two spaces for each level.
     init(isPretty: Bool) {
         self.isPretty = isPretty
+        bytes.reserveCapacity(96)
     }
 
     mutating func write(_ value: Value) {
         switch value {
         case .null: write("null")
         case .bool(let flag): write(flag ? "true" : "false")
-        case .integer(let number): write("\(number)")
+        case .integer(let number): write(String(number))
         case .number(let number): write(number)
         case .string(let text): quote(text)
         case .array(let items):
@@ -72,16 +73,18 @@ struct JSONWriter {
 
     /// - SeeAlso: RFC 8259, section 7: what must be escaped is, and nothing else.
     private mutating func quote(_ text: String) {
-        let plain = Array(text.utf8)
-        var start = 0
+        var text = text
         bytes.append(UInt8(ascii: "\""))
-        // What needs no escape goes over in one piece: most texts do whole.
-        for place in plain.indices where Self.needsEscape(plain[place]) {
-            bytes.append(contentsOf: plain[start..<place])
-            escape(plain[place])
-            start = place + 1
+        text.withUTF8 { plain in
+            var start = 0
+            // What needs no escape goes over in one piece: most texts do whole.
+            for place in 0..<plain.count where Self.needsEscape(unsafe plain[place]) {
+                unsafe bytes.append(contentsOf: plain.extracting(start..<place))
+                escape(unsafe plain[place])
+                start = place + 1
+            }
+            unsafe bytes.append(contentsOf: plain.extracting(start...))
         }
-        bytes.append(contentsOf: plain[start...])
         bytes.append(UInt8(ascii: "\""))
     }
 

@@ -16,6 +16,7 @@ package struct KeyedMapping<Key: RawRepresentable<String>>: ExpressibleByDiction
     package init(_ value: Vocabulary.Value) { members = value.object ?? [:] }
 
     package init(dictionaryLiteral members: (Key, Value)...) {
+        self.members.reserveCapacity(members.count)
         for (key, member) in members { self[key] = member }
     }
 

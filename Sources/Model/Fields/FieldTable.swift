@@ -10,7 +10,8 @@ package struct FieldTable<Owner: Document>: Sendable {
         let none: @Sendable (Members<Owner>) -> Void
     }
 
-    package private(set) var fields: [Field<Owner>]
+    package private(set) var fields: [Field<Owner>] { didSet { index = FieldIndex(fields) } }
+    private var index: FieldIndex
     package let known: KnownNames
     private var demanded: [String] = []
     private var choice: Choice?
@@ -19,7 +20,8 @@ package struct FieldTable<Owner: Document>: Sendable {
     /// A table of the fields in all `groups`; the compiler takes long over one long list.
     package init(_ groups: [Field<Owner>]...) {
         fields = groups.flatMap(\.self)
-        known = KnownNames(of: fields.map(\.description))
+        index = FieldIndex(fields)
+        known = KnownNames(of: index.descriptions)
     }
 
     // MARK: Rules of the whole
@@ -71,7 +73,7 @@ package struct FieldTable<Owner: Document>: Sendable {
     // MARK: What follows from it
 
     /// The names of all fields.
-    package var names: [String] { fields.map(\.name) }
+    package var names: [String] { descriptions.map(\.name) }
 
     /// The names of the fields that have `trait`.
     package func names(with trait: Trait) -> [String] {
@@ -79,12 +81,12 @@ package struct FieldTable<Owner: Document>: Sendable {
     }
 
     /// What is said of each field.
-    package var descriptions: [FieldDescription] { fields.map(\.description) }
+    package var descriptions: [FieldDescription] { index.descriptions }
 
     func name(of path: PartialKeyPath<Owner>) -> String {
-        let field = fields.first { $0.path.map { $0 == path } ?? false }
-        assert(field != nil, "\(path) is no field")
-        return field?.name ?? ""
+        let name = index.name(of: path)
+        assert(name != nil, "\(path) is no field")
+        return name ?? ""
     }
 
     /// Its mapping; a document that lacks a required field, or its one alternative, is none.
@@ -118,9 +120,11 @@ package struct FieldTable<Owner: Document>: Sendable {
         var members = Members<Owner>(given, at: Place(place.pointer, in: place.reading))
         var owner = defaults
         members.demand(names: demanded)
-        let chosen = choice.flatMap { choose(among: members, $0) }
+        let turns = index.turns(for: given.keys)
+        let chosen = choice.flatMap { choose(among: members, at: turns, $0) }
         var isWhole = choice == nil || chosen != nil
-        for field in fields {
+        for turn in turns {
+            let field = fields[turn]
             var isWanted = true
             var isNeeded = field.description.presence == .required
             if case .alternative = field.description.presence {
@@ -143,10 +147,12 @@ package struct FieldTable<Owner: Document>: Sendable {
     }
 
     /// The name of the one alternative that is written; `nil` after a fault.
-    private func choose(among members: Members<Owner>, _ choice: Choice) -> String? {
+    private func choose(among members: Members<Owner>, at turns: [Int], _ choice: Choice) -> String?
+    {
         var chosen: String?
-        for field in fields {
-            guard case .alternative(let other) = field.description.presence,
+        for turn in turns {
+            let field = index.descriptions[turn]
+            guard case .alternative(let other) = field.presence,
                 members[field.name] != nil, other.flatMap({ members[$0] }) == nil
             else { continue }
             if let chosen {

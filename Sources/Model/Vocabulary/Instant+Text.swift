@@ -93,7 +93,8 @@ extension BinaryInteger {
     /// The decimal text with leading zeros up to `width`.
     package func padded(to width: Int) -> String {
         let digits = String(self)
-        return String(repeating: "0", count: Swift.max(0, width - digits.count)) + digits
+        let lack = width - digits.utf8.count
+        return lack > 0 ? String(repeating: "0", count: lack) + digits : digits
     }
 }
 

@@ -65,10 +65,11 @@ package struct Digest: Hashable, Comparable, Sendable {
 extension Digest: CustomStringConvertible {
     /// 32 lower-case hexadecimal digits.
     package var description: String {
-        [high, low].map { half in
-            let digits = String(half, radix: 16)
-            return String(repeating: "0", count: 16 - digits.count) + digits
-        }.joined()
+        let digits = (0..<32).map { place in
+            let digit = UInt8((place < 16 ? high : low) >> (60 - place % 16 * 4) & 15)
+            return digit < 10 ? UInt8(ascii: "0") + digit : UInt8(ascii: "a") + digit - 10
+        }
+        return String(decoding: digits, as: UTF8.self)
     }
 
     package init?(_ text: String) {

@@ -27,7 +27,9 @@ extension String {
     ///
     /// - SeeAlso: RFC 6901, section 3.
     package var pointerEscaped: String {
-        guard contains("~") || contains("/") else { return self }
+        guard utf8.contains(UInt8(ascii: "~")) || utf8.contains(UInt8(ascii: "/")) else {
+            return self
+        }
         return map { $0 == "~" ? "~0" : $0 == "/" ? "~1" : String($0) }.joined()
     }
 }

@@ -18,6 +18,9 @@ package struct DaemonLog: Sendable {
         }
     }
 
+    /// Reflection takes longer than the rest of a line.
+    private static let words = Level.allCases.map { "\($0)" }
+
     package let lowest: Level
     private let name: String
 
@@ -47,15 +50,21 @@ package struct DaemonLog: Sendable {
 
     private func write(_ level: Level, _ event: String, _ fields: KeyValuePairs<String, String>) {
         guard level.rawValue >= lowest.rawValue else { return }
-        var line = "ts=\(SystemClock.wall) level=\(level) event=\(event) node=\(name)"
+        var line =
+            "ts=\(SystemClock.wall) level=\(Self.words[level.rawValue]) event=\(event) node=\(name)"
         for (key, value) in fields { line += " \(key)=\(Self.quoted(value))" }
         let bytes = Array((line + "\n").utf8)
         // One write per line: lines of several threads do not interleave.
         _ = unsafe Glibc.write(STDERR_FILENO, bytes, bytes.count)
     }
 
+    private static func needsQuotes(_ byte: UInt8) -> Bool {
+        byte <= 0x20 || byte == UInt8(ascii: "=") || byte == UInt8(ascii: "\"")
+            || byte == UInt8(ascii: "\\")
+    }
+
     private static func quoted(_ value: String) -> String {
-        guard value.isEmpty || value.contains(where: { " =\"\\\n\t".contains($0) }) else {
+        guard value.isEmpty || value.utf8.contains(where: needsQuotes) else {
             return value
         }
         var text = "\""

@@ -14,8 +14,12 @@ package enum FileStore {
         guard descriptor >= 0 else { throw .last(while: "open \(path)") }
         defer { close(descriptor) }
         var bytes: [UInt8] = []
-        var buffer = [UInt8](repeating: 0, count: 65_536)
+        // Most files are a few lines of the kernel's.
+        var buffer = [UInt8](repeating: 0, count: 512)
         while true {
+            if bytes.count >= buffer.count, buffer.count < 65_536 {
+                buffer = [UInt8](repeating: 0, count: 65_536)
+            }
             let count = unsafe Glibc.read(descriptor, &buffer, buffer.count)
             if count < 0, errno == EINTR { continue }
             guard count >= 0 else { throw .last(while: "read \(path)") }

@@ -65,7 +65,7 @@ package enum ProcessTable {
         guard let text = contents("/proc/\(processID)/stat") else { return nil }
         // The name in parentheses may hold anything, spaces and parentheses included; proc(5).
         guard let close = text.lastIndex(of: UInt8(ascii: ")")) else { return nil }
-        let fields = text[(close + 1)...].split(separator: UInt8(ascii: " "))
+        let fields = text[(close + 1)...].split(separator: UInt8(ascii: " "), maxSplits: 20)
         guard fields.count > 19, let state = fields[0].first else { return nil }
         let numbers = [1, 2, 3, 19].compactMap {
             UInt64(String(decoding: fields[$0], as: UTF8.self))

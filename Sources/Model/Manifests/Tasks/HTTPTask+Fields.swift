@@ -249,16 +249,18 @@ extension Format<String> {
     fileprivate static var url: Self {
         text(bytes: Limits.urlBytes)
             .only("a URL such as https://example.org/hook, percent-encoded") { url in
-                let tight = url.replacing(" }}", with: "}}").replacing("{{ ", with: "{{")
+                let hasSpace = url.utf8.contains(UInt8(ascii: " "))
+                let tight =
+                    hasSpace ? url.replacing(" }}", with: "}}").replacing("{{ ", with: "{{") : url
                 guard let first = authority(of: url)?.utf8.first else { return false }
                 return first != UInt8(ascii: ":")
                     && tight.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F }
             }
             .checked { url, place in
                 let authority = authority(of: url) ?? ""
-                if authority.contains("{{") {
+                if authority.utf8.contains(UInt8(ascii: "{")), authority.contains("{{") {
                     place.fault(Reasons.tasks.hostVaries())
-                } else if authority.contains("@") {
+                } else if authority.utf8.contains(UInt8(ascii: "@")) {
                     place.fault(Reasons.tasks.credentialsInURL())
                 }
                 place.checkPublicTemplate(url)
@@ -273,9 +275,9 @@ extension Format<String> {
 
     /// `nil` unless the scheme is HTTP's.
     private static func authority(of url: String) -> Substring? {
-        let lower = url.lowercased()
-        return ["http://", "https://"].first(where: lower.hasPrefix).map { scheme in
-            lower.dropFirst(scheme.count).prefix { !"/?#".contains($0) }
+        let start = String(url.prefix(8)).lowercased()
+        return ["http://", "https://"].first(where: start.hasPrefix).map { scheme in
+            Substring(url.utf8.dropFirst(scheme.utf8.count).prefix { !"/?#".utf8.contains($0) })
         }
     }
 
