@@ -35,7 +35,7 @@ extension RunKeeper {
                 for: order,
                 values: values,
                 identity: try tenantHost.identity(of: task),
-                callback: makeCallback(of: run),
+                callback: task.isAsynchronous ? makeCallback(of: run) : nil,
                 addresses: host.addresses,
                 through: http,
                 on: loop,

@@ -110,7 +110,7 @@ package actor Completions {
     private func deliverAll(of lane: Lane) async {
         // What ends at the same moment goes in one commit.
         if lanes[lane]?.contains(where: \.isAwaited) == false {
-            try? await Task.sleep(for: Self.pause)
+            await loop.sleep(for: Self.pause)
         }
         var failures = 0
         while let batch = nextBatch(of: lane) {

@@ -75,7 +75,7 @@ final class TransferLoop: Sendable {
     private func send(_ command: Command) {
         state.withLock { state in
             state.commands.append(command)
-            multi.wake()
+            if state.commands.count == 1 { multi.wake() }
         }
     }
 

@@ -1,5 +1,6 @@
 // Tasks that stay on a loop's thread.
 
+internal import Synchronization
 internal import Vocabulary
 
 extension EventLoop {
@@ -17,6 +18,24 @@ extension EventLoop {
         let alarm = Mailbox<Never>()
         call(at: SystemClock.monotonic.advanced(by: duration)) { alarm.close() }
         _ = await alarm.makeAsyncIterator().next(isolation: #isolation)
+    }
+}
+
+/// Runs the tasks that prefer a loop; once that is stopped, they stand still.
+package final class LoopTasks: TaskExecutor {
+    private struct Owner {
+        weak var loop: EventLoop?
+    }
+
+    private let owner = Mutex(Owner())
+
+    func attach(to loop: EventLoop) { owner.withLock { $0.loop = loop } }
+
+    package func enqueue(_ job: consuming ExecutorJob) {
+        let job = UnownedJob(job)
+        owner.withLock { $0.loop }?.call {
+            unsafe job.runSynchronously(on: self.asUnownedTaskExecutor())
+        }
     }
 }
 

@@ -36,7 +36,22 @@ package final class EventLoop: SerialExecutor, Sendable {
         let callback: Callback
     }
 
+    private static let threadKey = {
+        var key = pthread_key_t()
+        let code = unsafe pthread_key_create(&key, nil)
+        precondition(code == 0, "pthread_key_create failed with \(code)")
+        return key
+    }()
+
+    /// The loop on whose thread the caller runs.
+    static var current: EventLoop? {
+        guard let pointer = unsafe pthread_getspecific(threadKey) else { return nil }
+        return unsafe Unmanaged<EventLoop>.fromOpaque(pointer).takeUnretainedValue()
+    }
+
     private let state = Mutex(State())
+    /// As a task's preference: keeps it on this thread while it is on no actor.
+    package let tasks = LoopTasks()
     private let name: String
     private let epoll: Int32
     private let wakeup: Int32
@@ -58,6 +73,7 @@ package final class EventLoop: SerialExecutor, Sendable {
             let code = clinux_epoll_set(epoll, EPOLL_CTL_ADD, descriptor, EPOLLIN.rawValue)
             precondition(code == 0, "epoll_ctl refused descriptor \(descriptor): errno \(errno)")
         }
+        tasks.attach(to: self)
         start()
     }
 
@@ -83,9 +99,7 @@ package final class EventLoop: SerialExecutor, Sendable {
     }
 
     /// Whether the caller runs on this loop's thread.
-    package var isCurrent: Bool {
-        thread.withLock { $0.map { pthread_equal($0.id, pthread_self()) != 0 } } ?? false
-    }
+    package var isCurrent: Bool { Self.current === self }
 
     /// Calls `callback` on the loop's thread, after what is queued already.
     package func call(_ callback: @escaping Callback) {
@@ -176,6 +190,8 @@ package final class EventLoop: SerialExecutor, Sendable {
             if thread.withLock({ $0.take()?.isJoined }) == false { pthread_detach(pthread_self()) }
         }
         unsafe clinux_name_thread(name)
+        unsafe pthread_setspecific(Self.threadKey, Unmanaged.passUnretained(self).toOpaque())
+        defer { pthread_setspecific(Self.threadKey, nil) }
         var ready = unsafe [epoll_event](repeating: epoll_event(), count: 64)
         var alarmDue: MonotonicInstant?
         while true {

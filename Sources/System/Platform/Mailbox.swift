@@ -9,9 +9,20 @@ internal import Synchronization
 /// It has no bound. Reading ends once it is closed and empty; cancelling the reader closes it.
 package final class Mailbox<Item: Sendable>: AsyncSequence, Sendable {
     private struct State {
-        var items: ArraySlice<Item> = []
+        /// The newest last.
+        var items: [Item] = []
+        /// Those that came before them, the oldest last.
+        var earlier: [Item] = []
         var reader: CheckedContinuation<Item?, Never>?
         var isClosed = false
+
+        mutating func takeItem() -> Item? {
+            if earlier.isEmpty {
+                guard items.count > 1 else { return items.popLast() }
+                earlier = exchange(&items, with: []).reversed()
+            }
+            return earlier.popLast()
+        }
     }
 
     private let state = Mutex(State())
@@ -41,6 +52,16 @@ package final class Mailbox<Item: Sendable>: AsyncSequence, Sendable {
         fileprivate let mailbox: Mailbox
 
         package func next(isolation: isolated (any Actor)?) async -> Item? {
+            if !Task.isCancelled, let item = mailbox.state.withLock({ $0.takeItem() }) {
+                return item
+            }
+            // A continuation resumes on no actor, which without this means on the pool.
+            return await withTaskExecutorPreference(EventLoop.current?.tasks) {
+                await wait(isolation: isolation)
+            }
+        }
+
+        private func wait(isolation: isolated (any Actor)?) async -> Item? {
             await withTaskCancellationHandler {
                 // Only a closure that names the actor runs on it.
                 _ = isolation
@@ -54,13 +75,10 @@ package final class Mailbox<Item: Sendable>: AsyncSequence, Sendable {
     private func hand(to reader: CheckedContinuation<Item?, Never>) {
         let answer: Item?? = state.withLock { state in
             precondition(state.reader == nil, "a mailbox has one reader")
-            guard !state.items.isEmpty || state.isClosed else {
-                state.reader = reader
-                return nil
-            }
-            // A slice holds on to what was taken from it.
-            defer { if state.items.isEmpty { state.items = [] } }
-            return .some(state.items.popFirst())
+            let item = state.takeItem()
+            if item != nil || state.isClosed { return .some(item) }
+            state.reader = reader
+            return nil
         }
         if let answer { reader.resume(returning: answer) }
     }

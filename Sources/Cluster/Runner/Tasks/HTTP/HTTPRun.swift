@@ -87,7 +87,7 @@ final class HTTPRun: RunningTask {
                 callback: self.callback?.url,
                 addresses: addresses
             )
-            let request = Task { [self] in
+            let request = Task(executorPreference: loop.tasks) { [self] in
                 let ending = await perform(plan)
                 if let ending { loop.call { self.finish(ending) } }
             }
@@ -255,7 +255,9 @@ extension HTTPRun {
             return .exit(.httpStatus(status))
         }
         // Read when the job was edited, so it can be read.
-        let isFound = (try? BytePattern(text))?.isFound(in: head) ?? false
+        // A search through a megabyte is too long for the loop.
+        let isFound = await Task.detached { (try? BytePattern(text))?.isFound(in: head) ?? false }
+            .value
         guard !isFound else { return .exit(.httpStatus(status)) }
         return .judged(
             .httpStatus(status),
