@@ -64,7 +64,7 @@ extension SimulatedNode {
                     exit: exit,
                     reason: reason
                 )
-                handle(.ended(report))
+                handle(.ended([report]))
             }
         }
     }

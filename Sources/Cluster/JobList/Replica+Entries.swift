@@ -32,6 +32,7 @@ package struct JobDefinition: Equatable, Sendable {
     package let name: ObjectKey
     package let digest: Digest
     package let spec: JobSpec
+    package var body = StoredBody()
     package let links: JobLinks
     /// Of an executor task: the tokens of the app's executors, by address.
     package var executors: [String: String] = [:]
@@ -118,12 +119,14 @@ extension Replica {
                 guard let record = records.first else { continue }
                 found[uid] = Result { () throws(DocumentFaults) in
                     let job = try JobDocument.decodeBody(record.body)
-                    return JobDefinition(
+                    var definition = JobDefinition(
                         name: record.key,
                         digest: record.digest,
                         spec: job.spec,
                         links: job.links
                     )
+                    definition.body = StoredBody(record.body, of: job)
+                    return definition
                 }
                 guard var definition = try? found[uid]?.get(), !definition.links.firsts.isEmpty
                 else { continue }

@@ -13,7 +13,7 @@ struct RequestQueue {
         init(line: [UInt8]) {
             request = RunnerRequest(line: line)
             byteCount = line.count
-            if case .start(let order) = request { intent = RunJournal.Intent(order) }
+            if case .start(let order) = request { intent = RunJournal.Intent(order, saidBy: line) }
         }
     }
 

@@ -20,7 +20,8 @@ extension RunOrder {
         members[.digest] = .string(grant.digest.description)
         members[.tenant] = .string(name.tenant)
         members[.name] = .string(name.name)
-        members[.body] = .string(SpecTexts.shared.text(of: spec, grant.digest))
+        let stored = body.bytes.map { String(decoding: $0, as: UTF8.self) }
+        members[.body] = .string(stored ?? SpecTexts.shared.text(of: spec, grant.digest))
         if !grant.inputs.isEmpty {
             members[.inputs] = .object(grant.inputs.mapValues { .string($0) })
         }

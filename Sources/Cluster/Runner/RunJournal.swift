@@ -35,14 +35,24 @@ package final class RunJournal {
         fileprivate let line: String
 
         /// Encodes `order`, on any thread.
-        init(_ order: RunOrder) {
+        ///
+        /// `request`: The line that has brought it; its members are taken unless they hide something.
+        init(_ order: RunOrder, saidBy request: [UInt8]? = nil) {
+            run = order.grant.run
+            var step: Step = [.boot: .string(RunJournal.bootID)]
+            if case .worker = order.spec.task { step[.barred] = false }
             var order = order
             // These hold the executors' access tokens, and a next life calls no executor.
-            order.grant.inputs[ExecutorTask.executorsInput] = nil
-            run = order.grant.run
-            var step: Step = [.boot: .string(RunJournal.bootID), .order: order.value]
-            if case .worker = order.spec.task { step[.barred] = false }
-            line = RunJournal.line(step, of: run)
+            let executors = order.grant.inputs.removeValue(forKey: ExecutorTask.executorsInput)
+            if let request, request.first == UInt8(ascii: "{"), executors == nil,
+                order.secrets.values.isEmpty
+            {
+                let members = JSON.bytes(step.value).dropLast() + ",".utf8 + request.dropFirst()
+                line = "\(run) " + String(decoding: members, as: UTF8.self)
+            } else {
+                step[.order] = order.value
+                line = RunJournal.line(step, of: run)
+            }
         }
     }
 

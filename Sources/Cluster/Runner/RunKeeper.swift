@@ -140,8 +140,8 @@ package actor RunKeeper {
     /// Starts a run, if the session is trusted; an order for a run that is known already changes
     /// nothing.
     ///
-    /// At most one starts in each turn of the loop: a start takes as long as hundreds of other
-    /// things, and what says how long the session is trusted must not wait behind a thousand.
+    /// A turn of the loop starts runs for half a millisecond: what says how long the session is
+    /// trusted must not wait behind a thousand starts.
     package func start(_ order: RunOrder) {
         // Its worker may be asking for it already.
         if case .worker = order.spec.task { return begin(order) }
@@ -160,9 +160,12 @@ package actor RunKeeper {
     }
 
     private func startNext() {
-        guard let order = waiting.popFirst() else { return }
+        let end = SystemClock.monotonic.advanced(by: .microseconds(500))
+        while let order = waiting.popFirst() {
+            begin(order)
+            guard SystemClock.monotonic < end else { break }
+        }
         if !waiting.isEmpty { startNextSoon() }
-        begin(order)
     }
 
     private func begin(_ order: RunOrder) {
@@ -469,12 +472,12 @@ extension RunKeeper {
         let snapshot = takeSnapshot()
         var isGone: [(RunID, Bool)] = []
         for run in asking { isGone.append((run, runs[run]?.task?.isGone(in: snapshot) ?? true)) }
-        if nextReaping.map({ begin >= $0 }) ?? true {
+        let end = SystemClock.monotonic
+        if nextReaping.map({ begin >= $0 }) ?? true, ChildReaper.hasEndedChild {
             // A zombie costs nothing but its number; a snapshot of all processes costs much.
             nextReaping = begin.advanced(by: .seconds(1))
             reapStrays(in: snapshot)
         }
-        let end = SystemClock.monotonic
         nextCheck = end.advanced(by: min(begin.duration(to: end) * 9, .milliseconds(100)))
         for (run, isGone) in isGone { handle(isGone ? .treeGone : .treeAlive, for: run) }
     }

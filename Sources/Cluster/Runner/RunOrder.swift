@@ -7,7 +7,9 @@ package import Vocabulary
 package struct RunOrder: Equatable, Sendable {
     package var grant: Grant
     package let name: ObjectKey
-    package var spec: JobSpec
+    package var spec: JobSpec { didSet { body = StoredBody() } }
+    /// Spares writing ``spec`` anew.
+    package var body = StoredBody()
     package let node: NodeName
     /// The session that claimed it; its end is reported under it.
     package let session: SessionID
@@ -28,6 +30,13 @@ package struct RunOrder: Equatable, Sendable {
         self.spec = spec
         self.node = node
         self.session = session
+    }
+}
+
+extension RunOrder {
+    /// Whether encoding it takes only microseconds.
+    package var isBrief: Bool {
+        body.bytes?.count ?? .max <= 2_048 && grant.inputs.isEmpty && secrets.values.isEmpty
     }
 }
 

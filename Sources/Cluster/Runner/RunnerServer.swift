@@ -94,7 +94,7 @@ package actor RunnerServer {
 
     /// Passes a report on, if a node listens; it is asked for again by the next one.
     func tell(_ report: RunReport) {
-        if hasGreeted { node?.send(RunnerNews.report(report).line) }
+        if hasGreeted { node?.gather(RunnerNews.report(report).line) }
         releaseHold()
     }
 

@@ -17,10 +17,14 @@ package final class SideThread: Sendable {
     }
 
     /// Computes `work` after what was given before, and hands the result to `take` on the loop.
+    ///
+    /// `isBrief`: It takes less than waking a thread, so the loop does it, and out of turn.
     package func compute<Result: Sendable>(
+        isBrief: Bool = false,
         _ work: @escaping @Sendable () -> Result,
         then take: @escaping @Sendable (Result) -> Void
     ) {
+        if isBrief { return home.call { take(work()) } }
         own.call { [home] in
             let result = work()
             home.call { take(result) }

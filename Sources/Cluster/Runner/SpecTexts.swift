@@ -33,6 +33,9 @@ final class SpecTexts: Sendable {
 
     private func remember(_ spec: JobSpec, _ text: String, _ digest: Digest) {
         guard text.utf8.count <= Self.textBytes else { return }
-        known.withLock { $0 = $0.suffix(Self.limit - 1) + [(digest, spec, text)] }
+        known.withLock { known in
+            if known.count == Self.limit { known.removeFirst() }
+            known.append((digest, spec, text))
+        }
     }
 }

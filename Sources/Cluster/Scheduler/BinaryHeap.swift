@@ -34,7 +34,7 @@ struct BinaryHeap<Element: Comparable & Sendable>: Sendable {
         var index = 0
         while true {
             var smallest = index
-            for child in [2 * index + 1, 2 * index + 2]
+            for child in (2 * index + 1)...(2 * index + 2)
             where child < elements.count && elements[child] < elements[smallest] {
                 smallest = child
             }

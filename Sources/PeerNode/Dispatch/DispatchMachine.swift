@@ -27,7 +27,8 @@ package struct DispatchMachine: Sendable {
         case draining(Bool)
         /// Runs of this node's former life that are still under way.
         case adopted([RunOrder])
-        case ended(RunReport)
+        /// Their slots are given back together, and so are taken again by one claim.
+        case ended([RunReport])
         /// What the jobs of a claim are, those that can be read.
         case defined(RequestID, [UID: JobDefinition])
         /// That takes the store for some of them, and it is away.
@@ -149,7 +150,9 @@ package struct DispatchMachine: Sendable {
         case .adopted(let orders):
             for order in orders { adopt(order) }
             return schedule(.slots(free: freeSlots), at: now)
-        case .ended(let report): return end(report, at: now)
+        case .ended(let reports):
+            let ends = reports.compactMap { close($0) }
+            return ends.isEmpty ? [] : ends + schedule(.slots(free: freeSlots), at: now)
         case .defined(let id, let found): return define(id, found, at: now)
         case .undefined(let id):
             requests[id] = nil
@@ -375,6 +378,7 @@ package struct DispatchMachine: Sendable {
             node: me,
             session: session
         )
+        order.body = job.body
         order.secrets = job.secrets
         return order
     }
@@ -430,7 +434,11 @@ package struct DispatchMachine: Sendable {
 
     /// Hands on how a run has ended, and gives its slot back.
     mutating func end(_ report: RunReport, at now: Moment) -> [Action] {
-        guard let run = openRuns.removeValue(forKey: report.run) else { return [] }
+        take(.ended([report]), at: now)
+    }
+
+    private mutating func close(_ report: RunReport) -> Action? {
+        guard let run = openRuns.removeValue(forKey: report.run) else { return nil }
         approvals.remove(report.run)
         timers.runs[report.run] = nil
         let ended = EndedRun(
@@ -440,7 +448,7 @@ package struct DispatchMachine: Sendable {
             lane: run.lane,
             timer: run.timer
         )
-        return [.finish(ended)] + schedule(.slots(free: freeSlots), at: now)
+        return .finish(ended)
     }
 }
 

@@ -44,6 +44,8 @@ package actor Dispatcher: ListHolder {
     private var machine: DispatchMachine
     private var nextWake: Instant?
     private var claims = ClaimCounts()
+    /// Those of this turn of the loop.
+    private var ends: [RunReport] = []
     private let work = Mailbox<Work>()
 
     /// Nothing happens before ``run()``.
@@ -161,9 +163,13 @@ package actor Dispatcher: ListHolder {
         handle(.adopted(orders))
     }
 
-    /// A run has ended here; hands its completion on and gives its slot back.
+    /// A run has ended here; hands its completion on and gives its slot back, in the next turn.
     package func ended(_ report: RunReport) {
-        handle(.ended(report))
+        ends.append(report)
+        guard ends.count == 1 else { return }
+        loop.call { [weak self] in
+            self?.assumeIsolated { $0.handle(.ended(exchange(&$0.ends, with: []))) }
+        }
     }
 
     /// Those of `open`, just read from the store, that no claim of this life has won.

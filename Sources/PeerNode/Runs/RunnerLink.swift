@@ -14,7 +14,8 @@ internal import Workers
 /// runs it knows, and what it does not know was never started and is ordered again. A report
 /// comes again until ``recorded(_:)``.
 ///
-/// Trust and kills go out at once; orders wait in an ``OrderQueue``, and are encoded off the loop.
+/// Trust and kills go out at once; orders wait in an ``OrderQueue``, and long ones are encoded off
+/// the loop.
 package actor RunnerLink {
     /// What the node learns from here.
     package enum News: Sendable {
@@ -191,7 +192,7 @@ package actor RunnerLink {
 
     /// The store has the end of `run`.
     package func recorded(_ run: RunID) {
-        send(.recorded(run))
+        if isReady { channel?.gather(RunnerRequest.recorded(run).line) }
         unrecorded.remove(run)
         replaceIfIdle()
     }
@@ -370,7 +371,8 @@ package actor RunnerLink {
     private func encodeNext() {
         guard isReady, !isClosed, !isEncoding, !queue.isEmpty, queue.room > 0 else { return }
         isEncoding = true
-        encoder.compute { [orders = queue.next, room = queue.room] in
+        let orders = queue.next
+        encoder.compute(isBrief: orders.allSatisfy(\.isBrief)) { [room = queue.room] in
             OrderQueue.lines(of: orders, filling: room)
         } then: { [weak self, weak channel] lines in
             self?.assumeIsolated { link in
@@ -392,7 +394,7 @@ package actor RunnerLink {
                 fail(line.order, why)
                 continue
             }
-            channel.send(line.bytes)
+            channel.gather(line.bytes)
             queue.sent(line)
         }
         sendFollowers()

@@ -15,6 +15,13 @@ package enum ChildReaper {
         }
     }
 
+    /// Whether there is anything to reap; far cheaper than a snapshot.
+    package static var hasEndedChild: Bool {
+        var info = unsafe siginfo_t()
+        guard unsafe waitid(P_ALL, 0, &info, WEXITED | WNOHANG | WNOWAIT) == 0 else { return false }
+        return unsafe info.si_signo != 0
+    }
+
     /// Takes from the kernel's table every child that has ended and is none of `leaders`.
     ///
     /// Only for a process that knows all children that it has started: the exit of others is lost.

@@ -20,6 +20,7 @@ package final class LineChannel: Sendable {
         var unsent: [UInt8] = []
         var sent = 0
         var isBlocked = false
+        var isGathering = false
         var isPaused = false
         var isClosed = false
         var receive: (@Sendable (Event) -> Void)?
@@ -57,6 +58,24 @@ package final class LineChannel: Sendable {
         if mayWrite { write() }
     }
 
+    /// As ``send(_:)``, but in one write with the other lines of this turn of the loop.
+    package func gather(_ line: [UInt8]) {
+        let isFirst = state.withLock { state in
+            guard !state.isClosed else { return false }
+            state.unsent += line
+            state.unsent.append(0x0A)
+            return !exchange(&state.isGathering, with: true)
+        }
+        if isFirst { loop.call { self.writeGathered() } }
+    }
+
+    private func writeGathered() {
+        let mayWrite = state.withLock {
+            exchange(&$0.isGathering, with: false) && !$0.isBlocked && !$0.isClosed
+        }
+        if mayWrite { write() }
+    }
+
     /// Stops reading, or goes on: the other side is held up once the socket is full.
     package func setPaused(_ isPaused: Bool) {
         let hasChanged = state.withLock {
@@ -79,6 +98,7 @@ package final class LineChannel: Sendable {
 
     /// Ends the connection; no event follows.
     package func close() {
+        writeGathered()
         let (wasOpen, watch) = state.withLock { state in
             defer {
                 state.isClosed = true
