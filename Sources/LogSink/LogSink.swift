@@ -56,6 +56,12 @@ package protocol LogSink: LogReader {
     ///
     /// - Throws: ``LogError/noSuchLog(_:)``.
     func close(_ run: RunID) async throws(LogError)
+    /// Opens, writes and closes each of `logs`, in one commit for all that are new.
+    ///
+    /// One that is there in part gets its rest, and one that is complete stays as it is.
+    ///
+    /// - Throws: ``LogError``; some or all may be stored then.
+    func add(_ logs: [WholeLog]) async throws(LogError)
     /// Removes closed logs by age, per job by count, and by the sink's size; answers how many went.
     ///
     /// What a job's newest run was opened with holds for the job, and `policy` for all. Open logs
@@ -92,6 +98,8 @@ package protocol LogReader: Sendable {
     func facts(of run: RunID) async throws(LogError) -> RunFacts
     /// Where the logs of `runs` stand, those that are there; cheap, since no line is read.
     func stands(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength]
+    /// The first page of each of the logs of `runs`, those that are there.
+    func firstPages(of runs: [RunID], limit: Int) async throws(LogError) -> [RunID: LogPage]
     /// Waits until the log of `run` grows beyond `offset`, is closed or removed, at most `timeout`.
     ///
     /// Returns at once for a log that is not there. A waiting reader costs no thread.
@@ -99,6 +107,20 @@ package protocol LogReader: Sendable {
 }
 
 extension LogReader {
+    /// Asks for one log after the other.
+    package func firstPages(of runs: [RunID], limit: Int) async throws(LogError) -> [RunID: LogPage]
+    {
+        var pages: [RunID: LogPage] = [:]
+        for run in runs {
+            do throws(LogError) {
+                pages[run] = try await read(run, from: 0, limit: limit)
+            } catch .noSuchLog {
+                continue
+            }
+        }
+        return pages
+    }
+
     /// Asks for one log after the other.
     package func stands(of runs: [RunID]) async throws(LogError) -> [RunID: LogLength] {
         var stands: [RunID: LogLength] = [:]

@@ -38,10 +38,13 @@ extension RunKeeper {
         armFlush()
     }
 
-    /// Writes what is left of the log and closes it, after the run has been reported.
+    /// Writes what is left of the log and closes it.
     func endLog(of run: RunID) {
         logs[run]?.finish(at: SystemClock.monotonic, SystemClock.wall)
-        write(run)
+        guard let whole = logs[run]?.takeWhole(of: run) else { return write(run) }
+        shortLogs.append(whole)
+        guard !exchange(&isWritingShortLogs, with: true) else { return }
+        Task { await writeShortLogs() }
     }
 
     /// Ends the log that another life has left open, if it has, with `text` as its last line.
@@ -68,13 +71,14 @@ extension RunKeeper {
         isFlushArmed = false
         for run in logs.keys where logs[run]?.isWaiting == true {
             logs[run]?.isDue = true
+            if logs[run]?.isHeldBack == false { logs[run]?.isYoung = false }
             write(run)
         }
         if logs.values.contains(where: \.hasUnnotedFacts) { armFlush() }
     }
 
     /// Writes until there is nothing to do, unless somebody is at it.
-    private func write(_ run: RunID) {
+    func write(_ run: RunID) {
         guard logs[run]?.isWriting == false, let work = logs[run]?.next(at: SystemClock.monotonic)
         else { return }
         logs[run]?.isWriting = true
@@ -136,7 +140,7 @@ extension RunKeeper {
         runs[run]?.task?.resumeOutput()
     }
 
-    private func forgetLog(of run: RunID) {
+    func forgetLog(of run: RunID) {
         guard let entry = logs.removeValue(forKey: run) else { return }
         if entry.lostBytes > 0 {
             log.warning("log.lost", ["run": run.text, "bytes": "\(entry.lostBytes)"])
@@ -148,7 +152,7 @@ extension RunKeeper {
     }
 
     /// The sink answers: so the logs that were given up can be ended.
-    private func endRemnants() {
+    func endRemnants() {
         for (run, entry) in remnants.prefix(Self.remnantStep) {
             remnants[run] = nil
             logs[run] = entry

@@ -45,7 +45,7 @@ package actor RunKeeper {
     let folders: RunFolders
     let containers: ContainerEngine
     let log: DaemonLog
-    private let report: @Sendable (RunReport) -> Void
+    let report: @Sendable (RunReport) -> Void
     private let reapsStrays: Bool
     private let takeSnapshot: @Sendable () -> ProcessSnapshot
     let takeOrphanSnapshot: @Sendable () -> ProcessSnapshot
@@ -55,6 +55,12 @@ package actor RunKeeper {
     var logs: [RunID: RunLog] = [:]
     /// What is left of logs that were given up.
     var remnants: [RunID: RunLog] = [:]
+    /// Those that wait for the next commit.
+    var shortLogs: [WholeLog] = []
+    var isWritingShortLogs = false
+    /// Noted on the disk, and not made before their logs are stored.
+    var heldReports: [RunID: (report: RunReport, until: MonotonicInstant)] = [:]
+    var isReportWatchArmed = false
     var isFlushArmed = false
     var isLeaseCheckArmed = false
     /// By when workers have cancelled their handlers, if this runner answers no more.
@@ -174,8 +180,10 @@ package actor RunKeeper {
         var rules = RunMachine.Rules(order.spec)
         rules.isAdopted = order.adoptedPod != nil
         runs[run] = Active(order: order, machine: RunMachine(rules))
-        logs[run] = RunLog(job: order.grant.key.job, keep: order.spec.keep)
-        logs[run]?.isHeldBack = order.grant.cause.timer != nil
+        var output = RunLog(job: order.grant.key.job, keep: order.spec.keep)
+        output.isHeldBack = order.grant.cause.timer != nil
+        output.isYoung = true
+        logs[run] = output
         if isStopping {
             handle(.shutdown(patience: .zero), for: run)
         } else if let kill = earlyKills[run] {
@@ -284,6 +292,8 @@ package actor RunKeeper {
 
     /// The node is here, and serves at `host:port`, or at `https://host:port`.
     package func nodeCame(servingAt address: String) {
+        // Its greeting has them all, and none is to come twice.
+        for run in heldReports.keys { releaseReport(of: run) }
         nodeAddress = address.isEmpty ? nil : address
     }
 
@@ -404,11 +414,11 @@ package actor RunKeeper {
             note("the result \(name) \(loss.reason.text)", in: run)
         }
         if [.failed, .returned].contains(state) { report.retry = entry.retry }
-        conclude(report, of: entry.order)
         if entry.lease?.isInherited == true {
             note(state.wentWell ? Self.survivorNote : Self.orphanNote(for: reason), in: run)
         }
         endLog(of: run)
+        conclude(report, of: entry.order)
         releaseStopWaiters()
     }
 
@@ -421,7 +431,7 @@ package actor RunKeeper {
             log.warning("run.unnoted", ["run": made.run.text, "error": "\(error)"])
         }
         keep(made, of: order)
-        report(made)
+        reportBehindLog(made)
     }
 
     /// Keeps a report until the store has it.

@@ -40,6 +40,10 @@ struct RunLog {
     var isDue = false
     /// Whether nothing is written before the task prints something or ends badly.
     var isHeldBack = false
+    /// Whether it may yet be stored whole: nothing of it has waited as long as a line may.
+    var isYoung = false
+    /// Whether it was sent whole, and no answer has said what became of it.
+    private var mayBeStored = false
     private var mask = SecretMask.none
     private var lastPrinted: MonotonicInstant?
     private var isOpen = false
@@ -175,6 +179,8 @@ struct RunLog {
     /// The next write, or `nil` if there is nothing to do now.
     mutating func next(at now: MonotonicInstant) -> Work? {
         guard !isComplete, !isHeldBack else { return nil }
+        if isYoung, !isEnding, collector.pendingBytes <= WholeLog.byteLimit { return nil }
+        isYoung = false
         if let retryAt, now < retryAt { return nil }
         guard isOpen else { return .open }
         guard let end else { return .find }
@@ -194,6 +200,21 @@ struct RunLog {
             return .note(facts)
         }
         return isEnding ? .close : nil
+    }
+
+    /// All of an ended log that is young and short; if the sink fails, it goes on step by step.
+    mutating func takeWhole(of run: RunID) -> WholeLog? {
+        guard isYoung, isEnding, collector.pendingBytes <= WholeLog.byteLimit else { return nil }
+        var lines = LogBatch()
+        while case let batch = collector.takeBatch(), !batch.isEmpty { lines.append(batch) }
+        read(lines)
+        untaken = lines.isEmpty ? nil : lines
+        isYoung = false
+        isWriting = true
+        mayBeStored = true
+        var whole = WholeLog(lines, of: run, job: job, keep: keep)
+        whole.facts = facts
+        return whole
     }
 
     /// Notes what the task says of itself; secrets are covered in it already.
@@ -234,7 +255,13 @@ extension RunLog {
         switch error {
         case .closed:
             // For one that is left open by another life that is as it should be.
-            if case .find = work { isComplete = true } else { giveUp() }
+            if case .find = work {
+                isComplete = true
+            } else if mayBeStored {
+                isComplete = true
+            } else {
+                giveUp()
+            }
             return
         case .noSuchLog:
             switch work {

@@ -80,6 +80,36 @@ enum PostgresLogQueries {
         )
     }
 
+    /// Stores `log`, closed, unless its run has a log; answers a row if it did.
+    static func insert(_ log: WholeLog, at now: Instant) -> Step {
+        let layout = log.layout
+        let chunks = layout.change.writes
+        return Step(
+            """
+            WITH made AS (
+                INSERT INTO log(opened_at, closed_at, run, job, byte_limit, keep_runs, keep_age,
+                    end_offset, head_end, tail_start, is_head_full, kept, facts)
+                VALUES($1, $1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12)
+                ON CONFLICT(run) DO NOTHING RETURNING id
+            ), written AS (
+                INSERT INTO chunk(log, start, lines)
+                SELECT id, new.start, new.lines
+                FROM made, unnest($13::int8[], $14::bytea[]) AS new(start, lines)
+            )
+            SELECT id FROM made
+            """,
+            [
+                .integer(now.unixMilliseconds), .text(log.run.text), .text(log.job.text),
+                .integer(max(0, log.keep.logBytes)), .integer(max(0, log.keep.runs)),
+                .integer(log.keep.ageInMilliseconds), .integer(layout.end),
+                .integer(layout.headEnd),
+                .integer(layout.tailStart), .flag(layout.isHeadFull), .integer(layout.kept),
+                .text(log.facts.isEmpty ? nil : log.facts.text),
+                .integers(chunks.map(\.start)), .blobs(chunks.map(\.packed)),
+            ]
+        )
+    }
+
     static func update(_ facts: RunFacts, of run: RunID) -> Step {
         Step(
             "UPDATE log SET facts = $2 WHERE run = $1 RETURNING id",

@@ -70,6 +70,15 @@ package actor PostgresLogSink: LogSink {
         return end
     }
 
+    package func add(_ logs: [WholeLog]) async throws(LogError) {
+        guard !logs.isEmpty else { return }
+        let now = clock()
+        let areNew = try link.repeated(logs.map { PostgresLogQueries.insert($0, at: now) }).map {
+            $0.count == 1
+        }
+        for (log, isNew) in zip(logs, areNew) where !isNew { try await addInSteps(log) }
+    }
+
     package func note(_ facts: RunFacts, of run: RunID) async throws(LogError) {
         let answer = try link.repeated([PostgresLogQueries.update(facts, of: run)])[0]
         guard answer.first != nil else { throw .noSuchLog(run) }

@@ -54,6 +54,21 @@ package actor SQLiteLogReader: LogReader {
         return page
     }
 
+    package func firstPages(of runs: [RunID], limit: Int) async throws(LogError) -> [RunID: LogPage]
+    {
+        guard let tables = try tables() else { return [:] }
+        var pages: [RunID: LogPage] = [:]
+        try LogError.translating { () throws(SQLiteError) in
+            try tables.reading { () throws(SQLiteError) in
+                for run in runs {
+                    guard let row = try tables.row(of: run) else { continue }
+                    pages[run] = try tables.page(of: row, from: 0, limit: limit)
+                }
+            }
+        }
+        return pages
+    }
+
     package func facts(of run: RunID) async throws(LogError) -> RunFacts {
         guard let tables = try tables() else { throw .noSuchLog(run) }
         let facts = try LogError.translating { () throws(SQLiteError) in

@@ -86,6 +86,20 @@ package actor SQLiteLogSink: LogSink {
         return end
     }
 
+    package func add(_ logs: [WholeLog]) async throws(LogError) {
+        try demandRoom(for: logs.reduce(0) { $0 + $1.lines.size })
+        let now = clock()
+        var begun: [WholeLog] = []
+        try LogError.translating { () throws(SQLiteError) in
+            try inTransaction { () throws(SQLiteError) in
+                for log in logs where try !tables.insert(log, at: now) {
+                    begun.append(log)
+                }
+            }
+        }
+        for log in begun { try await addInSteps(log) }
+    }
+
     package func note(_ facts: RunFacts, of run: RunID) async throws(LogError) {
         let changed = try LogError.translating { () throws(SQLiteError) in
             try tables.connection.run(
@@ -197,6 +211,14 @@ package actor SQLiteLogSink: LogSink {
 
     // MARK: Storing
 
+    private func demandRoom(for bytes: Int) throws(LogError) {
+        // They are written twice: first ahead, then into the database.
+        let owed = DiskRoom.owed(by: path) + 2 * Int64(bytes)
+        guard !DiskRoom.isScarce(at: path, owing: owed) else {
+            throw .full("what is left of it is kept for the list")
+        }
+    }
+
     /// Makes sure that the log of `run` can be appended to.
     private func load(_ run: RunID) throws(LogError) {
         guard open[run] == nil else { return }
@@ -228,11 +250,7 @@ package actor SQLiteLogSink: LogSink {
             throw .gap(run, from: buffer.layout.end, to: offset ?? 0)
         }
         guard !news.isEmpty || !buffer.layout.isStored else { return buffer.layout.end }
-        // It is written twice: first ahead, then into the database.
-        let owed = DiskRoom.owed(by: path) + 2 * Int64(news.size)
-        guard !DiskRoom.isScarce(at: path, owing: owed) else {
-            throw .full("what is left of it is kept for the list")
-        }
+        try demandRoom(for: news.size)
         buffer.add(news)
         if try !store(buffer) {
             // Somebody else has written: once more, behind what is there now.

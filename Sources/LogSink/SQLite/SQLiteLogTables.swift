@@ -124,18 +124,7 @@ struct SQLiteLogTables {
         )
         guard isExpected == 1 else { return false }
         let change = layout.change
-        for chunk in change.writes {
-            try connection.run(
-                """
-                INSERT INTO chunk(log, start, size, lines) VALUES(?, ?, ?, ?)
-                ON CONFLICT(log, start) DO UPDATE SET size = excluded.size, lines = excluded.lines
-                """,
-                [
-                    .integer(buffer.number), .integer(chunk.start), .integer(chunk.size),
-                    .blob(chunk.packed),
-                ]
-            )
-        }
+        try write(change.writes, of: buffer.number)
         guard !change.dropped.isEmpty else { return true }
         try connection.run(
             "DELETE FROM chunk WHERE log = ? AND start >= ? AND start < ?",
@@ -145,6 +134,41 @@ struct SQLiteLogTables {
             ]
         )
         return true
+    }
+
+    /// Stores `log`, closed; answers `false`, and does nothing, if its run has a log.
+    func insert(_ log: WholeLog, at now: Instant) throws(SQLiteError) -> Bool {
+        let layout = log.layout
+        let count = try connection.run(
+            """
+            INSERT INTO log(opened_at, closed_at, run, job, byte_limit, keep_runs, keep_age,
+                end_offset, head_end, tail_start, is_head_full, kept, facts)
+            VALUES(?1, ?1, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?) ON CONFLICT(run) DO NOTHING
+            """,
+            [
+                .integer(now.unixMilliseconds), .text(log.run.text), .text(log.job.text),
+                .integer(max(0, log.keep.logBytes)), .integer(max(0, log.keep.runs)),
+                .integer(log.keep.ageInMilliseconds), .integer(layout.end),
+                .integer(layout.headEnd),
+                .integer(layout.tailStart), .integer(layout.isHeadFull ? 1 : 0),
+                .integer(layout.kept),
+                log.facts.isEmpty ? .null : .text(log.facts.text),
+            ]
+        )
+        if count == 1 { try write(layout.change.writes, of: connection.lastInsertedRow) }
+        return count == 1
+    }
+
+    private func write(_ chunks: [LogChunk], of log: Int64) throws(SQLiteError) {
+        for chunk in chunks {
+            try connection.run(
+                """
+                INSERT INTO chunk(log, start, size, lines) VALUES(?, ?, ?, ?)
+                ON CONFLICT(log, start) DO UPDATE SET size = excluded.size, lines = excluded.lines
+                """,
+                [.integer(log), .integer(chunk.start), .integer(chunk.size), .blob(chunk.packed)]
+            )
+        }
     }
 
     // MARK: Retention

@@ -74,6 +74,9 @@ struct NodeAPI: Sendable {
             Route("POST", "/v1/copies/{id}", .cluster, body: .bytes) { call async throws(Problem) in
                 try await takeCopy(call)
             },
+            Route("POST", "/v1/copies", .cluster, body: .bytes) { call async throws(Problem) in
+                try await takeWholeCopies(call)
+            },
             node.restoredLogs.route,
             DeliveryRelay(node: node).route,
         ]
@@ -187,6 +190,18 @@ struct NodeAPI: Sendable {
         }
         guard let end else { throw Refusals.nodes.logPageImpossible() }
         return .json(["end": .integer(end)])
+    }
+
+    /// Takes a neighbour's short logs, all or none.
+    private func takeWholeCopies(_ call: Call) async throws(Problem) -> HTTPResponse {
+        guard let shelf = node.copies else { throw Refusals.nodes.noCopiesHere() }
+        let items = try call.document()["logs"]?.array
+        let logs = (items ?? []).compactMap { WholeLog($0) }
+        guard logs.count == items?.count else { throw Refusals.nodes.logPageMalformed() }
+        do throws(LogError) { try await shelf.take(logs) } catch {
+            throw Refusals.nodes.logsUnavailable("\(error)")
+        }
+        return .json([:])
     }
 
     /// What a run has said of itself.

@@ -11,7 +11,7 @@ internal import Runner
 internal import Synchronization
 internal import Vocabulary
 
-/// Copies logs to a neighbour, once a second, only what grew.
+/// Copies logs to a neighbour, once a second, only what grew, and short ones together.
 final class LogCopier: Sendable {
     /// A node that copies can be handed to.
     struct Neighbour: Equatable, Sendable {
@@ -26,8 +26,12 @@ final class LogCopier: Sendable {
     /// How much of one log goes in one turn, so that others get theirs.
     private static let pagesPerTurn = 128
     private static let parallel = 8
+    /// A request with short logs is full with so many, or with so many bytes of text.
+    private static let batchLogs = 500
+    private static let batchBytes: Int64 = 256 << 10
 
     private let list = Mutex(PendingCopies())
+    private let bell = Mailbox<Void>()
     private let timerRuns = Mutex<[RunID: Retention]>([:])
     private let isFailing = Mutex(false)
     private let logs: any LogReader
@@ -56,14 +60,22 @@ final class LogCopier: Sendable {
         guard grant.cause.timer == nil else {
             return timerRuns.withLock { $0[grant.run] = order.spec.keep }
         }
-        list.withLock { $0.add(grant.run, job: grant.key.job, keep: order.spec.keep) }
+        add(grant.run, job: grant.key.job, keep: order.spec.keep)
+    }
+
+    private func add(_ run: RunID, job: UID, keep: Retention) {
+        let wasAsleep = list.withLock { list in
+            list.add(run, job: job, keep: keep)
+            return !exchange(&list.isAwake, with: true)
+        }
+        if wasAsleep { bell.post(()) }
     }
 
     /// Its log will be complete soon.
     func ended(_ report: RunReport) {
         if let keep = timerRuns.withLock({ $0.removeValue(forKey: report.run) }) {
             guard !report.isSilent else { return }
-            list.withLock { $0.add(report.run, job: report.key.job, keep: keep) }
+            add(report.run, job: report.key.job, keep: keep)
         }
         ended(report.run)
     }
@@ -74,10 +86,11 @@ final class LogCopier: Sendable {
 
     /// Copies until the task is cancelled.
     func run() async {
-        while !Task.isCancelled {
-            try? await Task.sleep(for: Self.interval)
-            guard !Task.isCancelled, let neighbour = neighbour() else { continue }
-            await turn(to: neighbour)
+        for await _ in bell {
+            repeat {
+                guard (try? await Task.sleep(for: Self.interval)) != nil else { return }
+                if let neighbour = neighbour() { await turn(to: neighbour) }
+            } while list.withLock({ $0.staysAwake() })
         }
     }
 
@@ -85,7 +98,10 @@ final class LogCopier: Sendable {
     /// left alone until the next one.
     func turn(to neighbour: Neighbour) async {
         let due = list.withLock { $0.turn(to: neighbour.name) }
-        var rest = await grown(of: due)[...]
+        guard !due.isEmpty, let stands = try? await logs.stands(of: Array(due.keys)),
+            await copyShortLogs(among: due, stands, to: neighbour)
+        else { return }
+        var rest = grown(by: stands)[...]
         await withTaskGroup(of: Bool.self) { group in
             for _ in 0..<Self.parallel {
                 guard let (run, copy) = rest.popFirst() else { break }
@@ -99,12 +115,45 @@ final class LogCopier: Sendable {
         }
     }
 
-    /// The logs that have something the neighbour does not.
-    private func grown(of due: [RunID: PendingCopies.Copy]) async -> [(RunID, PendingCopies.Copy)] {
-        guard !due.isEmpty, let stands = try? await logs.stands(of: Array(due.keys)) else {
-            return []
+    /// Hands over the logs that are complete and short; answers whether the neighbour answers.
+    ///
+    /// Those that it refuses, as releases before 0.3.0 do, are left to go one by one.
+    private func copyShortLogs(
+        among due: [RunID: PendingCopies.Copy],
+        _ stands: [RunID: LogLength],
+        to neighbour: Neighbour
+    ) async -> Bool {
+        var rest = stands.filter { run, stand in
+            stand.isComplete && stand.end > 0 && stand.end <= WholeLog.byteLimit
+                && due[run]?.offset == 0
+        }.sorted { $0.key < $1.key }[...]
+        while !rest.isEmpty {
+            var runs: [RunID] = []
+            var bytes: Int64 = 0
+            while runs.count < Self.batchLogs, bytes < Self.batchBytes, let next = rest.popFirst() {
+                runs.append(next.key)
+                bytes += next.value.end
+            }
+            let pages = try? await logs.firstPages(of: runs, limit: WholeLog.byteLimit)
+            let batch = runs.compactMap { run -> WholeLog? in
+                guard let page = pages?[run], let copy = due[run] else { return nil }
+                return WholeLog(page, of: run, job: copy.job, keep: copy.keep)
+            }
+            guard !batch.isEmpty else { continue }
+            let body: Value = ["logs": .array(batch.map(\.value))]
+            guard let answer = await post(body, at: "/v1/copies", to: neighbour) else {
+                return false
+            }
+            guard answer.status == 200 else { break }
+            record(nil, neighbour)
+            list.withLock { for log in batch { $0.done(log.run) } }
         }
-        return due.compactMap { run, copy in
+        return true
+    }
+
+    /// The logs that have something the neighbour does not.
+    private func grown(by stands: [RunID: LogLength]) -> [(RunID, PendingCopies.Copy)] {
+        list.withLock(\.copies).compactMap { run, copy in
             guard let stand = stands[run] else { return nil }
             if stand.isComplete, stand.end == 0 {
                 // Nothing was printed, so nothing is lost: most short runs cost no request.
@@ -163,17 +212,7 @@ final class LogCopier: Sendable {
             &job=\(PercentCoding.encode(copy.job.text))
             """
         let path = "/v1/copies/\(PercentCoding.encode(run.text))?\(query)"
-        let answer = try? await client.send(
-            "POST",
-            path,
-            to: neighbour.address,
-            body: page.value,
-            within: .seconds(5)
-        )
-        guard let answer else {
-            record("nothing", neighbour)
-            return .nothing
-        }
+        guard let answer = await post(page.value, at: path, to: neighbour) else { return .nothing }
         let value = answer.status == 200 ? try? JSON.parse(answer.body) : nil
         guard let end = value?["end"]?.integer, end >= 0 else {
             record("HTTP \(answer.status)", neighbour)
@@ -181,6 +220,19 @@ final class LogCopier: Sendable {
         }
         record(nil, neighbour)
         return .end(end)
+    }
+
+    private func post(_ body: Value, at path: String, to neighbour: Neighbour) async -> HTTPAnswer?
+    {
+        let answer = try? await client.send(
+            "POST",
+            path,
+            to: neighbour.address,
+            body: body,
+            within: .seconds(5)
+        )
+        if answer == nil { record("nothing", neighbour) }
+        return answer
     }
 
     /// Tells when a neighbour begins to fail, and when it takes copies again.

@@ -39,11 +39,22 @@ struct LogCopies: Sendable {
         keep wish: Retention
     ) async throws(LogError) -> Int64? {
         guard let part = LogPart(page, from: offset) else { return nil }
+        return try await sink.copy(part, of: run, job: job, keep: Self.granting(wish))
+    }
+
+    /// Adds short logs, in one commit.
+    func take(_ logs: [WholeLog]) async throws(LogError) {
+        var logs = logs
+        for place in logs.indices { logs[place].keep = Self.granting(logs[place].keep) }
+        try await sink.add(logs)
+    }
+
+    private static func granting(_ wish: Retention) -> Retention {
         var keep = Retention()
         keep.runs = .max
         keep.age = min(wish.age, Self.age)
         keep.logBytes = min(wish.logBytes, Self.logLimit)
-        return try await sink.copy(part, of: run, job: job, keep: keep)
+        return keep
     }
 
     /// Removes old copies; answers how many went.

@@ -21,6 +21,14 @@ struct PendingCopies: Equatable, Sendable {
 
     private(set) var copies: [RunID: Copy] = [:]
     private var neighbour: NodeName?
+    /// Whether turns are being taken.
+    var isAwake = false
+
+    /// Whether there is work for another turn.
+    mutating func staysAwake() -> Bool {
+        isAwake = !copies.isEmpty
+        return isAwake
+    }
 
     mutating func add(_ run: RunID, job: UID, keep: Retention) {
         guard copies.count < Self.limit, copies[run] == nil else { return }

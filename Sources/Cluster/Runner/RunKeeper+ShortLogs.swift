@@ -1,0 +1,53 @@
+// The logs of short runs: stored whole, many in a commit, and before their runs are reported.
+
+internal import LogSink
+internal import Platform
+internal import Vocabulary
+
+extension RunKeeper {
+    /// Between two commits, in which more logs gather; the first after a quiet time does not wait.
+    private static let commitPause = Duration.milliseconds(3)
+    private static let commitLimit = 256
+    /// How long a report waits for its log: a sink that hangs holds up no run.
+    private static let reportPatience = Duration.milliseconds(100)
+
+    func writeShortLogs() async {
+        while !shortLogs.isEmpty {
+            let batch = Array(shortLogs.prefix(Self.commitLimit))
+            shortLogs.removeFirst(batch.count)
+            let isStored = (try? await sink.add(batch)) != nil
+            for log in batch {
+                logs[log.run]?.isWriting = false
+                if isStored { forgetLog(of: log.run) } else { write(log.run) }
+                releaseReport(of: log.run)
+            }
+            if isStored { endRemnants() }
+            releaseStopWaiters()
+            if shortLogs.count < Self.commitLimit { await loop.sleep(for: Self.commitPause) }
+        }
+        isWritingShortLogs = false
+    }
+
+    /// Makes a report once its log is there: whoever hears of the end may read that at once.
+    func reportBehindLog(_ made: RunReport) {
+        guard let log = shortLogs.last, log.run == made.run, !log.lines.isEmpty else {
+            return report(made)
+        }
+        heldReports[made.run] = (made, SystemClock.monotonic.advanced(by: Self.reportPatience))
+        if !exchange(&isReportWatchArmed, with: true) { releaseOverdueReports() }
+    }
+
+    func releaseReport(of run: RunID) {
+        if let held = heldReports.removeValue(forKey: run) { report(held.report) }
+    }
+
+    private func releaseOverdueReports() {
+        let now = SystemClock.monotonic
+        for (run, held) in heldReports where held.until <= now { releaseReport(of: run) }
+        guard let next = heldReports.values.map(\.until).min() else {
+            isReportWatchArmed = false
+            return
+        }
+        loop.call(at: next) { [weak self] in self?.assumeIsolated { $0.releaseOverdueReports() } }
+    }
+}

@@ -1,0 +1,95 @@
+// A log that is complete before any of it is stored.
+
+package import Vocabulary
+
+/// All of a short run's log, to be stored in one commit with others.
+package struct WholeLog: Equatable, Sendable {
+    /// The most bytes of text that make a log short.
+    package static let byteLimit = 16_384
+
+    package let run: RunID
+    package let job: UID
+    package var keep: Retention
+    package let lines: LogBatch
+    package var facts = RunFacts()
+
+    package init(_ lines: LogBatch, of run: RunID, job: UID, keep: Retention) {
+        self.run = run
+        self.job = job
+        self.keep = keep
+        self.lines = lines
+    }
+
+    /// `nil` unless `page` is all that a complete log has ever had.
+    package init?(_ page: LogPage, of run: RunID, job: UID, keep: Retention) {
+        guard page.isComplete, let lines = page.pieces?.first?.batch, lines.size == page.end
+        else { return nil }
+        self.init(lines, of: run, job: job, keep: keep)
+    }
+
+    /// What its limit leaves of it.
+    var layout: LogLayout {
+        var layout = LogLayout(limit: keep.logBytes)
+        layout.add(lines)
+        return layout
+    }
+}
+
+extension WholeLog {
+    /// As a neighbour gets it: run, job, bytes and seconds to keep, and its stretches.
+    package var value: Value {
+        var rest = lines.text[...]
+        let stretches = lines.stretches.map { stretch -> Value in
+            let text = Base64Codec.text(Array(rest.prefix(stretch.size)))
+            rest = rest.dropFirst(stretch.size)
+            return [
+                .string(stretch.stream.rawValue), .integer(stretch.at.unixMilliseconds),
+                .string(text),
+            ]
+        }
+        return [
+            .string(run.text), .string(job.text), .of(keep.logBytes),
+            .integer(keep.age.components.seconds), .array(stretches),
+        ]
+    }
+
+    /// Reads what ``value`` wrote, or `nil` for anything else.
+    package init?(_ value: Value) {
+        guard let parts = value.array, parts.count == 5, let run = parts[0].string,
+            let job = parts[1].string, let bytes = parts[2].integer, let age = parts[3].integer,
+            let stretches = parts[4].array
+        else { return nil }
+        var lines = LogBatch()
+        for stretch in stretches {
+            guard let fields = stretch.array, fields.count == 3,
+                let stream = fields[0].string.flatMap(LogStream.init),
+                let time = fields[1].integer, LogPage.times.contains(time),
+                let text = fields[2].string.flatMap({ Base64Codec.bytes(ArraySlice($0.utf8)) })
+            else { return nil }
+            lines.append(text, in: text.indices, from: stream, at: Instant(unixMilliseconds: time))
+        }
+        var keep = Retention()
+        keep.logBytes = Int(bytes)
+        keep.age = .seconds(age)
+        self.init(lines, of: RunID(run), job: UID(job), keep: keep)
+    }
+}
+
+extension LogSink {
+    /// For a sink whose commits cost nothing.
+    package func add(_ logs: [WholeLog]) async throws(LogError) {
+        for log in logs { try await addInSteps(log) }
+    }
+
+    /// Also goes on with a log that is there in part.
+    func addInSteps(_ log: WholeLog) async throws(LogError) {
+        try await open(log.run, job: log.job, keep: log.keep)
+        do throws(LogError) {
+            if !log.lines.isEmpty { _ = try await append(log.lines, to: log.run, at: 0) }
+        } catch .closed {
+            return
+        }
+        if !log.facts.isEmpty { try await note(log.facts, of: log.run) }
+        try await close(log.run)
+    }
+}
