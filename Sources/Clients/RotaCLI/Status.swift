@@ -27,6 +27,10 @@ enum Status {
             )
         }
         guard cluster.tenant != "*" else { return .done }
+        guard !cluster.isReading else {
+            session.note("The next starts are not known yet; rota next waits for them.")
+            return .done
+        }
         try await Upcoming.printFirst(session)
         return .done
     }

@@ -7,6 +7,8 @@ package import Vocabulary
 package protocol ReplicatedList: Sendable {
     /// How far this copy is.
     func position() async -> Position
+    /// How many objects are not deleted.
+    var count: Int { get async }
     /// Applies `batches`, oldest first, up to the first that does not follow.
     ///
     /// - Throws: ``ReplicaError/refused(_:)`` at a batch that contradicts its own digests; what

@@ -22,6 +22,7 @@ package enum TailReport: Equatable, Sendable {
 package struct TailerSettings: Equatable, Sendable {
     package var batchesPerPage = 1_000
     package var recordsPerPage = 5_000
+    package var leastForSnapshot = MissedCommits.leastForSnapshot
     /// How long a catching-up waits for a snapshot that somebody else is installing.
     package var installationPatience = Duration.seconds(3)
 
@@ -62,7 +63,7 @@ package actor StoreTailer {
         self.settings = settings
     }
 
-    /// Brings the copy to the store's head: page by page, or from a snapshot where history is gone.
+    /// Brings the copy to the store's head: page by page, or from a snapshot if that is less work.
     ///
     /// The report is of a pull that began after the call. Callers that come during a pull wait for
     /// its end, and share the next one.
@@ -106,7 +107,9 @@ package actor StoreTailer {
     private func pull() async -> TailReport {
         let have = await list.position()
         do {
-            var plan = TailPlan(have: have, head: try await store.pulse().head)
+            let head = try await store.pulse().head
+            var plan = TailPlan(have: have, head: head)
+            if case .changes = plan.next, try await isFar(have, behind: head) { plan.took(nil) }
             while true {
                 switch plan.next {
                 case .changes(let revision):
@@ -125,10 +128,24 @@ package actor StoreTailer {
         }
     }
 
+    private func isFar(_ have: Position, behind head: Position) async throws(StoreError) -> Bool {
+        try await MissedCommits(
+            from: have.revision,
+            to: head.revision,
+            least: settings.leastForSnapshot
+        )
+        .callsForSnapshot(of: list) { revision async throws(StoreError) in
+            try await changes(after: revision, limit: 1)?.first
+        }
+    }
+
     /// `nil` if the store no longer has that history.
-    private func changes(after revision: Revision) async throws(StoreError) -> [ChangeBatch]? {
+    private func changes(
+        after revision: Revision,
+        limit: Int? = nil
+    ) async throws(StoreError) -> [ChangeBatch]? {
         do throws(StoreError) {
-            return try await store.changes(after: revision, limit: settings.batchesPerPage)
+            return try await store.changes(after: revision, limit: limit ?? settings.batchesPerPage)
         } catch {
             if case .compacted = error { return nil }
             throw error

@@ -29,7 +29,8 @@ package actor UpcomingJobs {
     private var cursor: FeedCursor?
     private var isListed = false
     private var isReading = false
-    private var isCompleting = false
+    /// Whether the list is being read in the background.
+    package private(set) var isCompleting = false
     /// How often time zones have got other rules.
     private var renewals = 0
 

@@ -2,6 +2,7 @@
 
 internal import API
 internal import JobIndex
+internal import JobIndex
 internal import JobList
 internal import Membership
 internal import CronEval
@@ -66,6 +67,7 @@ struct ClusterRoutes: Sendable {
         for name in try await master.tenants(tenant) { view.jobs += await count(name) }
         view.running = running.count + timers.count
         view.masters = members.count { $0.role == .master && $0.state == .alive }
+        view.isReading = await master.upcoming.isCompleting
         view.attention = troubles.items.map(\.namingItsMember)
         if call.principal.clusterRole != nil { view.elsewhere = troubles.elsewhere }
         return view

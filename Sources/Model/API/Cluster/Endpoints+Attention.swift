@@ -32,6 +32,7 @@ package struct ClusterView: Payload {
     package var masters = 0
     package var attention: [AttentionView] = []
     package var elsewhere: [String: Int] = [:]
+    package var isReading = false
 
     package init() {}
 
@@ -55,6 +56,7 @@ package struct ClusterView: Payload {
         .always("masters", \.masters, "How many are alive."),
         .always("attention", \.attention, "What needs somebody."),
         .elsewhere(\.elsewhere),
+        .standard("reading", \.isReading, "The master has not read all jobs yet."),
     ])
 }
 
