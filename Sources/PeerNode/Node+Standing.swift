@@ -12,6 +12,7 @@ internal import Workers
 
 extension NodeParts {
     private static let interval = Duration.milliseconds(500)
+    private static let roundsPerLookAtHost = 2
 
     /// Looks at this node's clock and time zone data, and tells the others how it stands.
     func keepStanding() async {
@@ -20,19 +21,22 @@ extension NodeParts {
         var missingZones = MissingZoneWatch()
         var offer = HostOffer()
         while !Task.isCancelled {
-            let members = gossip.members
-            look(at: members, &clock)
+            // Files are read off the loop, which a disk must not hold up.
             await renewZones(&zoneData)
             await tellMissingZones(&missingZones)
+            let members = gossip.members
+            look(at: members, &clock)
             compare(members, &zoneData)
             lookAtDisk()
             await lookAtTenants(&offer)
             await loop.run {
-                await lookAtRunner()
-                await lookAtSession()
-                await tellStanding()
-                await enter(members)
-                await loop.sleep(for: Self.interval)
+                for _ in 0..<Self.roundsPerLookAtHost where !Task.isCancelled {
+                    await lookAtRunner()
+                    await lookAtSession()
+                    await tellStanding()
+                    await enter(gossip.members)
+                    await loop.sleep(for: Self.interval)
+                }
             }
         }
     }

@@ -127,6 +127,8 @@ package actor GossipDriver {
     /// While a packet is being handled: from where, and of how many bytes.
     private var speaker: (address: SocketAddress, bytes: Int)?
 
+    nonisolated let standing = Mutex(ToldStanding())
+
     package nonisolated var unownedExecutor: UnownedSerialExecutor {
         unsafe loop.asUnownedSerialExecutor()
     }
@@ -261,12 +263,6 @@ package actor GossipDriver {
     /// Tells one member, or everybody who is present.
     package func send(_ signal: Signal, to name: NodeName?) {
         handle(.tell(signal, to: name))
-    }
-
-    /// Tells the others what keeps this peer out of the race for runs, and what else is wrong
-    /// with it; costs nothing if unchanged.
-    package func setFlags(_ flags: MemberFlags) {
-        handle(.flags(flags))
     }
 
     /// How far the others' wall clocks are ahead of ours, as a whole; `nil` before it is known.
