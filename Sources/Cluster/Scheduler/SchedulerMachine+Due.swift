@@ -37,12 +37,16 @@ struct ReadyItem: Comparable, Sendable {
     var isReleased = false
     let tenant: String
     let instant: Instant
+    /// This node's place for it. Busy nodes each take their own first, and so do not meet.
+    var rank = 0
     let job: Order
     let subject: Subject
 
     static func < (lhs: Self, rhs: Self) -> Bool {
         guard lhs.isLate == rhs.isLate else { return rhs.isLate }
-        return (lhs.instant, lhs.job, lhs.order) < (rhs.instant, rhs.job, rhs.order)
+        return (lhs.instant, lhs.rank, lhs.job, lhs.order) < (
+            rhs.instant, rhs.rank, rhs.job, rhs.order
+        )
     }
 
     /// A job goes before its own triggers.

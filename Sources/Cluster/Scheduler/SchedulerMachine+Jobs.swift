@@ -240,11 +240,13 @@ extension SchedulerMachine {
     mutating func makeReady(_ slot: JobSlot, due: Instant, at now: Moment) {
         enter(slot, .ready)
         let key = jobs[record: slot].key
+        let rank = rank(slot, due: due) ?? 0
         ready.insert(
             ReadyItem(
                 isLate: due.duration(to: now.wall) > settings.lateAfter,
                 tenant: jobs.plan(of: slot).map { plans.tenant(of: $0) } ?? "",
                 instant: due,
+                rank: rank,
                 job: ReadyItem.Order(key, in: jobs.uids),
                 subject: .job(slot, key)
             )

@@ -44,8 +44,7 @@ package actor Dispatcher: ListHolder {
     private var machine: DispatchMachine
     private var nextWake: Instant?
     private var claims = ClaimCounts()
-    /// Those of this turn of the loop.
-    private var ends: [RunReport] = []
+    private var ends = EndBatch()
     private let work = Mailbox<Work>()
 
     /// Nothing happens before ``run()``.
@@ -163,12 +162,19 @@ package actor Dispatcher: ListHolder {
         handle(.adopted(orders))
     }
 
-    /// A run has ended here; hands its completion on and gives its slot back, in the next turn.
+    /// A run has ended here; hands its completion on and gives its slot back, with others.
     package func ended(_ report: RunReport) {
-        ends.append(report)
-        guard ends.count == 1 else { return }
-        loop.call { [weak self] in
-            self?.assumeIsolated { $0.handle(.ended(exchange(&$0.ends, with: []))) }
+        guard
+            let wait = ends.add(
+                report,
+                waiting: machine.scheduling.waitingForSlots,
+                slots: machine.slots
+            )
+        else { return }
+        loop.call(at: SystemClock.monotonic.advanced(by: wait)) { [weak self, round = ends.round] in
+            self?.assumeIsolated { dispatcher in
+                if let reports = dispatcher.ends.take(round) { dispatcher.handle(.ended(reports)) }
+            }
         }
     }
 
