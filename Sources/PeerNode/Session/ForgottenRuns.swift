@@ -64,7 +64,11 @@ struct ForgottenRuns: Sendable {
         filter.states = [.open]
         filter.limit = 1_000
         do throws(StoreError) {
-            return await unknown(try await store.runs(filter))
+            let found = await unknown(try await store.runs(filter))
+            guard let found, !found.isEmpty else { return found }
+            // A run that has ended since the first read is unknown here too.
+            let stillOpen = Set(try await store.runs(filter).map(\.id))
+            return found.filter { stillOpen.contains($0.id) }
         } catch {
             log.debug("runs.unavailable", ["error": "\(error)"])
             return nil

@@ -81,6 +81,23 @@ import Vocabulary
         #expect(told.withLock { $0.map(\.state) } == [.lost])
     }
 
+    @Test func `what ends while it is looked for is not forgotten`() async {
+        let store = LateStore(failures: 0)
+        var runs = ForgottenRuns(
+            store: store,
+            current: { HeldStore.session },
+            unknown: { open in
+                store.isOpen.withLock { $0 = false }
+                return open
+            },
+            finish: { Issue.record("\($0.completion.run) was reported") },
+            log: DaemonLog(name: "test", lowest: .error)
+        )
+        runs.pauses = [.zero]
+        await runs.close(of: HeldStore.session)
+        #expect(store.isOpen.withLock { !$0 })
+    }
+
     @Test func `what is under another session is nobody's to report`() async {
         var runs = ForgottenRuns(
             store: LateStore(failures: 0),
@@ -96,6 +113,7 @@ import Vocabulary
 
 /// Tells of an open run, but not at once.
 private final class LateStore: PartialStore {
+    let isOpen = Mutex(true)
     private let failures: Mutex<Int>
 
     init(failures: Int) {
@@ -108,7 +126,7 @@ private final class LateStore: PartialStore {
             return failures > 0
         }
         guard !fails else { throw .unavailable("not yet") }
-        return [HeldStore.record(RunID("01FORGOTTEN"))]
+        return isOpen.withLock { $0 } ? [HeldStore.record(RunID("01FORGOTTEN"))] : []
     }
 }
 

@@ -143,16 +143,8 @@ actor StreamService {
 
     /// As many batches as fit an answer, at least one if there is one.
     ///
-    /// Whoever has nothing and would need more than one answer is better off with a snapshot, and so
-    /// is whoever lacks a large part of the list.
+    /// Whoever has nothing and would need more than one answer is better off with a snapshot.
     private func batches(after revision: Revision) async throws(ReplicaError) -> StreamReply {
-        let head = await list.position().revision
-        let isFarBehind = try await MissedCommits(from: revision, to: head).callsForSnapshot(
-            of: list
-        ) { place async throws(ReplicaError) in
-            try await list.changes(after: place, limit: 1).first
-        }
-        if isFarBehind { return .compacted(floor: head) }
         var batches: [ChangeBatch] = []
         var size = 0
         reading: while batches.count < Self.batchesPerAnswer {
