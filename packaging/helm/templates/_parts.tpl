@@ -15,7 +15,8 @@ securityContext: {runAsNonRoot: true, runAsUser: 8470, fsGroup: 8470, seccompPro
 
 {{- define "rota.container" -}}
 {{- $top := first . -}}
-image: {{ $top.Values.image.registry }}/rota-{{ last . }}:{{ $top.Values.image.tag | default $top.Chart.AppVersion }}
+{{- $tag := $top.Values.image.tag | default $top.Chart.AppVersion -}}
+image: {{ $top.Values.image.registry }}/rota-{{ last . }}:{{ kindIs "string" $tag | ternary $tag (int64 $tag) }}
 securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
 {{- end }}
 

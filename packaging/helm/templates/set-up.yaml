@@ -31,7 +31,7 @@ spec:
       containers:
         - name: set-up
           {{- include "rota.container" (list . "master") | nindent 10 }}
-          args: [bash, -c, {{ .Files.Get "set-up" | toJson }}, set-up, {{ .Release.Name }}, {{ ternary "install" "upgrade" .Release.IsInstall }}]
+          args: [bash, -c, {{ .Files.Get "set-up" | toJson }}, set-up, {{ .Release.Name }}]
           workingDir: /tmp
           volumeMounts:
             - {name: store, mountPath: /etc/rota}
