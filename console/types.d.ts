@@ -506,6 +506,8 @@ declare namespace API {
     attention: Array<Attention>;
     /** For a role in the whole cluster: how many things need somebody in other tenants. */
     elsewhere?: Record<string, number>;
+    /** The master has not read all jobs yet. */
+    reading?: boolean;
   }
   interface Crontab {
     /** In the order of the crontab. */

@@ -1,5 +1,6 @@
 import JobList
 import LockLease
+import Platform
 import SQLite
 import Synchronization
 import TestSupport
@@ -43,6 +44,47 @@ import Vocabulary
         store.edit { $0.history.commitJobs(20) }
         try await expectCaughtUp()
         #expect(calls == ["pulse", "changes 1.25", "changes 1.32", "changes 1.39", "changes 1.45"])
+    }
+
+    @Test(arguments: [
+        (1, [10, 10, 10, 10, 10], true), (1, [9, 9, 9, 9], false),
+        (300, [10, 10, 10, 10, 10], false),
+        (1, [1, 1, 30, 1, 1, 1, 1, 1], false),
+    ])
+    func `a copy that lacks a large part takes the whole list`(
+        known: Int,
+        commits: [Int],
+        isWhole: Bool
+    ) async throws {
+        func commit(_ size: Int, _ prefix: Int) {
+            store.edit {
+                $0.history.commit((0..<size).map { (History.key("j\(prefix)-\($0)"), "new") })
+            }
+        }
+        commit(known, 99)
+        try await expectCaughtUp()
+        _ = calls
+        for (number, size) in commits.enumerated() { commit(size, number) }
+        var settings = TailerSettings()
+        settings.leastForSnapshot = 50
+        #expect(
+            await StoreTailer(store: store, list: replica, settings: settings).catchUp()
+                == .current(store.head)
+        )
+        #expect(calls.contains { $0.hasPrefix("snapshot") } == isWhole)
+        try await expectCaughtUp()
+    }
+
+    @Test func `a copy without room for a second one follows by changes`() async throws {
+        store.edit { $0.history.commitJobs(1) }
+        try await expectCaughtUp()
+        store.edit { $0.history.commitJobs(60) }
+        try FileStore.makeFolder(folder.database + ".fresh", mode: 0o700)
+        var settings = TailerSettings()
+        settings.leastForSnapshot = 50
+        let tailer = StoreTailer(store: store, list: replica, settings: settings)
+        #expect(await tailer.catchUp() != .current(store.head))
+        #expect(await tailer.catchUp() == .current(store.head))
     }
 
     @Test func `a copy that is current costs one pulse`() async throws {

@@ -83,6 +83,45 @@ import Vocabulary
         server.stop()
     }
 
+    @Test(arguments: [(501, true, [500, 1]), (3, false, [3, 0, 0, 0])])
+    func `short logs go together, and one by one to an older release`(
+        count: Int,
+        takesBatches: Bool,
+        expected: [Int]
+    ) async throws {
+        let sizes = Mutex<[Int]>([])
+        let server = try HTTPServer(settings: HTTPServerSettings()) { request in
+            let logs = ((try? JSON.parse(request.body))?.items("logs") ?? []).compactMap {
+                WholeLog($0)
+            }
+            sizes.withLock { $0.append(logs.count) }
+            return takesBatches || logs.isEmpty
+                ? .json(["end": 2]) : HTTPResponse(status: 404, headers: [], body: .bytes([]))
+        }
+        let copier = copier()
+        for order in try await print(count, for: copier) {
+            try await reader.logs.close(order.grant.run)
+        }
+        // Nobody listens there, so all are left for the next turn.
+        await copier.turn(to: neighbour(at: 1))
+        for _ in 1...2 { await copier.turn(to: neighbour(at: server.port)) }
+        #expect(sizes.withLock { $0 } == expected)
+        server.stop()
+    }
+
+    @Test func `a whole copy goes after a week too`() async throws {
+        let folder = try TestFolder()
+        let shelf = try LogCopies(dataFolder: folder.path(""))
+        var keep = Retention()
+        keep.runs = 1
+        try await shelf.take(
+            ["R1", "R2"].map { WholeLog(LogBatch(), of: RunID($0), job: UID("a"), keep: keep) }
+        )
+        #expect(try await shelf.prune(at: SystemClock.wall) == 0)
+        #expect(try await shelf.prune(at: SystemClock.wall.advanced(by: .seconds(86_400 * 8))) == 2)
+        withExtendedLifetime(folder) {}
+    }
+
     @Test func `a run that printed nothing costs no request`() async throws {
         let asked = Mutex(0)
         let server = try HTTPServer(settings: HTTPServerSettings()) { _ in

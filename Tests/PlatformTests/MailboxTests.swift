@@ -1,3 +1,4 @@
+import Dispatch
 import Platform
 import Synchronization
 import Testing
@@ -51,5 +52,32 @@ import Testing
             }
         }
         #expect(seen.withLock { $0 } == [0])
+    }
+
+    @Test func `wakes a reader on a loop by no other thread`() async {
+        let loop = EventLoop(name: "test")
+        defer { loop.stop() }
+        let pool = CountingPool()
+        await withTaskExecutorPreference(pool) {
+            await loop.run {
+                let before = pool.jobs.load(ordering: .relaxed)
+                for _ in 1...5 { await loop.sleep(for: .milliseconds(1)) }
+                let hops = pool.jobs.load(ordering: .relaxed) - before
+                #expect(hops == 0 && loop.isCurrent)
+            }
+        }
+    }
+}
+
+/// Stands in for the shared pool.
+private final class CountingPool: TaskExecutor {
+    let jobs = Atomic(0)
+
+    func enqueue(_ job: consuming ExecutorJob) {
+        let job = UnownedJob(job)
+        jobs.add(1, ordering: .relaxed)
+        DispatchQueue.global().async {
+            unsafe job.runSynchronously(on: self.asUnownedTaskExecutor())
+        }
     }
 }

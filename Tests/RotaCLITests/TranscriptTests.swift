@@ -323,6 +323,14 @@ import Vocabulary
         #expect(fake.output == "job/a\njob/b\n")
     }
 
+    @Test func `status does not wait for a master that still reads the list`() async {
+        let fake = fake(["GET /v1/cluster": Canned.json(#"{"jobs":3,"reading":true}"#)])
+        #expect(await fake.rota("status") == .done)
+        #expect(
+            fake.transcript.contains("rota next waits") && !fake.transcript.contains("/v1/next")
+        )
+    }
+
     @Test func `status, next and why answer on one screen`() async throws {
         let cluster = """
             {"revision":"1.4172","nodes":{"alive":2,"dead":1},"jobs":3,"running":1,"masters":2,\

@@ -19,6 +19,7 @@ final class FlakySink: LogSink {
     let logs = InMemoryLogSink()
     private let state: Mutex<Mood>
     private let appends = Mutex(0)
+    private let batches = Mutex<[Int]>([])
     private let notes = Mutex(0)
 
     init(_ mood: Mood = .well) {
@@ -35,6 +36,16 @@ final class FlakySink: LogSink {
 
     /// How often facts were to be noted.
     var noteTries: Int { notes.withLock { $0 } }
+
+    /// How many logs were to be stored whole, call by call.
+    var batchSizes: [Int] { batches.withLock { $0 } }
+
+    func add(_ whole: [WholeLog]) async throws(LogError) {
+        batches.withLock { $0.append(whole.count) }
+        try refuse(.away, .unclosing)
+        try await logs.add(whole)
+        try refuse(.mute)
+    }
 
     private func refuse(_ moods: Mood...) throws(LogError) {
         if moods.contains(mood) { throw .unavailable("test") }

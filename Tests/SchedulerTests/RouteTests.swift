@@ -80,7 +80,7 @@ import Vocabulary
 
     // MARK: Passing
 
-    @Test func `without a slot passedShards at once`() {
+    @Test func `without a slot passes at once`() {
         var full = node(0, slots: 0, entry())
         #expect(full.at(10, .deadlineReached) == "pass 10; wake 11")
         // Once is enough.
@@ -90,7 +90,23 @@ import Vocabulary
         #expect(claims(full.at(10.16, .cursors([uid: time(1)]))))
     }
 
-    @Test func `alone passedShards nothing on`() {
+    @Test(arguments: [0, 1])
+    func `gives a free slot to its own job before one that was passed to it`(rank: Int) throws {
+        let pair = Array(names.prefix(2))
+        let order = shard.ranked(pair)
+        let other = try #require(
+            (0..<99).map { "other\($0)" }.first { VirtualShard(of: UID($0)).ranked(pair) != order }
+        )
+        let jobs = ["job", other]
+        var full = Transcript.node(rank, of: 2, slots: 0)
+        _ = full.at(1, .put(jobs.map { Transcript.entry($0) }))
+        _ = full.at(10, .deadlineReached)
+        let note = SettledNote(shard: VirtualShard(of: UID(jobs[1 - rank])), through: time(10))
+        _ = full.at(10.01, .passed([note], by: order[1 - rank]))
+        #expect(full.at(10.15, .slots(free: 1)).hasPrefix("read \(jobs[rank]);"))
+    }
+
+    @Test func `alone passes nothing on`() {
         var full = Transcript.node(slots: 0)
         _ = full.at(1, .put([entry()]))
         #expect(full.at(10, .deadlineReached) == "wake 11")
@@ -114,7 +130,7 @@ import Vocabulary
         #expect(claims(third.at(10.02, .passed([note], by: ranked[0]))))
     }
 
-    @Test func `takes no notice of who passedShards after it, or passed an earlier instant`() {
+    @Test func `takes no notice of who passes after it, or passed an earlier instant`() {
         var second = node(1, entry())
         let wake = second.at(10, .deadlineReached)
         let old = SettledNote(shard: shard, through: time(9))

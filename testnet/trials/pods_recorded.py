@@ -109,9 +109,9 @@ def main() -> None:
         check("its log is followed from run to run", follower.communicate(timeout=60)[0].count(b"ready") > 1)
         cluster.rota("cluster", "key", "add")
         eventually(lambda: "✓" in cluster.rota("cluster", "key", "use", "2", codes=range(9)))
-        check("the doctor misses a new key in the file", eventually(lambda: "older than the key" in cluster.rota("doctor", codes=(0, 1))))
+        check("the doctor misses a new key in the file", eventually(lambda: "the key in use" in cluster.rota("doctor", codes=(0, 1))))
         (cluster.folder / "cluster.key").write_text((cluster.folder / "m1/keys").read_text())
-        check("until it is saved", eventually(lambda: "older than the key" not in cluster.rota("doctor", codes=(0, 1))))
+        check("until it is saved", eventually(lambda: "the key in use" not in cluster.rota("doctor", codes=(0, 1))))
         (cluster.folder / "k.token").write_text("outdated")
         check("nodes with a wrong token take no Pods", eventually(lambda: "prod" not in cluster.rota("node", "list", "-o", "wide")))
 

@@ -4,7 +4,7 @@ package import Vocabulary
 
 /// The commits that a copy lacks.
 package struct MissedCommits {
-    /// Fewer changes are always applied one by one, so that watchers keep their place.
+    /// Below so many changes, by estimate, it matters more that watchers keep their place.
     package static let leastForSnapshot = 100_000
     private static let samples: UInt64 = 3
     private static let largeCommit = 2_500

@@ -6,6 +6,8 @@ internal import SQLite
 package import Vocabulary
 
 extension Replica {
+    package var isInstalling: Bool { fresh?.isTaken == true }
+
     package func beginInstallation() async throws(ReplicaError) -> any ListInstallation {
         if let fresh {
             guard !fresh.isTaken else { throw .installing }

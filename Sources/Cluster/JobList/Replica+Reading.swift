@@ -40,8 +40,12 @@ extension Replica {
         let word = SQLValue.text(kind.rawValue)
         guard let tenant else {
             let start = key ?? ObjectKey(tenant: "", kind: kind, name: "")
+            // Other kinds are sought tenant by tenant, and not among a million jobs.
+            let place =
+                kind == .job
+                ? "(tenant, kind, name)" : "tenant IN (\(Self.tenants)) AND (+tenant, kind, name)"
             return try await page(
-                where: "(tenant, kind, name)>(?, ?, ?) AND kind=? AND deleted=0",
+                where: "\(place)>(?, ?, ?) AND kind=? AND deleted=0",
                 start.columns + [word],
                 limit: limit
             ).records
@@ -57,6 +61,16 @@ extension Replica {
         ).records
     }
 
+    /// One step in the index for each tenant.
+    private static let tenants = """
+        WITH RECURSIVE next(name) AS (
+            SELECT min(tenant) FROM object
+            UNION ALL
+            SELECT (SELECT min(tenant) FROM object WHERE tenant>next.name)
+            FROM next WHERE name NOT NULL)
+        SELECT name FROM next
+        """
+
     /// How many objects of one kind and tenant are not deleted.
     package nonisolated func count(
         kind: ObjectKind,
@@ -71,7 +85,8 @@ extension Replica {
     /// Whether there is a job or a calendar of `tenant`.
     package nonisolated func hasTenant(_ tenant: String) async -> Bool {
         for kind in [ObjectKind.job, .calendar] {
-            if let count = try? await count(kind: kind, tenant: tenant), count > 0 { return true }
+            let first = try? await records(kind: kind, tenant: tenant, after: nil, limit: 1)
+            if first?.isEmpty == false { return true }
         }
         return false
     }

@@ -9,6 +9,8 @@ package protocol ReplicatedList: Sendable {
     func position() async -> Position
     /// How many objects are not deleted.
     var count: Int { get async }
+    /// Whether somebody is at work on a whole new copy.
+    var isInstalling: Bool { get async }
     /// Applies `batches`, oldest first, up to the first that does not follow.
     ///
     /// - Throws: ``ReplicaError/refused(_:)`` at a batch that contradicts its own digests; what

@@ -47,6 +47,8 @@ package actor StoreTailer {
     private let log: DaemonLog?
     /// What was last said of why the copy cannot be written.
     private var complaint: ReplicaError?
+    /// Since the copy was last current. Changes need no room for a second copy.
+    private var hasTriedSnapshot = false
     private var isCatchingUp = false
     /// Those who came during the pull under way, which may have seen the head before they came.
     private var waiting: [CheckedContinuation<Turn, Never>] = []
@@ -78,6 +80,7 @@ package actor StoreTailer {
         isCatchingUp = true
         let report = await pullBesideGossip()
         complain(of: report)
+        if case .current = report { hasTriedSnapshot = false }
         for other in others { other.resume(returning: .done(report)) }
         let next = exchange(&waiting, with: [])
         isCatchingUp = !next.isEmpty
@@ -109,7 +112,9 @@ package actor StoreTailer {
         do {
             let head = try await store.pulse().head
             var plan = TailPlan(have: have, head: head)
-            if case .changes = plan.next, try await isFar(have, behind: head) { plan.took(nil) }
+            if case .changes = plan.next, !hasTriedSnapshot, try await isFar(have, behind: head) {
+                plan.took(nil)
+            }
             while true {
                 switch plan.next {
                 case .changes(let revision):
@@ -155,6 +160,7 @@ package actor StoreTailer {
     /// Takes over the store's whole list, page by page, as of one position.
     private func install() async throws -> Position {
         let installation = try await list.beginInstallation()
+        hasTriedSnapshot = true
         do {
             reading: while true {
                 switch await installation.progress().next {

@@ -7,7 +7,7 @@ internal import Vocabulary
 
 extension RunKeeper {
     /// How long a line may wait for company.
-    private static let flushDelay = Duration.milliseconds(50)
+    static let flushDelay = Duration.milliseconds(50)
     /// How much output of all runs may wait in memory while the sink fails, and of each at least.
     private static let outageBytes = 32 << 20
     private static let smallestShare = 16_384
@@ -91,6 +91,7 @@ extension RunKeeper {
             do throws(LogError) {
                 let end = try await carryOut(work, of: run)
                 logs[run]?.succeeded(work, end: end)
+                if case .append = work { isSinkDoubted = false }
                 endRemnants()
             } catch {
                 // The first failure of an outage; hundreds more say no more.

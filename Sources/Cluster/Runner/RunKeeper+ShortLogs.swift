@@ -8,14 +8,24 @@ extension RunKeeper {
     /// Between two commits, in which more logs gather; the first after a quiet time does not wait.
     private static let commitPause = Duration.milliseconds(3)
     private static let commitLimit = 256
-    /// How long a report waits for its log: a sink that hangs holds up no run.
+    /// How long a report waits for its log; those of later runs then wait no more.
     private static let reportPatience = Duration.milliseconds(100)
+
+    /// Whether the log of a run that begins now should wait for that run's end, for a moment.
+    ///
+    /// A lone run has nobody to share a commit with, so its first line is written at once.
+    func beginsAmongOthers() -> Bool {
+        let now = SystemClock.monotonic
+        guard let last = exchange(&lastBegin, with: now), !isSinkDoubted else { return false }
+        return last.duration(to: now) < Self.flushDelay
+    }
 
     func writeShortLogs() async {
         while !shortLogs.isEmpty {
             let batch = Array(shortLogs.prefix(Self.commitLimit))
             shortLogs.removeFirst(batch.count)
             let isStored = (try? await sink.add(batch)) != nil
+            isSinkDoubted = !isStored
             for log in batch {
                 logs[log.run]?.isWriting = false
                 if isStored { forgetLog(of: log.run) } else { write(log.run) }
@@ -43,7 +53,10 @@ extension RunKeeper {
 
     private func releaseOverdueReports() {
         let now = SystemClock.monotonic
-        for (run, held) in heldReports where held.until <= now { releaseReport(of: run) }
+        for (run, held) in heldReports where held.until <= now {
+            isSinkDoubted = true
+            releaseReport(of: run)
+        }
         guard let next = heldReports.values.map(\.until).min() else {
             isReportWatchArmed = false
             return

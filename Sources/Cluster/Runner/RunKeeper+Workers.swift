@@ -27,7 +27,7 @@ extension RunKeeper {
         isSuccessBarred: Bool
     ) {
         let run = order.grant.run
-        var entry = Active(order: order, machine: RunMachine(RunMachine.Rules(order.spec)))
+        let entry = Active(order: order, machine: RunMachine(RunMachine.Rules(order.spec)))
         entry.lease = WorkerLease(
             app: AppName(task.app, in: order.name.tenant),
             fence: order.grant.fence,

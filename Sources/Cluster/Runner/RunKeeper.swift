@@ -16,7 +16,8 @@ internal import Workers
 /// Runs start and go on only for as long as the session that claimed them is trusted. Nobody has
 /// to be there for that to end: trust runs out by itself.
 package actor RunKeeper {
-    struct Active {
+    /// A class, since a dictionary moves a value of this size out and back for every change.
+    final class Active {
         let order: RunOrder
         var machine: RunMachine
         var task: (any RunningTask)?
@@ -31,6 +32,11 @@ package actor RunKeeper {
         var retry: Duration?
         /// When its machine asked to be woken.
         var wakes: [MonotonicInstant] = []
+
+        init(order: RunOrder, machine: RunMachine) {
+            self.order = order
+            self.machine = machine
+        }
     }
 
     /// Kills and reports that are remembered for runs that are not here.
@@ -57,6 +63,9 @@ package actor RunKeeper {
     var remnants: [RunID: RunLog] = [:]
     /// Those that wait for the next commit.
     var shortLogs: [WholeLog] = []
+    /// Whether the sink has failed or been slow, and taken no lines since.
+    var isSinkDoubted = false
+    var lastBegin: MonotonicInstant?
     var isWritingShortLogs = false
     /// Noted on the disk, and not made before their logs are stored.
     var heldReports: [RunID: (report: RunReport, until: MonotonicInstant)] = [:]
@@ -182,7 +191,7 @@ package actor RunKeeper {
         runs[run] = Active(order: order, machine: RunMachine(rules))
         var output = RunLog(job: order.grant.key.job, keep: order.spec.keep)
         output.isHeldBack = order.grant.cause.timer != nil
-        output.isYoung = true
+        output.isYoung = beginsAmongOthers()
         logs[run] = output
         if isStopping {
             handle(.shutdown(patience: .zero), for: run)

@@ -40,7 +40,7 @@ struct RunLog {
     var isDue = false
     /// Whether nothing is written before the task prints something or ends badly.
     var isHeldBack = false
-    /// Whether it may yet be stored whole: nothing of it has waited as long as a line may.
+    /// Whether it may yet be stored whole; that ends with the first flush after a line.
     var isYoung = false
     /// Whether it was sent whole, and no answer has said what became of it.
     private var mayBeStored = false
@@ -103,7 +103,7 @@ struct RunLog {
     var isFailing: Bool { failures > 0 }
 
     /// Output came; after a quiet moment it waits for no company, so that who follows sees it at
-    /// once.
+    /// once, unless the log ``isYoung``.
     ///
     /// `share`: How many bytes may wait while the sink fails.
     mutating func take(

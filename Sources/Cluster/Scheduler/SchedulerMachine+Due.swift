@@ -324,10 +324,12 @@ extension SchedulerMachine {
 
     mutating func makeReady(_ trigger: Trigger) {
         triggers.enter(trigger.id, .ready)
+        let rank = jobs.slot(of: trigger.key.job).flatMap { self.rank($0, due: trigger.notBefore) }
         ready.insert(
             ReadyItem(
                 tenant: trigger.name.tenant,
                 instant: trigger.notBefore,
+                rank: rank ?? 0,
                 job: ReadyItem.Order(trigger.key.job),
                 subject: .trigger(trigger.id)
             )

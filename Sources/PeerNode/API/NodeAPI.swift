@@ -192,7 +192,7 @@ struct NodeAPI: Sendable {
         return .json(["end": .integer(end)])
     }
 
-    /// Takes a neighbour's short logs, all or none.
+    /// Takes a neighbour's short logs; it may send them again.
     private func takeWholeCopies(_ call: Call) async throws(Problem) -> HTTPResponse {
         guard let shelf = node.copies else { throw Refusals.nodes.noCopiesHere() }
         let items = try call.document()["logs"]?.array

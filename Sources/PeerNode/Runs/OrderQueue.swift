@@ -74,7 +74,7 @@ struct OrderQueue {
 
     /// The first of `orders`, up to the one that fills `room`.
     ///
-    /// - Complexity: O(their bytes), which is too long for a loop.
+    /// - Complexity: O(their bytes), which is too long for a loop unless all are brief.
     static func lines(of orders: [RunOrder], filling room: Int) -> [Line] {
         var lines: [Line] = []
         var room = room

@@ -58,6 +58,8 @@ final class MemoryList: ReplicatedList {
     private let state = Mutex(State())
 
     var arrivals: [Revision: MonotonicInstant] { state.withLock(\.arrivals) }
+    var isInstalling: Bool { false }
+    var count: Int { records.count }
     var current: Position { state.withLock(\.position) }
     var records: [ObjectKey: ObjectRecord] { state.withLock(\.records) }
 

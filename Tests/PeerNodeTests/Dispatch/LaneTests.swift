@@ -182,7 +182,7 @@ import Vocabulary
             exit: nil,
             reason: ""
         )
-        #expect(at(3, .ended(end)).map(\.jobs) == [["shop-p"]])
+        #expect(at(3, .ended([end])).map(\.jobs) == [["shop-p"]])
     }
 
     @Test mutating func `a claim of unknown outcome is sent again as it was`() throws {

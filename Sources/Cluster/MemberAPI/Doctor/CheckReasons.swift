@@ -102,7 +102,7 @@ package final class CheckReasons: Catalogue {
     )
     package let keyFileOutdated = Sentence<String>(
         "check-key-file-outdated",
-        "{path} is older than the key in use, which is lost if all members are replaced"
+        "{path} does not name the key in use, which is lost if all members are replaced"
     )
     package let saveKeys = PlainSentence(
         "check-save-keys",

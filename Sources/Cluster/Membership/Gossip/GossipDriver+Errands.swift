@@ -15,7 +15,12 @@ extension GossipDriver {
             )
             passOn(new ?? [], to: position)
         case .exchange(let number, let request, let peer):
-            await exchange(number, request, with: peer)
+            if case .pull = request, await list.isInstalling {
+                // The changes would go into a copy that is about to be replaced.
+                handle(.exchangeFailed(number))
+            } else {
+                await exchange(number, request, with: peer)
+            }
             shelf.endAsking()
         case .install(let number, let peer, let above):
             await install(number, from: peer, above: above)

@@ -2,7 +2,6 @@
 
 internal import API
 internal import JobIndex
-internal import JobIndex
 internal import JobList
 internal import Membership
 internal import CronEval

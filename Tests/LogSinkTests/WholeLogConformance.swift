@@ -1,0 +1,116 @@
+import LogFixtures
+import LogSink
+import TestSupport
+import Testing
+import Vocabulary
+
+/// What these are to catch: a short log that reads otherwise than a long one, or has a line twice.
+@Suite(.timeLimit(.minutes(1))) struct `A log that is stored whole` {
+    private let folder: TemporaryFolder
+    private let job = UID("a1")
+
+    init() throws { folder = try TemporaryFolder() }
+
+    private func log(_ name: String, lines: Int, limit: Int = 10_000) -> WholeLog {
+        var batch = LogBatch()
+        for number in 0..<lines {
+            let stream: LogStream = number.isMultiple(of: 3) ? .err : .out
+            let text: [UInt8] = [0xFF] + Array("\(number)".utf8)
+            batch.append(
+                LogLine(
+                    stream: stream,
+                    at: Instant(unixSeconds: Int64(number)),
+                    text: text,
+                    isOpen: number == 6
+                )
+            )
+        }
+        return WholeLog(batch, of: RunID(name), job: job, keep: .of(bytes: limit))
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `reads as one that was written in steps`(_ backEnd: BackEnd) async throws {
+        let sink = try backEnd.make(in: folder)
+        var logs = [0, 1, 7, 900].flatMap { lines in
+            [0, 64, 10_000].map { log("R\(lines)-\($0)", lines: lines, limit: $0) }
+        }
+        logs[4].facts.results = ["rows": "2"]
+        try await sink.add(logs)
+        for log in logs {
+            let twin = RunID("T\(log.run)")
+            try await sink.open(twin, job: job, keep: log.keep)
+            _ = try await sink.append(log.lines, to: twin)
+            try await sink.close(twin)
+            let pages = try await sink.firstPages(of: [log.run, twin], limit: 1 << 20)
+            #expect(pages.count == 2 && pages[log.run]?.value == pages[twin]?.value)
+            #expect(try await sink.facts(of: log.run) == log.facts)
+        }
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `has each line once, whatever was there before`(_ backEnd: BackEnd) async throws {
+        let sink = try backEnd.make(in: folder)
+        let logs = ["begun", "new"].map { log($0, lines: 5) }
+        try await sink.open(logs[0].run, job: job, keep: logs[0].keep)
+        _ = try await sink.append(log("begun", lines: 2).lines, to: logs[0].run)
+        for _ in 1...2 {
+            try await sink.add(logs)
+            for log in logs {
+                let page = try await sink.read(log.run, from: 0, limit: 1_000)
+                #expect(WholeLog(page, of: log.run, job: job, keep: log.keep) == log)
+            }
+        }
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `goes by its job's count and age, and by its size`(_ backEnd: BackEnd) async throws {
+        let clock = TestClock()
+        let sink = try backEnd.make(in: folder, clock: clock)
+        var logs = (1...6).map { log("R\($0)", lines: 1) }
+        logs[5].keep.runs = 5
+        logs[5].keep.age = .seconds(60)
+        try await sink.add(logs)
+        var policy = LogRetention(
+            age: .seconds(999),
+            runsPerJob: 99,
+            totalBytes: 999,
+            now: clock.now
+        )
+        #expect(try await sink.prune(policy) == 1)
+        policy.totalBytes = Int64(3 * logs[0].lines.size)
+        #expect(try await sink.prune(policy) == 2)
+        policy.now = clock.now.advanced(by: .seconds(61))
+        #expect(try await sink.prune(policy) == 3)
+    }
+
+    @Test func `is copied whole only if nothing of it is missing`() async throws {
+        let logs = [log("all", lines: 7), log("cut", lines: 99, limit: 64), log("long", lines: 99)]
+        try await BackEnd.sqlite.make(in: folder).add(logs)
+        let pages = try await SQLiteLogReader(path: folder.path + "/logs.db").firstPages(
+            of: [RunID("none")] + logs.map(\.run),
+            limit: 100
+        )
+        #expect(pages.count == 3)
+        #expect(
+            pages.compactMap { WholeLog($1, of: $0, job: job, keep: logs[0].keep) } == [logs[0]]
+        )
+    }
+
+    @Test func `travels with its very bytes and its limits`() throws {
+        var sent = log("R", lines: 9, limit: 77)
+        sent.keep.age = .seconds(90)
+        let taken = try #require(WholeLog(sent.value))
+        #expect(taken.run == sent.run && taken.job == job && taken.lines == sent.lines)
+        #expect(taken.keep.logBytes == 77 && taken.keep.age == .seconds(90))
+    }
+
+    @Test(
+        arguments: [
+            ["out", 0], ["in", 0, "YQ=="], ["out", .integer(.max), "YQ=="], ["out", 0, "?"],
+        ] as [Value]
+    )
+    func `is refused with a stretch that no log has`(stretch: Value) {
+        #expect(WholeLog(["R", "J", 1, 1, [["out", 0, "YQ=="]]]) != nil)
+        #expect(WholeLog(["R", "J", 1, 1, [stretch]]) == nil)
+    }
+}

@@ -1,0 +1,26 @@
+import Platform
+import Synchronization
+import TestSupport
+import Testing
+
+@Suite(.timeLimit(.minutes(1))) struct `Lines that are gathered` {
+    @Test(arguments: [true, false])
+    func `keep their order, and go before the connection ends`(isClosed: Bool) async throws {
+        let loop = EventLoop(name: "test")
+        defer { loop.stop() }
+        let (near, far) = try Socket.pair()
+        let sender = LineChannel(far, on: loop)
+        let receiver = LineChannel(near, on: loop)
+        let heard = Mutex<[[UInt8]]>([])
+        await loop.run {
+            receiver.start { if case .line(let line) = $0 { heard.withLock { $0.append(line) } } }
+            sender.gather([1])
+            sender.send([2])
+            sender.gather([3])
+            if isClosed { sender.close() }
+        }
+        try await requireEventually { heard.withLock { $0.count == 3 } }
+        #expect(heard.withLock { $0 } == [[1], [2], [3]])
+        loop.call { receiver.close() }
+    }
+}

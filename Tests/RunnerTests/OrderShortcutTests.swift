@@ -1,0 +1,52 @@
+import LockLease
+import Manifests
+import Platform
+import RunnerFixtures
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Runner
+
+/// What these are to catch: bytes that are passed on although they say too much, or the wrong thing.
+@Suite struct `An order that is not written anew` {
+    private var order = RunOrder.shell("echo \"é\"")
+
+    @Test mutating func `has the same line, until its spec is changed`() {
+        let line = RunnerRequest.start(order).line
+        let job = Job(spec: order.spec)
+        order.body = StoredBody(JobDocument.encodeBody(job), of: job)
+        #expect(order.isBrief && RunnerRequest.start(order).line == line)
+        order.spec.timeout = .seconds(7)
+        #expect(
+            !order.isBrief && RunnerRequest(line: RunnerRequest.start(order).line) == .start(order)
+        )
+    }
+
+    @Test func `has nothing of a job that an older runner could not read`() {
+        var job = Job(spec: order.spec)
+        job.applySet = "shop"
+        #expect(StoredBody(JobDocument.encodeBody(job), of: job).bytes == nil)
+    }
+
+    @Test(arguments: [false, true], [false, true])
+    func `is in the journal without what it hides`(hasSecret: Bool, hasExecutors: Bool) throws {
+        let folder = try TestFolder()
+        var sent = order
+        if hasSecret { sent.secrets = OpenedSecrets(["key": "sesame"]) }
+        if hasExecutors { sent.grant.inputs[ExecutorTask.executorsInput] = "sesame" }
+        let journal = try RunJournal(dataFolder: folder.path(""))
+        journal.prepare(
+            try #require(RequestQueue.Item(line: RunnerRequest.start(sent).line).intent)
+        )
+        try journal.intend(sent)
+        let entry = try #require(journal.entries.first)
+        #expect(entry.order == order && journal.isOfThisBoot(entry))
+        let text = String(
+            decoding: try FileStore.read(folder.path("runs.journal")),
+            as: UTF8.self
+        )
+        #expect(!text.contains("sesame"))
+        withExtendedLifetime(folder) {}
+    }
+}

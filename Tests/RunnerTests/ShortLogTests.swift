@@ -1,0 +1,118 @@
+import LockLease
+import LogSink
+import Platform
+import RunnerFixtures
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Runner
+
+/// What these are to catch: a line that waits for its run's end, and an end told before its log.
+@Suite(.timeLimit(.minutes(1))) struct `The log of a short run` {
+    private let now = MonotonicInstant(sinceBoot: .zero)
+    private let run = RunID("R")
+
+    private func young(printing text: String) -> RunLog {
+        var log = RunLog(job: UID("a"), keep: Retention())
+        log.isYoung = true
+        log.hide([Array("sesame".utf8)])
+        log.take(Array(text.utf8), from: .out, within: .max, company: .zero, at: now, .epoch)
+        return log
+    }
+
+    /// As in a burst, however slow this machine is.
+    private func start(_ order: RunOrder, in keeper: isolated RunKeeper) {
+        keeper.lastBegin = SystemClock.monotonic.advanced(by: .seconds(60))
+        keeper.start(order)
+    }
+
+    /// Runs that end within the call that starts them, each with a line that says why.
+    private func refuse(_ count: Int, in keeper: isolated RunKeeper) -> [RunOrder] {
+        keeper.rely(on: nil)
+        let orders = (0..<count).map { _ in
+            RunOrder.order(.worker(WorkerTask(app: "a", handler: "h")))
+        }
+        for order in orders { start(order, in: keeper) }
+        return orders
+    }
+
+    @Test func `is taken whole, with its results and without its secrets`() {
+        var log = young(printing: "::set a=1\nopen sesame")
+        #expect(log.next(at: now) == nil)
+        #expect(log.takeWhole(of: run) == nil)
+        log.finish(at: now, .epoch)
+        let whole = log.takeWhole(of: run)
+        let text = String(decoding: whole?.lines.text ?? [], as: UTF8.self)
+        #expect(
+            whole?.facts.results == ["a": "1"] && text.contains("open ") && !text.contains("sesame")
+        )
+    }
+
+    @Test func `is opened at once when it is short no more`() {
+        var log = young(printing: String(repeating: "a\n", count: WholeLog.byteLimit))
+        #expect(log.next(at: now) != nil)
+        log.finish(at: now, .epoch)
+        #expect(log.takeWhole(of: run) == nil)
+    }
+
+    @Test func `has lost nothing if only the answer was lost`() {
+        var log = young(printing: "a\n")
+        log.finish(at: now, .epoch)
+        _ = log.takeWhole(of: run)
+        log.failed(.append(LogBatch(), at: 0), .closed(run), at: now, .epoch)
+        #expect(log.isComplete && log.lostBytes == 0)
+    }
+
+    @Test func `shows its first line while the task goes on`() async throws {
+        let world = try RunFixture()
+        let order = RunOrder.shell("echo a; sleep 600")
+        await start(order, in: world.keeper)
+        try await requireEventually {
+            (try? await world.sink.read(order.grant.run, from: 0, limit: 9))?.end == 2
+        }
+        await world.keeper.kill(order.kill(grace: .zero))
+        #expect(try await world.report(of: order).state == .killed)
+    }
+
+    @Test(arguments: [true, false])
+    func `holds its report back, but not from a new node`(isGreeted: Bool) async throws {
+        let world = try RunFixture()
+        func begin(_ keeper: isolated RunKeeper) -> RunOrder {
+            let order = refuse(1, in: keeper)[0]
+            if isGreeted { keeper.nodeCame(servingAt: "") }
+            #expect(keeper.reported.count == 1 && world.reports.count == (isGreeted ? 1 : 0))
+            return order
+        }
+        let order = await begin(world.keeper)
+        try await requireEventually { await !world.keeper.isWriting }
+        #expect(world.reports.map(\.run) == [order.grant.run])
+    }
+
+    @Test func `is written at once if the run is alone`() async throws {
+        let sink = FlakySink()
+        let world = try RunFixture(sink: sink)
+        let order = RunOrder.shell("echo a")
+        _ = try await world.run(order)
+        #expect(try await world.log(of: order) == ["out a"] && sink.batchSizes == [])
+    }
+
+    @Test func `shares its commit with those that end beside it`() async throws {
+        let sink = FlakySink()
+        let world = try RunFixture(sink: sink)
+        for order in await refuse(300, in: world.keeper) { _ = try await world.log(of: order) }
+        #expect(sink.batchSizes == [256, 44] && sink.tries == 0)
+    }
+
+    @Test(arguments: [FlakySink.Mood.away, .mute])
+    func `comes once when the sink is back`(mood: FlakySink.Mood) async throws {
+        let sink = FlakySink(mood)
+        let world = try RunFixture(sink: sink)
+        let order = await refuse(1, in: world.keeper)[0]
+        _ = try await world.report(of: order)
+        #expect(await world.keeper.isSinkDoubted)
+        sink.mood = .well
+        #expect(try await world.log(of: order).count == 1)
+        try await requireEventually { world.journal.isEmpty }
+    }
+}
