@@ -8,7 +8,7 @@ import Vocabulary
 
 @testable import Runner
 
-/// What these are to catch: bytes that are passed on although they say too much, or the wrong thing.
+/// What these are to catch: bytes that are passed on and say too much, or the wrong thing.
 @Suite struct `An order that is not written anew` {
     private var order = RunOrder.shell("echo \"é\"")
 

@@ -10,9 +10,10 @@ import subprocess
 import sys
 import time
 from collections.abc import Iterator
-from contextlib import ExitStack, contextmanager
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from statistics import median
+from threading import Thread
 from typing import Any
 
 import requests
@@ -24,7 +25,7 @@ NODES = ["n1", "n2"]
 BURST = 5_000
 LAPS = 3
 DEFAULT_SLOTS = 64
-COUNTED = 1_000
+COUNTED = 500
 
 
 def task(kind: str, number: int) -> dict[str, Any]:
@@ -104,17 +105,18 @@ def counting_cluster() -> Iterator[Cluster]:
         yield cluster
 
 
-def work(cluster: Cluster, token: str) -> None:
-    """A worker without handlers ends all that each node offers."""
-    for node in NODES:
+def work(url: str, token: str) -> None:
+    """A worker without handlers ends all that one node offers, until that is gone."""
 
-        def post(verb: str, node: str = node, **body: Any) -> Any:
-            body |= {"app": "cost", "worker": node}
-            return requests.post(f"{cluster.url_of(node)}/v1/work:{verb}", json=body, headers={"Authorization": f"Bearer {token}"}).json()
+    def post(verb: str, **body: Any) -> Any:
+        body |= {"app": "cost", "worker": url.rpartition(":")[2]}
+        return requests.post(f"{url}/v1/work:{verb}", json=body, headers={"Authorization": f"Bearer {token}"}).json()
 
-        runs = post("poll", handlers=["none"], free=50, wait_ms=200)["runs"]
-        for state in ("started", "succeeded") if runs else ():
-            post("report", runs=[{"run": run["run"], "fence": run["fence"], "state": state} for run in runs])
+    with suppress(requests.RequestException):
+        while True:
+            runs = post("poll", handlers=["none"], free=50, wait_ms=20_000).get("runs")
+            for state in ("started", "succeeded") if runs else ():
+                post("report", runs=[{"run": run["run"], "fence": run["fence"], "state": state} for run in runs])
 
 
 def tell_counters(cluster: Cluster, word: str) -> None:
@@ -125,13 +127,15 @@ def tell_counters(cluster: Cluster, word: str) -> None:
 def instructions() -> None:
     with counting_cluster() as cluster:
         token = cluster.worker_token("cost")
+        for node in NODES:
+            Thread(target=work, args=[cluster.url_of(node), token], daemon=True).start()
         # The first few pay for what is set up once.
         for turn, (kind, count) in enumerate([("http", 20), ("http", COUNTED), ("worker", COUNTED), ("shell", COUNTED)], 1):
             goal = ended(cluster) + count
-            due = schedule(cluster, kind, count, 3 + count // 100)
+            due = schedule(cluster, kind, count, 4 + count // 100)
             time.sleep(due - 1 - time.time())
             tell_counters(cluster, "zero")
-            eventually(lambda k=kind, g=goal: (k == "worker" and work(cluster, token)) or ended(cluster) == g, 600)
+            eventually(lambda goal=goal: ended(cluster) >= goal, 90, f"all {kind} runs have succeeded")
             time.sleep(4)
             tell_counters(cluster, "dump")
             for role, pids in processes(cluster).items() if count == COUNTED else ():

@@ -36,7 +36,7 @@ package final class RunJournal {
 
         /// Encodes `order`, on any thread.
         ///
-        /// `request`: The line that has brought it; its members are taken unless they hide something.
+        /// `request`: The line that has brought it; taken as it is unless it has secrets.
         init(_ order: RunOrder, saidBy request: [UInt8]? = nil) {
             run = order.grant.run
             var step: Step = [.boot: .string(RunJournal.bootID)]
