@@ -47,7 +47,7 @@ package actor StoreTailer {
     private let log: DaemonLog?
     /// What was last said of why the copy cannot be written.
     private var complaint: ReplicaError?
-    /// Since the copy was last current. Changes need no room for a second copy.
+    /// Since the copy was last current; after that come changes, which need less room.
     private var hasTriedSnapshot = false
     private var isCatchingUp = false
     /// Those who came during the pull under way, which may have seen the head before they came.

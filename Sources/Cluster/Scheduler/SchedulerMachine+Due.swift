@@ -37,7 +37,7 @@ struct ReadyItem: Comparable, Sendable {
     var isReleased = false
     let tenant: String
     let instant: Instant
-    /// This node's place for it. Busy nodes each take their own first, and so do not meet.
+    /// This node's place for it: busy nodes each take their own first, and so do not meet.
     var rank = 0
     let job: Order
     let subject: Subject
