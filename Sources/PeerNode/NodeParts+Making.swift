@@ -48,6 +48,8 @@ extension NodeParts {
             newsQueue.post(.apps)
         }
         let dispatcher = dispatcher(settings, services, operations, loop, log) { news in
+            // Among the news, an end would be missed by a node that stops.
+            if case .finish(let end) = news { return completions.assumeIsolated { $0.add(end) } }
             guard case .start(let order) = news else { return newsQueue.post(.dispatcher(news)) }
             // All live on this loop: a start waits for nothing else.
             runner.assumeIsolated { $0.start(order) }

@@ -7,6 +7,8 @@ import LockLease
 import MemberAPI
 import Membership
 import Platform
+import Runner
+import RunnerFixtures
 import Synchronization
 import TestSupport
 import Testing
@@ -100,6 +102,18 @@ import Vocabulary
                 return FileStore.exists(folder + "/session")
             }
         }
+    }
+
+    /// A node that stops looks at these two, and then closes its session.
+    @Test func `an end that has left the dispatcher is with the completions at once`() async throws
+    {
+        let parts = try await parts()
+        defer { parts.loop.stop() }
+        let order = RunOrder.order(.shell(ShellTask(command: "true")))
+        await parts.dispatcher.adopt([order])
+        await parts.dispatcher.ended(RunReport(order.grant, .succeeded, nil, ""))
+        await parts.dispatcher.allEnded(within: .seconds(30))
+        #expect(await parts.completions.has(order.grant.run))
     }
 
     @Test func `a node that waits for its runner ends when it is told to`() async throws {

@@ -205,7 +205,8 @@ def habits(tar: Path) -> None:
             check("closing its terminal stops it", dev.process.wait(60) == 0)
 
         with reader.start("rota dev") as dev:
-            check("a run that a stop has cut is lost, and has not failed", "its node was stopped" in reader.type("rota run show cut")[1])
+            shown = reader.type("rota run show cut")[1]
+            assert "its node was stopped" in shown, f"a run that a stop has cut is lost, and has not failed:\n{shown}"
             assert reader.type("""rota job add deaf --shell "trap '' TERM; echo ready; sleep 7654" && rota job run deaf""")[0] == 0
             eventually(lambda: "ready" in reader.type("rota run logs deaf")[1])
             dev.process.send_signal(signal.SIGINT)
