@@ -101,7 +101,9 @@ def counting_cluster() -> Iterator[Cluster]:
             runners.enter_context(running(*counter, cluster.programs / "rota-node", "runner", *own))
             (folder / "command").write_text("\0".join([*counter, (folder / "command").read_text()]))
             cluster.add_flags(node, "--runner", "service", "--session-term", "60s", "--slots", COUNTED)
-            cluster.testnet("start", node)
+            # valgrind becomes another program twice, which the script may take for its end.
+            cluster.testnet("start", node, may_fail=True)
+            eventually(lambda folder=folder: (folder / "log").read_text().count("event=session.opened") > 1)
         yield cluster
 
 

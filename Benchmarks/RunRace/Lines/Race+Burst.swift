@@ -75,7 +75,7 @@ extension Race {
     }
 
     /// Seconds from before the first spawn until the last program has begun.
-    private func bareSpawn(_ count: Int) async throws -> Double {
+    func bareSpawn(_ count: Int) async throws -> Double {
         let evidence = Evidence(path: "\(folder)/bare")
         _ = try Terminal.run("rm -f \"$1\"", arguments: [evidence.path])
         let loop = EventLoop(name: "bare")

@@ -8,6 +8,8 @@ extension Race {
 
     /// Killed 100 ms before the instant: it has claimed nothing, and the others start everything.
     func raceDeadFirst() async throws {
+        let before = try await bareSpawn(Self.runs)
+        var ours = 0.0
         try await with(nodes: 3, slots: 2_000) { cluster in
             let evidence = Evidence(path: "\(cluster.folder)/evidence")
             let due = try await addJobs(cluster, stamping(evidence.path), isRetried: false)
@@ -31,8 +33,9 @@ extension Race {
             guard starts.count == Self.runs, doubled == 0 else {
                 throw RaceFailure("the takeover is not whole")
             }
-            bench("takeover-p99", lags.at(0.99), 1, "s")
+            ours = lags.at(0.99)
         }
+        bench("takeover-p99", ours, (before + (try await bareSpawn(Self.runs))) / 2, "s")
     }
 
     /// Killed while it runs what it has claimed: each is retried elsewhere, as its policy says.
