@@ -40,12 +40,14 @@ extension Replica {
         let word = SQLValue.text(kind.rawValue)
         guard let tenant else {
             let start = key ?? ObjectKey(tenant: "", kind: kind, name: "")
-            // Other kinds are sought tenant by tenant, and not among a million jobs.
+            // Without the plus, SQLite sorts all remaining jobs for each page. Other kinds are
+            // sought tenant by tenant, and not among a million jobs.
             let place =
                 kind == .job
-                ? "(tenant, kind, name)" : "tenant IN (\(Self.tenants)) AND (+tenant, kind, name)"
+                ? "(tenant, kind, name)>(?, ?, ?) AND +kind=?"
+                : "tenant IN (\(Self.tenants)) AND (+tenant, kind, name)>(?, ?, ?) AND kind=?"
             return try await page(
-                where: "\(place)>(?, ?, ?) AND kind=? AND deleted=0",
+                where: "\(place) AND deleted=0",
                 start.columns + [word],
                 limit: limit
             ).records

@@ -1,0 +1,48 @@
+import Gossip
+import SQLite
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import JobList
+@testable import ListFixtures
+
+/// One thread reads the list, so a query that walks all of it makes every start late.
+@Suite(.timeLimit(.minutes(1))) struct `A page of the list` {
+    private static let jobs = 1_000
+
+    private let folder: ListFolder
+    private let replica: Replica
+
+    init() async throws {
+        folder = try ListFolder()
+        replica = try Replica(ReplicaSettings(path: folder.database))
+        var history = History()
+        history.commitJobs(Self.jobs)
+        _ = try await replica.apply(history.batches)
+    }
+
+    /// How many instructions SQLite has carried out for readers.
+    private func steps() async throws -> Int64 {
+        try await replica.reading { connection throws(SQLiteError) in
+            try connection.integer("SELECT sum(nstep) FROM sqlite_stmt")
+        }
+    }
+
+    @Test(arguments: [ObjectKind.job, .calendar, .token], [nil, "home"])
+    func `costs what it holds`(kind: ObjectKind, tenant: String?) async throws {
+        let first = try await replica.records(kind: kind, tenant: tenant, after: nil, limit: 2)
+        let key = first.last?.key
+        let second = try await replica.records(kind: kind, tenant: tenant, after: key, limit: 2)
+        #expect(Set((first + second).map(\.key)).count == (kind == .job ? 4 : 0))
+        #expect(try await steps() < Self.jobs)
+    }
+
+    @Test func `costs as little in a snapshot, a feed or the columns`() async throws {
+        #expect(try await replica.snapshot(after: nil, limit: 2).records.count == 2)
+        #expect(try await replica.chunk(after: nil, limit: 2).chunk.count == 2)
+        #expect(try await replica.latest(after: .zero, limit: 2).records.count == 2)
+        #expect(try await replica.entries(from: 0, limit: 2, known: []).next != nil)
+        #expect(try await steps() < Self.jobs)
+    }
+}
