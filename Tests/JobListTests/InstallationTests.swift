@@ -49,6 +49,26 @@ import Vocabulary
         }
     }
 
+    @Test(arguments: [49, 50, 51, 500])
+    func `each job has its own entry, whatever the size of chunks`(limit: Int) async throws {
+        var history = History()
+        history.commitJobs(130)
+        history.commit([(History.key("job-000007"), nil)])
+        let replica = try open()
+        let installation = try await replica.beginInstallation()
+        while case .chunk(let key, _) = await installation.progress().next {
+            try await installation.add(chunk(history, after: key, limit: limit))
+        }
+        _ = try await replica.finishInstallation()
+        // An entry goes by the number of its job's row.
+        history.commit([(History.key("job-000120"), nil)])
+        _ = try await replica.apply(history.batches.suffix(1))
+        #expect(try await replica.snapshot(after: nil, limit: 500).records == history.records)
+        let page = try await replica.entries(from: 0, limit: 500, known: [])
+        let living = history.records.filter { !$0.isDeleted }.map(\.uid)
+        #expect(page.entries.map(\.uid.uid) + page.others == living)
+    }
+
     @Test func `a list that changes while it is sent ends as of one position`() async throws {
         var history = History()
         history.commitJobs(60)

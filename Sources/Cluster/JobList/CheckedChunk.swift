@@ -14,6 +14,8 @@ package struct CheckedChunk: Sendable {
         let bucket: Int
         /// What it counts as in its bucket.
         let digest: Digest
+        /// The uid of a living job.
+        let job: UID?
         /// Of a living job that this release can read.
         let outline: CutOutline?
     }
@@ -34,6 +36,7 @@ package struct CheckedChunk: Sendable {
                     fields: row,
                     bucket: BucketSums.bucket(of: row, in: bytes),
                     digest: Hashing.digest(bytes[row.head]),
+                    job: isJob ? UID(String(decoding: bytes[row.uid], as: UTF8.self)) : nil,
                     outline: isJob ? CutOutline(of: bytes[row.body], in: key.tenant) : nil
                 )
             )

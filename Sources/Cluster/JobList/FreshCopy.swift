@@ -68,13 +68,29 @@ actor FreshCopy: ListInstallation {
         let bytes = checked.chunk.rows
         do throws(SQLiteError) {
             let connection = try open()
-            let insert = try connection.prepare(Self.insertion)
-            for row in checked.rows {
-                try insert.run { row.fields.bind(&$0, from: bytes) }
-                guard !row.fields.isDeleted else { continue }
-                try enter(row, bytes, connection)
+            var entries: [EntryRow] = []
+            for (number, row) in zip(Int64(done.count + 1)..., checked.rows)
+            where !row.fields.isDeleted {
                 live += 1
                 sums[row.bucket].add(row.digest)
+                guard let uid = row.job else { continue }
+                var entry = EntryRow(
+                    number: number,
+                    uid: uid,
+                    revision: row.fields.revision,
+                    created: row.fields.created
+                )
+                if let cut = row.outline {
+                    entry.outline = try outlines.acquire(cut, in: connection)
+                }
+                entries.append(entry)
+            }
+            // An empty table numbers its rows from 1.
+            try connection.insert(checked.rows.count, into: Self.objects, columns: 13) {
+                checked.rows[$0].fields.bind(&$1, from: bytes)
+            }
+            try connection.insert(entries.count, into: "entry", columns: EntryRow.columns) {
+                entries[$0].bind(&$1)
             }
             done = next
             if done.isListed { try index(connection) }
@@ -131,27 +147,6 @@ actor FreshCopy: ListInstallation {
         return connection
     }
 
-    /// Makes the columns of the row that was inserted last.
-    private func enter(
-        _ row: CheckedChunk.Row,
-        _ bytes: [UInt8],
-        _ connection: Connection
-    ) throws(SQLiteError) {
-        guard bytes[row.fields.kind].elementsEqual(Self.jobKind) else { return }
-        let number = connection.lastInsertedRow
-        var outline: Int64?
-        if let cut = row.outline { outline = try outlines.acquire(cut, in: connection) }
-        try connection.writeEntry(
-            number,
-            uid: UID(String(decoding: bytes[row.fields.uid], as: UTF8.self)),
-            outline: outline,
-            revision: row.fields.revision,
-            created: row.fields.created
-        )
-    }
-
-    private static let jobKind = Array(ObjectKind.job.rawValue.utf8)
-
     /// All rows are there: what makes a replica of them.
     private func index(_ connection: Connection) throws(SQLiteError) {
         try outlines.write(to: connection)
@@ -169,11 +164,28 @@ actor FreshCopy: ListInstallation {
         loading = nil
     }
 
-    private static let insertion = """
-        INSERT INTO object(tenant, kind, name, uid, version, epoch, sequence, deleted, body,
-                           digest, created, updated, author)
-        VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)
-        """
+    private static let objects = "object(\(RowForm.columns))"
+}
+
+extension Connection {
+    /// Inserts `count` rows, many with one statement, which keeps its place in the table's tree.
+    fileprivate func insert(
+        _ count: Int,
+        into table: String,
+        columns: Int,
+        row bind: (_ index: Int, inout Binder) -> Void
+    ) throws(SQLiteError) {
+        let marks = "(" + repeatElement("?", count: columns).joined(separator: ",") + ")"
+        var next = 0
+        for width in [50, 1] {
+            let values = repeatElement(marks, count: width).joined(separator: ",")
+            let statement = try prepare("INSERT INTO \(table) VALUES \(values)")
+            while next + width <= count {
+                try statement.run { for index in next..<next + width { bind(index, &$0) } }
+                next += width
+            }
+        }
+    }
 }
 
 extension RawRow {

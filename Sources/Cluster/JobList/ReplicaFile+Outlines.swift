@@ -41,6 +41,31 @@ struct OutlineCounts {
     }
 }
 
+/// A row of the table `entry`.
+struct EntryRow {
+    static let columns = 8
+
+    /// That of its job's row in `object`.
+    let number: Int64
+    let uid: UID
+    /// `nil` for a job that this release cannot read.
+    var outline: Int64?
+    let revision: Revision
+    let created: Int64
+
+    func bind(_ binder: inout Binder) {
+        let bits = UIDBits(uid)
+        binder.put(number)
+        binder.put(Int64(bitPattern: bits?.high ?? 0))
+        binder.put(Int64(bitPattern: bits?.low ?? 0))
+        binder.put(.optional(bits == nil ? uid.text : nil))
+        binder.put(.optional(outline))
+        binder.put(Int64(revision.epoch))
+        binder.put(Int64(clamping: revision.sequence))
+        binder.put(created)
+    }
+}
+
 extension Connection {
     /// Brings the entry of the object in row `number` in step with `record`.
     ///
@@ -57,12 +82,14 @@ extension Connection {
         if let bytes = OutlineForm.bytes(of: record.body[...], in: record.key.tenant) {
             outline = try takeOutline(bytes)
         }
-        try writeEntry(
-            number,
-            uid: record.uid,
-            outline: outline,
-            revision: record.revision,
-            created: record.createdAt.unixMilliseconds
+        try write(
+            EntryRow(
+                number: number,
+                uid: record.uid,
+                outline: outline,
+                revision: record.revision,
+                created: record.createdAt.unixMilliseconds
+            )
         )
         // Given back last, so that an outline that stays is not made anew.
         if let old { try releaseOutline(old) }
@@ -75,26 +102,8 @@ extension Connection {
         if let old { try releaseOutline(old) }
     }
 
-    /// `outline`: `nil` for a job that this release cannot read.
-    func writeEntry(
-        _ number: Int64,
-        uid: UID,
-        outline: Int64?,
-        revision: Revision,
-        created: Int64
-    ) throws(SQLiteError) {
-        let bits = UIDBits(uid)
-        let sql = "INSERT OR REPLACE INTO entry VALUES (?, ?, ?, ?, ?, ?, ?, ?)"
-        try prepare(sql).run { binder in
-            binder.put(number)
-            binder.put(Int64(bitPattern: bits?.high ?? 0))
-            binder.put(Int64(bitPattern: bits?.low ?? 0))
-            binder.put(.optional(bits == nil ? uid.text : nil))
-            binder.put(.optional(outline))
-            binder.put(Int64(revision.epoch))
-            binder.put(Int64(clamping: revision.sequence))
-            binder.put(created)
-        }
+    private func write(_ entry: EntryRow) throws(SQLiteError) {
+        try prepare("INSERT OR REPLACE INTO entry VALUES (?, ?, ?, ?, ?, ?, ?, ?)").run(entry.bind)
     }
 
     /// Makes the columns for a file that has none, from its documents.
@@ -114,12 +123,14 @@ extension Connection {
             if let cut = CutOutline(of: row.blob(6)[...], in: row.text(1)) {
                 outline = try counts.acquire(cut, in: self)
             }
-            try writeEntry(
-                row.integer(0),
-                uid: UID(row.text(2)),
-                outline: outline,
-                revision: revision,
-                created: row.integer(5)
+            try write(
+                EntryRow(
+                    number: row.integer(0),
+                    uid: UID(row.text(2)),
+                    outline: outline,
+                    revision: revision,
+                    created: row.integer(5)
+                )
             )
         }
         try counts.write(to: self)
