@@ -51,7 +51,7 @@ package actor RunKeeper {
     let folders: RunFolders
     let containers: ContainerEngine
     let log: DaemonLog
-    let report: @Sendable (RunReport) -> Void
+    private let tell: @Sendable (RunReport) -> Void
     private let reapsStrays: Bool
     private let takeSnapshot: @Sendable () -> ProcessSnapshot
     let takeOrphanSnapshot: @Sendable () -> ProcessSnapshot
@@ -82,7 +82,7 @@ package actor RunKeeper {
     private var unchecked: Set<RunID> = []
     /// Not before then are the processes looked at again.
     private var nextCheck: MonotonicInstant?
-    private var waiting: ArraySlice<RunOrder> = []
+    private var backlog = StartBacklog()
     private var nextReaping: MonotonicInstant?
     var isStopping = false
     var trust: SessionTrust?
@@ -129,7 +129,7 @@ package actor RunKeeper {
         self.host = host
         sqlChildren = SQLChildren(program: host.sqlProgram, on: loop)
         self.log = log
-        self.report = report
+        tell = report
         self.reapsStrays = reapsStrays
         self.takeSnapshot = takeSnapshot
         self.takeOrphanSnapshot = takeOrphanSnapshot
@@ -144,9 +144,9 @@ package actor RunKeeper {
     }
 
     /// The runs that have not been reported, in no order.
-    package var active: [RunID] { Array(runs.keys) + waiting.map(\.grant.run) }
+    package var active: [RunID] { Array(runs.keys) + backlog.orders.map(\.grant.run) }
     /// Their orders.
-    package var activeOrders: [RunOrder] { runs.values.map(\.order) + waiting }
+    package var activeOrders: [RunOrder] { runs.values.map(\.order) + backlog.orders }
     /// Whether a log is still being written.
     package var isWriting: Bool { !logs.isEmpty }
     /// What has been reported, and not recorded yet.
@@ -154,14 +154,11 @@ package actor RunKeeper {
 
     /// Starts a run, if the session is trusted; an order for a run that is known already changes
     /// nothing.
-    ///
-    /// A turn of the loop starts runs for half a millisecond: what says how long the session is
-    /// trusted must not wait behind a thousand starts.
     package func start(_ order: RunOrder) {
         // Its worker may be asking for it already.
         if case .worker = order.spec.task { return begin(order) }
-        waiting.append(order)
-        if waiting.count == 1 { startNextSoon() }
+        backlog.orders.append(order)
+        if backlog.orders.count == 1 { startNextSoon() }
     }
 
     /// As ``start(_:)``, for an order whose note is encoded already.
@@ -175,12 +172,17 @@ package actor RunKeeper {
     }
 
     private func startNext() {
-        let end = SystemClock.monotonic.advanced(by: .microseconds(500))
-        while let order = waiting.popFirst() {
+        let end = SystemClock.monotonic.advanced(by: StartBacklog.turnLength)
+        while let order = backlog.orders.popFirst() {
             begin(order)
             guard SystemClock.monotonic < end else { break }
         }
-        if !waiting.isEmpty { startNextSoon() }
+        for report in backlog.takeReports(dueAt: SystemClock.monotonic) { tell(report) }
+        if !backlog.orders.isEmpty { startNextSoon() }
+    }
+
+    func report(_ made: RunReport) {
+        for report in backlog.add(made, at: SystemClock.monotonic) { tell(report) }
     }
 
     private func begin(_ order: RunOrder) {
@@ -261,7 +263,7 @@ package actor RunKeeper {
     /// Logs that are not closed by then are left to the next life.
     package func stopAll(grace: Duration) async {
         isStopping = true
-        while !waiting.isEmpty { startNext() }
+        while !backlog.orders.isEmpty { startNext() }
         for run in active { handle(.shutdown(patience: grace), for: run) }
         await withCheckedContinuation { continuation in
             stopWaiters.append(continuation)
@@ -303,6 +305,7 @@ package actor RunKeeper {
     package func nodeCame(servingAt address: String) {
         // Its greeting has them all, and none is to come twice.
         for run in heldReports.keys { releaseReport(of: run) }
+        for report in backlog.takeReports() { tell(report) }
         nodeAddress = address.isEmpty ? nil : address
     }
 
@@ -518,8 +521,8 @@ extension RunKeeper {
     private func wake() {
         let now = SystemClock.monotonic
         if let alarm, alarm <= now { self.alarm = nil }
-        for run in active where runs[run]?.wakes.contains(where: { $0 <= now }) == true {
-            runs[run]?.wakes.removeAll { $0 <= now }
+        for (run, entry) in runs.filter({ $0.value.wakes.contains { $0 <= now } }) {
+            entry.wakes.removeAll { $0 <= now }
             handle(.deadlineReached, for: run)
         }
         guard let next = runs.values.flatMap(\.wakes).min() else { return }
