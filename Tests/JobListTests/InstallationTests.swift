@@ -69,6 +69,24 @@ import Vocabulary
         #expect(page.entries.map(\.uid.uid) + page.others == living)
     }
 
+    @Test func `a copy that could not be written is not resumed`() async throws {
+        var history = History()
+        history.commitJobs(3)
+        let replica = try open()
+        let installation = try await replica.beginInstallation()
+        let first = chunk(history, after: nil)
+        let obstacle = folder.database + ".fresh"
+        try FileManager.default.createDirectory(
+            atPath: obstacle + "/a",
+            withIntermediateDirectories: true
+        )
+        await #expect(throws: ReplicaError.self) { try await installation.add(first) }
+        try FileManager.default.removeItem(atPath: obstacle)
+        await #expect(throws: ReplicaError.self) { try await installation.add(first) }
+        await replica.dropInstallation()
+        try await replica.beginInstallation().add(first)
+    }
+
     @Test func `a list that changes while it is sent ends as of one position`() async throws {
         var history = History()
         history.commitJobs(60)

@@ -13,11 +13,11 @@ import Vocabulary
 
     private let folder: ListFolder
     private let replica: Replica
+    private var history = History()
 
     init() async throws {
         folder = try ListFolder()
         replica = try Replica(ReplicaSettings(path: folder.database))
-        var history = History()
         history.commitJobs(Self.jobs)
         _ = try await replica.apply(history.batches)
     }
@@ -44,5 +44,14 @@ import Vocabulary
         #expect(try await replica.latest(after: .zero, limit: 2).records.count == 2)
         #expect(try await replica.entries(from: 0, limit: 2, known: []).next != nil)
         #expect(try await steps() < Self.jobs)
+    }
+
+    @Test func `is counted by the index, without what is deleted`() async throws {
+        var history = history
+        history.commit([(History.key("job-000007"), nil), (History.key("a", tenant: "other"), "a")])
+        history.commit([(History.key("a", tenant: "other"), nil)])
+        _ = try await replica.apply(history.batches.suffix(2))
+        #expect(try await replica.count(kind: .job, tenant: "home") == Self.jobs - 1)
+        #expect((1..<4 * Int64(Self.jobs)).contains(try await steps()))
     }
 }

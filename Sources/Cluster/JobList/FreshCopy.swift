@@ -21,6 +21,8 @@ actor FreshCopy: ListInstallation {
     private var loading: Connection?
     /// With indexes, so that changes can be applied.
     private var file: ReplicaFile?
+    /// What has left a chunk half written; without a journal, that cannot be undone.
+    private var failure: ReplicaError?
     private var sums = BucketSums()
     private var live: Int64 = 0
     private var outlines = OutlineCounts()
@@ -59,6 +61,7 @@ actor FreshCopy: ListInstallation {
     func add(_ chunk: SnapshotChunk) throws(ReplicaError) { try add(CheckedChunk(chunk)) }
 
     func add(_ checked: CheckedChunk) throws(ReplicaError) {
+        if let failure { throw failure }
         guard file == nil else { throw .refused("the list was complete already") }
         if let key = checked.firstKey, let before = done.lastKey, key <= before {
             throw .refused("\(key) comes twice in a list")
@@ -95,6 +98,7 @@ actor FreshCopy: ListInstallation {
             done = next
             if done.isListed { try index(connection) }
         } catch {
+            failure = ReplicaError(error)
             throw ReplicaError(error)
         }
     }

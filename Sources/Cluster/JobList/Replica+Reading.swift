@@ -79,7 +79,12 @@ extension Replica {
         tenant: String
     ) async throws(ReplicaError) -> Int {
         try await reading { connection throws(SQLiteError) in
-            let sql = "SELECT count(*) FROM object WHERE tenant=? AND kind=? AND deleted=0"
+            // Only a row says whether it is deleted, so this reads those that are, and no others.
+            let sql = """
+                SELECT (SELECT count(*) FROM object WHERE tenant=?1 AND kind=?2)
+                    - (SELECT count(*) FROM object INDEXED BY object_gone
+                       WHERE deleted = 1 AND tenant=?1 AND kind=?2)
+                """
             return Int(try connection.integer(sql, [.text(tenant), .text(kind.rawValue)]))
         }
     }
