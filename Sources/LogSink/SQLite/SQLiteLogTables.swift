@@ -183,6 +183,9 @@ struct SQLiteLogTables {
             ]
         ) { ExpiredLog(number: $0.integer(0), run: RunID($0.text(1))) }
         guard found.isEmpty else { return found }
+        // The next query sorts all logs.
+        let sums = try connection.query("SELECT sum(kept) FROM log") { $0.integer(0) }
+        guard sums.first ?? 0 > policy.totalBytes else { return [] }
         return try connection.query(
             Self.surplusBySize,
             [.integer(policy.totalBytes), .integer(ExpiredLog.batch)]
