@@ -34,6 +34,18 @@ extension NodeParts: CourierHost {
         await origin.output(of: run, limit: limit)
     }
 
+    func mailOutput(of report: RunReport, _ job: JobSpec) {
+        mailings.outputs.add(1, ordering: .relaxed)
+        Task {
+            await RunMessages(self).mailOutput(
+                of: report.run,
+                job,
+                hasFailed: !report.state.wentWell
+            )
+            mailings.outputs.subtract(1, ordering: .relaxed)
+        }
+    }
+
     /// Has the messages of a run sent, and tells the runner what has become of them.
     func send(_ messages: MessageOrder, of order: RunOrder) {
         guard case .message(let task) = order.spec.task else { return }
@@ -53,6 +65,8 @@ extension NodeParts: CourierHost {
 
 /// The runs whose messages are waited for.
 final class Mailings: Sendable {
+    /// For how many runs the output is being mailed.
+    let outputs = Atomic(0)
     let byRun = Mutex<[RunID: Task<Void, Never>]>([:])
 
     /// What a killed run has not sent stays unsent; that of a lost one goes out all the same.

@@ -69,7 +69,7 @@ package struct Node: Sendable {
                     }
                 }
                 for await isToldToStop in group where isToldToStop { break }
-                await end(grace: grace)
+                await parts.stop(grace: grace)
             } else {
                 // Nothing was begun; a runner that is still on its way leaves by itself.
                 await parts.runner.close()
@@ -102,24 +102,6 @@ package struct Node: Sendable {
             { await parts.spans?.run() },
             { await PodWarden(parts).run() },
         ]
-    }
-
-    private func end(grace: Duration) async {
-        parts.log.info("node.stopping")
-        ServiceManager.reportStopping(within: grace + .seconds(75))
-        await parts.dispatcher.drain(true)
-        await parts.tellStanding()
-        await parts.runner.stop(grace: grace)
-        await parts.dispatcher.allEnded(within: .seconds(5))
-        let deadline = SystemClock.monotonic.advanced(by: .seconds(5))
-        while await parts.completions.count > 0, SystemClock.monotonic < deadline {
-            try? await Task.sleep(for: .milliseconds(20))
-        }
-        await parts.sessions.close()
-        await parts.runner.close()
-        await parts.gossip.leave()
-        await parts.spans?.waitForLast()
-        parts.newsQueue.close()
     }
 }
 
@@ -188,14 +170,7 @@ extension NodeParts {
             for order in orders { copier?.track(order) }
             await dispatcher.adopt(orders)
         case .runner(.messages(let messages, let order)): send(messages, of: order)
-        case .runner(.output(let report, let job)):
-            Task {
-                await RunMessages(self).mailOutput(
-                    of: report.run,
-                    job,
-                    hasFailed: !report.state.wentWell
-                )
-            }
+        case .runner(.output(let report, let job)): mailOutput(of: report, job)
         case .runner(.report(let report)):
             counters.record(report.state)
             copier?.ended(report)

@@ -112,7 +112,7 @@ import Vocabulary
         let order = RunOrder.order(.shell(ShellTask(command: "true")))
         await parts.dispatcher.adopt([order])
         await parts.dispatcher.ended(RunReport(order.grant, .succeeded, nil, ""))
-        await parts.dispatcher.allEnded(within: .seconds(30))
+        try await requireEventually { await parts.dispatcher.status.openRuns == 0 }
         #expect(await parts.completions.has(order.grant.run))
     }
 

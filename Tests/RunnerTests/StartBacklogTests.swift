@@ -74,4 +74,14 @@ import Vocabulary
         try await requireEventually { world.reports == [report] }
         await world.keeper.stopAll(grace: .zero)
     }
+
+    @Test func `is of a run that has started, although a stop came first`() async throws {
+        let world = try RunFixture()
+        func stop(_ keeper: isolated RunKeeper) async {
+            for _ in 0..<3 { keeper.start(.shell("true")) }
+            await keeper.stopAll(grace: .seconds(30))
+        }
+        await stop(world.keeper)
+        #expect(world.reports.map(\.state) == [.succeeded, .succeeded, .succeeded])
+    }
 }

@@ -256,15 +256,19 @@ package actor RunKeeper {
         journal.forget(run)
     }
 
-    /// Lets runs go on for `grace`, ends those that are left, and returns when all are reported
-    /// and their logs closed; orders that come now are reported as `lost`.
+    /// Lets runs start and go on for `grace`, ends the rest, and returns when all are reported
+    /// and their logs closed; orders that come later are reported as `lost`.
     ///
     /// Takes at most `grace`, the longest grace between TERM and KILL, and half a minute.
     /// Logs that are not closed by then are left to the next life.
     package func stopAll(grace: Duration) async {
+        let end = SystemClock.monotonic.advanced(by: grace)
+        // What waits is claimed, and no other node will start it.
+        while !backlog.orders.isEmpty, SystemClock.monotonic < end { await pause() }
         isStopping = true
         while !backlog.orders.isEmpty { startNext() }
-        for run in active { handle(.shutdown(patience: grace), for: run) }
+        let patience = max(.zero, SystemClock.monotonic.duration(to: end))
+        for run in active { handle(.shutdown(patience: patience), for: run) }
         await withCheckedContinuation { continuation in
             stopWaiters.append(continuation)
             releaseStopWaiters()

@@ -94,6 +94,19 @@ final class LogCopier: Sendable {
         }
     }
 
+    /// Hands over what is left, for about `limit` at most.
+    ///
+    /// It may meet a turn of ``run()``; a neighbour takes each line once.
+    func finish(within limit: Duration) async {
+        guard let neighbour = neighbour() else { return }
+        await withTaskGroup(of: Void.self) { group in
+            group.addTask { await self.turn(to: neighbour) }
+            group.addTask { try? await Task.sleep(for: limit) }
+            await group.next()
+            group.cancelAll()
+        }
+    }
+
     /// Hands over what grew of all logs since the last turn; a neighbour that does not answer is
     /// left alone until the next one.
     func turn(to neighbour: Neighbour) async {

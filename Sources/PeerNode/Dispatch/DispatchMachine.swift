@@ -194,6 +194,9 @@ package struct DispatchMachine: Sendable {
         Set(requests.filter { $0.value.definitions != nil }.keys)
     }
 
+    /// Whether a claim is under way, or about to be sent.
+    var isClaiming: Bool { !requests.isEmpty || timers.queues.reserved > 0 }
+
     package var status: (jobs: Int, openRuns: Int, slots: Int, isDraining: Bool) {
         (scheduler.status.jobs, openRuns.count, slots, isDraining)
     }

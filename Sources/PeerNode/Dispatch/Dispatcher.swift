@@ -203,13 +203,7 @@ package actor Dispatcher: ListHolder {
         machine.isTrusted(at: SystemClock.monotonic)
     }
 
-    /// Waits until no run is open here, at most `limit`.
-    package func allEnded(within limit: Duration) async {
-        let deadline = SystemClock.monotonic.advanced(by: limit)
-        while machine.openCount > 0, SystemClock.monotonic < deadline {
-            try? await Task.sleep(for: .milliseconds(20))
-        }
-    }
+    var isClaiming: Bool { machine.isClaiming }
 
     package var status: (jobs: Int, openRuns: Int, slots: Int, isDraining: Bool) {
         machine.status

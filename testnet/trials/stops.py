@@ -1,0 +1,46 @@
+"""A node that is stopped with claims under way loses no start, no log and no mail."""
+
+import os
+import signal
+import time
+from pathlib import Path
+
+from cluster import Cluster, check, eventually
+
+JOBS = 3
+
+
+def stop_while_claiming(cluster: Cluster) -> None:
+    """Leaves the node n1 stopped, with claims that the store answers only after the signal."""
+    cluster.link("n1")
+    spec = {"schedule": "* * * * * *", "overlap": "allow", "mailto": "root"}
+    cluster.rota("node", "drain", "n2", "--yes")
+    eventually(lambda: "draining=true" in (cluster.folder / "n2/log").read_text())
+    cluster.add({f"job{number}": spec | {"shell": f"echo job{number}"} for number in range(JOBS)})
+    eventually(lambda: list(cluster.all("runs", state="succeeded")))
+    cluster.cut("n1")
+    due = int(time.time()) + 1
+    eventually(lambda: time.time() > due + 0.2)
+    process = cluster.pid_of("n1")
+    os.kill(process, signal.SIGTERM)
+    eventually(lambda: "node.stopping" in (cluster.folder / "n1/log").read_text())
+    cluster.mend("n1")
+    eventually(lambda: not Path(f"/proc/{process}/exe").exists())
+
+
+def main() -> None:
+    cluster = Cluster("postgres", nodes=2)
+    os.environ["PATH"] = f"{cluster.folder}:{os.environ['PATH']}"
+    with cluster:
+        mailer = cluster.folder / "sendmail"
+        mailer.write_text(f"#!/bin/sh\nsleep 0.3\ncat >{cluster.folder}/mail.$$\n")
+        mailer.chmod(0o755)
+        stop_while_claiming(cluster)
+        runs = list(cluster.all("runs"))
+        check(f"all {len(runs)} runs that it has claimed have succeeded", runs and all(run["state"] == "succeeded" for run in runs))
+        check("their output is mailed", len(list(cluster.folder.glob("mail.*"))) == len(runs))
+        check("its neighbour has their logs", all(cluster.rota("run", "logs", run["id"]) == run["job"] + "\n" for run in runs))
+
+
+if __name__ == "__main__":
+    main()
