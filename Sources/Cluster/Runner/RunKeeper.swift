@@ -51,7 +51,7 @@ package actor RunKeeper {
     let folders: RunFolders
     let containers: ContainerEngine
     let log: DaemonLog
-    private let tell: @Sendable (RunReport) -> Void
+    let report: @Sendable (RunReport) -> Void
     private let reapsStrays: Bool
     private let takeSnapshot: @Sendable () -> ProcessSnapshot
     let takeOrphanSnapshot: @Sendable () -> ProcessSnapshot
@@ -82,7 +82,7 @@ package actor RunKeeper {
     private var unchecked: Set<RunID> = []
     /// Not before then are the processes looked at again.
     private var nextCheck: MonotonicInstant?
-    private var backlog = StartBacklog()
+    private var waiting: ArraySlice<RunOrder> = []
     private var nextReaping: MonotonicInstant?
     var isStopping = false
     var trust: SessionTrust?
@@ -129,7 +129,7 @@ package actor RunKeeper {
         self.host = host
         sqlChildren = SQLChildren(program: host.sqlProgram, on: loop)
         self.log = log
-        tell = report
+        self.report = report
         self.reapsStrays = reapsStrays
         self.takeSnapshot = takeSnapshot
         self.takeOrphanSnapshot = takeOrphanSnapshot
@@ -144,9 +144,9 @@ package actor RunKeeper {
     }
 
     /// The runs that have not been reported, in no order.
-    package var active: [RunID] { Array(runs.keys) + backlog.orders.map(\.grant.run) }
+    package var active: [RunID] { Array(runs.keys) + waiting.map(\.grant.run) }
     /// Their orders.
-    package var activeOrders: [RunOrder] { runs.values.map(\.order) + backlog.orders }
+    package var activeOrders: [RunOrder] { runs.values.map(\.order) + waiting }
     /// Whether a log is still being written.
     package var isWriting: Bool { !logs.isEmpty }
     /// What has been reported, and not recorded yet.
@@ -154,11 +154,14 @@ package actor RunKeeper {
 
     /// Starts a run, if the session is trusted; an order for a run that is known already changes
     /// nothing.
+    ///
+    /// A turn of the loop starts runs for half a millisecond: what says how long the session is
+    /// trusted must not wait behind a thousand starts.
     package func start(_ order: RunOrder) {
         // Its worker may be asking for it already.
         if case .worker = order.spec.task { return begin(order) }
-        backlog.orders.append(order)
-        if backlog.orders.count == 1 { startNextSoon() }
+        waiting.append(order)
+        if waiting.count == 1 { startNextSoon() }
     }
 
     /// As ``start(_:)``, for an order whose note is encoded already.
@@ -172,17 +175,12 @@ package actor RunKeeper {
     }
 
     private func startNext() {
-        let end = SystemClock.monotonic.advanced(by: StartBacklog.turnLength)
-        while let order = backlog.orders.popFirst() {
+        let end = SystemClock.monotonic.advanced(by: .microseconds(500))
+        while let order = waiting.popFirst() {
             begin(order)
             guard SystemClock.monotonic < end else { break }
         }
-        for report in backlog.takeReports(dueAt: SystemClock.monotonic) { tell(report) }
-        if !backlog.orders.isEmpty { startNextSoon() }
-    }
-
-    func report(_ made: RunReport) {
-        for report in backlog.add(made, at: SystemClock.monotonic) { tell(report) }
+        if !waiting.isEmpty { startNextSoon() }
     }
 
     private func begin(_ order: RunOrder) {
@@ -264,9 +262,9 @@ package actor RunKeeper {
     package func stopAll(grace: Duration) async {
         let end = SystemClock.monotonic.advanced(by: grace)
         // What waits is claimed, and no other node will start it.
-        while !backlog.orders.isEmpty, SystemClock.monotonic < end { await pause() }
+        while !waiting.isEmpty, SystemClock.monotonic < end { await pause() }
         isStopping = true
-        while !backlog.orders.isEmpty { startNext() }
+        while !waiting.isEmpty { startNext() }
         let patience = max(.zero, SystemClock.monotonic.duration(to: end))
         for run in active { handle(.shutdown(patience: patience), for: run) }
         await withCheckedContinuation { continuation in
@@ -309,7 +307,6 @@ package actor RunKeeper {
     package func nodeCame(servingAt address: String) {
         // Its greeting has them all, and none is to come twice.
         for run in heldReports.keys { releaseReport(of: run) }
-        for report in backlog.takeReports() { tell(report) }
         nodeAddress = address.isEmpty ? nil : address
     }
 

@@ -1,0 +1,20 @@
+import LockLease
+import RunnerFixtures
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import Runner
+
+@Suite(.timeLimit(.minutes(1))) struct `An order that waits when a stop comes` {
+    @Test(arguments: [(30, RunState.succeeded), (0, .lost)])
+    func `starts within the grace`(seconds: Int, state: RunState) async throws {
+        let world = try RunFixture()
+        func stop(_ keeper: isolated RunKeeper) async {
+            for _ in 0..<3 { keeper.start(.shell("true")) }
+            await keeper.stopAll(grace: .seconds(seconds))
+        }
+        await stop(world.keeper)
+        #expect(world.reports.map(\.state) == [state, state, state])
+    }
+}
