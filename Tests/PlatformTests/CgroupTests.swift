@@ -79,6 +79,23 @@ final class CgroupTests: Sendable {
         #expect(root.folders.isEmpty)
     }
 
+    @Test(.enabled(if: canMakeGroups), arguments: 1...20)
+    func `a shell is ended before it can go on to its next command`(round: Int) async throws {
+        let root = try CgroupRoot(named: "rota-order-\(getpid())-\(round)")
+        defer { CgroupFolder(path: root.path).remove() }
+        var command = ChildCommand.shell(
+            "for i in $(seq 40); do sleep 74 & done; echo up; wait $!; exit 3"
+        )
+        command.cgroup = try root.makeFolder(named: "01RUN")
+        let watch = Watch()
+        let child = try ChildProcess.spawn(command, on: loop) { watch.add($0) }
+        defer { child.release() }
+        try await requireEventually { watch.result.text(.out) == "up\n" }
+        child.endTree(.terminate)
+        try await requireEventually { watch.result.exit != nil && child.isTreeGone() }
+        #expect(watch.result.exit == .signal(SIGTERM))
+    }
+
     @Test func `a group that cannot be joined is named`() throws {
         var command = ChildCommand(program: "/bin/true")
         command.cgroup = CgroupFolder(path: "/no/such/group")

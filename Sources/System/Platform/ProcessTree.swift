@@ -61,7 +61,9 @@ package struct ProcessTree: Equatable, Sendable {
 
     /// Signals `members`, each only if it is still the same process.
     package static func signal(_ signal: EndSignal, _ members: [ProcessEntry]) {
-        for member in members {
+        // Parents first: a shell whose child ends would go on to its next command.
+        let byAge = members.sorted { ($0.startTime, $0.processID) < ($1.startTime, $1.processID) }
+        for member in byAge {
             // The descriptor pins the process; only then is it compared with what was seen.
             let pidfd = clinux_pidfd_open(member.processID, 0)
             guard pidfd >= 0 else { continue }
