@@ -126,10 +126,6 @@ def tell_counters(cluster: Cluster, word: str) -> None:
         subprocess.run(["vgdb", f"--pid={pid}", word], check=True, capture_output=True)
 
 
-def counted(file: Path) -> int:
-    return int(re.findall(r"^totals: (\d+)", file.read_text(), re.MULTILINE)[0])
-
-
 def instructions() -> None:
     with counting_cluster() as cluster:
         token = cluster.worker_token("cost")
@@ -141,20 +137,15 @@ def instructions() -> None:
             due = schedule(cluster, kind, count, 4 + count // 100)
             time.sleep(due - 1 - time.time())
             tell_counters(cluster, "zero")
-            began = time.monotonic()
             eventually(lambda goal=goal: ended(cluster) >= goal, 90, f"all {kind} runs have succeeded")
             time.sleep(4)
             tell_counters(cluster, "dump")
-            # What nodes do anyway in such a time, above all the patrol of the jobs, is taken off.
-            time.sleep(time.monotonic() - began if count == COUNTED else 0)
-            tell_counters(cluster, "dump")
             for role, pids in processes(cluster).items() if count == COUNTED else ():
-                files, idle = ([cluster.folder / f"count.{pid}.{dump}" for pid in pids] for dump in (2 * turn - 1, 2 * turn))
-                total = sum(map(counted, files)) - sum(map(counted, idle))
+                files = [cluster.folder / f"count.{pid}.{turn}" for pid in pids]
+                total = sum(int(re.findall(r"^totals: (\d+)", file.read_text(), re.MULTILINE)[0]) for file in files)
                 print(f"COUNT {kind}-{role} {total / count:.0f} instructions/run")
                 if folder := os.environ.get("ROTA_PROFILES"):
-                    for node, file in zip(NODES, files, strict=True):
-                        shutil.copy(file, Path(folder) / f"{kind}-{role}-{node}")
+                    shutil.copy(files[0], Path(folder) / f"{kind}-{role}")
 
 
 if __name__ == "__main__":
