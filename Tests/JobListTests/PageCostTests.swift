@@ -54,4 +54,14 @@ import Vocabulary
         #expect(try await replica.count(kind: .job, tenant: "home") == Self.jobs - 1)
         #expect((1..<4 * Int64(Self.jobs)).contains(try await steps()))
     }
+
+    @Test func `is counted without a look at all that another tenant has deleted`() async throws {
+        var history = history
+        history.commit(history.records.map { ($0.key, nil) })
+        history.commit(["a", "b"].map { (History.key($0, tenant: "other"), "a") })
+        history.commit([(History.key("b", tenant: "other"), nil)])
+        _ = try await replica.apply(history.batches.suffix(3))
+        #expect(try await replica.count(kind: .job, tenant: "other") == 1)
+        #expect(try await steps() < Self.jobs)
+    }
 }

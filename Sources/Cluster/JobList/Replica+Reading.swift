@@ -79,13 +79,18 @@ extension Replica {
         tenant: String
     ) async throws(ReplicaError) -> Int {
         try await reading { connection throws(SQLiteError) in
-            // Only a row says whether it is deleted, so this reads those that are, and no others.
-            let sql = """
-                SELECT (SELECT count(*) FROM object WHERE tenant=?1 AND kind=?2)
-                    - (SELECT count(*) FROM object INDEXED BY object_gone
-                       WHERE deleted = 1 AND tenant=?1 AND kind=?2)
-                """
-            return Int(try connection.integer(sql, [.text(tenant), .text(kind.rawValue)]))
+            let values: [SQLValue] = [.text(tenant), .text(kind.rawValue)]
+            let own = "WHERE tenant=? AND kind=?"
+            let all = try connection.integer("SELECT count(*) FROM object \(own)", values)
+            // Only a row says whether it is deleted. So this reads the tenant's rows, or
+            // everybody's deleted ones if those are fewer.
+            let tombstones = try connection.integer(
+                "SELECT count(*) FROM (SELECT 1 FROM object WHERE deleted=1 LIMIT ?)",
+                [.integer(all)]
+            )
+            let index = tombstones < all ? "object_gone" : "object_key"
+            let sql = "SELECT count(*) FROM object INDEXED BY \(index) \(own) AND deleted=1"
+            return Int(all - (try connection.integer(sql, values)))
         }
     }
 
