@@ -79,12 +79,22 @@ final class CgroupTests: Sendable {
         #expect(root.folders.isEmpty)
     }
 
-    @Test(.enabled(if: canMakeGroups), arguments: 1...20)
-    func `a shell is ended before it can go on to its next command`(round: Int) async throws {
+    @Test func `processes are signalled once each, the oldest first`() {
+        let members = [(3, 20), (9, 10), (2, 20), (9, 10)].map { number, time in
+            ProcessEntry(processID: number, parent: 1, group: 1, session: 1, startTime: time)
+        }
+        #expect(ProcessTree.signalOrder(of: members).map(\.processID) == [9, 2, 3])
+    }
+
+    @Test(.enabled(if: canMakeGroups), arguments: 1...3)
+    func `what a shell does in answer to TERM is not ended by another`(round: Int) async throws {
         let root = try CgroupRoot(named: "rota-order-\(getpid())-\(round)")
         defer { CgroupFolder(path: root.path).remove() }
         var command = ChildCommand.shell(
-            "for i in $(seq 40); do sleep 74 & done; echo up; wait $!; exit 3"
+            """
+            for i in $(seq 200); do sleep 74 & done
+            trap 'sleep 0.3 && echo tidy; exit' TERM; echo up; wait $!; exit 3
+            """
         )
         command.cgroup = try root.makeFolder(named: "01RUN")
         let watch = Watch()
@@ -93,7 +103,7 @@ final class CgroupTests: Sendable {
         try await requireEventually { watch.result.text(.out) == "up\n" }
         child.endTree(.terminate)
         try await requireEventually { watch.result.exit != nil && child.isTreeGone() }
-        #expect(watch.result.exit == .signal(SIGTERM))
+        try await requireEventually { watch.result.text(.out) == "up\ntidy\n" }
     }
 
     @Test func `a group that cannot be joined is named`() throws {

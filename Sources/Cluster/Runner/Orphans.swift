@@ -30,7 +30,8 @@ struct Orphans {
     }
 
     func end(_ signal: EndSignal, in snapshot: ProcessSnapshot) {
-        for group in groups where group.isPopulated { group.end(signal) }
-        ProcessTree.signal(signal, runs.flatMap { journal.members(of: $0, in: snapshot) })
+        for group in groups where signal == .kill && group.isPopulated { group.kill() }
+        let known = runs.flatMap { journal.members(of: $0, in: snapshot) }
+        ProcessTree.signal(signal, known + groups.flatMap(\.members))
     }
 }

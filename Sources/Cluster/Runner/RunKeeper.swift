@@ -290,7 +290,7 @@ package actor RunKeeper {
         let deadline = SystemClock.monotonic.advanced(by: .seconds(5))
         while !containers.processIDs.isEmpty, SystemClock.monotonic < deadline { await pause() }
         guard let cgroup = containers.cgroup else { return }
-        cgroup.end(.kill)
+        cgroup.kill()
         while cgroup.isPopulated, SystemClock.monotonic < deadline { await pause() }
         cgroup.remove()
     }

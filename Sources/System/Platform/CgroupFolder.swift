@@ -35,18 +35,15 @@ package struct CgroupFolder: Equatable, Sendable {
         Self.number(of: "oom_kill", in: path + "/memory.events") ?? 0
     }
 
-    /// Sends TERM to each process, or KILL to all at once, those included that are being started.
-    package func end(_ signal: EndSignal) {
-        switch signal {
-        case .terminate:
-            let members = Set(processIDs)
-            ProcessTree.signal(.terminate, members.compactMap(ProcessTable.entry(of:)))
-        case .kill:
-            // Linux 5.14. Before that each by itself; the caller asks again until nobody is left.
-            guard (try? Self.write("1", to: path + "/cgroup.kill")) == nil else { return }
-            ProcessTree.signal(.kill, processIDs.compactMap(ProcessTable.entry(of:)))
-        }
+    /// Sends KILL to all processes at once, those included that are being started.
+    package func kill() {
+        // Linux 5.14. Before that each by itself; the caller asks again until nobody is left.
+        guard (try? Self.write("1", to: path + "/cgroup.kill")) == nil else { return }
+        ProcessTree.signal(.kill, members)
     }
+
+    /// The processes in it and in the groups below.
+    package var members: [ProcessEntry] { processIDs.compactMap(ProcessTable.entry(of:)) }
 
     /// Moves a process into it; one that has ended is no failure.
     package func adopt(_ processID: Int32) throws(SystemError) {

@@ -141,10 +141,12 @@ package final class ChildProcess: Sendable {
     package func endTree(_ signal: EndSignal, in snapshot: ProcessSnapshot = ProcessSnapshot()) {
         let members: [ProcessEntry]? = state.withLock { state in
             guard !state.isReleased else { return nil }
-            cgroup?.end(signal)
+            if signal == .kill { cgroup?.kill() }
+            let grouped = signal == .terminate ? cgroup?.members : nil
             state.tree.signalGroup(signal)
-            return cgroup == nil ? state.tree.members(in: snapshot) : []
+            return cgroup == nil ? state.tree.members(in: snapshot) : grouped
         }
+        // A second TERM would end what a task has begun in answer to the first.
         ProcessTree.signal(signal, (members ?? []).filter { $0.group != processID })
     }
 

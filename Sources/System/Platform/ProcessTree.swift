@@ -59,11 +59,15 @@ package struct ProcessTree: Equatable, Sendable {
         for number in signal.numbers { kill(-session, number) }
     }
 
+    /// Each once, and parents first: a shell whose child ends would go on to its next command.
+    package static func signalOrder(of members: [ProcessEntry]) -> [ProcessEntry] {
+        Dictionary(members.map { ($0.processID, $0) }) { $0.startTime > $1.startTime ? $0 : $1 }
+            .values.sorted { ($0.startTime, $0.processID) < ($1.startTime, $1.processID) }
+    }
+
     /// Signals `members`, each only if it is still the same process.
     package static func signal(_ signal: EndSignal, _ members: [ProcessEntry]) {
-        // Parents first: a shell whose child ends would go on to its next command.
-        let byAge = members.sorted { ($0.startTime, $0.processID) < ($1.startTime, $1.processID) }
-        for member in byAge {
+        for member in signalOrder(of: members) {
             // The descriptor pins the process; only then is it compared with what was seen.
             let pidfd = clinux_pidfd_open(member.processID, 0)
             guard pidfd >= 0 else { continue }

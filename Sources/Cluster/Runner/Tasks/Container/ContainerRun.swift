@@ -140,7 +140,7 @@ final class ContainerRun: RunningTask {
 
     private func finish() {
         // What a failed preparation has left.
-        cgroup?.end(.kill)
+        cgroup?.kill()
         state.withLock { $0.isCleanedUp = true }
     }
 }
