@@ -13,16 +13,19 @@ extension NodeParts {
     /// Gives all that is claimed `grace` to end, and hands on the ends, logs and mail.
     func stop(grace: Duration) async {
         let end = SystemClock.monotonic.advanced(by: grace)
+        var rest: Duration { max(.zero, SystemClock.monotonic.duration(to: end)) }
         log.info("node.stopping")
         ServiceManager.reportStopping(within: grace + .seconds(75))
-        await dispatcher.drain(true)
+        await dispatcher.beginStop()
         await tellStanding()
-        await wait(atMost: min(grace, Self.stepLimit)) { await !dispatcher.isClaiming }
-        await runner.stop(grace: max(.zero, SystemClock.monotonic.duration(to: end)))
+        await wait(atMost: rest) { await !dispatcher.isClaiming }
+        await runner.stop(grace: rest)
         await wait(atMost: Self.stepLimit) { await dispatcher.status.openRuns == 0 }
         async let copying: Void? = copier?.finish(within: Self.stepLimit)
-        await wait(atMost: Self.stepLimit) {
-            await completions.count == 0 && mailings.outputs.load(ordering: .relaxed) == 0
+        await wait(atMost: rest) { await !dispatcher.hasDoubts }
+        await wait(atMost: max(rest, Self.stepLimit)) { await !hasWorkForStore }
+        if unmailedRuns > 0 {
+            log.error("message.not-sent", ["runs": "\(unmailedRuns)", "why": "the node stops"])
         }
         await sessions.close()
         await runner.close()
@@ -30,6 +33,12 @@ extension NodeParts {
         await gossip.leave()
         await spans?.waitForLast()
         newsQueue.close()
+    }
+
+    private var unmailedRuns: Int { mailings.outputs.load(ordering: .relaxed) }
+
+    private var hasWorkForStore: Bool {
+        get async { await completions.count > 0 || unmailedRuns > 0 }
     }
 
     private func wait(atMost limit: Duration, until isDone: () async -> Bool) async {

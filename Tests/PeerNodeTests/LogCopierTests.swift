@@ -19,11 +19,11 @@ import Vocabulary
 @Suite(.tags(.integration), .timeLimit(.minutes(1))) struct LogCopierTests {
     private let reader = CountingReader()
 
-    private func copier() -> LogCopier {
+    private func copier(beside neighbour: LogCopier.Neighbour? = nil) -> LogCopier {
         LogCopier(
             logs: reader,
             client: MemberClient { "" },
-            neighbour: { nil },
+            neighbour: { neighbour },
             log: DaemonLog(name: "test", lowest: .error)
         )
     }
@@ -106,6 +106,20 @@ import Vocabulary
         await copier.turn(to: neighbour(at: 1))
         for _ in 1...2 { await copier.turn(to: neighbour(at: server.port)) }
         #expect(sizes.withLock { $0 } == expected)
+        server.stop()
+    }
+
+    @Test func `a node that stops asks its neighbour again`() async throws {
+        let requests = Atomic(0)
+        let server = try HTTPServer(settings: HTTPServerSettings()) { _ in
+            requests.add(1, ordering: .relaxed).newValue > 2
+                ? .json(["end": 2]) : HTTPResponse(status: 503, headers: [], body: .bytes([]))
+        }
+        let copier = copier(beside: neighbour(at: server.port))
+        try await reader.logs.close(print(1, for: copier)[0].grant.run)
+        await copier.finish(within: .seconds(600))
+        let count = requests.load(ordering: .relaxed)
+        #expect(count == 3)
         server.stop()
     }
 

@@ -8,22 +8,27 @@ from pathlib import Path
 from cluster import Cluster, check, eventually
 
 JOBS = 3
+# Longer than a stop waits for the store once its grace is over.
+STALL_SECONDS = 6
 
 
 def stop_while_claiming(cluster: Cluster) -> None:
     """Leaves the node n1 stopped, with claims that the store answers only after the signal."""
+    cluster.add_flags("n1", "--session-term", "60s", "--grace", "40s")
     cluster.link("n1")
     spec = {"schedule": "* * * * * *", "overlap": "allow", "mailto": "root"}
     cluster.rota("node", "drain", "n2", "--yes")
     eventually(lambda: "draining=true" in (cluster.folder / "n2/log").read_text())
     cluster.add({f"job{number}": spec | {"shell": f"echo job{number}"} for number in range(JOBS)})
-    eventually(lambda: list(cluster.all("runs", state="succeeded")))
+    cluster.add({"next": {"after": "job0", "overlap": "allow", "mailto": "root", "shell": "echo next"}})
+    eventually(lambda: list(cluster.all("runs", job="next", state="succeeded")))
     cluster.cut("n1")
     due = int(time.time()) + 1
     eventually(lambda: time.time() > due + 0.2)
     process = cluster.pid_of("n1")
     os.kill(process, signal.SIGTERM)
     eventually(lambda: "node.stopping" in (cluster.folder / "n1/log").read_text())
+    time.sleep(STALL_SECONDS)
     cluster.mend("n1")
     eventually(lambda: not Path(f"/proc/{process}/exe").exists())
 

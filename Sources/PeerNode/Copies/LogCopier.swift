@@ -98,12 +98,19 @@ final class LogCopier: Sendable {
     ///
     /// It may meet a turn of ``run()``; a neighbour takes each line once.
     func finish(within limit: Duration) async {
-        guard let neighbour = neighbour() else { return }
         await withTaskGroup(of: Void.self) { group in
-            group.addTask { await self.turn(to: neighbour) }
+            group.addTask { await self.takeLastTurns() }
             group.addTask { try? await Task.sleep(for: limit) }
             await group.next()
             group.cancelAll()
+        }
+    }
+
+    private func takeLastTurns() async {
+        while !Task.isCancelled, let neighbour = neighbour() {
+            await turn(to: neighbour)
+            if list.withLock({ $0.copies.isEmpty }) { return }
+            try? await Task.sleep(for: .milliseconds(200))
         }
     }
 

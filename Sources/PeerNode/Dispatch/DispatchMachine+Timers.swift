@@ -143,7 +143,8 @@ extension DispatchMachine {
         return actions.isEmpty ? [] : actions + schedule(.slots(free: freeSlots), at: now)
     }
 
-    private func hasDoubts(at now: Moment) -> Bool {
+    /// Whether a claim without an answer may have won timers, which only this node can give back.
+    func hasDoubts(at now: Moment) -> Bool {
         timers.doubts.last.map { $0.at.duration(to: now.monotonic) < Self.doubtTime } == true
     }
 

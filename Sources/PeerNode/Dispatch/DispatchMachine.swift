@@ -25,6 +25,8 @@ package struct DispatchMachine: Sendable {
         case trusted(SessionID?, until: MonotonicInstant?)
         /// Whether this node takes no new runs.
         case draining(Bool)
+        /// This node is leaving: it is drained, whatever the list says from now on.
+        case stopping
         /// Runs of this node's former life that are still under way.
         case adopted([RunOrder])
         /// Their slots are given back together, and so are taken again by one claim.
@@ -110,6 +112,7 @@ package struct DispatchMachine: Sendable {
     private var approvals: Set<RunID> = []
     private var sticky = StickyOutlines()
     private var isDraining = false
+    private(set) var isStopping = false
     package private(set) var session: SessionID?
     private var trustedUntil: MonotonicInstant?
 
@@ -145,8 +148,11 @@ package struct DispatchMachine: Sendable {
             trustedUntil = until
             return schedule(.trusted(until: until), at: now)
         case .draining(let isDraining):
-            self.isDraining = isDraining
+            self.isDraining = isDraining || isStopping
             return schedule(.slots(free: freeSlots), at: now)
+        case .stopping:
+            isStopping = true
+            return take(.draining(true), at: now)
         case .adopted(let orders):
             for order in orders { adopt(order) }
             return schedule(.slots(free: freeSlots), at: now)

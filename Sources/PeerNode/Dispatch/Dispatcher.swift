@@ -157,6 +157,11 @@ package actor Dispatcher: ListHolder {
         handle(.draining(isDraining))
     }
 
+    /// Stops claiming for good.
+    func beginStop() {
+        handle(.stopping)
+    }
+
     /// Runs of this node's former life are still under way, or their ends are about to be told.
     package func adopt(_ orders: [RunOrder]) {
         handle(.adopted(orders))
@@ -203,7 +208,11 @@ package actor Dispatcher: ListHolder {
         machine.isTrusted(at: SystemClock.monotonic)
     }
 
-    var isClaiming: Bool { machine.isClaiming }
+    var isStopping: Bool { machine.isStopping }
+    /// Whether the answer to a claim may still start runs.
+    var isClaiming: Bool { machine.isClaiming && isTrusted }
+    /// Whether timers may have to be given back that a claim without an answer has won.
+    var hasDoubts: Bool { machine.hasDoubts(at: now) && isTrusted }
 
     package var status: (jobs: Int, openRuns: Int, slots: Int, isDraining: Bool) {
         machine.status

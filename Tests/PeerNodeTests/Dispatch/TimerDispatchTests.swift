@@ -98,6 +98,16 @@ import Vocabulary
         #expect(node.censuses == censuses)
     }
 
+    @Test func `gives that back while it stops, and is undrained by nobody`() throws {
+        var node = try TimerNode()
+        node.losesAnswer = true
+        try node.set(3, in: .zero)
+        try node.handle(.stopping)
+        try node.handle(.draining(false))
+        try node.wait(.seconds(10))
+        #expect(node.started.isEmpty && node.timers(.waiting).count == 3)
+    }
+
     @Test func `calls a run lost that its former life has claimed`() throws {
         var node = try TimerNode()
         try node.set(in: .zero, isTold: false)
