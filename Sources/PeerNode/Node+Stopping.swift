@@ -23,7 +23,8 @@ extension NodeParts {
         await wait(atMost: Self.stepLimit) { await dispatcher.status.openRuns == 0 }
         async let copying: Void? = copier?.finish(within: Self.stepLimit)
         await wait(atMost: rest) { await !dispatcher.hasDoubts }
-        await wait(atMost: max(rest, Self.stepLimit)) { await !hasWorkForStore }
+        await wait(atMost: Self.stepLimit) { await !hasWorkForStore }
+        await wait(atMost: rest) { await hasWorkForStore ? !dispatcher.isTrusted : true }
         if unmailedRuns > 0 {
             log.error("message.not-sent", ["runs": "\(unmailedRuns)", "why": "the node stops"])
         }
