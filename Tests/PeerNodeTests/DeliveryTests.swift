@@ -66,6 +66,18 @@ final class `A delivery to the runner`: Sendable {
         await link.close()
     }
 
+    @Test func `does not outlast its link`() async throws {
+        let runner = try ScriptedRunner(in: folder.path("data"), on: loop)
+        let link = link(patience: .seconds(600))
+        await link.open()
+        let handed = try delivery(within: .seconds(3_600))
+        async let attempt = link.deliver(handed)
+        try await requireEventually { runner.heard.count == 1 }
+        await link.close()
+        #expect(await link.deliver(handed).outcome == .later)
+        #expect(await attempt.outcome == .unknown)
+    }
+
     @Test func `is given up once the runner answers no more, which may not send it then`()
         async throws
     {

@@ -14,7 +14,9 @@ STALL_SECONDS = 6
 
 def stop_while_claiming(cluster: Cluster) -> None:
     """Leaves the node n1 stopped, with claims that the store answers only after the signal."""
-    cluster.add_flags("n1", "--session-term", "60s", "--grace", "40s")
+    command = cluster.folder / "n1/command"
+    command.write_text(command.read_text().replace("--grace\x002s", "--grace\x0040s"))
+    cluster.add_flags("n1", "--session-term", "60s")
     cluster.link("n1")
     spec = {"schedule": "* * * * * *", "overlap": "allow", "mailto": "root"}
     cluster.rota("node", "drain", "n2", "--yes")

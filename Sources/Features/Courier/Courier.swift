@@ -15,6 +15,7 @@ package final class CourierBell: Sendable {
     fileprivate let queue: AsyncStream<CourierMachine.Event>.Continuation
     private let isRinging = Atomic(false)
     private let count = Atomic(0)
+    fileprivate let stopped = Atomic(false)
 
     package init() { (events, queue) = AsyncStream.makeStream() }
 
@@ -24,6 +25,12 @@ package final class CourierBell: Sendable {
     package func ring() {
         if !isRinging.exchange(true, ordering: .relaxed) { queue.yield(.rung) }
     }
+
+    /// Has the courier finish the requests under way, and begin no other.
+    package func stop() { queue.yield(.stopping) }
+
+    /// Whether ``stop()`` is carried out, so that no other node will send a message again.
+    package var hasStopped: Bool { stopped.load(ordering: .relaxed) }
 
     fileprivate func hear(_ event: CourierMachine.Event) {
         if case .rung = event { isRinging.store(false, ordering: .relaxed) }
@@ -62,6 +69,7 @@ package struct Courier: Sendable {
                         if let answer = await perform(action) { bell.queue.yield(answer) }
                     }
                 }
+                bell.stopped.store(machine.hasStopped, ordering: .relaxed)
                 let hasRunOut = if case .woke = event { true } else { false }
                 guard hasRunOut || machine.wakeAt != timer.due else { continue }
                 timer.task.cancel()

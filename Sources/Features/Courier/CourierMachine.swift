@@ -24,6 +24,8 @@ package struct CourierMachine {
         case woke([Member], MessageRules?)
         /// Somebody has put something into the store for the courier.
         case rung
+        /// The node is leaving: begin no request, record the answers, and leave the office.
+        case stopping
         case office(Office)
         case estate(Estate)
         case news(News)
@@ -73,6 +75,7 @@ package struct CourierMachine {
     private var isAsking = false
     private var isCommitting = false
     private var isStuck = false
+    private var isStopping = false
     private var isRung = false
     private var isBeatDue = true
     /// Whether the last thing that it did was to look; sending has its turn then.
@@ -106,10 +109,14 @@ package struct CourierMachine {
     /// Whether it may have to tell without the store.
     package var needsRules: Bool { candidacy.watches || shift != nil || alarm.isActive }
 
+    /// Whether it has heard ``Event/stopping``, and the store knows all that it has sent.
+    package var hasStopped: Bool { isStopping && (shift == nil || phase == .leaving) }
+
     package mutating func handle(_ event: Event, at now: Moment) -> [Action] {
         switch event {
         case .woke(let members, let rules): wake(members, rules, at: now)
         case .rung: isRung = true
+        case .stopping: isStopping = true
         case .office(let office): hear(office, at: now)
         case .estate(let estate):
             hasRead()
@@ -182,7 +189,7 @@ package struct CourierMachine {
 
     private mutating func hear(_ office: Office, at now: Moment) {
         hasRead()
-        guard candidacy.takes(office, at: now.monotonic, wall: now.wall) else {
+        guard !isStopping, candidacy.takes(office, at: now.monotonic, wall: now.wall) else {
             isBeatDue = candidacy.isVacant
             restsUntil = now.monotonic.advanced(by: Self.retryPause)
             return
@@ -267,14 +274,18 @@ package struct CourierMachine {
         // Nobody may begin before all that this shift knows is stored.
         guard shift?.committer.pending.hasWrites == false else { return true }
         shift?.committer.record.node = ""
-        shift?.committer.record.handOvers[me.text] = now.wall
         phase = .leaving
+        // A stop is no fault of its own, so it may take the office again as soon as it is back.
+        guard !isStopping else { return true }
+        shift?.committer.record.handOvers[me.text] = now.wall
         actions.append(.note(.handsOver))
         return true
     }
 
     private func isLeaving(at now: Moment) -> Bool {
-        shift.map { candidacy.leaves($0.committer.record, unable: $0.faults, at: now.wall) } == true
+        guard let shift else { return false }
+        return isStopping
+            || candidacy.leaves(shift.committer.record, unable: shift.faults, at: now.wall)
     }
 
     /// One that is leaving only waits for its answers: in a storm it would never be done.

@@ -349,6 +349,8 @@ package actor RunnerLink {
         isClosed = true
         channel?.close()
         channel = nil
+        isReady = false
+        for number in deliveries.keys { tried(number) }
         stopped()
     }
 

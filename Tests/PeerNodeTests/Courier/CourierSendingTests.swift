@@ -29,6 +29,23 @@ import Vocabulary
         #expect(Set(office.requests.map(\.message.id)).count == 1)
     }
 
+    @Test func `is sent once by a courier that stops, and the next one by another`() throws {
+        let office = PostOffice(nodes: 2, policy: ["when": "failed"])
+        office.heldAnswers = []
+        office.end(.failed)
+        for _ in 1...60 where office.requests.isEmpty { office.pass(seconds: 1) }
+        let node = office.courier
+        office.handle(.stopping, on: node)
+        office.end(.failed, of: "other")
+        #expect(office.machines[node]?.hasStopped == false)
+        let answers = exchange(&office.heldAnswers, with: nil)
+        office.handle(try #require(answers?.first), on: node)
+        #expect(office.machines[node]?.hasStopped == true)
+        office.pass(seconds: 400)
+        #expect(office.requests.map { $0.node == node } == [true, false])
+        #expect(CourierRecord(office.ledger[MessageKeys.courier]).handOvers.isEmpty)
+    }
+
     @Test func `is written anew when it has grown old, for as long as it is true`() {
         let office = PostOffice(channels: ["hook": "twilio-call"], policy: ["when": "failed"])
         office.answer = { _, _ in Attempt(.later, "503") }

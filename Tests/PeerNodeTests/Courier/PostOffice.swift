@@ -39,11 +39,13 @@ final class PostOffice {
     var isStoreFull = false
     /// These do nothing, and keep their sessions.
     var stalled: Set<String> = []
+    /// While it is not `nil`, the channels' answers are kept here.
+    var heldAnswers: [CourierMachine.Event]?
     private(set) var requests: [Request] = []
     private(set) var wakes: [String: Int] = [:]
     private(set) var questions: [String: Int] = [:]
     var ledger: [String: [UInt8]] = [:]
-    private var machines: [String: CourierMachine] = [:]
+    private(set) var machines: [String: CourierMachine] = [:]
     private var batches: [News.Batch] = []
     private var elapsed = Duration.zero
 
@@ -142,7 +144,7 @@ final class PostOffice {
         elapsed = end
     }
 
-    private func handle(_ event: CourierMachine.Event, on node: String) {
+    func handle(_ event: CourierMachine.Event, on node: String) {
         var events = stalled.contains(node) ? [] : [event]
         while !events.isEmpty {
             let actions = machines[node]?.handle(events.removeFirst(), at: moment) ?? []
@@ -175,7 +177,9 @@ final class PostOffice {
                     outcome: attempt.outcome
                 )
             )
-            return .answered(sender, channel: message.channelKey, attempt)
+            let event = CourierMachine.Event.answered(sender, channel: message.channelKey, attempt)
+            heldAnswers?.append(event)
+            return heldAnswers == nil ? event : nil
         }
     }
 
