@@ -1,5 +1,8 @@
 // What a member says of a log that it reads from a copy.
 
+import Gossip
+import HTTPService
+import LockLease
 import LogSink
 import Testing
 import Vocabulary
@@ -44,5 +47,43 @@ import Vocabulary
         #expect(noted(more, from: 0) == more)
         let whole = page(next: 2, end: 2, isComplete: true)
         #expect(noted(whole, from: 0) == whole)
+    }
+
+    @Test(arguments: [[2, 9], [9, 2]] as [[Int64]], [true, false])
+    func `is read where most of it has arrived`(ends: [Int64], isComplete: Bool) async throws {
+        let servers = try ends.map { end in
+            let page = page(next: 2, end: end, isComplete: isComplete && end == 9)
+            return try HTTPServer(settings: HTTPServerSettings()) { _ in .json(page.value) }
+        }
+        defer { for server in servers { server.stop() } }
+        let members = zip(["n2", "n3"], servers).map { name, server in
+            let standing = Standing(bootEpoch: 1, incarnation: 0, state: .alive)
+            var member = Member(
+                name: NodeName(name),
+                role: .node,
+                address: PeerAddress(""),
+                standing: standing
+            )
+            member.httpAddress = "127.0.0.1:\(server.port)"
+            return member
+        }
+        let origin = LogOrigin(
+            store: InMemoryLeaseStore { .epoch },
+            members: { members },
+            client: MemberClient { "" }
+        )
+        let run = RunRecord(
+            id: RunID("R"),
+            key: RunKey(job: UID("a"), instant: .epoch),
+            name: ObjectKey(tenant: "default", kind: .job, name: "a"),
+            cause: .schedule,
+            fence: Fence(1),
+            revision: .zero,
+            node: NodeName("n1"),
+            session: SessionID(1),
+            state: .open,
+            claimedAt: .epoch
+        )
+        #expect(await LogFinding(origin: origin).copy(of: run)?.page.end == 9)
     }
 }

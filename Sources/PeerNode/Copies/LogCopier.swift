@@ -104,6 +104,8 @@ final class LogCopier: Sendable {
             await group.next()
             group.cancelAll()
         }
+        let left = list.withLock { $0.copies.count }
+        if left > 0, neighbour() != nil { log.warning("copies.unfinished", ["logs": "\(left)"]) }
     }
 
     private func takeLastTurns() async {

@@ -91,8 +91,11 @@ struct LogFinding {
     }
 
     /// Asks the other nodes, those first that are the likeliest to have a copy.
+    ///
+    /// A neighbour that was away has only the beginning, so of unfinished copies the longest counts.
     func copy(of run: RunRecord) async -> (log: RemoteLog, page: LogPage)? {
         let nodes = origin.members().aliveNodes
+        var longest: (log: RemoteLog, page: LogPage)?
         for name in CopyChoice.ranked(nodes.map(\.name), for: run.node).prefix(Self.copyLimit) {
             guard let address = nodes.first(where: { $0.name == name })?.httpAddress else {
                 continue
@@ -110,9 +113,15 @@ struct LogFinding {
                 limit: 1,
                 patience: Self.copyPatience
             )
-            if let page { return (log, page) }
+            guard let page else { continue }
+            if page.end > longest?.page.end ?? -1
+                || page.isComplete && page.end == longest?.page.end
+            {
+                longest = (log, page)
+            }
+            if longest?.page.isComplete == true { break }
         }
-        return nil
+        return longest
     }
 
     /// What `run` has said of itself; `nil` if its node does not say so within a second.
