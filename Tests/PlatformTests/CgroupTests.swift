@@ -93,7 +93,7 @@ final class CgroupTests: Sendable {
         var command = ChildCommand.shell(
             """
             for i in $(seq 200); do sleep 74 & done
-            trap 'sleep 0.3 && echo tidy; exit' TERM; echo up; wait $!; exit 3
+            trap 'echo begun; sleep 0.3 && echo tidy; exit' TERM; echo up; wait $!; exit 3
             """
         )
         command.cgroup = try root.makeFolder(named: "01RUN")
@@ -103,7 +103,8 @@ final class CgroupTests: Sendable {
         try await requireEventually { watch.result.text(.out) == "up\n" }
         child.endTree(.terminate)
         try await requireEventually { watch.result.exit != nil && child.isTreeGone() }
-        try await requireEventually { watch.result.text(.out) == "up\ntidy\n" }
+        try await requireEventually { watch.result.text(.out).hasSuffix("tidy\n") }
+        #expect(watch.result.text(.out) == "up\nbegun\ntidy\n")
     }
 
     @Test func `a group that cannot be joined is named`() throws {

@@ -1,6 +1,7 @@
 import Documents
 import Gossip
 import Messages
+import Operations
 import Testing
 import Vocabulary
 
