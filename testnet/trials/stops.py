@@ -9,7 +9,7 @@ from cluster import Cluster, check, eventually
 
 JOBS = 3
 # Longer than a stop waits for the store once its grace is over.
-STALL_SECONDS = 6
+OUTAGE_SECONDS = 7
 
 
 def stop_while_claiming(cluster: Cluster) -> None:
@@ -30,9 +30,25 @@ def stop_while_claiming(cluster: Cluster) -> None:
     process = cluster.pid_of("n1")
     os.kill(process, signal.SIGTERM)
     eventually(lambda: "node.stopping" in (cluster.folder / "n1/log").read_text())
-    time.sleep(STALL_SECONDS)
     cluster.mend("n1")
     eventually(lambda: not Path(f"/proc/{process}/exe").exists())
+
+
+def stop_without_store(cluster: Cluster) -> None:
+    cluster.testnet("start", "n1")
+    gate = cluster.folder / "gate"
+    cluster.add({"late": {"shell": f"touch {gate}; while [ -e {gate} ]; do sleep 0.1; done"}})
+    cluster.rota("job", "run", "late")
+    eventually(gate.exists)
+    cluster.testnet("kill", "store")
+    gate.unlink()
+    process = cluster.pid_of("n1")
+    os.kill(process, signal.SIGTERM)
+    time.sleep(OUTAGE_SECONDS)
+    check("it waits for a store that is away", Path(f"/proc/{process}/exe").exists())
+    cluster.testnet("start", "store")
+    eventually(lambda: not Path(f"/proc/{process}/exe").exists())
+    eventually(lambda: "succeeded" in cluster.rota("run", "list", "--job", "late", codes=range(7)), what="the end is recorded")
 
 
 def main() -> None:
@@ -47,6 +63,7 @@ def main() -> None:
         check(f"all {len(runs)} runs that it has claimed have succeeded", runs and all(run["state"] == "succeeded" for run in runs))
         check("their output is mailed", len(list(cluster.folder.glob("mail.*"))) == len(runs))
         check("its neighbour has their logs", all(cluster.rota("run", "logs", run["id"]) == run["job"] + "\n" for run in runs))
+        stop_without_store(cluster)
 
 
 if __name__ == "__main__":

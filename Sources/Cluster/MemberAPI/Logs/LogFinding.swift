@@ -92,7 +92,7 @@ struct LogFinding {
 
     /// Asks the other nodes, those first that are the likeliest to have a copy.
     ///
-    /// A neighbour that was away has only the beginning, so of unfinished copies the longest counts.
+    /// A neighbour that was away has only the beginning, so the longest copy counts.
     func copy(of run: RunRecord) async -> (log: RemoteLog, page: LogPage)? {
         let nodes = origin.members().aliveNodes
         var longest: (log: RemoteLog, page: LogPage)?
