@@ -1,4 +1,4 @@
-"""A node that is stopped with claims under way loses no start, no log and no mail."""
+"""A node that is stopped loses no start, end, log or mail."""
 
 import os
 import signal
@@ -10,6 +10,10 @@ from cluster import Cluster, check, eventually
 JOBS = 3
 # Longer than a stop waits for the store once its grace is over.
 OUTAGE_SECONDS = 7
+
+
+def await_end(process: int) -> None:
+    eventually(lambda: not Path(f"/proc/{process}/exe").exists())
 
 
 def stop_while_claiming(cluster: Cluster) -> None:
@@ -31,7 +35,7 @@ def stop_while_claiming(cluster: Cluster) -> None:
     os.kill(process, signal.SIGTERM)
     eventually(lambda: "node.stopping" in (cluster.folder / "n1/log").read_text())
     cluster.mend("n1")
-    eventually(lambda: not Path(f"/proc/{process}/exe").exists())
+    await_end(process)
 
 
 def stop_without_store(cluster: Cluster) -> None:
@@ -47,8 +51,24 @@ def stop_without_store(cluster: Cluster) -> None:
     time.sleep(OUTAGE_SECONDS)
     check("it waits for a store that is away", Path(f"/proc/{process}/exe").exists())
     cluster.testnet("start", "store")
-    eventually(lambda: not Path(f"/proc/{process}/exe").exists())
+    await_end(process)
     eventually(lambda: "succeeded" in cluster.rota("run", "list", "--job", "late", codes=range(7)), what="the end is recorded")
+
+
+def stop_while_sending(cluster: Cluster) -> None:
+    """The node n2 is the last one, and so the courier."""
+    process = cluster.pid_of("n2")
+    (cluster.folder / "sendmail").write_text(f"#!/bin/sh\ncat >/dev/null\nkill {process}\nsleep 1\n")
+    channel = "{kind: channel, name: mail, spec: {type: sendmail, from: rota@shop.example, to: ops@shop.example}}"
+    policy = "{kind: policy, name: ops, spec: {when: failed, channel: mail}}"
+    cluster.rota("apply", "--yes", "-f", "-", text=f"[{channel}, {policy}]")
+    cluster.rota("job", "rm", "next", *(f"job{number}" for number in range(JOBS)), "--yes")
+    cluster.add({"last": {"shell": "false"}})
+    cluster.rota("node", "undrain", "n2")
+    cluster.rota("job", "run", "last")
+    await_end(process)
+    states = [message["state"] for message in cluster.all("messages", job="last")]
+    check(f"a message under way is recorded, so that nobody sends it again: {states}", states == ["sent"])
 
 
 def main() -> None:
@@ -64,6 +84,7 @@ def main() -> None:
         check("their output is mailed", len(list(cluster.folder.glob("mail.*"))) == len(runs))
         check("its neighbour has their logs", all(cluster.rota("run", "logs", run["id"]) == run["job"] + "\n" for run in runs))
         stop_without_store(cluster)
+        stop_while_sending(cluster)
 
 
 if __name__ == "__main__":
