@@ -4,6 +4,7 @@ import Gossip
 import HTTPService
 import LockLease
 import LogSink
+import Synchronization
 import Testing
 import Vocabulary
 
@@ -51,15 +52,33 @@ import Vocabulary
 
     @Test(arguments: [[2, 9], [9, 2]] as [[Int64]], [true, false])
     func `is read where most of it has arrived`(ends: [Int64], isComplete: Bool) async throws {
-        let servers = try ends.map { end in
-            let page = page(next: 2, end: end, isComplete: isComplete && end == 9)
-            return try HTTPServer(settings: HTTPServerSettings()) { _ in .json(page.value) }
+        #expect(
+            try await find(
+                among: ends.map { page(next: 2, end: $0, isComplete: isComplete && $0 == 9) }
+            ).end == 9
+        )
+    }
+
+    @Test func `that will never be complete is not looked for everywhere`() async throws {
+        #expect(
+            try await find(among: Array(repeating: page(next: 2, end: 2), count: 6)).requests == 3
+        )
+    }
+
+    /// Each of `pages` is with a node of its own.
+    private func find(among pages: [LogPage]) async throws -> (end: Int64?, requests: Int) {
+        let requests = Mutex(0)
+        let servers = try pages.map { page in
+            try HTTPServer(settings: HTTPServerSettings()) { _ in
+                requests.withLock { $0 += 1 }
+                return .json(page.value)
+            }
         }
         defer { for server in servers { server.stop() } }
-        let members = zip(["n2", "n3"], servers).map { name, server in
+        let members = zip(2..., servers).map { number, server in
             let standing = Standing(bootEpoch: 1, incarnation: 0, state: .alive)
             var member = Member(
-                name: NodeName(name),
+                name: NodeName("n\(number)"),
                 role: .node,
                 address: PeerAddress(""),
                 standing: standing
@@ -84,6 +103,7 @@ import Vocabulary
             state: .open,
             claimedAt: .epoch
         )
-        #expect(await LogFinding(origin: origin).copy(of: run)?.page.end == 9)
+        let copy = await LogFinding(origin: origin).copy(of: run)
+        return (copy?.page.end, requests.withLock { $0 })
     }
 }

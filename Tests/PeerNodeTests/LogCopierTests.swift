@@ -109,7 +109,9 @@ import Vocabulary
         server.stop()
     }
 
-    @Test func `a node that stops asks its neighbour again`() async throws {
+    @Test func `a node that stops asks its neighbour again, and waits for no missing log`()
+        async throws
+    {
         let requests = Atomic(0)
         let server = try HTTPServer(settings: HTTPServerSettings()) { _ in
             requests.add(1, ordering: .relaxed).newValue > 2
@@ -117,6 +119,7 @@ import Vocabulary
         }
         let copier = copier(beside: neighbour(at: server.port))
         try await reader.logs.close(print(1, for: copier)[0].grant.run)
+        copier.track(.shell("true"))
         await copier.finish(within: .seconds(600))
         let count = requests.load(ordering: .relaxed)
         #expect(count == 3)

@@ -16,8 +16,8 @@ HERE = Path(__file__).resolve().parent
 TESTNET = HERE.parent
 # Most of a trial is waiting, but Chromium and a cluster can each keep a core busy.
 AT_ONCE = 2
-# These only wait, for minutes, and so take none of those places.
-IDLE = {"monitoring"}
+# These only wait, and so take none of those places.
+IDLE = {"monitoring", "stops"}
 # Only for a trial that hangs; each has deadlines of its own.
 LIMIT_SECONDS = 1800
 # These are installed by their scripts, which keep Debian from starting a server of its own.

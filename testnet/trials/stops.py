@@ -39,6 +39,7 @@ def stop_while_claiming(cluster: Cluster) -> None:
 
 
 def stop_without_store(cluster: Cluster) -> None:
+    cluster.rota("job", "rm", "next", *(f"job{number}" for number in range(JOBS)), "--yes")
     cluster.testnet("start", "n1")
     gate = cluster.folder / "gate"
     cluster.add({"late": {"shell": f"touch {gate}; while [ -e {gate} ]; do sleep 0.1; done"}})
@@ -62,7 +63,6 @@ def stop_while_sending(cluster: Cluster) -> None:
     channel = "{kind: channel, name: mail, spec: {type: sendmail, from: rota@shop.example, to: ops@shop.example}}"
     policy = "{kind: policy, name: ops, spec: {when: failed, channel: mail}}"
     cluster.rota("apply", "--yes", "-f", "-", text=f"[{channel}, {policy}]")
-    cluster.rota("job", "rm", "next", *(f"job{number}" for number in range(JOBS)), "--yes")
     cluster.add({"last": {"shell": "false"}})
     cluster.rota("node", "undrain", "n2")
     cluster.rota("job", "run", "last")

@@ -104,14 +104,22 @@ final class LogCopier: Sendable {
             await group.next()
             group.cancelAll()
         }
-        let left = list.withLock { $0.copies.count }
+        let left = await countUncopied()
         if left > 0, neighbour() != nil { log.warning("copies.unfinished", ["logs": "\(left)"]) }
+    }
+
+    private func countUncopied() async -> Int {
+        let runs = list.withLock { Array($0.copies.keys) }
+        guard !runs.isEmpty, let stands = try? await logs.stands(of: runs) else {
+            return runs.count
+        }
+        return grown(by: stands).count
     }
 
     private func takeLastTurns() async {
         while !Task.isCancelled, let neighbour = neighbour() {
             await turn(to: neighbour)
-            if list.withLock({ $0.copies.isEmpty }) { return }
+            if await countUncopied() == 0 { return }
             try? await Task.sleep(for: .milliseconds(200))
         }
     }

@@ -15,6 +15,8 @@ struct LogFinding {
     /// How long one is waited for that may have a copy, and how many are asked.
     private static let copyPatience = Duration.seconds(2)
     private static let copyLimit = 16
+    /// Who stood in for a neighbour is among so many after it.
+    private static let standIns = 2
     /// How long after a run's end its log may come.
     private static let closingTime = Duration.seconds(2)
     let origin: LogOrigin
@@ -95,8 +97,11 @@ struct LogFinding {
     /// A neighbour that was away has only the beginning, so the longest copy counts.
     func copy(of run: RunRecord) async -> (log: RemoteLog, page: LogPage)? {
         let nodes = origin.members().aliveNodes
+        var further = Self.standIns
         var longest: (log: RemoteLog, page: LogPage)?
         for name in CopyChoice.ranked(nodes.map(\.name), for: run.node).prefix(Self.copyLimit) {
+            if longest != nil { further -= 1 }
+            guard further >= 0 else { break }
             guard let address = nodes.first(where: { $0.name == name })?.httpAddress else {
                 continue
             }
