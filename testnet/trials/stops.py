@@ -61,7 +61,7 @@ def stop_while_sending(cluster: Cluster) -> None:
     process = cluster.pid_of("n2")
     (cluster.folder / "sendmail").write_text(f"#!/bin/sh\ncat >/dev/null\nkill {process}\nsleep 1\n")
     channel = "{kind: channel, name: mail, spec: {type: sendmail, from: rota@shop.example, to: ops@shop.example}}"
-    policy = "{kind: policy, name: ops, spec: {when: failed, channel: mail}}"
+    policy = "{kind: policy, name: ops, spec: {when: failed, channel: mail, group: 0s}}"
     cluster.rota("apply", "--yes", "-f", "-", text=f"[{channel}, {policy}]")
     cluster.add({"last": {"shell": "false"}})
     cluster.rota("node", "undrain", "n2")
