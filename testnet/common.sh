@@ -2,6 +2,8 @@
 # A cluster's folder holds one folder per member, with its data, log, pid and command line.
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+# shellcheck source=testnet/process.sh
+. "$root/testnet/process.sh"
 dir=${ROTA_TESTNET:-$root/.testnet}
 # The build that the tests use too. ROTA_PROGRAMS=FOLDER takes programs that are built already, such as the release in bin.
 programs=${ROTA_PROGRAMS:-.build/debug}
@@ -177,9 +179,10 @@ await_ready() {
 
 # Ends members: TERM, and KILL for those that have not gone.
 end_members() {
-    local name pid deadline
+    local name pid deadline ended=()
     for name in "$@"; do
         for pid in $(all_pids_of "$name"); do
+            ended+=("$pid")
             kill -CONT "$pid" 2>/dev/null || true
             kill -TERM "$pid" 2>/dev/null || true
         done
@@ -192,6 +195,9 @@ end_members() {
             sleep 0.05
         done
         rm -f "$dir/$name/pid"
+    done
+    for pid in "${ended[@]}"; do
+        while is_alive "$pid"; do sleep 0.02; done
     done
 }
 
