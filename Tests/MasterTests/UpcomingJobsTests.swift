@@ -33,22 +33,4 @@ import Vocabulary
         #expect(!after.isComplete)
         try await yard.end()
     }
-
-    @Test func `does not wait for a long list, and reads it all the same`() async throws {
-        let yard = try await ClusterYard()
-        try await yard.make("nightly")
-        let parts = yard.master.parts
-        _ = await parts.tailer.catchUp()
-        let index = UpcomingJobs(
-            feed: parts.services.feed,
-            replica: parts.replica,
-            schedules: parts.schedules,
-            longList: 0
-        )
-        #expect(await !index.divided(of: "default", at: SystemClock.wall).isComplete)
-        try await requireEventually {
-            await index.divided(of: "default", at: SystemClock.wall).isComplete
-        }
-        try await yard.end()
-    }
 }

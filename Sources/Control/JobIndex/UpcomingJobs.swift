@@ -19,7 +19,6 @@ package actor UpcomingJobs {
     private let feed: ChangeFeed
     private let replica: Replica
     private let schedules: JobSchedules
-    private let longList: Int
     private var tables: [String: UpcomingTable] = [:]
     /// Jobs of each tenant that cannot be read, and so are never due.
     private var unreadable: [String: Set<String>] = [:]
@@ -35,14 +34,7 @@ package actor UpcomingJobs {
     /// How often time zones have got other rules.
     private var renewals = 0
 
-    /// `longList`: More objects than this cannot be read within a second.
-    package init(
-        feed: ChangeFeed,
-        replica: Replica,
-        schedules: JobSchedules,
-        longList: Int = 200_000
-    ) {
-        self.longList = longList
+    package init(feed: ChangeFeed, replica: Replica, schedules: JobSchedules) {
         self.feed = feed
         self.replica = replica
         self.schedules = schedules
@@ -82,13 +74,12 @@ package actor UpcomingJobs {
 
     /// The jobs of `tenant` that have parts, as far as the index comes within a second.
     ///
-    /// If that is not all, the index is completed in the background. A long list is not waited for.
+    /// If that is not all, the index is completed in the background.
     package func divided(
         of tenant: String,
         at now: Instant
     ) async -> (jobs: [String: JobSummary], isComplete: Bool) {
-        let isLong = isListed ? false : await replica.count > longList
-        let isComplete = isCompleting || isLong ? false : await advance(at: now, for: .seconds(1))
+        let isComplete = isCompleting ? false : await advance(at: now, for: .seconds(1))
         if !isComplete, !exchange(&isCompleting, with: true) {
             Task {
                 // Between two slices other askers have their turn.
