@@ -204,7 +204,7 @@ final class ChildProcessTests: Sendable {
         await #expect(processExitsWith: .success) {
             let fixture = ChildProcessTests()
             _ = try await fixture.run("true")
-            let before = try fixture.openDescriptors()
+            let before = try Holdings.descriptors().count
             for _ in 0..<20 {
                 try await withThrowingTaskGroup { group in
                     for _ in 0..<10 {
@@ -220,8 +220,8 @@ final class ChildProcessTests: Sendable {
             early.release()
             try await requireEventually { ProcessTable.entry(of: early.processID) == nil }
             // A few may be the testing library's own; a leak would be hundreds.
-            try await requireEventually { try fixture.openDescriptors() < before + 10 }
-            try #require(try fixture.children().isEmpty)
+            try await requireEventually { try Holdings.descriptors().count < before + 10 }
+            try await requireEventually { Holdings.children().isEmpty }
         }
     }
 
@@ -273,18 +273,6 @@ final class ChildProcessTests: Sendable {
         for _ in 0..<3 {
             await withCheckedContinuation { done in loop.call { done.resume() } }
         }
-    }
-
-    func openDescriptors() throws -> Int {
-        try FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd").count
-    }
-
-    /// The process ids of this process's children, the unreaped ones included.
-    func children() throws -> [String] {
-        let path = "/proc/self/task/\(getpid())/children"
-        return try String(contentsOfFile: path, encoding: .utf8).split(separator: " ").map(
-            String.init
-        )
     }
 }
 

@@ -179,15 +179,15 @@ final class SpawnTests: Sendable {
         // In a process of its own: other tests open descriptors at the same time.
         await #expect(processExitsWith: .success) {
             let fixture = SpawnTests()
-            let before = try fixture.descriptors()
+            let before = try Holdings.descriptorsOutsideLoops()
             for _ in 0..<100 {
                 #expect(fixture.refusal(ChildCommand(program: "/no/such")) != nil)
                 let lost = ChildCommand(program: "/bin/true", directory: "/no/such")
                 #expect(fixture.refusal(lost) != nil)
             }
-            try #require(try fixture.descriptors() <= before)
-            let children = "/proc/self/task/\(getpid())/children"
-            try #require(try String(contentsOfFile: children, encoding: .utf8).isEmpty)
+            let after = try Holdings.descriptorsOutsideLoops()
+            try #require(after.count <= before.count, "\(after)")
+            try #require(Holdings.children().isEmpty, "a zombie is left")
         }
     }
 
@@ -203,9 +203,5 @@ final class SpawnTests: Sendable {
         #expect(throws: SpawnError.self) {
             try ChildProcess.spawn(command, on: loop) { _ in }
         }
-    }
-
-    func descriptors() throws -> Int {
-        try FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd").count
     }
 }

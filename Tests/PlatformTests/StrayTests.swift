@@ -75,10 +75,9 @@ final class StrayTests: Sendable {
             }
             try await requireEventually { children.allSatisfy { $0.isTreeGone() } }
             for child in children { child.release() }
-            let left = "/proc/self/task/\(getpid())/children"
             try await requireEventually {
                 ChildReaper.reapStrays(in: ProcessSnapshot(), sparing: [])
-                return try String(contentsOfFile: left, encoding: .utf8).isEmpty
+                return Holdings.children().isEmpty
             }
         }
     }

@@ -274,7 +274,7 @@ struct RunKeeperTests {
         await #expect(processExitsWith: .success) {
             let world = try RunFixture()
             _ = try await world.run(.shell("true"))
-            let before = try openDescriptors()
+            let before = try Holdings.descriptors().count
             let orders = (0..<200).map { RunOrder.shell("echo \($0); exit \($0 % 3)") }
             for order in orders { await world.keeper.start(order) }
             for (number, order) in orders.enumerated() {
@@ -284,10 +284,9 @@ struct RunKeeperTests {
             }
             try #require(world.reports.count == 201)
             // A few may be the testing library's own; a leak would be hundreds.
-            try #require(try openDescriptors() < before + 10)
+            try #require(try Holdings.descriptors().count < before + 10)
             try await requireEventually { world.journal.isEmpty }
-            let children = "/proc/self/task/\(getpid())/children"
-            try #require(try String(contentsOfFile: children, encoding: .utf8).isEmpty)
+            try await requireEventually { Holdings.children().isEmpty }
         }
     }
 
@@ -296,10 +295,6 @@ struct RunKeeperTests {
         return ProcessTable.snapshot()
             .filter { !$0.isZombie && ProcessTable.isMarked($0.processID, with: mark) }
     }
-}
-
-private func openDescriptors() throws -> Int {
-    try FileManager.default.contentsOfDirectory(atPath: "/proc/self/fd").count
 }
 
 /// Refuses everything.
