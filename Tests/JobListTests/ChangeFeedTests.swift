@@ -1,9 +1,10 @@
-import JobList
 import LockLease
+import Platform
 import TestSupport
 import Testing
 import Vocabulary
 
+@testable import JobList
 @testable import ListFixtures
 
 @Suite(.timeLimit(.minutes(1))) struct ChangeFeedTests {
@@ -203,6 +204,60 @@ import Vocabulary
             let words = try await drain(cursor)
             #expect(words == ["put a 1.1", "bookmark 1.2"])
         }
+    }
+
+    @Test(arguments: [
+        (FeedFilter(kinds: [.calendar, .token]), ["days", "key", "other-key"]),
+        (FeedFilter(tenants: ["zoo"]), ["first", "second"]),
+    ])
+    func `a listing does not read through jobs that it does not want`(
+        filter: FeedFilter,
+        wanted: [String]
+    ) async throws {
+        var history = History()
+        history.commitJobs(300)
+        history.commit([
+            (History.key("days", kind: .calendar), "1"), (History.key("key", kind: .token), "2"),
+            (History.key("first", tenant: "zoo"), "3"),
+            (History.key("second", tenant: "zoo"), "4"),
+            (History.key("other-key", tenant: "zoo", kind: .token), "5"),
+        ])
+        _ = try await replica.apply(history.batches)
+        let cursor = feed.cursor(since: nil, filter: filter)
+        var words: [String] = []
+        // The start, a page with the first jobs, one behind them, an empty one, and the bookmark.
+        for _ in 1...5 {
+            words += try await cursor.step(until: SystemClock.monotonic)?.map(\.words) ?? []
+        }
+        #expect(words == wanted.map { "put \($0) 1.301" } + ["bookmark 1.301"])
+    }
+
+    @Test(arguments: UInt64(1)...12)
+    func `a listing has all that it wants, wherever its pages end`(seed: UInt64) async throws {
+        var random = SeededGenerator(seed: seed)
+        let tenants = ["a", "a-b", "b"]
+        let kinds: [ObjectKind] = [.calendar, .job, .token]
+        var keys: [ObjectKey] = []
+        for tenant in tenants {
+            for kind in kinds {
+                // Names that no edit would accept must not lead it in a circle either.
+                let stem = Bool.random(using: &random) ? "z" : "\u{10FFFF}"
+                keys += (0..<Int.random(in: 0...20, using: &random)).map {
+                    ObjectKey(tenant: tenant, kind: kind, name: "\(stem)\($0)")
+                }
+            }
+        }
+        var history = History()
+        history.commit(keys.map { ($0, "x") })
+        _ = try await replica.apply(history.batches)
+        let filter = FeedFilter(
+            tenants: Set(tenants.shuffled(using: &random).dropLast()),
+            kinds: Set(kinds.shuffled(using: &random).dropLast())
+        )
+        let wanted = keys.filter(filter.matches).sorted().map { "put \($0.name) 1.1" }
+        #expect(
+            try await drain(feed.cursor(since: nil, filter: filter)) == wanted + ["bookmark 1.1"]
+        )
     }
 
     @Test func `a thousand waiting watchers are all woken by one change`() async throws {

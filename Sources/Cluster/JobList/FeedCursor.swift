@@ -15,7 +15,7 @@ package final class FeedCursor: Sendable {
     private enum Phase {
         /// Nothing read yet; the wanted start.
         case starting(Revision?)
-        /// Handing over the list as it was at `base`; `after` is the last key read.
+        /// Handing over the list as it was at `base`; it goes on behind `after`.
         case listing(base: Revision, after: ObjectKey?)
         /// The list is through; what changed meanwhile, up to `goal`, comes before the bookmark.
         case settling(at: Revision, goal: Revision)
@@ -105,7 +105,7 @@ package final class FeedCursor: Sendable {
     }
 
     /// Goes on by one page; `nil` if there was nothing in it for this watcher.
-    private func step(until deadline: MonotonicInstant) async throws(FeedError) -> [FeedItem]? {
+    func step(until deadline: MonotonicInstant) async throws(FeedError) -> [FeedItem]? {
         try await noticeMending()
         switch state.withLock({ $0.phase }) {
         case .starting(let revision):
@@ -171,7 +171,9 @@ package final class FeedCursor: Sendable {
             try advance(to: .settling(at: base, goal: position.revision))
             return nil
         }
-        try advance(to: .listing(base: base, after: last.key))
+        // A watcher of a few keys or calendars must not read through a million jobs.
+        let reached = filter.matches(last.key) ? last.key : last.key.endOfKind
+        try advance(to: .listing(base: base, after: reached))
         let items = records.compactMap { record -> FeedItem? in
             guard record.revision <= base, !record.isDeleted, filter.matches(record.key) else {
                 return nil
@@ -335,6 +337,13 @@ extension FeedMode {
             guard revision < place.tombFloor else { return nil }
             return .compacted(floor: place.tombFloor, head: place.head)
         }
+    }
+}
+
+extension ObjectKey {
+    /// A key behind all valid names of this tenant and kind, and never before this one.
+    fileprivate var endOfKind: ObjectKey {
+        ObjectKey(tenant: tenant, kind: kind, name: max(name, "\u{10FFFF}"))
     }
 }
 
