@@ -63,7 +63,7 @@ def processor_seconds(cluster: Cluster) -> float:
 def lap(cluster: Cluster) -> tuple[float, float]:
     """Starts a second, and the milliseconds of processor time that each takes in nodes and runners."""
     goal = ended(cluster) + BURST
-    due = schedule(cluster, "http", BURST, 8)
+    due = schedule(cluster, "http", BURST, 20)
     time.sleep(due - 0.5 - time.time())
     before = processor_seconds(cluster)
     rate = BURST / await_calls(BURST, due)
@@ -134,7 +134,7 @@ def instructions() -> None:
         # The first few pay for what is set up once.
         for turn, (kind, count) in enumerate([("http", 20), ("http", COUNTED), ("worker", COUNTED), ("shell", COUNTED)], 1):
             goal = ended(cluster) + count
-            due = schedule(cluster, kind, count, 4 + count // 100)
+            due = schedule(cluster, kind, count, 6 + count // 50)
             time.sleep(due - 1 - time.time())
             tell_counters(cluster, "zero")
             eventually(lambda goal=goal: ended(cluster) >= goal, 90, f"all {kind} runs have succeeded")

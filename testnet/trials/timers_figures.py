@@ -103,7 +103,7 @@ def quartz(cluster: Cluster) -> tuple[float, float]:
     url = urlsplit(database(cluster))
     java = ["java", "-cp", ":".join([str(TOOLS), *JARS]), "Clustered"]
     java += [f"jdbc:postgresql://{url.hostname}:{url.port}{url.path}?user={url.username}&password={url.password}", RECEIVER]
-    due = int(time.time()) + 45
+    due = int(time.time()) + 70
     with running(*java, 0, 0) as other:
         other.stdout.readline()
         with running(*java, QUARTZ_COUNT, due * 1000) as maker:
