@@ -40,6 +40,7 @@ int main(int count, char **words) {
     db = PQconnectdb(place);
     if (PQstatus(db) != CONNECTION_OK) fail("connect", PQerrorMessage(db));
     run("SET search_path=rota");
+    run("BEGIN");
     for (int job = 0; job < race.jobs; job++) {
         char sql[400];
         snprintf(sql, sizeof sql,
@@ -48,6 +49,7 @@ int main(int count, char **words) {
                  race.name, job, race.name, job);
         run(sql);
     }
+    run("COMMIT");
     PQclear(PQprepare(db, "begin", "BEGIN", 0, NULL));
     PQclear(PQprepare(db, "commit", "COMMIT", 0, NULL));
     PQclear(PQprepare(db, "update", "UPDATE cursor SET at=$2, fence=$2, open=$2 WHERE uid=$1", 2, NULL));

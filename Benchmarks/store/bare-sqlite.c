@@ -26,6 +26,7 @@ int main(int count, char **words) {
     must(sqlite3_open(race.place, &db), "open");
     sqlite3_busy_timeout(db, 60000);
     must(sqlite3_exec(db, "PRAGMA synchronous=FULL", NULL, NULL, NULL), "synchronous");
+    must(sqlite3_exec(db, "BEGIN IMMEDIATE", NULL, NULL, NULL), "begin");
     for (int job = 0; job < race.jobs; job++) {
         char sql[400];
         snprintf(sql, sizeof sql,
@@ -34,6 +35,7 @@ int main(int count, char **words) {
                  race.name, job, race.name, job);
         must(sqlite3_exec(db, sql, NULL, NULL, NULL), "insert cursor");
     }
+    must(sqlite3_exec(db, "COMMIT", NULL, NULL, NULL), "commit");
     sqlite3_stmt *begin = prepare("BEGIN IMMEDIATE"), *commit = prepare("COMMIT");
     sqlite3_stmt *update = prepare("UPDATE cursor SET at=?, fence=?, open=? WHERE uid=?");
     sqlite3_stmt *insert = prepare(
