@@ -185,8 +185,10 @@ final class SpawnTests: Sendable {
                 let lost = ChildCommand(program: "/bin/true", directory: "/no/such")
                 #expect(fixture.refusal(lost) != nil)
             }
-            let after = try Holdings.descriptorsOutsideLoops()
-            try #require(after.count <= before.count, "\(after)")
+            // Another thread may have a file open for a moment.
+            try await requireEventually {
+                try Holdings.descriptorsOutsideLoops().count <= before.count
+            }
             try #require(Holdings.children().isEmpty, "a zombie is left")
         }
     }
