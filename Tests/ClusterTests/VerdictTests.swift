@@ -194,7 +194,9 @@ import Testing
 
     @Test(.tags(.integration), .timeLimit(.minutes(60)))
     func `are given to every instant that all nodes have slept through`() async throws {
-        let cluster = try await TestCluster(nodes: 3)
+        // One claim takes all that a job is owed: a node that takes it over halfway counts anew.
+        let options = ["--catch-up-rate", "1000", "--slots", "256"]
+        let cluster = try await TestCluster(nodes: 3, nodeOptions: options)
         // Not so often in a long sleep that asking takes longer than sleeping.
         let period = Self.sleep > 60 ? 5 : 1
         let policies: [(job: String, words: [String])] = [
