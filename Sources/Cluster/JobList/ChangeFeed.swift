@@ -18,6 +18,7 @@ package struct FeedFilter: Equatable, Sendable {
         self.kinds = kinds
     }
 
+    /// The name plays no part: a listing relies on that to skip a tenant's whole kind.
     package func matches(_ key: ObjectKey) -> Bool {
         kinds.contains(key.kind) && tenants?.contains(key.tenant) != false
     }

@@ -171,7 +171,7 @@ package final class FeedCursor: Sendable {
             try advance(to: .settling(at: base, goal: position.revision))
             return nil
         }
-        // A watcher of a few keys or calendars must not read through a million jobs.
+        // A watcher of a few keys or calendars reads at most a page of each tenant's jobs.
         let reached = filter.matches(last.key) ? last.key : last.key.endOfKind
         try advance(to: .listing(base: base, after: reached))
         let items = records.compactMap { record -> FeedItem? in
