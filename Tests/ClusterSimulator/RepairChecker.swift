@@ -35,8 +35,8 @@ struct RepairChecker {
     private var attempts: [Place: [Attempt]] = [:]
     /// When a next attempt was last ordered.
     private var orders: [Place: Int64] = [:]
-    /// Whether each backfilled instant is to have the chain to itself.
-    private var backfills: [Instant: Bool] = [:]
+    /// For each backfilled instant, the last one that must have left the chain before it begins.
+    private var backfills: [Instant: Instant] = [:]
     private var lastClaim: Int64 = 0
 
     init(_ world: World) { self.world = world }
@@ -46,7 +46,8 @@ struct RepairChecker {
     }
 
     mutating func backfilled(_ instants: [Instant], isParallel: Bool) {
-        for instant in instants { backfills[instant] = !isParallel }
+        let lastAhead = isParallel ? .startOfTime : world.storeClock
+        for instant in instants { backfills[instant] = lastAhead }
     }
 
     mutating func marked(_ record: RunRecord) {
@@ -97,16 +98,16 @@ struct RepairChecker {
                 check(run, at: place, after: need, end, busy: Set(busy))
             }
         }
-        let isTurn = run.cause.isBackfill && backfills[place.instant] == true
+        let ofBackfill = run.cause.isBackfill ? backfills[place.instant] : nil
+        let lastAhead = isSerial ? .endOfTime : ofBackfill ?? .startOfTime
         let midway = waiting.filter { $0.name.name != Repairing.first }.map(\.key.instant)
         // What the same claim has granted after it comes next, and is checked then.
         let earlier = open.filter { open in
             attempts[open]?.contains { world.inspector.claimed[$0.record.id]?.state == .open }
                 == true
         }
-        if isSerial || isTurn,
-            let other = (earlier.map(\.instant) + midway).first(where: { $0 != place.instant })
-        {
+        let ahead = (earlier.map(\.instant) + midway).filter { $0 <= lastAhead }
+        if let other = ahead.first(where: { $0 != place.instant }) {
             report("R2", place, "it begins while \(other) is in the chain")
         }
         if case .manual = run.cause, run.key.attempt == 1, place.job == Repairing.first {

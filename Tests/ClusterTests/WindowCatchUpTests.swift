@@ -7,10 +7,14 @@ import Testing
     @Test(.enabled(if: TestCluster.otherBuild == nil), arguments: ClusterStore.allCases)
     func `runs once afterwards, though no master is up`(_ store: ClusterStore) async throws {
         let cluster = try await TestCluster(nodes: 2, store: store)
+        // Its regular runs overlap, so the catch-up never finds the chain idle.
         let jobs = """
             - {name: tick, spec: {schedule: '* * * * * *', overlap: allow(20), shell: 'true'}}
             - name: note
-              spec: {after: tick, shell: 'echo $ROTA_SCHEDULED_AT >>\(cluster.path("ran"))'}
+              spec:
+                after: tick
+                overlap: allow(20)
+                shell: 'echo $ROTA_SCHEDULED_AT >>\(cluster.path("ran")); sleep 2'
             """
         try await cluster.output(of: "apply --yes -f -", input: jobs)
         let first = Date(timeIntervalSince1970: Date.now.timeIntervalSince1970.rounded() + 15)

@@ -38,6 +38,37 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
+    func `gets a backfill through a chain that its schedule never leaves idle`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(backEnd, line)
+        let underWay = try await flow.tick("a")
+        try await flow.backfill("a", [-120, -60])
+        #expect(try await flow.tick("a", minute: 2).count == 1)
+        #expect(try await flow.take() == [])
+        try await flow.end(underWay)
+        #expect(
+            try await drain(flow)
+                == ["b 60", "c 60", "a -120", "b -120", "c -120", "a -60", "b -60", "c -60"]
+        )
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `keeps a backfill out of a serial chain that a later instant has taken`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(backEnd, serial)
+        let job = try #require(flow.jobs["a"])
+        try await flow.backfill("a", [-60])
+        let granted = try await flow.tick("a")
+        let regular = try await flow.bench.store.waitingTriggers(of: job.uid).filter {
+            $0.cause == .schedule
+        }
+        try await flow.end(granted + flow.claim(regular.map { flow.bench.item(job, $0) }))
+        #expect(try await drain(flow) == ["b 60", "c 60", "a -60", "b -60", "c -60"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
     func `waits for a further attempt, and goes on after a failure`(
         _ backEnd: BackEnd
     ) async throws {

@@ -58,6 +58,8 @@ extension StoreModel {
     }
 
     /// Whether `trigger` would bring a second instant into a chain that is to have one.
+    ///
+    /// Where only a backfill is serial, it does not wait for what has come due since its order.
     mutating func awaitsChain(_ trigger: Trigger, of job: JobCursor) -> Bool {
         guard !job.flow.isFollower, !trigger.cause.isFurtherAttempt else { return false }
         let instant = trigger.key.instant
@@ -73,7 +75,11 @@ extension StoreModel {
             isSerial = isSerial || step(job.uid, instant).isSerial
         }
         guard isSerial else { return false }
-        guard busyInstant(inChainOf: job, besides: instant) == nil else { return true }
+        // A schedule that does not wait for the chain may never leave it idle.
+        let lastAhead = job.flow.isSerial ? .endOfTime : max(trigger.notBefore, instant)
+        if let busy = busyInstant(inChainOf: job, besides: instant), busy <= lastAhead {
+            return true
+        }
         var writer = CompactWriter()
         writer.put(each: chain(from: job.uid)) { $0.put($1.uid.text) }
         ledger[Self.membersKey(job.uid)] = writer.bytes
