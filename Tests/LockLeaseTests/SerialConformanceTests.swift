@@ -69,6 +69,40 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
+    func `has the repair of a backfilled instant wait for the backfill, and not for the schedule`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
+        try await flow.backfill("a", [-120, -60])
+        try await flow.end(flow.take())
+        try await flow.end(flow.take(), as: .failed)
+        try await flow.end(flow.take())
+        #expect(try await flow.tick("a").count == 1)
+        let repair = FlowOrder.rerun(.init(UID("uid-b"), Bench.at(-120), .failure, by: "ann"))
+        let refused = try await flow.bench.other.steer(repair, posting: [])
+        #expect(refused.obstacle == .chainBusy(Bench.at(-60)))
+        #expect(try await drain(flow) == ["b -60"])
+        #expect(try await flow.bench.other.steer(repair, posting: []).jobs == ["b"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `holds between two backfills, if the later one gets in first`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(backEnd, line)
+        let job = try #require(flow.jobs["a"])
+        try await flow.backfill("a", [-60])
+        try await flow.end(flow.tick("a"), as: .failed)
+        let again = BackfillOrder(job: job.key, instants: [Bench.at(60)], isAgain: true)
+        _ = try await flow.bench.store.backfill(again, id: flow.bench.request(), author: "ann")
+        let later = try await flow.bench.store.waitingTriggers(of: job.uid).filter {
+            $0.key.instant == Bench.at(60)
+        }
+        try await flow.end(flow.claim(later.map { flow.bench.item(job, $0) }))
+        #expect(try await drain(flow) == ["b 60", "c 60", "a -60", "b -60", "c -60"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
     func `waits for a further attempt, and goes on after a failure`(
         _ backEnd: BackEnd
     ) async throws {

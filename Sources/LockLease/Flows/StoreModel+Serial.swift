@@ -58,8 +58,6 @@ extension StoreModel {
     }
 
     /// Whether `trigger` would bring a second instant into a chain that is to have one.
-    ///
-    /// Where only a backfill is serial, it does not wait for what has come due since its order.
     mutating func awaitsChain(_ trigger: Trigger, of job: JobCursor) -> Bool {
         guard !job.flow.isFollower, !trigger.cause.isFurtherAttempt else { return false }
         let instant = trigger.key.instant
@@ -75,11 +73,8 @@ extension StoreModel {
             isSerial = isSerial || step(job.uid, instant).isSerial
         }
         guard isSerial else { return false }
-        // A schedule that does not wait for the chain may never leave it idle.
-        let lastAhead = job.flow.isSerial ? .endOfTime : max(trigger.notBefore, instant)
-        if let busy = busyInstant(inChainOf: job, besides: instant), busy <= lastAhead {
-            return true
-        }
+        let rival = busyInstant(inChainOf: job, besides: instant, regularThrough: trigger.notBefore)
+        guard rival == nil else { return true }
         var writer = CompactWriter()
         writer.put(each: chain(from: job.uid)) { $0.put($1.uid.text) }
         ledger[Self.membersKey(job.uid)] = writer.bytes
@@ -89,7 +84,14 @@ extension StoreModel {
     /// The oldest instant of which anything runs in the chain of `first`, or is about to go on.
     ///
     /// Nothing is counted up and down, so nothing can leak: the runs and triggers are the count.
-    mutating func busyInstant(inChainOf first: JobCursor, besides own: Instant? = nil) -> Instant? {
+    ///
+    /// The schedule of a chain that is not serial may never leave it idle. There, instants after
+    /// `regularThrough` count only if they are a serial backfill's.
+    mutating func busyInstant(
+        inChainOf first: JobCursor,
+        besides own: Instant? = nil,
+        regularThrough: Instant = .endOfTime
+    ) -> Instant? {
         // The jobs of last time, all at once; else each step down the chain is a round trip.
         var reader = CompactReader(value(Self.membersKey(first.uid)) ?? [])
         for uid in (try? reader.texts()) ?? [] { has(.work(UID(uid))) }
@@ -99,8 +101,11 @@ extension StoreModel {
                 ? trigger.cause.isPart || trigger.cause.isFurtherAttempt
                 : members.contains(trigger.key.job)
         }
-        let running = open { members.contains($0.key.job) }.map(\.record.key.instant)
-        return (running + waiting.map(\.key.instant)).filter { $0 != own }.min()
+        let running = open { members.contains($0.key.job) }.map(\.record.key)
+        let others = (running + waiting.map(\.key)).filter { $0.instant != own }
+        guard let oldest = others.map(\.instant).min() else { return nil }
+        if first.flow.isSerial || oldest <= regularThrough { return oldest }
+        return others.filter { step($0.job, $0.instant).isSerial }.map(\.instant).min()
     }
 
     private static func membersKey(_ job: UID) -> String { FlowStep.prefix(of: job) + "members" }
@@ -117,7 +122,7 @@ extension StoreModel {
             let first = path.last,
             path.contains(where: { $0.flow.isSerial || step($0.uid, instant).isSerial })
         else { return nil }
-        return busyInstant(inChainOf: first, besides: instant)
+        return busyInstant(inChainOf: first, besides: instant, regularThrough: .startOfTime)
     }
 
     /// The last instant that has been in the serial chain of `step` after this one, if any has.
