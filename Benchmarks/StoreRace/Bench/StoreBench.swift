@@ -142,7 +142,7 @@ struct StoreBench {
         _ processes: Int,
         _ words: (Int, Int64) -> [String]
     ) async throws -> [[Double]] {
-        let begin = SystemClock.monotonic.sinceBoot.milliseconds + 1_500
+        let begin = SystemClock.monotonic.sinceBoot.milliseconds + 3_000
         let children = try (0..<processes).map { try FigureProcess(words($0, begin)) }
         return try children.map { try $0.figures() }
     }
