@@ -65,6 +65,31 @@ final class ChildProcessTests: Sendable {
         #expect(result.text(.err) == "err1\nerr2\nerr3\n")
     }
 
+    @Test func `output comes before errors, if both waited to be read`() async throws {
+        let first = Mutex<[Int: ChildStream]>([:])
+        let gate = LoopGate(loop)
+        defer { gate.open() }
+        try await requireEventually { gate.isHolding }
+        // So many, because an order that is left to chance is right every other time.
+        let children = try (0..<20).map { number in
+            try ChildProcess.spawn(.shell("echo begun; echo failed >&2"), on: loop) { event in
+                guard case .output(let stream, _) = event else { return }
+                first.withLock { $0[number] = $0[number] ?? stream }
+            }
+        }
+        defer { for child in children { child.release() } }
+        for child in children {
+            child.pauseOutput()
+            try await requireEventually {
+                ProcessTable.entry(of: child.processID)?.isZombie ?? true
+            }
+            child.resumeOutput()
+        }
+        gate.open()
+        try await requireEventually { first.withLock(\.count) == children.count }
+        #expect(first.withLock { Set($0.values) } == [.out])
+    }
+
     @Test func `10 MB of output arrive whole`() async throws {
         let result = try await run("head -c 10000000 /dev/zero")
         #expect(result.output[.out]?.count == 10_000_000)

@@ -43,8 +43,16 @@ struct RunKeeperTests {
         let order = RunOrder.shell("echo a; echo b; printf c")
         _ = try await world.run(order)
         #expect(try await world.log(of: order) == ["out a", "out b", "out c"])
-        let both = RunOrder.shell("echo x >&2; sleep 0.1; echo y; sleep 0.1; printf z >&2")
-        _ = try await world.run(both)
+        let folder = try TestFolder()
+        defer { withExtendedLifetime(folder) {} }
+        let wait = "until [ -e \(folder.path("gate")) ]; do sleep 0.01; done"
+        let both = RunOrder.shell("echo x >&2; \(wait); echo y; printf z >&2")
+        await world.keeper.start(both)
+        try await requireEventually {
+            (try? await world.sink.read(both.grant.run, from: 0, limit: 100))?.end == 2
+        }
+        try folder.write("", to: "gate")
+        _ = try await world.report(of: both)
         #expect(try await world.log(of: both) == ["err x", "out y", "err z"])
     }
 

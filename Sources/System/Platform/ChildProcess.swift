@@ -93,7 +93,15 @@ package final class ChildProcess: Sendable {
         state = Mutex(State(pipes: pipes, pidfd: spawned.pidfd, tree: tree))
         // The loop keeps this object alive until the pipes are closed and the child has exited.
         loop.watch(spawned.pidfd) { self.lookForExit() }
-        for (stream, pipe) in pipes { loop.watch(pipe) { self.readOnce(stream) } }
+        watch(pipes)
+    }
+
+    /// If both hold something already, output is read first: an error is mostly a task's last word.
+    private func watch(_ pipes: [ChildStream: Int32]) {
+        for stream in ChildStream.allCases {
+            guard let pipe = pipes[stream] else { continue }
+            loop.watch(pipe) { self.readOnce(stream) }
+        }
     }
 
     /// Stops reading output, so that a child that prints too much is held up by its full pipe.
@@ -109,7 +117,7 @@ package final class ChildProcess: Sendable {
         state.withLock { state in
             guard state.isPaused else { return }
             state.isPaused = false
-            for (stream, pipe) in state.pipes { loop.watch(pipe) { self.readOnce(stream) } }
+            watch(state.pipes)
         }
     }
 
