@@ -42,7 +42,7 @@ package struct FlowStep: Equatable, Sendable {
     package internal(set) var cutAt: Instant?
     /// The jobs before it that have begun anew while it was under way.
     var outdated: Set<String> = []
-    /// Whether its chain works on no other instant meanwhile.
+    /// Whether it is of a serial chain or backfill, whose instants take turns.
     var isSerial = false
     /// Of a follower.
     var origin: ChainOrigin?
