@@ -106,7 +106,11 @@ struct RepairChecker {
             attempts[open]?.contains { world.inspector.claimed[$0.record.id]?.state == .open }
                 == true
         }
-        let ahead = (earlier.map(\.instant) + midway).filter { $0 <= lastAhead }
+        let takesTurns = lastAhead > .startOfTime
+        let ahead = (earlier.map(\.instant) + midway).filter { other in
+            other <= lastAhead
+                || takesTurns && backfills[other, default: .startOfTime] > .startOfTime
+        }
         if let other = ahead.first(where: { $0 != place.instant }) {
             report("R2", place, "it begins while \(other) is in the chain")
         }

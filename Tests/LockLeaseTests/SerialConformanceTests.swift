@@ -54,6 +54,15 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
+    func `gets a backfill into a chain with a long backlog`(_ backEnd: BackEnd) async throws {
+        let flow = try await FlowBench(backEnd, line)
+        try await flow.backfill("a", [-60])
+        // More than one transaction of etcd has operations.
+        for minute in Int64(1)...140 { try await flow.end(flow.tick("a", minute: minute)) }
+        #expect(try await flow.take("a").map(flow.label) == ["a -60"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
     func `keeps a backfill out of a serial chain that a later instant has taken`(
         _ backEnd: BackEnd
     ) async throws {
