@@ -188,8 +188,7 @@ import Testing
         }
     }
 
-    /// 1 MiB + 1 is read to its end; of 20 MB more than 16 times the limit is announced.
-    @Test(arguments: [1 << 20 + 1, 10_000_000, 20_000_000], ["", "100-continue"])
+    @Test(arguments: [1 << 20 + 1, 10_000_000, 16 << 20], ["", "100-continue"])
     func `is answered 413 before any handler`(size: Int, expectation: String) async throws {
         let server = try server()
         let answer = try await client.send(
@@ -209,6 +208,23 @@ import Testing
             HTTPCall(method: "POST", url: server.url, body: fitting)
         )
         #expect(next.text == "1048576")
+        server.stop()
+    }
+
+    /// No body is sent: whoever is still sending may meet the closed connection before the answer.
+    @Test(arguments: ["", "Expect: 100-continue\r\n"])
+    func `by far is answered and closed without being read`(expectation: String) async throws {
+        let server = try server()
+        let connection = RawConnection(port: server.port)
+        await connection.write(
+            "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 20000000\r\n\(expectation)\r\n"
+        )
+        let answer = await connection.read { $0.hasSuffix("}") }
+        #expect(answer.hasPrefix("HTTP/1.1 413"))
+        #expect(answer.contains("Connection: close"))
+        #expect(answer.contains("1048576 bytes"))
+        #expect(handled.value == 0)
+        connection.close()
         server.stop()
     }
 
