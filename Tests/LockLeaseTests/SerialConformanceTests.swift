@@ -21,6 +21,20 @@ import Vocabulary
         return order
     }
 
+    /// The runs of `a` that begin together, each time that the chain of `a` and `b` is empty.
+    private func waves(_ flow: FlowBench) async throws -> [[String]] {
+        var waves: [[String]] = []
+        while case var wave = try await flow.take("a"), !wave.isEmpty {
+            while case let more = try await flow.take("a"), !more.isEmpty { wave += more }
+            waves.append(wave.map(flow.label))
+            try await flow.end(wave)
+            while case let later = try await flow.take("b"), !later.isEmpty {
+                try await flow.end(later)
+            }
+        }
+        return waves
+    }
+
     @Test(arguments: BackEnd.allCases)
     func `is how a chain is backfilled`(_ backEnd: BackEnd) async throws {
         let flow = try await FlowBench(backEnd, line)
@@ -35,6 +49,30 @@ import Vocabulary
         let flow = try await FlowBench(backEnd, line)
         try await flow.backfill("a", [-120, -60], isParallel: true)
         #expect(try await (flow.take() + flow.take()).map(flow.label) == ["a -120", "a -60"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `holds for a backfill that a parallel one is ordered around`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
+        try await flow.backfill("a", [-180, -120])
+        flow.bench.advance(to: 1)
+        try await flow.backfill("a", [-300, -240, -180, -120, -60], isParallel: true)
+        let waves = try await waves(flow)
+        #expect(waves == [["a -180"], ["a -120", "a -300", "a -240", "a -60"]])
+    }
+
+    @Test(arguments: BackEnd.allCases)
+    func `does not spread to a parallel backfill from one that is ordered around or amid it`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
+        try await flow.backfill("a", [-300, -240, -120], isParallel: true)
+        flow.bench.advance(to: 1)
+        try await flow.backfill("a", [-360, -300, -240, -180, -120, -60])
+        let waves = try await waves(flow)
+        #expect(waves == [["a -300", "a -240", "a -120"], ["a -360"], ["a -180"], ["a -60"]])
     }
 
     @Test(arguments: BackEnd.allCases)

@@ -31,19 +31,34 @@ private struct ParallelStretches {
 
     /// What is forgotten for it goes one instant at a time, which is never wrong.
     mutating func set(_ stretch: ClosedRange<Instant>, isParallel: Bool) {
-        all = (all.filter { !$0.overlaps(stretch) } + (isParallel ? [stretch] : [])).suffix(
-            Self.limit
-        )
+        let before = stretch.lowerBound.advanced(by: .milliseconds(-1))
+        let after = stretch.upperBound.advanced(by: .milliseconds(1))
+        var kept: [ClosedRange<Instant>] = []
+        for old in all {
+            if old.lowerBound <= before {
+                kept.append(old.lowerBound...min(old.upperBound, before))
+            }
+            if after <= old.upperBound { kept.append(max(old.lowerBound, after)...old.upperBound) }
+        }
+        if isParallel { kept.append(stretch) }
+        all = kept.suffix(Self.limit)
     }
 }
 
 extension StoreModel {
-    /// Notes whether the backfill of `stretch` may have several instants in the chain of `job`.
-    mutating func noteBackfill(of job: JobCursor, _ stretch: ClosedRange<Instant>, isParallel: Bool)
-    {
+    /// Notes whether the backfill of `instants` may have several of them in the chain of `job`.
+    ///
+    /// Instants between them that another backfill has queued stay as that one has ordered them.
+    mutating func noteBackfill(of job: JobCursor, _ instants: [Instant], isParallel: Bool) {
         guard leadsChain(job) else { return }
+        let queued = pending.values.map(\.trigger).filter {
+            $0.key.job == job.uid && $0.cause.isBackfill
+        }
+        let others = Set(queued.map(\.key.instant)).subtracting(instants)
         var stretches = ParallelStretches(value(ParallelStretches.key(job.uid)))
-        stretches.set(stretch, isParallel: isParallel)
+        for own in others.union(instants).sorted().split(whereSeparator: others.contains) {
+            stretches.set(own[own.startIndex]...own[own.endIndex - 1], isParallel: isParallel)
+        }
         ledger[ParallelStretches.key(job.uid)] = stretches.bytes
     }
 

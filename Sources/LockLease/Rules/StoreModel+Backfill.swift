@@ -31,11 +31,7 @@ extension StoreModel {
             let cause = Cause.backfill(by: author)
             _ = add(key, of: order.job, cause, Lineage(isByHand: true), notBefore: now)
         }
-        noteBackfill(
-            of: job.cursor,
-            wanted[0].instant...wanted[wanted.count - 1].instant,
-            isParallel: order.isParallel
-        )
+        noteBackfill(of: job.cursor, wanted.map(\.instant), isParallel: order.isParallel)
         if let name = order.id {
             let isSerial = job.cursor.flow.isSerial || !order.isParallel && leadsChain(job.cursor)
             let piece = BackfillRecord(
