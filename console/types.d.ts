@@ -222,7 +222,7 @@ declare namespace API {
     paused: Pause | null;
     /** By which it is listed, if anything starts. */
     id?: string;
-    /** Of a chain: whether it has one instant at a time. */
+    /** Of a chain: whether these instants take turns in it. */
     serial?: boolean;
     /** The later jobs at which each instant will stop, since they are paused. */
     paused_followers?: Array<string>;
@@ -248,7 +248,7 @@ declare namespace API {
     from: string;
     /** Its last instant. */
     to: string;
-    /** Whether its chain has one instant at a time. */
+    /** Whether its instants take turns in the chain. */
     serial: boolean;
     /** `failed` once it is over and an instant has failed, was cut or was not run. */
     state: 'running' | 'succeeded' | 'failed' | 'cancelled';

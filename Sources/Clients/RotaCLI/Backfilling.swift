@@ -119,7 +119,7 @@ enum Backfilling {
             text += "  each runs only if its precondition was met: \(jobs)\n"
         }
         if let isSerial = plan.isSerial {
-            let order = isSerial ? "one instant at a time" : "several instants at once"
+            let order = isSerial ? "one backfilled instant at a time" : "several instants at once"
             text += "  the jobs after it run too, \(order)\n"
         }
         if !plan.pausedFollowers.isEmpty {

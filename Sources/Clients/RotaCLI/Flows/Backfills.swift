@@ -87,7 +87,7 @@ enum Backfills {
 
     private static func print(_ status: Written<Status>, _ session: Session) {
         var facts = FactSheet(columns(session.times.withWeekday), of: status.content)
-        facts.add("order", status.isSerial ? "one instant of the chain at a time" : nil)
+        facts.add("order", status.isSerial ? "one backfilled instant at a time" : nil)
         facts.add("cancelled", status.cancelledBy.map { "by \($0)" })
         session.print(status.value, as: status.title, facts: facts)
         guard session.settings.format.isForPeople, let all = status.items else { return }

@@ -42,7 +42,7 @@ extension RotaTable {
             "Run a job for instants of the past",
             details: "Starts one run for each instant between --from and --to, the oldest first. "
                 + "The job's overlap policy applies. An instant that has run, is under way or "
-                + "may have run is left out. A chain has one instant at a time.",
+                + "may have run is left out. A chain takes one backfilled instant at a time.",
             arguments: [jobName],
             options: [
                 Backfilling.start.option,

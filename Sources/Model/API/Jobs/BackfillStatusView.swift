@@ -74,7 +74,7 @@ package struct BackfillStatusView: Payload {
         .always("created", \.created, "When."),
         .always("from", \.from, "Its first instant."),
         .always("to", \.to, "Its last instant."),
-        .always("serial", \.isSerial, "Whether its chain has one instant at a time."),
+        .always("serial", \.isSerial, "Whether its instants take turns in the chain."),
         .always(
             "state",
             \.state,

@@ -143,7 +143,7 @@ package struct BackfillView: Payload {
             "By which it is listed, if anything starts.",
             as: .of(BackfillStatusView.exampleID)
         ),
-        .optional("serial", \.isSerial, "Of a chain: whether it has one instant at a time."),
+        .optional("serial", \.isSerial, "Of a chain: whether these instants take turns in it."),
         .standard(
             "paused_followers",
             \.pausedFollowers,
