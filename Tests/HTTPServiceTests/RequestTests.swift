@@ -213,7 +213,7 @@ import Testing
 
     /// No body is sent: whoever is still sending may meet the closed connection before the answer.
     @Test(arguments: ["", "Expect: 100-continue\r\n"])
-    func `by far is answered and closed without being read`(expectation: String) async throws {
+    func `by far is answered without being read`(expectation: String) async throws {
         let server = try server()
         let connection = RawConnection(port: server.port)
         await connection.write(

@@ -76,6 +76,19 @@ import Vocabulary
     }
 
     @Test(arguments: BackEnd.allCases)
+    func `does not hold for two parallel backfills of which one fills the other's many gaps`(
+        _ backEnd: BackEnd
+    ) async throws {
+        let flow = try await FlowBench(backEnd, ["a": ["overlap": "allow"], "b": ["after": "a"]])
+        let even = [Int64](stride(from: -7_200, to: 0, by: 120))
+        try await flow.backfill("a", even, isParallel: true)
+        flow.bench.advance(to: 1)
+        try await flow.backfill("a", even.map { $0 + 60 }, isParallel: true)
+        let begun = try await flow.take() + flow.take()
+        #expect(begun.map(flow.label) == ["a -7200", "a -7080"])
+    }
+
+    @Test(arguments: BackEnd.allCases)
     func `gets a backfill through a chain that its schedule never leaves idle`(
         _ backEnd: BackEnd
     ) async throws {

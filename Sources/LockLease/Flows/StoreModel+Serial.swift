@@ -54,8 +54,9 @@ extension StoreModel {
         let queued = pending.values.map(\.trigger).filter {
             $0.key.job == job.uid && $0.cause.isBackfill
         }
-        let others = Set(queued.map(\.key.instant)).subtracting(instants)
         var stretches = ParallelStretches(value(ParallelStretches.key(job.uid)))
+        let others = Set(queued.map(\.key.instant)).subtracting(instants)
+            .filter { stretches.contains($0) != isParallel }
         for own in others.union(instants).sorted().split(whereSeparator: others.contains) {
             stretches.set(own[own.startIndex]...own[own.endIndex - 1], isParallel: isParallel)
         }
