@@ -89,7 +89,8 @@ final class ClusterYard: Sendable {
     func end() async throws {
         stop.finish()
         await running.value
-        try FileManager.default.removeItem(atPath: folder)
+        // A member that has left may still be closing its list, whose journal then vanishes.
+        try? FileManager.default.removeItem(atPath: folder)
     }
 
     /// What the master answers to whoever has `token`, another member if there is none.
