@@ -19,6 +19,12 @@ import Vocabulary
         #expect(try JSON.parse(Array(text.utf8)) == value)
     }
 
+    @Test(arguments: [("", ""), ("", #"\n"#), (#"\u00e9"#, "a")])
+    func `is refused for a stray byte on either side of an escape`(before: String, after: String) {
+        let bytes: [UInt8] = Array("\"\(before)".utf8) + [0x80] + Array("\(after)\"".utf8)
+        #expect(throws: DocumentError(.notUTF8, line: 1, column: 1)) { try JSON.parse(bytes) }
+    }
+
     @Test func `is written canonically`() {
         let value: Value = [
             "b": ["x", 1, .null, true, .number(0.5)], "a": "/é\"\u{1}", "B": .number(3), "": [:],

@@ -155,6 +155,8 @@ struct `Edits through a master` {
         let made = try await yard.ask("POST", "/v1/jobs", text: body("-0"))
         #expect(made.status == 201)
         #expect(made.document["spec"]?["shell"]?["environment"]?["A"] == "-0")
+        let same = try await yard.ask("POST", "/v1/apply", text: "{\"items\":[\(body("-0"))]}")
+        #expect(same.status == 200)
         try await yard.end()
     }
 

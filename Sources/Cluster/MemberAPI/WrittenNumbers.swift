@@ -11,6 +11,7 @@ extension Call {
     /// To JSON `-0` is the number 0. Where a spec has text, it stays what was written.
     package func manifest() throws(Problem) -> Value {
         let document = try document()
+        guard WrittenNumbers.hasZero(document) else { return document }
         let hasMinusZero = zip(request.body, request.body.dropFirst()).contains {
             $0 == UInt8(ascii: "-") && $1 == UInt8(ascii: "0")
         }
@@ -41,6 +42,16 @@ enum WrittenNumbers {
 
     /// A request's body with text wherever a manifest has text.
     static func read(_ body: [UInt8]) -> Value? { try? JSON.parse(body, texts: .ofManifests) }
+
+    /// Whether the whole number 0 stands anywhere in `value`.
+    static func hasZero(_ value: Value) -> Bool {
+        switch value {
+        case .integer(let number): number == 0
+        case .array(let items): items.contains(where: hasZero)
+        case .object(let fields): fields.values.contains(where: hasZero)
+        case .null, .bool, .number, .string: false
+        }
+    }
 
     static func keepingMinusZeros(of written: Value, in read: Value) -> Value {
         switch (read, written) {

@@ -160,25 +160,33 @@ struct JSONReader {
         position += 1
         var start = position
         var unescaped: [UInt8] = []
-        while let byte = current {
-            switch byte {
-            case UInt8(ascii: "\""):
-                defer { position += 1 }
-                if unescaped.isEmpty { return try string(bytes[start..<position], at: open) }
-                return try string((unescaped + bytes[start..<position])[...], at: open)
-            case UInt8(ascii: "\\"):
+        // Escapes give valid UTF-8, so only the bytes outside them count.
+        var isASCII = true
+        let quote = UInt8(ascii: "\"")
+        let backslash = UInt8(ascii: "\\")
+        let end = bytes.count
+        while position < end {
+            let byte = bytes[position]
+            if byte == quote {
+                let rest = bytes[start..<position]
+                let whole = unescaped.isEmpty ? rest : (unescaped + rest)[...]
+                position += 1
+                if isASCII { return String(decoding: whole, as: UTF8.self) }
+                return try string(whole, at: open)
+            } else if byte == backslash {
                 unescaped += bytes[start..<position]
                 UTF8.encode(try escape()) { unescaped.append($0) }
                 start = position
-            case 0..<0x20: throw failure(.controlCharacter(UInt32(byte)))
-            case _: position += 1
+            } else {
+                guard byte >= 0x20 else { throw failure(.controlCharacter(UInt32(byte))) }
+                if byte >= 0x80 { isASCII = false }
+                position += 1
             }
         }
         throw failure(.endsEarly(wanted: "the closing quote of this text"), at: open)
     }
 
     private func string(_ slice: ArraySlice<UInt8>, at open: Int) throws(DocumentError) -> String {
-        if slice.allSatisfy({ $0 < 0x80 }) { return String(decoding: slice, as: UTF8.self) }
         guard let text = String(validating: slice, as: UTF8.self) else {
             throw failure(.notUTF8, at: open)
         }
