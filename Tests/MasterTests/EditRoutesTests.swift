@@ -157,6 +157,8 @@ struct `Edits through a master` {
         #expect(made.document["spec"]?["shell"]?["environment"]?["A"] == "-0")
         let same = try await yard.ask("POST", "/v1/apply", text: "{\"items\":[\(body("-0"))]}")
         #expect(same.status == 200)
+        let kept = try await yard.ask("GET", "/v1/jobs/a")
+        #expect(kept.document["spec"]?["shell"]?["environment"]?["A"] == "-0")
         try await yard.end()
     }
 
