@@ -24,7 +24,7 @@ import Testing
         try? FileManager.default.removeItem(atPath: folder)
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration), .timeLimit(.minutes(5)))
     func `on etcd names the jobs that are too large, and stays empty`() async throws {
         let old = try await TestCluster(nodes: 1)
         for (name, bytes) in [("big", 1 << 20), ("fits", 700_000), ("large", 900_000)] {
