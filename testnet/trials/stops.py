@@ -53,7 +53,8 @@ def stop_without_store(cluster: Cluster) -> None:
     check("it waits for a store that is away", Path(f"/proc/{process}/exe").exists())
     cluster.testnet("start", "store")
     await_end(process)
-    eventually(lambda: "succeeded" in cluster.rota("run", "list", "--job", "late", codes=range(7)), what="the end is recorded")
+    # While the store is starting, rota exits with 8.
+    eventually(lambda: "succeeded" in cluster.rota("run", "list", "--job", "late", codes=(0, 8)), what="the end is recorded")
 
 
 def stop_while_sending(cluster: Cluster) -> None:
