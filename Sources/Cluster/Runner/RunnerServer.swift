@@ -89,7 +89,7 @@ package actor RunnerServer {
         listener = nil
         node?.close()
         node = nil
-        hold = nil
+        unlockHold()
     }
 
     /// Passes a report on, if a node listens; it is asked for again by the next one.
@@ -231,8 +231,11 @@ package actor RunnerServer {
 
     /// Has the hold outlast this process for as long as the leases that workers are given.
     private func prolongHold() {
-        guard let hold, let end = keeper?.assumeIsolated({ $0.cancelledBy }), end != heldUntil
-        else { return }
+        if let end = keeper?.assumeIsolated({ $0.cancelledBy }) { prolongHold(until: end) }
+    }
+
+    private func prolongHold(until end: MonotonicInstant) {
+        guard let hold, heldUntil.map({ $0 < end }) ?? true else { return }
         heldUntil = end
         do throws(SystemError) {
             try HoldTerm(ofHoldFile: hold.path).prolong(until: end)
@@ -244,6 +247,17 @@ package actor RunnerServer {
     /// Without a node and without runs there is no session to speak for.
     private func releaseHold() {
         guard node == nil, keeper?.assumeIsolated({ $0.active.isEmpty }) ?? true else { return }
+        unlockHold()
+    }
+
+    /// Ends that are not recorded keep the session for its term, so that a node that starts again
+    /// can record them. They would be lost otherwise, and perhaps repeated.
+    private func unlockHold() {
+        guard hold != nil, let keeper else { return }
+        let (trust, reported) = keeper.assumeIsolated { ($0.trust, $0.reported) }
+        if let trust, !hasStopped, reported.contains(where: { $0.report.state != .lost }) {
+            prolongHold(until: trust.until.advanced(by: trust.grace))
+        }
         hold = nil
     }
 

@@ -1,0 +1,79 @@
+// How long a runner keeps its node's session from passing for dead.
+
+import LockLease
+import Platform
+import RunnerFixtures
+import TestSupport
+import Testing
+import Vocabulary
+
+@testable import PeerNode
+@testable import Runner
+
+@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+final class RunnerHoldTests {
+    private let folder: TestFolder
+    private let loop = EventLoop(name: "node")
+    private let trust = SessionTrust.inAnHour
+    private let path: String
+    private let runner: RunnerFixture
+    private let link: RunnerLink
+
+    init() async throws {
+        folder = try TestFolder()
+        path = folder.path("1.hold")
+        runner = try await RunnerFixture(folder: folder.path("node"))
+        link = RunnerLink(
+            loop: loop,
+            dataFolder: folder.path("node"),
+            address: "127.0.0.1:9",
+            log: DaemonLog(name: "test", lowest: .error),
+            launch: { _ in nil },
+            tell: { _ in }
+        )
+        await link.open()
+        await link.hold(path)
+        await link.rely(on: trust)
+    }
+
+    deinit { loop.stop() }
+
+    private func runToItsEnd() async throws -> RunID {
+        let order = RunOrder.shell("true")
+        await link.start(order)
+        try await requireEventually { await link.runs.isEmpty }
+        return order.grant.run
+    }
+
+    /// What is left of the hold once the node has hung up.
+    private func termWithoutNode() async throws -> HoldTerm {
+        await link.close()
+        try await requireEventually { (try? FileLock.isHeld(path: path)) == false }
+        await runner.end()
+        return HoldTerm(ofHoldFile: path)
+    }
+
+    @Test(arguments: [false, true])
+    func `an unrecorded end keeps the session for its term`(runnerLeavesFirst: Bool) async throws {
+        _ = try await runToItsEnd()
+        if runnerLeavesFirst { await runner.cut() }
+        let term = try await termWithoutNode()
+        #expect(!term.isOver(at: trust.until))
+        #expect(term.isOver(at: trust.until.advanced(by: trust.grace)))
+    }
+
+    @Test func `a recorded end delays no takeover`() async throws {
+        try await link.recorded(runToItsEnd())
+        try await requireEventually { runner.world.journal.isEmpty }
+        #expect(try await termWithoutNode().isOver(at: SystemClock.monotonic))
+    }
+
+    @Test func `a run that is lost anyway delays no takeover`() async throws {
+        await link.start(.shell("sleep 60"))
+        try await requireEventually { !runner.world.journal.isEmpty }
+        let now = SystemClock.monotonic
+        await link.rely(on: SessionTrust(session: trust.session, until: now, grace: .seconds(5)))
+        try await requireEventually { await link.runs.isEmpty }
+        #expect(try await termWithoutNode().isOver(at: now))
+    }
+}
