@@ -35,6 +35,25 @@ import Vocabulary
         }
     }
 
+    @Test func `the last closed logs are those with text, shortly before the last`() async throws {
+        let reader = SQLiteLogReader(path: path)
+        #expect(try await reader.lastClosed(within: .seconds(60), limit: 9).isEmpty)
+        var keep = Retention.of(bytes: 1_000)
+        keep.runs = 7
+        keep.age = .seconds(90)
+        let logs = [("early", 39), ("first", 40), ("empty", 70), ("open", 80), ("last", 100)]
+        for (name, second) in logs {
+            let sink = try SQLiteLogSink(path: path) { .epoch.advanced(by: .seconds(second)) }
+            try await sink.open(RunID(name), job: job, keep: keep)
+            if name != "empty" { _ = try await sink.append([.out("a")], to: RunID(name)) }
+            if name != "open" { try await sink.close(RunID(name)) }
+        }
+        let found = try await reader.lastClosed(within: .seconds(60), limit: 9)
+        #expect(found.map(\.run.text) == ["last", "first"])
+        #expect(found.allSatisfy { $0.job == job && $0.keep == keep })
+        #expect(try await reader.lastClosed(within: .seconds(60), limit: 1)[...] == found.prefix(1))
+    }
+
     @Test(.tags(.integration)) func `a follower sees what another process writes`() async throws {
         let sink = try SQLiteLogSink(path: path)
         try await sink.open(run, job: job, keep: .of(bytes: 1_000))

@@ -17,7 +17,7 @@ TESTNET = HERE.parent
 # Most of a trial is waiting, but Chromium and a cluster can each keep a core busy.
 AT_ONCE = 2
 # These only wait, and so take none of those places.
-IDLE = {"monitoring", "stops"}
+IDLE = {"monitoring", "restarts", "stops"}
 # Only for a trial that hangs; each has deadlines of its own.
 LIMIT_SECONDS = 1800
 # These are installed by their scripts, which keep Debian from starting a server of its own.

@@ -92,6 +92,14 @@ package actor SQLiteLogReader: LogReader {
         return stands
     }
 
+    /// The logs with text that were closed within `span` before the last one, newest first.
+    package func lastClosed(within span: Duration, limit: Int) throws(LogError) -> [ClosedLog] {
+        guard let tables = try tables() else { return [] }
+        return try LogError.translating { () throws(SQLiteError) in
+            try tables.lastClosed(within: span, limit: limit)
+        }
+    }
+
     package func wait(for run: RunID, beyond offset: Int64, timeout: Duration) async {
         guard let tables = try? tables() else { return }
         // Before the row, so that what comes after it is seen as a change.

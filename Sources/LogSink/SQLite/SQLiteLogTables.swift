@@ -47,6 +47,24 @@ struct SQLiteLogTables {
         return Dictionary(found) { $1 }
     }
 
+    /// The logs with text that were closed within `span` before the last one, newest first.
+    func lastClosed(within span: Duration, limit: Int) throws(SQLiteError) -> [ClosedLog] {
+        try connection.query(
+            """
+            SELECT run, job, byte_limit, keep_runs, keep_age FROM log
+            WHERE closed_at >= (SELECT max(closed_at) FROM log) - ? AND end_offset > 0
+            ORDER BY closed_at DESC LIMIT ?
+            """,
+            [.integer(span.milliseconds), .integer(limit)]
+        ) { row in
+            var keep = Retention()
+            keep.logBytes = Int(row.integer(2))
+            keep.runs = Int(row.integer(3))
+            keep.age = .milliseconds(row.integer(4))
+            return ClosedLog(run: RunID(row.text(0)), job: UID(row.text(1)), keep: keep)
+        }
+    }
+
     /// What `run` has said of itself, or nothing if there is no such log.
     func facts(of run: RunID) throws(SQLiteError) -> RunFacts? {
         try connection.query("SELECT facts FROM log WHERE run = ?", [.text(run.text)]) { row in

@@ -84,8 +84,25 @@ final class LogCopier: Sendable {
         list.withLock { $0.ended(run) }
     }
 
+    /// Takes up the logs that this node's former life may not have copied to their end.
+    ///
+    /// Half of the list is left to new runs.
+    private func resume() async {
+        guard let file = logs as? SQLiteLogReader else { return }
+        let span = Self.interval * PendingCopies.patience
+        do throws(LogError) {
+            for closed in try await file.lastClosed(within: span, limit: PendingCopies.limit / 2) {
+                add(closed.run, job: closed.job, keep: closed.keep)
+                ended(closed.run)
+            }
+        } catch {
+            log.warning("copies.unfinished", ["error": "\(error)"])
+        }
+    }
+
     /// Copies until the task is cancelled.
     func run() async {
+        await resume()
         for await _ in bell {
             repeat {
                 guard (try? await Task.sleep(for: Self.interval)) != nil else { return }
