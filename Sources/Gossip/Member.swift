@@ -90,6 +90,8 @@ package struct Member: Equatable, Sendable {
     package var standing: Standing
     /// How far its copy of the list is, from its last sign of life; not part of claims.
     package var position: Position
+    /// Whether only others have told of this life of it, so that ``position`` says nothing.
+    package var isHearsay = false
     /// The release of its software, for people.
     package var release: String
     /// The newest wire format it reads.

@@ -92,6 +92,7 @@ extension Roster {
         }
         var record = Record(statement.member, since: now - statement.age)
         record.member.position = .start
+        record.member.isHearsay = true
         if statement.member.state == .suspect {
             record.suspicion = suspicion(by: statement.accuser, at: now)
         }
@@ -160,10 +161,12 @@ extension Roster {
             record.member = statement.member
             if held.bootEpoch == statement.member.bootEpoch {
                 record.member.position = held.position
+                record.member.isHearsay = held.isHearsay
                 record.member.load = held.load
                 record.member.burden = held.burden
             } else {
                 record.member.position = .start
+                record.member.isHearsay = true
             }
             record.member.clockOffset = held.clockOffset
             record.member.roundTrip = held.roundTrip

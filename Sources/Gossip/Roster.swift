@@ -127,6 +127,7 @@ struct Roster: Equatable, Sendable {
             records[place].member.bootEpoch == sender.bootEpoch
         else { return }
         records[place].member.position = sender.position
+        records[place].member.isHearsay = false
         records[place].member.load = sender.vitals.load
         records[place].member.burden = sender.vitals.burden
     }

@@ -5,6 +5,7 @@ import Foundation
 import Gossip
 import HTTPClient
 import LockLease
+import MemberAPI
 import Platform
 import Sealing
 import TestSupport
@@ -55,6 +56,13 @@ struct `Members as a master tells of them` {
         #expect((items[2]["behind"]?.integer ?? 0) >= 12)
         #expect(items[2]["draining"] == true && items[1]["draining"] == false)
         #expect(items[1]["key"] == 1)
+        let sight = await MemberSight(yard.master.parts)
+        var unheard = try #require(yard.master.parts.gossip.members.first { $0.name.text == "n1" })
+        unheard.position = .start
+        unheard.isHearsay = true
+        #expect(sight.troubles(of: unheard).isEmpty)
+        let findings = FleetFindings.of(unheard, clockOffset: nil, lag: sight.lag(of: unheard))
+        #expect(findings.contains(.ok(.replica, "it has not told of its list yet")))
         // Who said goodbye is no trouble.
         await ill.gossip.leave()
         try await requireEventually { try await yard.sight(of: "n2")?["state"] == "left" }

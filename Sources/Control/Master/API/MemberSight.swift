@@ -142,7 +142,7 @@ struct MemberSight: Sendable {
             troubles.append(Reasons.troubles.cannotReadList(member.release))
         }
         troubles += clockTroubles(member)
-        if let count = lag(of: member), count > Int64(Self.lagLimit) {
+        if !member.isHearsay, let count = lag(of: member), count > Int64(Self.lagLimit) {
             troubles.append(Reasons.troubles.listLags(Int(count)))
         }
         if let key = key(of: member), key != ring.used {

@@ -89,6 +89,7 @@ enum FleetFindings {
         if member.flags[.stale] {
             return .fail(.replica, Reasons.checks.listStale(), mend: mend)
         }
+        if member.isHearsay { return .ok(.replica, "it has not told of its list yet") }
         guard let lag else { return .warn(.replica, Reasons.checks.listForeign(), mend: mend) }
         return lag > MemberSight.lagLimit
             ? .warn(.replica, Reasons.checks.listBehind(Int(lag)), mend: mend)
