@@ -35,6 +35,13 @@ import Vocabulary
         }
     }
 
+    @Test(arguments: [(0, 15), (1 << 19, 47)])
+    func `are waited for by the size of each part`(bytes: Int, seconds: Int) async {
+        let fake = cluster(files: ["/part.json": Wire.json(job("a", bytes: bytes))])
+        _ = await fake.rota(line: "apply --yes -f /part.json")
+        #expect(fake.calls.first { $0.method == "POST" }?.timeout == .seconds(seconds))
+    }
+
     @Test func `are exported with a warning`() async {
         let fake = cluster()
         #expect(await fake.rota(line: "export job -o json") == .done)

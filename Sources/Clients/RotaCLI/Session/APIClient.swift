@@ -27,6 +27,8 @@ package final class APIClient: Sendable {
     enum NewTenantRule { case ask, make }
 
     private static let newTenantHeader = "Rota-New-Tenant"
+    /// A master has a second more for so many bytes: giving up leaves a change in doubt.
+    private static let bodyBytesPerSecond = 16 << 10
 
     private let newTenants: NewTenantRule
     private let timeout: Duration
@@ -36,7 +38,7 @@ package final class APIClient: Sendable {
     private let memory: RevisionMemory
     private let state: Mutex<State>
 
-    /// `timeout`: How long one master is waited for.
+    /// `timeout`: How long one master is waited for, if the request is small.
     init(
         settings: Settings,
         world: World,
@@ -147,8 +149,7 @@ package final class APIClient: Sendable {
         var reasons: [String] = []
         var lastAnswer: APIAnswer?
         for (index, url) in candidates() {
-            let timeout = deadline.remaining
-            let call = try call(question, at: url, [], timeout)
+            let call = try call(question, at: url, []) { _ in deadline.remaining }
             let answer: APIAnswer
             do throws(APITransportError) {
                 answer = try await transport.stream(call, receive: receive)
@@ -177,8 +178,10 @@ package final class APIClient: Sendable {
         var lastAnswer: APIAnswer?
         var isCut = false
         for (index, url) in candidates() {
-            let timeout = min(self.timeout, deadline?.remaining ?? self.timeout)
-            let call = try call(question, at: url, headers, timeout)
+            let call = try call(question, at: url, headers) { bodyBytes in
+                let limit = timeout + .seconds(bodyBytes / Self.bodyBytesPerSecond)
+                return min(limit, deadline?.remaining ?? limit)
+            }
             let answer: APIAnswer
             do throws(APITransportError) {
                 answer = try await send(call)
@@ -250,7 +253,7 @@ package final class APIClient: Sendable {
         _ question: Question<Answer>,
         at master: String,
         _ headers: [(name: String, value: String)],
-        _ timeout: Duration?
+        timeout: (_ bodyBytes: Int) -> Duration?
     ) throws(Failure) -> APICall {
         var headers = headers
         if !headers.contains(where: { $0.name == "Accept" }) {
@@ -269,12 +272,13 @@ package final class APIClient: Sendable {
                 question.method == .patch ? "application/merge-patch+json" : "application/json"
             headers.append(("Content-Type", type))
         }
+        let body = question.body.map { Wire.bytes($0) } ?? []
         return APICall(
             method: question.method.rawValue,
             url: master + question.path + query(question.query),
             headers: headers,
-            body: question.body.map { Wire.bytes($0) } ?? [],
-            timeout: timeout,
+            body: body,
+            timeout: timeout(body.count),
             trust: settings.cluster.authority.map { .authority($0) } ?? .system
         )
     }
