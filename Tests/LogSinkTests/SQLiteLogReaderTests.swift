@@ -35,23 +35,30 @@ import Vocabulary
         }
     }
 
-    @Test func `the last closed logs are those with text, shortly before the last`() async throws {
+    @Test(arguments: [(61, 9, 9, "cba"), (60, 9, 9, "cb"), (61, 1, 9, "c"), (61, 9, 3, "cb")])
+    func `the last closed logs have text, and are within reach`(
+        age: Int,
+        count: Int,
+        bytes: Int,
+        expected: String
+    ) async throws {
         let reader = SQLiteLogReader(path: path)
-        #expect(try await reader.lastClosed(within: .seconds(60), limit: 9).isEmpty)
+        let reach = ClosedLog.Reach(age: .seconds(age), count: count, bytes: bytes)
+        let now = Instant(unixSeconds: 100)
+        #expect(try await reader.lastClosed(reach, at: now).isEmpty)
         var keep = Retention.of(bytes: 1_000)
         keep.runs = 7
-        keep.age = .seconds(90)
-        let logs = [("early", 39), ("first", 40), ("empty", 70), ("open", 80), ("last", 100)]
+        let logs = [("a", 39), ("b", 40), ("expired", 50), ("empty", 70), ("open", 80), ("c", 90)]
         for (name, second) in logs {
+            keep.age = .seconds(name == "expired" ? 49 : 90)
             let sink = try SQLiteLogSink(path: path) { .epoch.advanced(by: .seconds(second)) }
             try await sink.open(RunID(name), job: job, keep: keep)
             if name != "empty" { _ = try await sink.append([.out("a")], to: RunID(name)) }
             if name != "open" { try await sink.close(RunID(name)) }
         }
-        let found = try await reader.lastClosed(within: .seconds(60), limit: 9)
-        #expect(found.map(\.run.text) == ["last", "first"])
+        let found = try await reader.lastClosed(reach, at: now)
+        #expect(found.map(\.run.text).joined() == expected)
         #expect(found.allSatisfy { $0.job == job && $0.keep == keep })
-        #expect(try await reader.lastClosed(within: .seconds(60), limit: 1)[...] == found.prefix(1))
     }
 
     @Test(.tags(.integration)) func `a follower sees what another process writes`() async throws {

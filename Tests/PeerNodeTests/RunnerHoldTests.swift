@@ -41,7 +41,7 @@ final class RunnerHoldTests {
     private func runToItsEnd() async throws -> RunID {
         let order = RunOrder.shell("true")
         await link.start(order)
-        try await requireEventually { await link.runs.isEmpty }
+        try await requireEventually { await !link.has(order.grant.run) }
         return order.grant.run
     }
 
@@ -60,6 +60,22 @@ final class RunnerHoldTests {
         let term = try await termWithoutNode()
         #expect(!term.isOver(at: trust.until))
         #expect(term.isOver(at: trust.until.advanced(by: trust.grace)))
+    }
+
+    @Test func `the term is written while other runs go on, since the runner may die`() async throws
+    {
+        await link.start(.shell("sleep 60"))
+        _ = try await runToItsEnd()
+        await link.close()
+        try await requireEventually { !HoldTerm(ofHoldFile: path).isOver(at: trust.until) }
+        #expect(try FileLock.isHeld(path: path) == true)
+        await runner.end()
+    }
+
+    @Test func `a node that dies in its stop has the term too`() async throws {
+        _ = try await runToItsEnd()
+        await link.stop(grace: .zero)
+        #expect(try await !termWithoutNode().isOver(at: trust.until))
     }
 
     @Test func `a recorded end delays no takeover`() async throws {

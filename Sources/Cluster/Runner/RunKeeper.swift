@@ -151,6 +151,8 @@ package actor RunKeeper {
     package var isWriting: Bool { !logs.isEmpty }
     /// What has been reported, and not recorded yet.
     package var reported: [(order: RunOrder, report: RunReport)] { Array(unrecorded.values) }
+    /// Whether a takeover would call a run lost that is known to have ended otherwise.
+    var hasEndsToLose: Bool { unrecorded.values.contains { $0.report.state != .lost } }
 
     /// Starts a run, if the session is trusted; an order for a run that is known already changes
     /// nothing.

@@ -89,7 +89,8 @@ package actor RunnerServer {
         listener = nil
         node?.close()
         node = nil
-        unlockHold()
+        holdForUnrecordedEnds()
+        hold = nil
     }
 
     /// Passes a report on, if a node listens; it is asked for again by the next one.
@@ -246,19 +247,18 @@ package actor RunnerServer {
 
     /// Without a node and without runs there is no session to speak for.
     private func releaseHold() {
-        guard node == nil, keeper?.assumeIsolated({ $0.active.isEmpty }) ?? true else { return }
-        unlockHold()
+        guard node == nil else { return }
+        holdForUnrecordedEnds()
+        if keeper?.assumeIsolated({ $0.active.isEmpty }) ?? true { hold = nil }
     }
 
-    /// Ends that are not recorded keep the session for its term, so that a node that starts again
-    /// can record them. They would be lost otherwise, and perhaps repeated.
-    private func unlockHold() {
+    /// Keeps the session for its term, so that a node that starts again can record the ends.
+    ///
+    /// Those runs would be lost otherwise, and perhaps repeated.
+    private func holdForUnrecordedEnds() {
         guard hold != nil, let keeper else { return }
-        let (trust, reported) = keeper.assumeIsolated { ($0.trust, $0.reported) }
-        if let trust, !hasStopped, reported.contains(where: { $0.report.state != .lost }) {
-            prolongHold(until: trust.until.advanced(by: trust.grace))
-        }
-        hold = nil
+        let (trust, hasEnds) = keeper.assumeIsolated { ($0.trust, $0.hasEndsToLose) }
+        if let trust, hasEnds { prolongHold(until: trust.until.advanced(by: trust.grace)) }
     }
 
     private func prune(_ policy: LogRetention) {

@@ -92,11 +92,14 @@ package actor SQLiteLogReader: LogReader {
         return stands
     }
 
-    /// The logs with text that were closed within `span` before the last one, newest first.
-    package func lastClosed(within span: Duration, limit: Int) throws(LogError) -> [ClosedLog] {
+    /// The logs with text that were closed last and have not expired, newest first.
+    package func lastClosed(
+        _ reach: ClosedLog.Reach,
+        at now: Instant
+    ) throws(LogError) -> [ClosedLog] {
         guard let tables = try tables() else { return [] }
         return try LogError.translating { () throws(SQLiteError) in
-            try tables.lastClosed(within: span, limit: limit)
+            try tables.lastClosed(reach, at: now)
         }
     }
 

@@ -47,15 +47,24 @@ struct SQLiteLogTables {
         return Dictionary(found) { $1 }
     }
 
-    /// The logs with text that were closed within `span` before the last one, newest first.
-    func lastClosed(within span: Duration, limit: Int) throws(SQLiteError) -> [ClosedLog] {
+    /// The logs with text that were closed last and have not expired, newest first.
+    func lastClosed(_ reach: ClosedLog.Reach, at now: Instant) throws(SQLiteError) -> [ClosedLog] {
         try connection.query(
             """
-            SELECT run, job, byte_limit, keep_runs, keep_age FROM log
-            WHERE closed_at >= (SELECT max(closed_at) FROM log) - ? AND end_offset > 0
-            ORDER BY closed_at DESC LIMIT ?
+            WITH newest AS (
+                SELECT run, job, byte_limit, keep_runs, keep_age, closed_at, kept FROM log
+                WHERE closed_at >= ?1 - ?2 AND ?1 - closed_at <= keep_age AND kept > 0
+                ORDER BY closed_at DESC, run DESC LIMIT ?3
+            ), summed AS (
+                SELECT *, sum(kept) OVER (ORDER BY closed_at DESC, run DESC) AS total FROM newest
+            )
+            SELECT run, job, byte_limit, keep_runs, keep_age FROM summed
+            WHERE total - kept < ?4 ORDER BY total
             """,
-            [.integer(span.milliseconds), .integer(limit)]
+            [
+                .integer(now.unixMilliseconds), .integer(reach.age.milliseconds),
+                .integer(reach.count), .integer(reach.bytes),
+            ]
         ) { row in
             var keep = Retention()
             keep.logBytes = Int(row.integer(2))

@@ -29,6 +29,13 @@ final class LogCopier: Sendable {
     /// A request with short logs is full with so many, or with so many bytes of text.
     private static let batchLogs = 500
     private static let batchBytes: Int64 = 256 << 10
+    /// What is offered again after a start: some seconds of a burst, and little of the room that a
+    /// neighbour has for copies.
+    private static let resumed = ClosedLog.Reach(
+        age: .seconds(LogCopies.ageInSeconds),
+        count: 5_000,
+        bytes: 32 << 20
+    )
 
     private let list = Mutex(PendingCopies())
     private let bell = Mailbox<Void>()
@@ -85,18 +92,15 @@ final class LogCopier: Sendable {
     }
 
     /// Takes up the logs that this node's former life may not have copied to their end.
-    ///
-    /// Half of the list is left to new runs.
     private func resume() async {
         guard let file = logs as? SQLiteLogReader else { return }
-        let span = Self.interval * PendingCopies.patience
         do throws(LogError) {
-            for closed in try await file.lastClosed(within: span, limit: PendingCopies.limit / 2) {
+            for closed in try await file.lastClosed(Self.resumed, at: SystemClock.wall) {
                 add(closed.run, job: closed.job, keep: closed.keep)
                 ended(closed.run)
             }
         } catch {
-            log.warning("copies.unfinished", ["error": "\(error)"])
+            log.warning("copies.not-resumed", ["error": "\(error)"])
         }
     }
 
