@@ -15,7 +15,7 @@ ABSENCE_SECONDS = 5
 
 
 def ended_runs(cluster: Cluster, job: str) -> list[dict]:
-    return [run for run in cluster.all("runs", job=job) if run["state"] != "open"]
+    return [run for run in cluster.all("runs", job=job) if run["state"] != "running"]
 
 
 def copied_runs(cluster: Cluster) -> set[str]:
