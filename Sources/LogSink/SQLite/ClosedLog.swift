@@ -4,11 +4,11 @@ package import Vocabulary
 
 /// A complete log, without its lines.
 package struct ClosedLog: Equatable, Sendable {
-    /// How far back to look, from the newest log on.
+    /// Limits on the age, number and total size of the logs that are asked for.
     package struct Reach: Sendable {
         let age: Duration
         let count: Int
-        /// The log that fills them is the last.
+        /// The oldest log that is taken may go beyond it.
         let bytes: Int
 
         package init(age: Duration, count: Int, bytes: Int) {
