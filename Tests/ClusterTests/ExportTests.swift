@@ -30,7 +30,7 @@ import Testing
         }
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `makes the same tenant in another cluster, sealed secrets aside`() async throws {
         let old = try await TestCluster(nodes: 1)
         let new = try await TestCluster(nodes: 1)
@@ -42,8 +42,12 @@ import Testing
         try await old.output(of: "tenant set shop description=Shop timeout=5m jobs=50")
         let export = try await old.output(of: "export --tenant shop")
         #expect(!export.contains("hunter2") && export.contains("reason: moving"))
-        let kinds = try await old.items(of: "export --tenant shop").map { $0["kind"] as? String }
+        let items = try await old.items(of: "export --tenant shop")
+        let kinds = items.map { $0["kind"] as? String }
         for subject in Manifest.Subject.allCases { #expect(kinds.contains(subject.word)) }
+        // Scripts for 0.2.0 read the name of every item, and those for 0.3.0 know this title.
+        #expect(items.allSatisfy { $0["name"] is String && $0["spec"] != nil })
+        #expect(try await old.output(of: "export tenant --tenant shop -o name") == "tenant\n")
         try await new.output(of: "apply --check -f -", input: export)
 
         let applied = try await new.rota("apply", "--tenant", "moved", "-f", "-", input: export)

@@ -148,6 +148,27 @@ import Vocabulary
         #expect(task?["body"] == ["N": .number(1.2345678901234567e19)])
         try await client.desk.yard.end()
     }
+
+    @Test(arguments: [
+        ("3893456000", 1, true), ("9999999999", 1, false), ("3893456000", 70_000, false),
+    ])
+    func `gets a timer, or a job of its own for what no timer can hold`(
+        time: String,
+        bodyBytes: Int,
+        isTimer: Bool
+    ) async throws {
+        let client = try await ForeignClient(.xcron)
+        let body: Value = ["text": .string(String(repeating: "x", count: bodyBytes))]
+        let callback: Value = ["url": "http://a.example/", "body": body]
+        let task: Value = ["type": 1, "format": .string(time), "callback": callback]
+        let answer = try await client.post("/xcron/createTask", task).json
+        let id = try #require(answer.text(at: "data.task_id"), "\(answer)")
+        let job = isTimer ? "xcron/once-\(id.prefix(8))" : "xcron/\(id)"
+        #expect(try await client.desk.get("jobs").column("name") == [.string(job)])
+        let found = try await client.get("/xcron/queryTask?task_id=" + id)
+        #expect(found.text(at: "data.format") == time)
+        try await client.desk.yard.end()
+    }
 }
 
 @Suite struct `A client of Healthchecks` {

@@ -53,6 +53,15 @@ extension Workshop {
         #expect(again.steps.allSatisfy { $0.action == .unchanged })
     }
 
+    @Test func `means the same with an empty name as without one`() async throws {
+        let exported = Manifest(.tenant, name: nil, spec: ["defaults": ["owner": "ops"]]).written
+        #expect(exported == settings.with(["name": ""]))
+        let ofEditor = try await workshop.operations.apply([exported], as: .editor)
+        #expect(ofEditor.steps.map(\.action) == [.unchanged])
+        _ = try await workshop.operations.apply([exported], as: admin)
+        #expect(try await stored().value["defaults"] == ["owner": "ops"])
+    }
+
     @Test func `is not applied where the commit of the others is refused`() async throws {
         let pooled = manifest("job", "a", ["shell": "true", "pool": "none"])
         #expect(await workshop.problem(of: [settings, pooled], as: admin)?.kind == .fieldInvalid)

@@ -81,9 +81,9 @@ struct ManifestFiles {
     }
 
     private mutating func readManifests(in path: String) throws(Failure) {
-        let found = try Wire.manifests(session.world.input(path), from: path).map {
-            $0["kind"] == nil && $0["spec"] != nil ? $0.with(["kind": "job"]) : $0
-        }
+        let found = try Wire.manifests(session.world.input(path), from: path)
+            .map { $0["kind"] == nil && $0["spec"] != nil ? $0.with(["kind": "job"]) : $0 }
+            .map(Manifest.removingEmptyTenantName)
         for (index, manifest) in found.enumerated() {
             do throws(Failure) { try take(manifest, document: index + 1, of: path) } catch {
                 refusals.append((path, error))

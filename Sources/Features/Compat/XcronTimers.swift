@@ -55,13 +55,14 @@ struct XcronTimers {
 
     /// Answers the id of a new task, or `nil` if it has to be a job of its own.
     func create(_ task: XcronTask, due: Int64, at now: Instant) async throws(Problem) -> String? {
-        guard caller.may(.editJob), JSON.bytes(task.body).count < TimerData.byteLimit - 100 else {
-            return nil
-        }
         var request = TimerRequest()
         request.at = Instant(unixSeconds: due)
         request.payload = task.body
         request.parameters = ["created": .of(Int(now.unixSeconds)), "kind": task.type]
+        // Checked before the shared job is made, so that a task that does not fit leaves none.
+        guard caller.may(.editJob), request.fitsTimer(ofJob: Self.spec(for: task), at: now) else {
+            return nil
+        }
         for turn in 0..<Self.turns {
             let id = XcronID(due: due, url: task.url, turn: turn, chance: SecureRandom.seed())
             guard try await makeSure(ofJob: id.job, for: task) else { continue }
@@ -108,15 +109,19 @@ struct XcronTimers {
         throw Refusals.compat.noSuchTaskID()
     }
 
+    /// The job that is shared by the timers with the URL of `task`.
+    private static func spec(for task: XcronTask) -> Value {
+        let timers: Value = ["keep": .string(DurationText.format(keeping))]
+        return task.spec(sending: nil).with(["timers": timers, "parameters": notes])
+    }
+
     /// Makes the job `name` unless it is there; answers whether it calls the URL of `task`.
     private func makeSure(ofJob name: String, for task: XcronTask) async throws(Problem) -> Bool {
         if let known = try await url(ofJob: name) { return known == task.url }
-        let timers: Value = ["keep": .string(DurationText.format(Self.keeping))]
-        let spec = task.spec(sending: nil).with(["timers": timers, "parameters": Self.notes])
         do throws(Problem) {
             _ = try await operations.adopt(
                 name,
-                spec,
+                Self.spec(for: task),
                 original: ["url": .string(task.url)],
                 as: caller
             )

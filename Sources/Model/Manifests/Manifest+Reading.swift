@@ -21,6 +21,7 @@ extension Manifest {
         from moment: Instant,
         at pointer: String
     ) throws(Problem) {
+        let item = Self.removingEmptyTenantName(from: item)
         let envelope = Envelope(item: item, pointer: pointer)
         try item.demandMembers(Self.knownNames, at: pointer)
         let subject = Subject(of: item)
@@ -41,7 +42,20 @@ extension Manifest {
 
     /// The tenant that `item` says it is for, if it does.
     static func tenant(namedIn item: Value) -> String? {
-        keysOfTenant(in: Subject(of: item)).compactMap { item[$0]?.string }.first
+        let item = removingEmptyTenantName(from: item)
+        return keysOfTenant(in: Subject(of: item)).compactMap { item[$0]?.string }.first
+    }
+
+    /// In a tenant's manifest, an empty name means the same as none: the tenant it is applied to.
+    ///
+    /// Exports write the empty name, because scripts rely on every item having one. Masters of
+    /// 0.3.0 accept only the form without it.
+    package static func removingEmptyTenantName(from item: Value) -> Value {
+        guard Subject(of: item) == .tenant, item[Key.name] == "", var members = item.object else {
+            return item
+        }
+        members[Key.name.rawValue] = nil
+        return .object(members)
     }
 
     private static func keysOfTenant(in subject: Subject?) -> [Key] {
@@ -57,7 +71,7 @@ extension Manifest {
     private func value(of key: Key) -> Value? {
         switch key {
         case .kind: .string(subject.word)
-        case .name: name.map(Value.string)
+        case .name: .string(name ?? "")
         case .pause: pause.map(Pause.asked.write)
         case .set: applySet.map(Value.string)
         case .spec: spec

@@ -104,7 +104,7 @@ extension Manifest.Subject {
                 "What it is: `job` if not given."
             )
         case (.name, .tenant):
-            return field(name, "The only tenant that it may be applied to.")
+            return field(name, "The only tenant that it may be applied to; any if it is empty.")
         case (.name, .object):
             return field(
                 name,

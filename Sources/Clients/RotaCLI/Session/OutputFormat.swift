@@ -52,6 +52,7 @@ package enum OutputFormat: String, CaseIterable, Sendable {
 
     /// The title of what says its kind and name itself, as manifests do.
     package static func title(of manifest: Value) -> String {
-        manifest.text("kind") + (manifest["name"]?.string.map { "/\($0)" } ?? "")
+        let name = manifest.text("name")
+        return manifest.text("kind") + (name.isEmpty ? "" : "/\(name)")
     }
 }

@@ -1,13 +1,24 @@
 // From what a caller says of a timer to what the store is asked.
 
-internal import API
+package import API
 internal import Documents
+internal import Fields
 internal import LockLease
 internal import Manifests
-internal import Vocabulary
+package import Vocabulary
 
 extension TimerRequest {
     private static let farthest = Duration.seconds(100 * 366 * 86_400)
+
+    /// Whether its time and its data are within the limits of a timer of a job with `spec`.
+    package func fitsTimer(ofJob spec: Value, at now: Instant) -> Bool {
+        do {
+            _ = try setting(of: "", JobSpec(lenient: spec), stamp: 0, at: now)
+            return true
+        } catch {
+            return false
+        }
+    }
 
     /// The setting that it asks for of the job `name`; faults point into the request.
     func setting(
