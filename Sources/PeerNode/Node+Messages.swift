@@ -13,6 +13,7 @@ internal import Vocabulary
 
 extension NodeParts: CourierHost {
     var name: NodeName { settings.member.name }
+    var timings: Timings { settings.member.timings }
     var vault: Vault { keys.keys.ring.vault }
     var members: [Member] { gossip.members }
 

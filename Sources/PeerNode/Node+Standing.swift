@@ -41,6 +41,13 @@ extension NodeParts {
         }
     }
 
+    /// Whether the store has not taken the ends of some runs for too long.
+    var areEndsLate: Bool {
+        get async {
+            await completions.areLate(by: timings.unrecordedEnds, at: SystemClock.monotonic)
+        }
+    }
+
     /// Tells the others how busy this node is, and what keeps it out of the race.
     func tellStanding() async {
         let status = await dispatcher.status
@@ -56,7 +63,7 @@ extension NodeParts {
         flags[.stale] = doubts.isStale
         flags[.clockOff] = doubts.isClockOff
         flags[.diskFull] = doubts.isDiskFull
-        flags[.endsLate] = await completions.areLate(at: SystemClock.monotonic)
+        flags[.endsLate] = await areEndsLate
         flags[.runnerSilent] = doubts.isRunnerSilent
         flags[.sessionLost] = doubts.hasLostSession(at: SystemClock.monotonic)
         await gossip.setFlags(flags)

@@ -55,6 +55,7 @@ package struct Courier: Sendable {
         var machine = CourierMachine(
             host.name,
             life: RequestID.random.text,
+            timings: host.timings,
             at: SystemClock.monotonic,
             offset: host.zones.offset
         )

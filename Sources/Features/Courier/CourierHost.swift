@@ -28,6 +28,7 @@ package protocol SendingHost: Sendable {
 /// What the courier needs of the node that it is part of.
 package protocol CourierHost: SendingHost {
     var tailer: StoreTailer { get }
+    var timings: Timings { get }
     /// Tells the courier, wherever it is, that the store has something for it.
     func wakeCourier() async
 }

@@ -58,6 +58,7 @@ package struct CourierMachine {
     package private(set) var wakeAt: MonotonicInstant
     private let me: NodeName
     private let life: String
+    private let timings: Timings
     private let offset: Policy.ZoneOffset
     private var members: [Member] = []
     private var rules = MessageRules()
@@ -90,11 +91,13 @@ package struct CourierMachine {
     package init(
         _ me: NodeName,
         life: String,
+        timings: Timings = Timings(),
         at now: MonotonicInstant,
         offset: @escaping Policy.ZoneOffset
     ) {
         self.me = me
         self.life = life
+        self.timings = timings
         self.offset = offset
         candidacy = Candidacy(me)
         alarm = Alarm(.storeTrouble, of: Incident.storeSubject, on: me)
@@ -194,7 +197,7 @@ package struct CourierMachine {
             restsUntil = now.monotonic.advanced(by: Self.retryPause)
             return
         }
-        shift = Shift(on: me, after: office.record, at: now.wall)
+        shift = Shift(on: me, after: office.record, timings: timings, at: now.wall)
         shifts += 1
         phase = .claiming
         isCommitting = true

@@ -9,16 +9,13 @@ package import Vocabulary
 struct Patrol {
     /// So many jobs, runs and incidents are looked at in one patrol.
     static let page = 400
-    /// For so long no node may take a job while the only one starts again.
-    private static let restart = Duration.seconds(10)
-    /// For so long an app may be without workers while they are deployed.
-    private static let deployment = Duration.seconds(60)
 
     /// What every node says of itself while the store is away.
     private static let wantsOfStore: MemberFlags = [.sessionLost, .endsLate, .stale]
     /// So many patrols a node has to get over that.
     private static let reconnection = 5
 
+    private let timings: Timings
     /// At how many patrols in a row each member has said any of it.
     private var patrolsCutOff: [NodeName: Int] = [:]
     private var lastIncident = ""
@@ -28,6 +25,8 @@ struct Patrol {
     private var needed: Set<Incident.Topic> = []
     /// Incidents for which nothing waited at the last look; an event may yet say that it started.
     private var lapsed: Set<Incident.Topic> = []
+
+    init(_ timings: Timings) { self.timings = timings }
 
     /// The incidents whose turn it is.
     mutating func turn(among alerts: AlertMachine) -> [Incident] {
@@ -139,7 +138,7 @@ struct Patrol {
                 found.append(job.incident(.notStarted, reason, since: overdue, at: now))
             }
         }
-        if !job.hasNode, !found.isEmpty || due.duration(to: now) >= Self.restart {
+        if !job.hasNode, !found.isEmpty || due.duration(to: now) >= timings.missingNode {
             let reason =
                 job.obstacles.map { Reasons.incidents.startBarred(due, $0.text) }
                 ?? Reasons.incidents.startHomeless(due)
@@ -174,7 +173,7 @@ struct Patrol {
         let since = deserted[topic] ?? now
         deserted[topic] = since
         needed.insert(topic)
-        if since.duration(to: now) >= Self.deployment {
+        if since.duration(to: now) >= timings.missingWorker {
             let reason = Reasons.incidents.appHasNoWorker(app.name)
             alerts.raise(Incident(topic, since: since, seen: now, reason: reason.text), at: now)
         }

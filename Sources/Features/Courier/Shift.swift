@@ -28,13 +28,16 @@ struct Shift {
     private(set) var hasNews = false
     /// The channels for which messages wait since a try has failed by this host's own fault.
     private(set) var faults: Set<ObjectKey> = []
-    private var patrol = Patrol()
+    private let timings: Timings
+    private var patrol: Patrol
     private var blindPatrols = 0
     /// How far the events were taken in; the committer knows how far that is stored.
     private var place: CourierRecord.Place
 
     /// Its first commit takes the office from the holder of `record`.
-    init(on node: NodeName, after record: [UInt8]?, at now: Instant) {
+    init(on node: NodeName, after record: [UInt8]?, timings: Timings, at now: Instant) {
+        self.timings = timings
+        patrol = Patrol(timings)
         committer = Committer(after: record)
         committer.record.node = node.text
         // To begin again and again is no work.
@@ -48,6 +51,7 @@ struct Shift {
 
     mutating func load(_ estate: Estate, at now: Instant) {
         alerts = AlertMachine(estate.incidents)
+        alerts.refreshInterval = timings.alertRefresh
         outbox.load(estate)
         outbox.hurry(at: now) { [record = committer.record] in
             record.hasOnlyOthersFaults(at: $0, at: now)

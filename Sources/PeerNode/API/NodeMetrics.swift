@@ -26,7 +26,7 @@ enum NodeMetrics {
         page.add(.courierWakes, count: node.courierBell.wakes)
         await addRace(node, to: &page)
         page.add(.waitingCompletions, count: await node.completions.count)
-        page.add(.endsLate, while: await node.completions.areLate(at: SystemClock.monotonic))
+        page.add(.endsLate, while: await node.areEndsLate)
         for (state, count) in node.memberCounts() { page.add(.members, count: count, state) }
         for (outcome, count) in node.counters.outcomes() {
             page.add(.endedRuns, count: count, outcome)

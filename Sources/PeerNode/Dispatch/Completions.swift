@@ -33,8 +33,6 @@ package actor Completions {
     }
 
     private static let batchLimit = 200
-    /// So long ends may wait for the store before others are told.
-    private static let patience = Duration.seconds(10)
     private static let pause = Duration.milliseconds(5)
 
     private let loop: EventLoop
@@ -82,9 +80,9 @@ package actor Completions {
     /// How many are not recorded yet.
     package var count: Int { waiting.count }
 
-    /// Whether the store has not taken some ends for a while.
-    package func areLate(at now: MonotonicInstant) -> Bool {
-        tries.values.contains { $0.duration(to: now) >= Self.patience }
+    /// Whether the store has not taken some ends for `limit`.
+    package func areLate(by limit: Duration, at now: MonotonicInstant) -> Bool {
+        tries.values.contains { $0.duration(to: now) >= limit }
     }
 
     /// Whether an end of `run` is on its way.

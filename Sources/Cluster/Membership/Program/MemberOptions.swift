@@ -111,8 +111,19 @@ package struct MemberOptions: Sendable {
             }
             settings.compat.insert(name)
         }
+        settings.timings = try Self.timings()
         self.settings = settings
         logLevel = invocation.text("log-level").flatMap(DaemonLog.Level.init(word:)) ?? .info
+    }
+
+    private static func timings() throws(MemberError) -> Timings {
+        let text = ProcessVariables.value(of: Timings.variable) ?? ""
+        guard let timings = Timings(overriding: text) else {
+            throw MemberError(
+                "\(Timings.variable) is \(text.quoted). Unset it, or write as in missing-worker=5s"
+            )
+        }
+        return timings
     }
 
     /// The name that `--name` stands for on this host.

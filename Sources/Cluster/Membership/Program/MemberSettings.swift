@@ -31,6 +31,7 @@ package struct MemberSettings: Sendable {
     package var tls: TLSSettings?
     /// The protocols of other schedulers that it serves.
     package var compat: Set<CompatName> = []
+    package var timings = Timings()
 
     package init(name: NodeName, dataFolder: String, storeURL: String, keyRing: KeyRing) {
         self.name = name

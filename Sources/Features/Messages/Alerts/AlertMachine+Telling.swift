@@ -3,8 +3,6 @@
 package import Vocabulary
 
 extension AlertMachine {
-    /// Between two repetitions of a firing alert to Alertmanager.
-    private static let refreshInterval = Duration.seconds(60)
     /// So often an incident is told again where it has reached nobody.
     private static let recallLimit = 2
     /// For so long after a cause is over, what it has caused may still end untold.
@@ -179,7 +177,7 @@ extension AlertMachine {
             guard let incident = incidents[id],
                 case let listeners = listeners(of: incident, at: .alertmanager),
                 let first = listeners.first,
-                !(.zero..<Self.refreshInterval).contains(
+                !(.zero..<refreshInterval).contains(
                     (refreshed[id] ?? first.since).duration(to: now)
                 )
             else { return [] }

@@ -25,6 +25,8 @@ package struct AlertMachine: Sendable {
 
     package var rules = MessageRules()
     package var origin = AlertOrigin()
+    /// How often a firing alert is sent to Alertmanager again.
+    package var refreshInterval = Timings().alertRefresh
     /// The most calm that is asked of a trouble which has come back only once.
     package var firstCalmLimit = Self.longestCalm
     /// Until then, starts that are missed are put down to the store, which was away.

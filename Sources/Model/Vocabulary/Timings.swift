@@ -1,0 +1,40 @@
+// The grace periods and intervals that tests of real clusters shorten instead of waiting them out.
+
+/// How long a member waits before it reports a problem, and how often it repeats itself.
+///
+/// Users do not set these. Tests do, through the environment variable ``variable``.
+package struct Timings: Equatable, Sendable {
+    /// The variable holds entries such as `missing-worker=5s,alert-refresh=2s`.
+    package static let variable = "ROTA_TEST_TIMINGS"
+
+    /// How long an app may have no worker, as during a deployment, before that is reported.
+    package var missingWorker = Duration.seconds(60)
+    /// How long a due job may have no node, as during a restart, before that is reported.
+    package var missingNode = Duration.seconds(10)
+    /// How long the store may refuse the ends of runs before that is reported.
+    package var unrecordedEnds = Duration.seconds(10)
+    /// How often a firing alert is sent to Alertmanager again, which forgets it otherwise.
+    package var alertRefresh = Duration.seconds(60)
+
+    /// The values that clusters run with.
+    package init() {}
+
+    /// The usual values, except for those that `text` names.
+    ///
+    /// - Returns: `nil` if an entry has an unknown name, or a value that is not a duration.
+    package init?(overriding text: String) {
+        for entry in text.split(separator: ",") {
+            let parts = entry.split(separator: "=", omittingEmptySubsequences: false)
+            guard parts.count == 2, let duration = DurationText.parse(String(parts[1])) else {
+                return nil
+            }
+            switch parts[0] {
+            case "missing-worker": missingWorker = duration
+            case "missing-node": missingNode = duration
+            case "unrecorded-ends": unrecordedEnds = duration
+            case "alert-refresh": alertRefresh = duration
+            default: return nil
+            }
+        }
+    }
+}
