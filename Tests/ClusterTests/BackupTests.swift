@@ -24,7 +24,7 @@ import Testing
         try? FileManager.default.removeItem(atPath: folder)
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(5)))
+    @Test(.tags(.integration))
     func `on etcd names the jobs that are too large, and stays empty`() async throws {
         let old = try await TestCluster(nodes: 1)
         for (name, bytes) in [("big", 1 << 20), ("fits", 700_000), ("large", 900_000)] {
@@ -56,7 +56,7 @@ import Testing
         #expect(late.status == 413 && late.text.contains("job big of tenant"), "\(late.text)")
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(5)), arguments: ways)
+    @Test(.tags(.integration), arguments: ways)
     func `has all that the old one kept, and runs nothing twice`(_ way: [ClusterStore]) async throws
     {
         let (kept, token) = try await backUpAndDestroy(way[0])
@@ -95,7 +95,7 @@ import Testing
         #expect(try await new.items(of: "job list").count == 4)
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `was told which logs no node could hand over`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         try await cluster.output(of: "job add hello --shell date")

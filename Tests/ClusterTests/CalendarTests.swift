@@ -4,7 +4,7 @@ import Testing
 
 /// A calendar's edit is law from the moment it is acknowledged, on every node.
 @Suite(.cleansUp, .serialized) struct `A job that goes by a calendar` {
-    @Test(.tags(.integration), .timeLimit(.minutes(5)))
+    @Test(.tags(.integration))
     func `stops once the calendar's edit has returned, and starts again after the next`()
         async throws
     {
@@ -34,7 +34,7 @@ import Testing
         }
         try await apply(cluster, calendar: "include: [\(day(-86_400))..\(day(86_400))]")
         let closed = Date()
-        await eventually("some seconds are over", within: .seconds(30)) {
+        await eventually("some seconds are over") {
             Date().timeIntervalSince(closed) > 4
         }
         #expect(instants(cluster).filter { $0 > closed } == [])

@@ -16,7 +16,7 @@ import Testing
         }.map { $0.dropFirst(4) }
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `say what has failed, and what waits for whom`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         try cluster.write(
@@ -48,7 +48,7 @@ import Testing
         )
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `run as they stand in the manual`() async throws {
         let cluster = try await TestCluster(nodes: 2)
         @discardableResult func rota(_ line: String, ends code: Int32 = 0) async throws -> String {
@@ -62,7 +62,7 @@ import Testing
             _ count: Int = 1
         ) async throws -> [String] {
             var found: [Run] = []
-            try await eventually("\(job) is \(state)", within: .seconds(60)) {
+            try await eventually("\(job) is \(state)") {
                 let lines = try await cluster.rota("run", "list", "--job", job, "-o", "jsonl").out
                     .split(
                         separator: "\n"

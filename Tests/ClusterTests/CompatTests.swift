@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.cleansUp, .tags(.integration), .timeLimit(.minutes(3)))
+@Suite(.cleansUp, .tags(.integration))
 struct `A node that speaks other protocols` {
     /// Stands for an application or an executor: it says yes, and keeps what it was sent.
     private final class Listener: Sendable {
@@ -184,7 +184,7 @@ struct `A node that speaks other protocols` {
             try await eventually("it is down") {
                 try await cluster.states(of: "beat") == ["failed", "succeeded"]
             }
-            try await eventually("both incidents", within: .seconds(60)) {
+            try await eventually("both incidents") {
                 let incidents = try await cluster.output(of: "incident list")
                 return incidents.contains(/failed +beat/) && incidents.contains(/late +slow/)
             }

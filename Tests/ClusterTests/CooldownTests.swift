@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite(.cleansUp, .tags(.integration), .timeLimit(.minutes(4))) struct `A fleet` {
+@Suite(.cleansUp, .tags(.integration)) struct `A fleet` {
     /// Each run notes a line at its start, and others as long as it lives.
     @Test(arguments: ClusterStore.allCases)
     func `keeps a cooldown while its nodes are killed`(_ store: ClusterStore) async throws {
@@ -23,7 +23,7 @@ import Testing
         }
         func next(_ step: Substring) async throws -> String {
             let count = steps().count
-            await eventually("the next \(step)", within: .seconds(60)) {
+            await eventually("the next \(step)") {
                 steps().dropFirst(count).contains { $0[0] == step }
             }
             return String(try #require(steps().last)[1])

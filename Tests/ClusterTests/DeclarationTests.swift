@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite(.cleansUp, .tags(.integration), .timeLimit(.minutes(3)))
+@Suite(.cleansUp, .tags(.integration))
 struct `Processes of one app at two nodes` {
     @Test func `keep each other's jobs across a restart, until a new build drops one`() async throws
     {

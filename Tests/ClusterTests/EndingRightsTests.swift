@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite(.cleansUp, .tags(.integration), .timeLimit(.minutes(3))) struct `Rights in a cluster` {
+@Suite(.cleansUp, .tags(.integration)) struct `Rights in a cluster` {
     /// A token that the node knows.
     private func token(
         _ cluster: TestCluster,

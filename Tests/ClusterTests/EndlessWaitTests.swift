@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// What these are to catch: waiting for something that nobody will do any more.
-@Suite(.cleansUp, .tags(.integration), .timeLimit(.minutes(3))) struct `Waits that must end` {
+@Suite(.cleansUp, .tags(.integration)) struct `Waits that must end` {
     /// Adds a channel to a port of the test's own, on which nobody listens.
     private func addChannel(to cluster: TestCluster) async throws {
         let spec = "{type: http, method: GET, url: 'http://127.0.0.1:\(try TestPorts.take())/'}"
@@ -52,7 +52,7 @@ import Testing
             input: "{name: greet, spec: {shell: 'true'}}"
         )
         try await cluster.output(of: "channel rm ops --yes")
-        try await eventually("the run ends", within: .seconds(60)) {
+        try await eventually("the run ends") {
             try await cluster.states(of: "greet") == ["failed"]
         }
         let reason = try await cluster.items(of: "run list").first?["reason"] as? String
@@ -70,7 +70,7 @@ import Testing
         }
         try await crashCourier(of: cluster)
         try await cluster.output(of: "channel rm ops --yes")
-        try await eventually("it is refused", within: .seconds(60)) {
+        try await eventually("it is refused") {
             try await cluster.items(of: "message list --state refused").count == 1
         }
     }
@@ -85,7 +85,7 @@ import Testing
             """
         )
         // Without its record the courier begins anew, as a successor does.
-        try await eventually("it is forgotten", within: .seconds(60)) {
+        try await eventually("it is forgotten") {
             try store.query("SELECT key FROM ledger WHERE key LIKE 'local/outbox/%'") { $0.text(0) }
                 .isEmpty
         }

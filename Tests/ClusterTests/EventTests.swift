@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 @Suite(.cleansUp, .serialized) struct `A client of the events` {
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `misses nothing and hears nothing twice when its master dies`() async throws {
         let cluster = try await TestCluster(nodes: 1, masters: 2)
         let listener = Listener(token: cluster.read("token"))

@@ -2,8 +2,10 @@ import Foundation
 import TestSupport
 import Testing
 
-/// One job a second on three nodes, through a crash and a stall: nothing twice or unexplained.
-@Suite(.cleansUp, .serialized) struct `A job every second` {
+/// One job a second on three nodes, through crashes and stalls: nothing twice or unexplained.
+///
+/// Each fault lasts until its effect has been seen, so the speed of the machine decides nothing.
+@Suite(.cleansUp) struct `A job every second` {
     /// What the task itself wrote: evidence from outside the scheduler.
     struct Start: Hashable {
         let instant: String
@@ -12,155 +14,113 @@ import Testing
         let fence: Int
     }
 
-    /// Set by `make soak`; the test's own length is enough to see every fault once.
-    static let length = Int(ProcessInfo.processInfo.environment["ROTA_SOAK_SECONDS"] ?? "") ?? 36
+    /// `make soak` sets this, and the faults are then repeated for so many seconds.
+    static let soakSeconds = ProcessInfo.processInfo.environment["ROTA_SOAK_SECONDS"]
+        .flatMap(Double.init)
+    static let termSeconds = soakSeconds == nil ? 3 : 10
 
-    @Test(.tags(.integration), .timeLimit(.minutes(30)), arguments: ClusterStore.allCases)
+    @Test(.tags(.integration), arguments: ClusterStore.allCases)
     func `starts once a second, whatever happens to nodes and to the store`(
         _ store: ClusterStore
     ) async throws {
-        let isSoak = Self.length > 60
-        let term = isSoak ? "10s" : "3s"
-        let cluster = try await TestCluster(nodes: 3, term: term, store: store)
-        let evidence = cluster.path("evidence")
+        let cluster = try await TestCluster(nodes: 3, term: "\(Self.termSeconds)s", store: store)
         let command =
-            "echo \"$ROTA_SCHEDULED_AT $ROTA_ATTEMPT $ROTA_NODE $ROTA_FENCE\" >> \(evidence)"
-        let added = try await cluster.rota(
-            "job",
-            "add",
-            "tick",
-            "--schedule",
-            "* * * * * *",
-            "--shell",
-            command
+            "echo \"$ROTA_SCHEDULED_AT $ROTA_ATTEMPT $ROTA_NODE $ROTA_FENCE\" >> "
+            + cluster.path("evidence")
+        let added = try await cluster.run(
+            "rota",
+            ["job", "add", "tick", "--schedule", "* * * * * *", "--shell", command]
         )
-        #expect(added.code == 0, "\(added.err)")
-        let begin = Date()
-        await eventually("the first start") { !cluster.read("evidence").isEmpty }
-
-        var plan = FaultPlan(length: Self.length, isSoak: isSoak, store: store)
-        try await eventually("the run is over", within: .seconds(Self.length + 60)) {
-            let busy = Self.starts(cluster.read("evidence")).last?.node ?? "n1"
-            try await plan.perform(on: cluster, at: Date().timeIntervalSince(begin), busy: busy)
-            return Date().timeIntervalSince(begin) > Double(Self.length)
-        }
-        try await cluster.startStore()
-        for name in cluster.nodes {
-            cluster.signal(name, SIGCONT)
-            if cluster.members[name]?.process?.isRunning != true { try await cluster.start(name) }
-        }
-        // What nobody has claimed when the job is paused is not decided until it is resumed.
-        let mended = ISO8601DateFormatter().string(from: Date())
-        await eventually("runs start again", within: .seconds(60)) {
-            Self.starts(cluster.read("evidence")).contains { $0.instant >= mended }
-        }
-        try await eventually("the store is back") {
+        try #require(added.code == 0, "\(added.err)")
+        let end = Date(timeIntervalSinceNow: Self.soakSeconds ?? 0)
+        repeat {
+            try await crashANode(of: cluster)
+            try await stallANode(of: cluster)
+            if store != .sqlite { try await crashTheStore(of: cluster) }
+        } while Date() < end
+        try await awaitStarts(3, in: cluster)
+        try await requireEventually {
             try await cluster.rota("job", "pause", "tick", "--reason", "end of the test").code == 0
         }
-        try await check(cluster, since: begin)
+        try await requireEventually {
+            try await cluster.items(of: "run list --job tick --state open").isEmpty
+        }
+        try await check(cluster)
     }
 
-    private func check(_ cluster: TestCluster, since begin: Date) async throws {
-        let starts = Self.starts(cluster.read("evidence"))
-        let keys = starts.map { "\($0.instant) #\($0.attempt)" }
-        #expect(Set(keys).count == keys.count, "started twice: \(Self.repeated(keys))")
-        let fences = starts.sorted { $0.instant < $1.instant }.map(\.fence)
-        #expect(Set(fences).count == fences.count, "a fence was handed out twice")
+    // MARK: Faults
+
+    /// A fault hits the node that started the last run, since that is the first in rank.
+    private func crashANode(of cluster: TestCluster) async throws {
+        let node = try await awaitStarts(3, in: cluster).node
+        await cluster.crash(node)
+        try await awaitStarts(2 * Self.termSeconds, in: cluster)
+        try await cluster.start(node)
+    }
+
+    /// The node sleeps for longer than its session lives.
+    private func stallANode(of cluster: TestCluster) async throws {
+        let node = try await awaitStarts(3, in: cluster).node
+        cluster.signal(node, SIGSTOP)
+        try await awaitStarts(2 * Self.termSeconds, in: cluster)
+        cluster.signal(node, SIGCONT)
+    }
+
+    /// The store stays away until every node has lost its session.
+    private func crashTheStore(of cluster: TestCluster) async throws {
+        try await awaitStarts(2, in: cluster)
+        try await cluster.killStore()
+        let token = cluster.read("token").trimmingCharacters(in: .whitespacesAndNewlines)
+        for node in cluster.nodes {
+            try await requireEventually {
+                try await cluster.ask("GET /metrics", at: node, token: token).text
+                    .contains("\nrota_session_lost 1\n")
+            }
+        }
+        try await cluster.startStore()
+    }
+
+    /// Waits until `count` runs have started that were due after this call; returns the last.
+    @discardableResult
+    private func awaitStarts(_ count: Int, in cluster: TestCluster) async throws -> Start {
+        let now = ISO8601DateFormatter().string(from: Date())
+        try await requireEventually { starts(in: cluster).count { $0.instant > now } >= count }
+        return try #require(starts(in: cluster).last)
+    }
+
+    // MARK: Evidence
+
+    private func check(_ cluster: TestCluster) async throws {
+        let starts = starts(in: cluster)
+        let repeated = Dictionary(grouping: starts) { "\($0.instant) #\($0.attempt)" }
+            .filter { $1.count > 1 }
+        #expect(repeated.isEmpty, "started twice")
+        #expect(Set(starts.map(\.fence)).count == starts.count, "a fence was handed out twice")
+        #expect(Set(starts.map(\.node)).count > 1, "no other node has taken over")
 
         let started = Set(starts.map(\.instant))
         let formatter = ISO8601DateFormatter()
-        let first = try #require(starts.map(\.instant).min().flatMap(formatter.date(from:)))
-        var explained: [String: Int] = [:]
-        var silent: [String] = []
-        for second in 0..<Self.length - 3 {
+        let first = try #require(started.min().flatMap(formatter.date(from:)))
+        let last = try #require(started.max().flatMap(formatter.date(from:)))
+        for second in 0..<Int(last.timeIntervalSince(first)) {
             let instant = formatter.string(from: first.addingTimeInterval(Double(second)))
             guard !started.contains(instant) else { continue }
-            let why = try await cluster.rota("why", "tick", "--at", instant, "-o", "json")
-            let verdict = Self.verdict(why.out)
-            if ["lost", "skipped", "missed", "ran", "late"].contains(verdict) {
-                explained[verdict, default: 0] += 1
-            } else {
-                silent.append("\(instant): \(verdict) \(why.err)")
-            }
+            let why = try await cluster.document(of: "why tick --at \(instant)")
+            let verdict = why["verdict"] as? String ?? "none"
+            let states = (why["runs"] as? [[String: Any]] ?? []).map { $0["state"] as? String }
+            // A task that left no trace cannot have succeeded, and a verdict needs a record.
+            let isExplained =
+                ["skipped", "missed"].contains(verdict)
+                || ["lost", "ran", "late"].contains(verdict) && !states.isEmpty
+            #expect(isExplained && !states.contains("succeeded"), "\(instant): \(why)")
         }
-        #expect(silent.isEmpty, "no start and no explanation: \(silent)")
-        let nodes = Set(starts.map(\.node)).sorted()
-        print("evidence: \(starts.count) starts on \(nodes), explained \(explained), doubles 0")
-        // Faults touch a few seconds; most must simply have run.
-        #expect(starts.count > Self.length / 2)
     }
 
-    private static func starts(_ text: String) -> [Start] {
-        text.split(separator: "\n").compactMap { line in
+    private func starts(in cluster: TestCluster) -> [Start] {
+        cluster.read("evidence").split(separator: "\n").compactMap { line in
             let words = line.split(separator: " ").map(String.init)
             guard words.count == 4, let fence = Int(words[3]) else { return nil }
             return Start(instant: words[0], attempt: words[1], node: words[2], fence: fence)
-        }
-    }
-
-    private static func repeated(_ keys: [String]) -> [String] {
-        Dictionary(grouping: keys) { $0 }.filter { $1.count > 1 }.keys.sorted()
-    }
-
-    private static func verdict(_ json: String) -> String {
-        let value = try? JSONSerialization.jsonObject(with: Data(json.utf8)) as? [String: Any]
-        return value?["verdict"] as? String ?? "unreadable"
-    }
-}
-
-/// When nodes are hurt: always the one that started the last run, since it is the first in rank.
-struct FaultPlan {
-    private enum Fault {
-        case crash
-        case restart
-        case stall
-        case goOn
-        case killStore
-        case startStore
-    }
-
-    private var due: [(at: Double, fault: Fault)] = []
-    private var crashed: String?
-    private var stalled: String?
-
-    /// One crash and one stall in the short run; in a soak, one of each every 80 s.
-    ///
-    /// A store that is a server dies as well, and stays away for longer than a session's term.
-    init(length: Int, isSoak: Bool, store: ClusterStore) {
-        let round = isSoak ? 80.0 : Double(length)
-        let stall = isSoak ? 20.0 : 8.0
-        var start = 0.0
-        while start + round <= Double(length) + 1 {
-            due.append((start + round * 0.15, .crash))
-            due.append((start + round * 0.40, .restart))
-            due.append((start + round * 0.50, .stall))
-            due.append((start + round * 0.50 + stall, .goOn))
-            if store != .sqlite {
-                due.append((start + round * 0.80, .killStore))
-                due.append((start + round * 0.80 + stall / 2, .startStore))
-            }
-            start += round
-        }
-    }
-
-    /// Does what has become due after `seconds`; `busy` started the last run.
-    mutating func perform(on cluster: TestCluster, at seconds: Double, busy: String) async throws {
-        while let next = due.first, next.at <= seconds {
-            due.removeFirst()
-            switch next.fault {
-            case .crash:
-                crashed = busy
-                await cluster.crash(busy)
-            case .restart:
-                if let crashed { try await cluster.start(crashed) }
-            case .stall:
-                stalled = busy
-                cluster.signal(busy, SIGSTOP)
-            case .goOn:
-                if let stalled { cluster.signal(stalled, SIGCONT) }
-            case .killStore: try await cluster.killStore()
-            case .startStore: try await cluster.startStore()
-            }
         }
     }
 }

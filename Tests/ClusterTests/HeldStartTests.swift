@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite(.cleansUp, .tags(.integration), .timeLimit(.minutes(3))) struct `A start that is held` {
+@Suite(.cleansUp, .tags(.integration)) struct `A start that is held` {
     @Test func `by the rate of its pool says so`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         try cluster.write(

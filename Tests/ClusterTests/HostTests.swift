@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite(.cleansUp, .serialized, .timeLimit(.minutes(4)))
+@Suite(.cleansUp, .serialized)
 struct `Hosts that are set up by init and join` {
     @Test func `run jobs, show their logs by HTTPS, and pass the doctor`() async throws {
         let hosts = try await TestHosts()

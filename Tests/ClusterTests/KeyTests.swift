@@ -3,7 +3,7 @@ import Testing
 
 /// Changing the cluster's key on a real cluster, through the command line.
 @Suite(.cleansUp, .serialized) struct `Keys of a real cluster` {
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `change while it runs, and a node that was away comes back`() async throws {
         let cluster = try await TestCluster(nodes: 3)
         try await eventually("all are well") {

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite(.cleansUp, .tags(.integration), .timeLimit(.minutes(3)))
+@Suite(.cleansUp, .tags(.integration))
 struct `A kill of a run whose node and runner are dead` {
     @Test func `is not proven until the node is back and has ended the processes`() async throws {
         let cluster = try await TestCluster(nodes: 2, term: "3s")
@@ -27,7 +27,7 @@ struct `A kill of a run whose node and runner are dead` {
         kill(runner, SIGSTOP)
         await cluster.crash(node)
         kill(runner, SIGKILL)
-        try await eventually("it is taken over", within: .seconds(60)) {
+        try await eventually("it is taken over") {
             try await cluster.document(of: "run show \(id)")["finished"] is String
         }
         let unproven = try await cluster.rota("kill", id, "--wait", "--yes")
@@ -36,7 +36,7 @@ struct `A kill of a run whose node and runner are dead` {
         #expect(unproven.err.contains("Node \(node) has not confirmed"))
 
         try await cluster.start(node)
-        try await eventually("the node confirms it", within: .seconds(60)) {
+        try await eventually("the node confirms it") {
             try await cluster.rota("kill", id, "--wait", "--yes").code == 0
         }
         #expect(!isAlive())

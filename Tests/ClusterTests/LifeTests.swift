@@ -4,7 +4,7 @@ import Testing
 
 /// What a person does to jobs and runs, on a real cluster, through the command line.
 @Suite(.cleansUp, .serialized) struct `On a real cluster` {
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `a killed run's whole tree is gone when kill returns`() async throws {
         let cluster = try await TestCluster(nodes: 2)
         let mark = "rota-mark-\(Int.random(in: 0..<1_000_000))"
@@ -30,7 +30,7 @@ import Testing
         #expect(show.out.contains("\"killed\""))
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `nothing starts after pause has returned, nor under an old text after edit`() async throws
     {
         let cluster = try await TestCluster(nodes: 3, masters: 2)
@@ -66,7 +66,7 @@ import Testing
         #expect(try await cluster.rota("job", "show", "tick").code == 3)
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `every process may restart, in any order, and nothing is forgotten`() async throws {
         let cluster = try await TestCluster(nodes: 3)
         #expect(
@@ -107,7 +107,7 @@ import Testing
         }
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `a node that is told to stop lets its runs finish and records them`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         let file = cluster.path("gate")
@@ -125,7 +125,7 @@ import Testing
         )
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `jobs fire while every master is down`() async throws {
         let cluster = try await TestCluster(nodes: 2)
         let log = cluster.path("starts")
@@ -145,7 +145,7 @@ import Testing
         #expect(try await cluster.rota("job", "list").code == 8)
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `wrong input gets a sentence and changes nothing`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         #expect(
@@ -177,7 +177,7 @@ import Testing
         #expect(try await cluster.rota("export").out == list)
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `a crontab is imported line by line or says why not`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         let crontab = URL(filePath: #filePath).deletingLastPathComponent()

@@ -2,7 +2,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite(.cleansUp, .timeLimit(.minutes(3))) struct `The logs of several runs` {
+@Suite(.cleansUp) struct `The logs of several runs` {
     @Test func `are searched and compared`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         func run(_ script: String) async throws {

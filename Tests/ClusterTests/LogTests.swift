@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 
 @Suite(.cleansUp, .serialized) struct `Logs through a master` {
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `are answered in part, by stream, searched, and with what the run says of itself`()
         async throws
     {
@@ -50,7 +50,7 @@ import Testing
         }
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `say how much of them was dropped, and where`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         #expect(try await cluster.rota("job", "add", "big", "--shell", "seq 1 400000").code == 0)
@@ -131,7 +131,7 @@ import Testing
 }
 
 @Suite(.cleansUp, .serialized) struct `Logs with every master down` {
-    @Test(.tags(.integration), .timeLimit(.minutes(2)))
+    @Test(.tags(.integration))
     func `are read and followed through any node, whoever ran it`() async throws {
         let cluster = try await TestCluster(nodes: 2)
         let command = """
@@ -170,7 +170,7 @@ import Testing
 }
 
 @Suite(.cleansUp, .serialized) struct `A log whose node is lost` {
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `is read from its neighbour, which says how far it has it`() async throws {
         let cluster = try await TestCluster(nodes: 3)
         let command = "seq 1 20000; echo last words >&2; sleep 300"

@@ -2,9 +2,9 @@ import Foundation
 import TestSupport
 import Testing
 
-/// The whole way once; `make test-messages` has the providers.
+/// The whole way once; `testnet/trials/e2e/test_messages.py` has the providers.
 @Suite(.cleansUp) struct `Messages of a cluster` {
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `tell of a failure and its end, and keep their secrets`() async throws {
         let cluster = try await TestCluster(nodes: 2)
         // Any server will do that answers 200.
@@ -29,7 +29,7 @@ import Testing
         try cluster.write("", to: "disk")
         _ = try await cluster.output(of: "job run backup --wait")
         var titles: [String] = []
-        try await eventually("all is told", within: .seconds(60)) {
+        try await eventually("all is told") {
             titles = try await cluster.items(of: "message list --state sent").compactMap {
                 $0["title"] as? String
             }.sorted()

@@ -8,7 +8,7 @@ import Testing
     static let kills = Int(ProcessInfo.processInfo.environment["ROTA_NODE_KILLS"] ?? "") ?? 4
     static var tasks: Int { kills > 60 ? 200 : 12 }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(60)))
+    @Test(.tags(.integration))
     func `go on, and every exit code is recorded once it starts again`() async throws {
         let cluster = try await TestCluster(nodes: 1, term: "10s", nodeOptions: ["--slots", "400"])
         let (starts, gate) = (cluster.path("starts"), cluster.path("gate"))
@@ -29,7 +29,7 @@ import Testing
         }
         #expect(try await cluster.rota("job", "pause", "short").code == 0)
         try cluster.write("", to: "gate")
-        try await eventually("all have ended", within: .seconds(60)) {
+        try await eventually("all have ended") {
             try await cluster.items(of: "run list --state running").isEmpty
         }
         let runs = try await Self.runs(of: "long", in: cluster)
@@ -47,7 +47,7 @@ import Testing
         print("kills \(Self.kills), tasks \(runs.count) + \(others.count), lost \(unstarted)")
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `end before anybody may start them elsewhere, if it stays dead`() async throws {
         let cluster = try await TestCluster(nodes: 2, term: "3s")
         let story = cluster.path("story")
@@ -75,7 +75,7 @@ import Testing
         #expect(lines(story).prefix(3) == ["1 start \(first)", "1 end", "2 start \(other)"])
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `are lost and gone if what runs them is killed as well`() async throws {
         let cluster = try await TestCluster(nodes: 1)
         let (story, daemon) = (cluster.path("story"), cluster.path("daemon"))

@@ -3,7 +3,7 @@
 import TestSupport
 import Testing
 
-@Suite(.cleansUp, .tags(.integration), .timeLimit(.minutes(3))) struct `A script in a cluster` {
+@Suite(.cleansUp, .tags(.integration)) struct `A script in a cluster` {
     @Test func `imports the file beside it, and is exported, replaced and restored`() async throws {
         let cluster = try await TestCluster(nodes: 1, old: [])
         let folder = Repository.path("examples/scripts")

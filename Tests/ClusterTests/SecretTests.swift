@@ -30,7 +30,7 @@ import Testing
         }
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)), arguments: ClusterStore.allCases)
+    @Test(.tags(.integration), arguments: ClusterStore.allCases)
     func `reaches its own tenant's tasks through a change of the key`(
         store: ClusterStore
     ) async throws {
@@ -56,7 +56,7 @@ import Testing
         #expect(try #require(after as? [String: String]) == before as? [String: String])
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)))
+    @Test(.tags(.integration))
     func `is in no answer, file or command line`() async throws {
         let cluster = try await TestCluster(nodes: 1, old: [])
         // Any server will do that answers 200.
@@ -96,7 +96,7 @@ import Testing
         )
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)), arguments: [true, false])
+    @Test(.tags(.integration), arguments: [true, false])
     func `comes back from a backup only with the key`(hasKey: Bool) async throws {
         let old = try await TestCluster(nodes: 1, old: [])
         try await old.output(of: "apply -f -", input: Self.manifests)

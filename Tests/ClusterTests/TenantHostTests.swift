@@ -4,7 +4,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite(.cleansUp, .tags(.integration), .timeLimit(.minutes(3))) struct `Tenants on hosts` {
+@Suite(.cleansUp, .tags(.integration)) struct `Tenants on hosts` {
     private let folder: TestFolder
 
     init() throws { folder = try TestFolder() }
@@ -147,14 +147,14 @@ import Testing
                 "{kind: channel, name: ops, spec: {type: http, method: GET, url: '\(place)'}}"
             try await apply(channel, in: tenant, to: cluster)
             try await cluster.output(of: "message send ops hello --tenant \(tenant)")
-            try await eventually("the message of \(tenant) is sent", within: .seconds(60)) {
+            try await eventually("the message of \(tenant) is sent") {
                 try await cluster.items(of: "message list --state sent --tenant \(tenant)").count
                     == 1
             }
         }
     }
 
-    @Test(.enabled(if: geteuid() == 0))
+    @Test(.needsRoot)
     func `reach by SQL what their users may, and neither the store nor each other`() async throws {
         let cluster = try await cluster(rules: ["tenant shop user nobody\ntenant bank user daemon"])
         let file = try folder.make("shared", mode: 0o777) + "/shop.db"

@@ -3,7 +3,7 @@ import Synchronization
 import TestSupport
 import Testing
 
-@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct `A test's child` {
+@Suite(.tags(.integration)) struct `A test's child` {
     private func shell(_ script: String) -> [String] {
         ["/bin/sh", "-c", script]
     }

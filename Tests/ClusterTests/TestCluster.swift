@@ -127,7 +127,7 @@ final class TestCluster: Sendable {
     func start(_ name: String) async throws {
         try await launch(name)
         let url = "\(members[name]?.http ?? "")/readyz"
-        let isReady = await eventually("\(name) is ready", within: .seconds(60)) {
+        let isReady = await eventually("\(name) is ready") {
             await Self.status(of: url, client) == 200
         }
         try #require(isReady, "\(read("\(name).log").suffix(2_000))")

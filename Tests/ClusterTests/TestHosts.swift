@@ -69,7 +69,7 @@ final class TestHosts: Sendable {
     private func end() async {
         let running = members.withLock { Array($0.values) }
         for member in running { member.signal(SIGTERM) }
-        await eventually("the members end", within: .seconds(60)) {
+        await eventually("the members end") {
             !running.contains(where: \.isRunning)
         }
         for member in running { await member.end(by: SIGKILL) }

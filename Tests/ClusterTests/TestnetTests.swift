@@ -4,7 +4,7 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite(.timeLimit(.minutes(1))) struct TestnetTests {
+@Suite struct TestnetTests {
     /// Between fork and exec a member cannot be told by its command line; here that takes a while.
     private static let script = """
         . "$1/testnet/common.sh"

@@ -4,9 +4,9 @@ import Foundation
 import TestSupport
 import Testing
 
-@Suite(.cleansUp, .serialized, .enabled(if: TestCluster.otherBuild != nil))
+@Suite(.cleansUp, .serialized, .enabled(if: TestCluster.otherBuild != nil, "see make test-upgrade"))
 struct `A node that is updated in the middle of its work` {
-    @Test(.tags(.integration), .timeLimit(.minutes(3)), arguments: ClusterStore.allCases)
+    @Test(.tags(.integration), arguments: ClusterStore.allCases)
     func `loses no exit code, also while its master is still old`(
         _ store: ClusterStore
     ) async throws {
@@ -50,7 +50,7 @@ struct `A node that is updated in the middle of its work` {
         }
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)), arguments: ClusterStore.allCases)
+    @Test(.tags(.integration), arguments: ClusterStore.allCases)
     func `shares a chain with a node and a master that are not`(_ store: ClusterStore) async throws
     {
         let cluster = try await TestCluster(nodes: 2, store: store, old: ["m1", "n1"])

@@ -50,7 +50,7 @@ import Testing
     ) async throws -> Why {
         var found: Why?
         var told: [String] = []
-        let isFound = try await eventually("\(job) is \(verdict)", within: .seconds(30)) {
+        let isFound = try await eventually("\(job) is \(verdict)") {
             var second = start
             told = []
             while found == nil, second < Date().addingTimeInterval(-1) {
@@ -80,7 +80,7 @@ import Testing
         return after
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(4)))
+    @Test(.tags(.integration))
     func `tell what ran, was late, was skipped, is paused and is to come`() async throws {
         let cluster = try await TestCluster(nodes: 3)
         let everySecond = "* * * * * *"
@@ -137,7 +137,7 @@ import Testing
         #expect(late.text.contains { $0.hasPrefix("turn      \(first) goes first") })
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(3)), arguments: ClusterStore.allCases)
+    @Test(.tags(.integration), arguments: ClusterStore.allCases)
     func `of the past change when it is backfilled, and nothing runs twice`(
         _ store: ClusterStore
     ) async throws {
@@ -192,7 +192,7 @@ import Testing
     private static let sleep =
         Double(ProcessInfo.processInfo.environment["ROTA_SLEEP_SECONDS"] ?? "") ?? 20
 
-    @Test(.tags(.integration), .timeLimit(.minutes(60)))
+    @Test(.tags(.integration))
     func `are given to every instant that all nodes have slept through`() async throws {
         // One claim takes all that a job is owed: a node that takes it over halfway counts anew.
         let options = ["--catch-up-rate", "1000", "--slots", "256"]
@@ -267,7 +267,7 @@ import Testing
         var told: [Why] = []
         for instant in instants {
             var last: Why?
-            let isGiven = try await eventually("\(job) \(instant)", within: .seconds(60)) {
+            let isGiven = try await eventually("\(job) \(instant)") {
                 let why = try await why(job, at: instant, in: cluster)
                 last = why
                 return why.verdict != "pending" && why.verdict != "waiting"

@@ -4,7 +4,7 @@ import Synchronization
 import TestSupport
 import Testing
 
-@Suite(.cleansUp, .tags(.integration), .timeLimit(.minutes(3))) struct `Workers of a cluster` {
+@Suite(.cleansUp, .tags(.integration)) struct `Workers of a cluster` {
     private func connection(
         _ cluster: TestCluster,
         _ nodes: String...

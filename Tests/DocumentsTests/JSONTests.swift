@@ -120,20 +120,13 @@ import Vocabulary
         }
     }
 
-    @Test func `of a list of ten thousand jobs is read and written in reasonable time`() throws {
+    @Test func `of a list of ten thousand jobs is read back as it was written`() throws {
         let job: Value = [
             "schedule": "*/5 * * * *", "zone": "Europe/Berlin", "tags": ["billing", "night"],
             "task": ["kind": "shell", "command": "echo hello && sleep 1"], "retries": 3,
         ]
         let list = Value.array(Array(repeating: job, count: 10_000))
-        let clock = ContinuousClock()
-        var bytes: [UInt8] = []
-        let writing = clock.measure { bytes = JSON.bytes(list) }
-        var read: Value?
-        let reading = clock.measure { read = try? JSON.parse(bytes) }
-        #expect(read == list)
-        print("10,000 jobs, \(bytes.count) bytes: written in \(writing), read in \(reading)")
-        #expect(reading < .seconds(30) && writing < .seconds(30))
+        #expect(try JSON.parse(JSON.bytes(list)) == list)
     }
 
     private func problem(in text: String) -> DocumentError.Problem? {

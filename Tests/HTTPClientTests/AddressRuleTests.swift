@@ -65,7 +65,7 @@ import Testing
     }
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A guarded request` {
+@Suite(.tags(.integration)) struct `A guarded request` {
     private func problem(_ call: HTTPCall, _ client: HTTPClient) async -> HTTPClientError.Problem? {
         do throws(HTTPClientError) {
             _ = try await client.send(call)

@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Against `openssl s_server`, which asks for a client's certificate and takes no call without.
-@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized) struct `An encrypted connection` {
+@Suite(.tags(.integration), .serialized) struct `An encrypted connection` {
     let client = HTTPClient()
     let authority: PrivateAuthority
     let server: SecureServer

@@ -5,7 +5,7 @@ import Synchronization
 import TestSupport
 import Testing
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A client` {
+@Suite(.tags(.integration)) struct `A client` {
     let client = HTTPClient()
 
     @Test(arguments: ["GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"])

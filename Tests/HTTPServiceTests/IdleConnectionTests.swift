@@ -3,7 +3,7 @@ import HTTPService
 import TestSupport
 import Testing
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A full server` {
+@Suite(.tags(.integration)) struct `A full server` {
     @Test(arguments: ["", "GET / HTTP/1.1\r\nHost: a\r\n\r\n", "POST / HTTP/1.1\r\nHost: a\r\n"])
     func `closes idle connections for new ones, and no open feed`(said: String) async throws {
         var settings = HTTPServerSettings()

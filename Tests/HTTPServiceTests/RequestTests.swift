@@ -4,7 +4,7 @@ import Synchronization
 import TestSupport
 import Testing
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A request` {
+@Suite(.tags(.integration)) struct `A request` {
     let client = HTTPClient()
 
     @Test func `reaches the handler whole and comes back`() async throws {
@@ -175,7 +175,7 @@ import Testing
     }
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A request that is too large` {
+@Suite(.tags(.integration)) struct `A request that is too large` {
     let client = HTTPClient()
     let handled = Counter()
 

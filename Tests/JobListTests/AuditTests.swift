@@ -8,7 +8,7 @@ import Vocabulary
 
 @testable import ListFixtures
 
-@Suite(.timeLimit(.minutes(1))) struct AuditTests {
+@Suite struct AuditTests {
     let folder: ListFolder
 
     init() throws {
@@ -176,7 +176,7 @@ import Vocabulary
     }
 }
 
-@Suite(.timeLimit(.minutes(1))) struct QuarantineTests {
+@Suite struct QuarantineTests {
     let folder: ListFolder
 
     init() throws {

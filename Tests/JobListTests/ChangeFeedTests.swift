@@ -7,7 +7,7 @@ import Vocabulary
 @testable import JobList
 @testable import ListFixtures
 
-@Suite(.timeLimit(.minutes(1))) struct ChangeFeedTests {
+@Suite struct ChangeFeedTests {
     let folder: ListFolder
     let replica: Replica
     let feed: ChangeFeed

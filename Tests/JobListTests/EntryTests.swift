@@ -11,7 +11,7 @@ import Vocabulary
 @testable import Manifests
 
 /// The columns beside the documents: what a node's start reads of the list.
-@Suite(.timeLimit(.minutes(2))) struct `The list's columns` {
+@Suite struct `The list's columns` {
     let folder: ListFolder
 
     init() throws {

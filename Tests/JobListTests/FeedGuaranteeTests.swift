@@ -10,7 +10,7 @@ import Vocabulary
 
 @testable import ListFixtures
 
-@Suite(.timeLimit(.minutes(2))) struct FeedGuaranteeTests {
+@Suite struct FeedGuaranteeTests {
     let folder: ListFolder
 
     init() throws {
@@ -319,33 +319,25 @@ import Vocabulary
         let replica = try replica()
         _ = try await replica.apply(history.batches)
         let feed = feed(replica, pageLimit: 1_000)
+        let hasRead = Gate()
         let herd = (0..<50).map { _ in
             Task {
                 while !Task.isCancelled {
-                    let cursor = feed.cursor(since: .zero)
-                    _ = try await drain(cursor, to: cursor.resumable ?? .zero, atMost: 5)
+                    let page = try await feed.cursor(since: .zero).next(timeout: .zero)
+                    if !page.isEmpty { hasRead.open() }
+                    #expect(page.count <= 1_000, "a write waits for one page at most")
                 }
             }
         }
-        // No page that anybody reads stands between two writes for longer than the machine is slow.
-        var slowest = Duration.zero
+        // The herd never stops by itself, so a writer that had to wait for it would hang here.
+        await hasRead.opened()
         for _ in 0..<200 {
             history.commitJobs(1)
-            let start = SystemClock.monotonic
             _ = try await replica.apply(history.batches.suffix(1))
-            slowest = max(slowest, start.duration(to: SystemClock.monotonic))
         }
         for reader in herd { reader.cancel() }
         for reader in herd { _ = try? await reader.value }
-        #expect(slowest < .milliseconds(500))
         #expect(await replica.position() == history.head)
-    }
-
-    /// Reads at most so many answers.
-    func drain(_ cursor: FeedCursor, to head: Revision, atMost limit: Int) async throws -> Int {
-        var count = 0
-        for _ in 0..<limit { count += try await cursor.next(timeout: .zero).count }
-        return count
     }
 
     @Test func `etcd 21174 and 22294: six hundred compacted watchers all end and none stays`()

@@ -6,7 +6,7 @@ import Vocabulary
 
 @testable import ListFixtures
 
-@Suite(.timeLimit(.minutes(1))) struct FloorTests {
+@Suite struct FloorTests {
     let folder: ListFolder
     var settings: ReplicaSettings
 

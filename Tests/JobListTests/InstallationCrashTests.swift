@@ -13,7 +13,7 @@ import Vocabulary
 ///
 /// What these are to catch: a copy in the making that is taken for the list, a
 /// list that is gone between closing and renaming, a log that is read with another file.
-@Suite(.timeLimit(.minutes(2))) struct InstallationCrashTests {
+@Suite struct InstallationCrashTests {
     private let folder: ListFolder
     private let replica: Replica
     private let old: History

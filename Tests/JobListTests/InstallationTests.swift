@@ -9,7 +9,7 @@ import Vocabulary
 
 @testable import ListFixtures
 
-@Suite(.timeLimit(.minutes(2))) struct InstallationTests {
+@Suite struct InstallationTests {
     let folder: ListFolder
 
     init() throws {

@@ -8,7 +8,7 @@ import Vocabulary
 @testable import ListFixtures
 
 /// One thread reads the list, so a query that walks all of it makes every start late.
-@Suite(.timeLimit(.minutes(1))) struct `A page of the list` {
+@Suite struct `A page of the list` {
     private static let jobs = 1_000
 
     private let folder: ListFolder

@@ -6,7 +6,7 @@ import Vocabulary
 @testable import JobList
 @testable import ListFixtures
 
-@Suite(.timeLimit(.minutes(1))) struct RecentChangesTests {
+@Suite struct RecentChangesTests {
     let folder: ListFolder
 
     init() throws {

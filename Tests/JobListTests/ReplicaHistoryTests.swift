@@ -6,7 +6,7 @@ import Vocabulary
 
 @testable import ListFixtures
 
-@Suite(.timeLimit(.minutes(2))) struct ReplicaHistoryTests {
+@Suite struct ReplicaHistoryTests {
     let folder: ListFolder
 
     init() throws {

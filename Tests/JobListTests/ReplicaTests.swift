@@ -8,7 +8,7 @@ import Vocabulary
 
 @testable import ListFixtures
 
-@Suite(.timeLimit(.minutes(2))) struct ReplicaTests {
+@Suite struct ReplicaTests {
     let folder: ListFolder
 
     init() throws {

@@ -9,7 +9,7 @@ import Vocabulary
 
 @testable import ListFixtures
 
-@Suite(.timeLimit(.minutes(1))) struct StoreTailerTests {
+@Suite struct StoreTailerTests {
     let folder: ListFolder
     let replica: Replica
     let store = FakeStore()

@@ -16,7 +16,7 @@ import Vocabulary
         folder = try TemporaryFolder()
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(1)))
+    @Test(.tags(.integration))
     func `is known to be gone at once, and its claims stay`() async throws {
         let store = try SQLiteLeaseStore(path: path)
         let edit = ObjectEdit(
@@ -58,7 +58,7 @@ import Vocabulary
         #expect(again.map(\.key.job) == [job.uid])
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(1)))
+    @Test(.tags(.integration))
     func `inside a transaction leaves nothing of it and holds nobody up`() async throws {
         let store = try SQLiteLeaseStore(path: path)
         let before = try await store.identify()

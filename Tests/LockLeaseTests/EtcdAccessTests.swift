@@ -7,7 +7,7 @@ import Vocabulary
 @testable import LockLease
 
 /// Users, passwords, certificates, and prefixes that somebody else or a later release has written.
-@Suite(.tags(.integration), .timeLimit(.minutes(2)), .serialized) struct `Access to etcd` {
+@Suite(.tags(.integration), .serialized) struct `Access to etcd` {
     private func use(_ settings: EtcdSettings) async -> String {
         let store = EtcdLeaseStore(settings)
         do {

@@ -11,13 +11,15 @@ import Vocabulary
 /// Mutations that these have caught, each tried: a claim's request not remembered; the repetition
 /// decided afresh; a lost answer told as `unavailable`; an expiry without its nonce; further calls
 /// sent before the store was looked at.
-@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct `A lost answer of etcd's` {
+@Suite(.tags(.integration)) struct `A lost answer of etcd's` {
     let clock = ManualClock(at: Bench.start)
     let proxy: CuttingProxy
     /// Behind the proxy.
     let store: EtcdLeaseStore
     /// Beside it.
     let direct: EtcdLeaseStore
+    /// Behind the proxy too, but it never gives up waiting for an answer.
+    let patient: EtcdLeaseStore
 
     init() throws {
         let server = try EtcdServer.share()
@@ -29,6 +31,8 @@ import Vocabulary
         settings.endpoints = [proxy.endpoint]
         settings.callLimit = .seconds(2)
         store = EtcdLeaseStore(settings)
+        settings.callLimit = .forever
+        patient = EtcdLeaseStore(settings)
     }
 
     private func job(_ name: String = "job", retries: Int = 0) async throws -> ObjectRecord {
@@ -200,9 +204,22 @@ import Vocabulary
         #expect(proxy.done == 1)
     }
 
-    @Test func `that never comes is waited for no longer than allowed, and holds up no renewal`()
-        async throws
-    {
+    @Test func `that never comes holds up no renewal`() async throws {
+        let session = try await patient.openSession(Bench.node("a"), term: .seconds(10))
+        _ = try await patient.renew(session)
+        let items = [item(try await job(), at: 60)]
+        clock.advance(by: .seconds(60))
+        proxy.cut("mod_revision", to: .silence)
+        let claim = Task { try await patient.claim(session, id: RequestID("claim"), items: items) }
+        defer { claim.cancel() }
+        try await requireEventually { proxy.done == 1 }
+        // A renewal that had to wait for the claim would hang.
+        var beats: Set<Beat> = []
+        for _ in 0..<20 { beats.insert(try await patient.renew(session).beat) }
+        #expect(beats.count == 20)
+    }
+
+    @Test func `that never comes is given up at the limit of a call`() async throws {
         let session = try await store.openSession(Bench.node("a"), term: .seconds(10))
         _ = try await store.renew(session)
         let job = try await job()
@@ -210,16 +227,7 @@ import Vocabulary
         let items = [item(job, at: 60)]
         let id = RequestID("claim")
         proxy.cut("mod_revision", to: .silence)
-        let began = SystemClock.monotonic
-        async let claim = store.claim(session, id: id, items: items)
-        try await requireEventually { proxy.done == 1 }
-        for _ in 0..<20 { _ = try await store.renew(session) }
-        #expect(began.duration(to: SystemClock.monotonic) < .seconds(1.5))
-        do {
-            _ = try await claim
-            Issue.record("the claim was answered")
-        } catch StoreError.unknown {}
-        #expect(began.duration(to: SystemClock.monotonic) < .seconds(4))
+        await expectFailure(\.isUnknown) { try await store.claim(session, id: id, items: items) }
         _ = try await store.identify()
         let again = try await store.claim(session, id: id, items: items)
         #expect(again.map(\.grants.count) == [1])

@@ -7,7 +7,7 @@ import Vocabulary
 @testable import EtcdStore
 @testable import LockLease
 
-@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct EtcdFlowRaceTests {
+@Suite(.tags(.integration)) struct EtcdFlowRaceTests {
     private static let first: Value = ["schedule": "* * * * *", "overlap": "allow"]
     private static let pairs: [String: Value] = [
         "a": first, "b": ["after": "a", "overlap": "allow"],

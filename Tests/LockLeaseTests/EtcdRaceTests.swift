@@ -12,7 +12,7 @@ import Vocabulary
 /// calendar's and the session's in a claim; the cursor's in a finish; the taker's session in a
 /// takeover; the version in an expiry; the head's in a commit; and that runs are
 /// remembered no longer than their job.
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A write on its way` {
+@Suite(.tags(.integration)) struct `A write on its way` {
     let clock = ManualClock(at: Bench.start)
     let proxy: CuttingProxy
     /// Behind the proxy.

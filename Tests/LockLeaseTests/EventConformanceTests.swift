@@ -129,7 +129,7 @@ import Vocabulary
         #expect(try #require(rest).flatMap(\.events).map(\.run) == [second.run])
     }
 
-    @Test(.timeLimit(.minutes(2)), arguments: BackEnd.allCases)
+    @Test(arguments: BackEnd.allCases)
     func `come once each and in order while many claim at once`(_ backEnd: BackEnd) async throws {
         let bench = try Bench(backEnd)
         let jobs = try await makeJobs(8, in: bench.store)

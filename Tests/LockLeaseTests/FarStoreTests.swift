@@ -9,7 +9,7 @@ import Vocabulary
 @testable import LockLease
 @testable import PostgresStore
 
-@Suite(.tags(.integration), .timeLimit(.minutes(3))) struct FarStoreTests {
+@Suite(.tags(.integration)) struct FarStoreTests {
     private static let servers = BackEnd.real.filter { $0 != .sqlite }
 
     /// One store as two processes see it, 5 ms away from both.

@@ -8,7 +8,7 @@ import Vocabulary
 @testable import LockLease
 @testable import PostgresStore
 
-@Suite(.tags(.integration), .timeLimit(.minutes(2)))
+@Suite(.tags(.integration))
 struct PostgresFlowLockTests {
     private let postgres: PostgresBench
     private let flows: FlowBench

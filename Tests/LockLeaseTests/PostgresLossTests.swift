@@ -11,7 +11,7 @@ import Vocabulary
 /// by a read or under a new request id; a connection used again before somebody has looked at who
 /// answers; a transaction that goes on on another connection than it began on.
 @Suite struct `An answer lost on the way` {
-    @Test(.tags(.integration), .timeLimit(.minutes(1)))
+    @Test(.tags(.integration))
     func `of a claim is found out by sending the same claim again`() async throws {
         let bench = try PostgresBench()
         let job = try await bench.put()
@@ -44,7 +44,7 @@ import Vocabulary
         #expect(touched[0].first?.integer(0) == 10)
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(1)))
+    @Test(.tags(.integration))
     func `that was a question lost on the way is one as well`() async throws {
         let bench = try PostgresBench()
         let job = try await bench.put()
@@ -67,7 +67,7 @@ import Vocabulary
         #expect(try await bench.other.runs(RunFilter()).count == 3)
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(1)))
+    @Test(.tags(.integration))
     func `before anything was to be committed is no doubt`() async throws {
         let bench = try PostgresBench()
         let job = try await bench.put()
@@ -83,7 +83,7 @@ import Vocabulary
         #expect(try await bench.other.runs(RunFilter()).isEmpty)
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(1)))
+    @Test(.tags(.integration))
     func `of a finish, a trigger, a kill or an edit is found out in the same way`() async throws {
         let bench = try PostgresBench()
         let job = try await bench.put(gate: Bench.gate(.allow(limit: nil), retries: 1))
@@ -131,7 +131,7 @@ import Vocabulary
         #expect(batch.records[0].version == Version(1))
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(1)))
+    @Test(.tags(.integration))
     func `of a renewal costs nothing but the beat`() async throws {
         let bench = try PostgresBench()
         let session = try await bench.store.openSession(Bench.node("a"), term: .seconds(10))
@@ -145,7 +145,7 @@ import Vocabulary
         #expect(try await bench.store.renew(session).beat == Beat(3))
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(1)))
+    @Test(.tags(.integration))
     func `never makes two of one, whatever is lost how often`() async throws {
         let bench = try PostgresBench()
         let jobs = [try await bench.put("a"), try await bench.put("b")]

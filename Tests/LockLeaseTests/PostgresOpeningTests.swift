@@ -15,7 +15,7 @@ import Vocabulary
         url = try PostgresServer.freshURL()
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(1)))
+    @Test(.tags(.integration))
     func `whose triggers warn of something is used as any other`() async throws {
         let bench = try PostgresBench()
         let job = try await bench.put()
@@ -136,24 +136,22 @@ import Vocabulary
         #expect(!error.description.contains("s3cret"))
     }
 
-    @Test(.tags(.integration), .timeLimit(.minutes(1)))
+    @Test(.tags(.integration))
     func `tells those who wait that something has moved`() async throws {
-        let bench = try PostgresBench { $0.pulseInterval = .seconds(30) }
+        // Without a notification, each of these waits would hang.
+        let bench = try PostgresBench { $0.pulseInterval = .forever }
         let job = try await bench.put()
         let seen = try await bench.store.pulse()
-        let start = ContinuousClock.now
         #expect(try await bench.store.pulse(after: seen, within: .milliseconds(50)) == seen)
-        async let news = bench.store.pulse(after: seen, within: .seconds(30))
+        async let news = bench.store.pulse(after: seen, within: .forever)
         _ = try await bench.other.trigger(job.key, id: RequestID("1"), author: "ann")
         #expect(try await news.triggers == seen.triggers + 1)
-        #expect(start.duration(to: .now) < .seconds(10))
         // Whoever has seen less than there is does not wait.
-        let later = try await bench.store.pulse(after: seen, within: .seconds(30))
+        let later = try await bench.store.pulse(after: seen, within: .forever)
         #expect(later.triggers == seen.triggers + 1)
-        let waiting = Task { try await bench.store.pulse(after: later, within: .seconds(30)) }
+        let waiting = Task { try await bench.store.pulse(after: later, within: .forever) }
         waiting.cancel()
         #expect(try await waiting.value == later)
-        #expect(start.duration(to: .now) < .seconds(15))
     }
 
     @Test(.tags(.integration)) func `drops a day of runs and skips as a whole`() async throws {

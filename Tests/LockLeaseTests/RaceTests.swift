@@ -6,7 +6,7 @@ import Vocabulary
 
 /// Several connections to one file at once; `flock` tells them apart as it would processes.
 @Suite struct `Racing claimants` {
-    @Test(.tags(.integration), .timeLimit(.minutes(2)))
+    @Test(.tags(.integration))
     func `win every instant exactly once, under growing fences`() async throws {
         let folder = try TemporaryFolder()
         let path = folder.path + "/store.db"

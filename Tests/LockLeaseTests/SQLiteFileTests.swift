@@ -224,7 +224,7 @@ import Vocabulary
         try await fill(again, objects: 1, prefix: "after")
     }
 
-    @Test(.timeLimit(.minutes(1)))
+    @Test
     func `that somebody holds is unavailable for now, and says who`() async throws {
         var settings = SQLiteStoreSettings()
         settings.turnLimit = .milliseconds(30)

@@ -4,7 +4,7 @@ import LockLease
 import Testing
 import Vocabulary
 
-@Suite(.timeLimit(.minutes(2))) struct TriggerOutlookTests {
+@Suite struct TriggerOutlookTests {
     @Test(arguments: BackEnd.allCases)
     func `a trigger is in one answer or the other, although the clock moves on`(
         _ backEnd: BackEnd

@@ -6,7 +6,7 @@ import LogSink
 import Testing
 import Vocabulary
 
-@Suite(.timeLimit(.minutes(1))) struct CopyTests {
+@Suite struct CopyTests {
     let run = RunID("01RUN0000000000000000000A")
     let nodes = (1...20).map { NodeName("n\($0)") }
 

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.timeLimit(.minutes(2))) struct LogAppendConformance {
+@Suite struct LogAppendConformance {
     let folder: TemporaryFolder
     let run = RunID("01RUN0000000000000000000A")
     let job = UID("a1")

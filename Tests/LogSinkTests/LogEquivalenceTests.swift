@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.timeLimit(.minutes(2))) struct LogEquivalenceTests {
+@Suite struct LogEquivalenceTests {
     @Test(.tags(.randomized), arguments: BackEnd.real)
     func `random calls answer the same as in memory`(_ backEnd: BackEnd) async throws {
         for seed: UInt64 in 1...8 {

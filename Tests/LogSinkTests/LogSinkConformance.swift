@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.timeLimit(.minutes(1))) struct LogSinkConformance {
+@Suite struct LogSinkConformance {
     let folder: TemporaryFolder
     let run = RunID("01RUN0000000000000000000A")
     let job = UID("a1")

@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.timeLimit(.minutes(2)))
+@Suite
 struct PostgresLogSinkTests {
     let run = RunID("01RUN0000000000000000000A")
     let job = UID("a1")

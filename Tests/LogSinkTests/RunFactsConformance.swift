@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.timeLimit(.minutes(1))) struct RunFactsConformance {
+@Suite struct RunFactsConformance {
     let folder: TemporaryFolder
     let run = RunID("01RUN0000000000000000000A")
 

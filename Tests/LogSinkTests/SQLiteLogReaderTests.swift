@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.reapsLeftovers, .timeLimit(.minutes(1))) struct SQLiteLogReaderTests {
+@Suite(.reapsLeftovers) struct SQLiteLogReaderTests {
     let folder: TemporaryFolder
     let path: String
     let run = RunID("01RUN0000000000000000000A")

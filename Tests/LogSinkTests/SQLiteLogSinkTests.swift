@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.timeLimit(.minutes(2))) struct SQLiteLogSinkTests {
+@Suite struct SQLiteLogSinkTests {
     let folder: TemporaryFolder
     let run = RunID("01RUN0000000000000000000A")
     let job = UID("a1")

@@ -5,7 +5,7 @@ import Testing
 import Vocabulary
 
 /// What these are to catch: a short log that reads otherwise than a long one, or has a line twice.
-@Suite(.timeLimit(.minutes(1))) struct `A log that is stored whole` {
+@Suite struct `A log that is stored whole` {
     private let folder: TemporaryFolder
     private let job = UID("a1")
 

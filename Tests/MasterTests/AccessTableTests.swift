@@ -10,7 +10,7 @@ import Vocabulary
 @testable import Master
 
 /// What these are to catch: a route without its check, and one that forgets whose thing it touches.
-@Suite(.tags(.integration), .timeLimit(.minutes(2)))
+@Suite(.tags(.integration))
 struct `Every route` {
     private func routes(_ yard: ClusterYard) async throws -> [(method: String, pattern: String)] {
         (try await yard.ask("GET", "/v1").document["routes"]?.array ?? []).compactMap {

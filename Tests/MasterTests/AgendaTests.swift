@@ -60,7 +60,7 @@ import Vocabulary
     }
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `The agenda` {
+@Suite(.tags(.integration)) struct `The agenda` {
     private let hourly: Value = ["shell": "true", "schedule": "0 * * * *"]
 
     /// The hours of the day after tomorrow.

@@ -57,7 +57,7 @@ extension Desk {
     }
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `Who is told` {
+@Suite(.tags(.integration)) struct `Who is told` {
     @Test func `is said of a job, but not to an app`() async throws {
         try await Desk.withAlerts { desk in
             #expect(try await desk.get("jobs/a/audience").column("after_ms") == [0, 900_000])
@@ -142,7 +142,7 @@ extension Desk {
     }
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A channel's use` {
+@Suite(.tags(.integration)) struct `A channel's use` {
     @Test func `has its policies, its jobs and its last message`() async throws {
         try await Desk.withAlerts { desk in
             for (alert, jobs) in zip(
@@ -169,7 +169,7 @@ extension Desk {
     }
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A message that is sent again` {
+@Suite(.tags(.integration)) struct `A message that is sent again` {
     @Test func `is a new one of the same run, audited and counted`() async throws {
         try await Desk.withAlerts { desk in
             let alert = try await desk.alerts()[0]

@@ -9,7 +9,7 @@ import Vocabulary
 @testable import Master
 
 /// What these are to catch: "all is well" while it is not.
-@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+@Suite(.tags(.integration), .serialized)
 struct `What a master says needs somebody` {
     private func items(_ yard: ClusterYard) async throws -> [String: Value] {
         let cluster = try await yard.ask("GET", "/v1/cluster").document

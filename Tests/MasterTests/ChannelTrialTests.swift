@@ -2,7 +2,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+@Suite(.tags(.integration))
 struct `The test of a channel` {
     @Test func `claims nothing in its text, which is also shown when it is not sent`() async throws
     {

@@ -5,7 +5,7 @@ import Testing
 import Vocabulary
 
 /// What these are to catch: a command that hits more, or other things, than were meant.
-@Suite(.timeLimit(.minutes(2))) struct `What a command chooses` {
+@Suite struct `What a command chooses` {
     private func waiting(_ options: String = "", _ desk: Desk) async -> [String] {
         await desk.done("run list --state waiting -o json \(options)").document.items("items")
             .map { $0.text("job") }

@@ -7,7 +7,7 @@ import Vocabulary
 
 @testable import Master
 
-@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct `Answers about the cluster` {
+@Suite(.tags(.integration)) struct `Answers about the cluster` {
     /// Programs rely on a field's being there, null or not, and on its type.
     @Test func `have their fields`() async throws {
         let yard = try await ClusterYard()

@@ -15,7 +15,7 @@ import Vocabulary
 @testable import Master
 @testable import Membership
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+@Suite(.tags(.integration), .serialized)
 struct `Members as a master tells of them` {
     @Test func `are well, or it says what is wrong with each`() async throws {
         let yard = try await ClusterYard()

@@ -6,7 +6,7 @@ import Testing
 
 @testable import Master
 
-@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct `The console's types` {
+@Suite(.tags(.integration)) struct `The console's types` {
     @Test func `are what the tables of the API's answers say`() async throws {
         let yard = try await ClusterYard()
         let endpoints = MasterAPI.routes(yard.master.parts).compactMap(\.endpoint)

@@ -9,7 +9,7 @@ import Vocabulary
 
 @testable import Master
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+@Suite(.tags(.integration))
 struct `Credentials in edits` {
     private func request(_ header: String, _ value: String) -> Value {
         [

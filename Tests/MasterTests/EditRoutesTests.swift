@@ -7,7 +7,7 @@ import Vocabulary
 
 /// What these are to catch: edits of others that are undone or lost, requests that are believed
 /// to say what they do not, and one tenant that decides for all.
-@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+@Suite(.tags(.integration), .serialized)
 struct `Edits through a master` {
     private func job(_ command: String) -> Value {
         ["spec": ["shell": .string(command), "schedule": "0 3 * * *"]]

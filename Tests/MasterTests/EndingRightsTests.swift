@@ -6,7 +6,7 @@ import Vocabulary
 
 @testable import Master
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+@Suite(.tags(.integration))
 struct `Rights at a master` {
     private func token(
         _ yard: ClusterYard,
@@ -127,7 +127,7 @@ struct `Rights at a master` {
     }
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+@Suite(.tags(.integration))
 struct `A new tenant` {
     private static let header = "Rota-New-Tenant"
 

@@ -8,7 +8,7 @@ import Vocabulary
 @testable import Master
 
 /// What the compiler cannot see in a table of fields.
-@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct `Every endpoint` {
+@Suite(.tags(.integration)) struct `Every endpoint` {
     /// Those that no master serves.
     private static let ofNodes = [
         Endpoints.nodeStatus.about, Endpoints.jobFeed.about, Endpoints.callback.about,
@@ -68,7 +68,7 @@ extension Shape {
     }
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct `The body of a request` {
+@Suite(.tags(.integration)) struct `The body of a request` {
     @Test(arguments: ["PUT", "PATCH"])
     func `erases no tenant's settings by a spec that is null`(method: String) async throws {
         let yard = try await ClusterYard()

@@ -12,7 +12,7 @@ import Vocabulary
 
 private let third = String(repeating: "x", count: PageLimits.bytes / 3)
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+@Suite(.tags(.integration))
 struct `Pages of members and starts` {
     @Test func `of starts end at their bytes, and say that there are more`() async throws {
         let yard = try await ClusterYard()

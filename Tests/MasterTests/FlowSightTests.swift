@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A chain at a glance` {
+@Suite(.tags(.integration)) struct `A chain at a glance` {
     /// `load`, and after it `sum` and `mail`; `rescue` runs if `sum` fails.
     private func chain(at desk: Desk) async throws -> TestRuns {
         let jobs: [(String, Value)] = [
@@ -67,7 +67,7 @@ import Vocabulary
     }
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `The use of a pool` {
+@Suite(.tags(.integration)) struct `The use of a pool` {
     @Test(arguments: YardStore.all)
     func `names those who wait in the order in which they get a place`(
         _ store: YardStore

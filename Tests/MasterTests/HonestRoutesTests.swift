@@ -9,7 +9,7 @@ import Vocabulary
 @testable import Master
 
 /// What these are to catch: changes that nobody asked for, and answers to other questions.
-@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+@Suite(.tags(.integration), .serialized)
 struct `The API` {
     private let any = ["If-Match": "*"]
     private let spec: Value = ["spec": ["shell": "echo changed"]]

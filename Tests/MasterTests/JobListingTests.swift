@@ -8,7 +8,7 @@ import Vocabulary
 
 @testable import Master
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+@Suite(.tags(.integration))
 struct `The list of jobs` {
     @Test func `is filtered, sorted, counted and cut by the master`() async throws {
         let yard = try await ClusterYard()

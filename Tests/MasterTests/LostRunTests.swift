@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A run whose node is gone` {
+@Suite(.tags(.integration)) struct `A run whose node is gone` {
     @Test(
         arguments: [
             (["shell": "true"], "node-silent"),

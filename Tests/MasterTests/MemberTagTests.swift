@@ -6,7 +6,7 @@ import Vocabulary
 
 @testable import Master
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+@Suite(.tags(.integration))
 struct `The tags of members` {
     @Test func `name other tenants in no answer`() async throws {
         let yard = try await ClusterYard(compat: [.dkron])

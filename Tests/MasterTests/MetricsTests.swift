@@ -11,7 +11,7 @@ import Vocabulary
 @testable import Master
 @testable import PeerNode
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+@Suite(.tags(.integration), .serialized)
 struct `A scrape` {
     /// The values of a page's samples, by their names with labels.
     private func samples(_ page: String) -> [String: String] {

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+@Suite(.tags(.integration))
 struct `A tenant that is not there` {
     @Test func `is named beside the usual answer, with a near one`() async throws {
         let yard = try await ClusterYard()

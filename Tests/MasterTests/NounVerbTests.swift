@@ -8,7 +8,7 @@ import Vocabulary
 
 @testable import Master
 
-@Suite(.timeLimit(.minutes(2))) struct `The further verbs` {
+@Suite struct `The further verbs` {
     @Test func `take a job for its newest run, or for the one under way`() async throws {
         try await Desk.with { desk in
             try await desk.yard.make(

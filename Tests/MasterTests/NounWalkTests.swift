@@ -6,7 +6,7 @@ import Testing
 import Vocabulary
 
 /// Goes by the table of commands, so that a new noun or option is in it without a line here.
-@Suite(.timeLimit(.minutes(2))) struct `Every noun` {
+@Suite struct `Every noun` {
     private let table = RotaTable.table
 
     /// The groups that have a list, but for the audit log and timers, which no name alone finds.

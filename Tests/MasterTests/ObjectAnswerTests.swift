@@ -7,7 +7,7 @@ import Vocabulary
 @testable import Master
 
 /// Pins real answers field by field: null, absent and empty are three different things to clients.
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `The answers about` {
+@Suite(.tags(.integration)) struct `The answers about` {
     /// Each of `requests`, as in `POST /v1/jobs {…}`, with its status, headers and answer.
     private func transcript(of requests: String, at yard: ClusterYard) async throws -> String {
         var text = ""

@@ -5,7 +5,7 @@ import Synchronization
 import Testing
 import Vocabulary
 
-@Suite(.timeLimit(.minutes(2))) struct `The verbs of objects` {
+@Suite struct `The verbs of objects` {
     /// One of each kind whose spec is made by `add`: how, and a field that takes any text.
     private static let samples: [(kind: String, adding: String, field: String)] = [
         ("calendar", "weekdays=mon,tue", "description"), ("pool", "limit=2", "description"),

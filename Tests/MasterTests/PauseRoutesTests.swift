@@ -4,7 +4,7 @@ import Testing
 import Vocabulary
 
 /// What these are to catch: a job that runs although somebody has stopped it for a reason.
-@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+@Suite(.tags(.integration), .serialized)
 struct `Pauses through a master` {
     private func paused(_ name: String, _ yard: ClusterYard) async throws -> Value? {
         try await yard.ask("GET", "/v1/jobs/\(name)").document["status"]?["paused"]

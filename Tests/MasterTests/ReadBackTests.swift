@@ -7,7 +7,7 @@ import Vocabulary
 @testable import Master
 
 /// What these are to catch: a list that one document makes unreadable for everybody.
-@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+@Suite(.tags(.integration), .serialized)
 struct `What is accepted` {
     @Test func `can be read back, or is refused with its place`() async throws {
         let yard = try await ClusterYard()

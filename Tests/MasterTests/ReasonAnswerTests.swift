@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+@Suite(.tags(.integration), .serialized)
 struct `A master's reasons` {
     @Test func `stand beside the sentence of a refusal`() async throws {
         let yard = try await ClusterYard()

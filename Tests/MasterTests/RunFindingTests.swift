@@ -6,7 +6,7 @@ import Vocabulary
 
 private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `The runs of many jobs` {
+@Suite(.tags(.integration)) struct `The runs of many jobs` {
     @Test(arguments: [2, 21]) func `are filtered, page after page`(jobs: Int) async throws {
         try await Desk.with { desk in
             for name in (0..<jobs).map({ "etl/\($0)" }) + ["other"] {
@@ -58,7 +58,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
     }
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A run's difference` {
+@Suite(.tags(.integration)) struct `A run's difference` {
     @Test(arguments: YardStore.all)
     func `is to the last good one before it, also of a deleted job`(_ store: YardStore) async throws
     {
@@ -164,7 +164,7 @@ private let plain: Value = ["shell": "true", "overlap": "allow(300)"]
     }
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A job's stats` {
+@Suite(.tags(.integration)) struct `A job's stats` {
     @Test(arguments: YardStore.all)
     func `have every day, and the edits that were no pauses`(_ store: YardStore) async throws {
         try await Desk.with(store) { desk in

@@ -9,7 +9,7 @@ import Vocabulary
 
 @testable import Master
 
-@Suite(.timeLimit(.minutes(2))) struct `The command secret` {
+@Suite struct `The command secret` {
     private func rota(_ line: String, given input: [UInt8], _ desk: Desk) async -> Desk.Outcome {
         desk.state.withLock { $0.input = input }
         return await desk.rota(line)

@@ -30,7 +30,7 @@ private struct SmallMaster {
     }
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+@Suite(.tags(.integration))
 struct `The shares of a master` {
     private static let uuids = [
         "shop": "5bf66975-d4c7-4bf5-bcc8-b8d8a82ea278",

@@ -8,7 +8,7 @@ import Vocabulary
 
 @testable import Master
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+@Suite(.tags(.integration))
 struct `Signing in` {
     @Test func `begins with one link that works once`() async throws {
         let yard = try await ClusterYard()

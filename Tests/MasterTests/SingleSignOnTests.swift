@@ -7,7 +7,7 @@ import Vocabulary
 
 @testable import Master
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+@Suite(.tags(.integration))
 struct `Single sign-on` {
     private let provider: FakeProvider
 

@@ -5,7 +5,7 @@ import Testing
 import Vocabulary
 
 /// What these are to catch: a slip of the hand that passes in silence, or is half carried out.
-@Suite(.timeLimit(.minutes(2))) struct `A slip` {
+@Suite struct `A slip` {
     @Test(arguments: ["pause", "resume", "cancel"])
     func `in one of several names changes no job`(verb: String) async throws {
         try await Desk.with { desk in

@@ -11,7 +11,7 @@ import Vocabulary
 @testable import Master
 
 /// What these are to catch: a token that works on after it was taken back, and the wrong one taken.
-@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+@Suite(.tags(.integration))
 struct `Tokens` {
     private func record(_ digits: String, name: String = "li") -> ObjectRecord {
         let body = TokenScope(name: name, tenant: "acme", role: .editor).body

@@ -4,7 +4,7 @@ import Testing
 import Vocabulary
 
 /// What these are to catch: starts that nobody sees and nobody can take back.
-@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+@Suite(.tags(.integration), .serialized)
 struct `Starts that wait` {
     @Test func `are listed with who asked, and taken back one by one or together`() async throws {
         let yard = try await ClusterYard()

@@ -15,7 +15,7 @@ import Vocabulary
 @testable import Master
 
 /// What these are to catch: two answers to the question of what is wrong.
-@Suite(.timeLimit(.minutes(2))) struct `The one list` {
+@Suite struct `The one list` {
     private func store(_ incident: Incident, _ desk: Desk) async throws {
         let key = MessageKeys.incidents + incident.id
         try await Ledger(desk.yard.store).post([.put(key, JSON.bytes(incident.value))])

@@ -8,7 +8,7 @@ import Vocabulary
 @testable import JobIndex
 @testable import Master
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `The index of what comes next` {
+@Suite(.tags(.integration)) struct `The index of what comes next` {
     @Test func `keeps a job that it could not read, and says that it is not complete`() async throws
     {
         let yard = try await ClusterYard()

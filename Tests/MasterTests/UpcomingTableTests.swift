@@ -125,34 +125,3 @@ import Vocabulary
         }
     }
 }
-
-/// Figures rather than verdicts: `MEASURE=1 swift test --filter 'Measured upcoming'`.
-@Suite(.enabled(if: ProcessInfo.processInfo.environment["MEASURE"] != nil))
-struct `Measured upcoming jobs` {
-    @Test func `in memory and time`() {
-        let count: Int64 = 1_000_000
-        let before = resident()
-        let clock = ContinuousClock()
-        var table = UpcomingTable()
-        let making = clock.measure {
-            for number in 0..<count {
-                let due = Instant(unixSeconds: number &* 7_919 % count)
-                table.put("team/project/job-\(number)", due: due, hasCalendar: false)
-            }
-        }
-        let bytes = (resident() - before) / count
-        var found = 0
-        let page = clock.measure {
-            var order = table.inOrder(after: .startOfTime)
-            while found < 1_000, order.next() != nil { found += 1 }
-        }
-        #expect(found == 1_000)
-        print("measured: \(count) jobs, \(bytes) bytes each, made in \(making), a page in \(page)")
-    }
-
-    /// Bytes of this process that are in memory.
-    private func resident() -> Int64 {
-        let text = (try? String(contentsOfFile: "/proc/self/statm", encoding: .utf8)) ?? ""
-        return (text.split(separator: " ").dropFirst().first.flatMap { Int64($0) } ?? 0) * 4_096
-    }
-}

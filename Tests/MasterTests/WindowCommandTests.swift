@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct `The commands for windows` {
+@Suite(.tags(.integration)) struct `The commands for windows` {
     @Test(arguments: YardStore.all)
     func `plan one for many jobs and a chain, and take it back`(_ store: YardStore) async throws {
         try await ChainDesk.with(store) { chain in

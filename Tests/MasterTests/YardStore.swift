@@ -1,15 +1,11 @@
 // The stores that a master under test may have.
 
-import Foundation
 import TestSupport
 
 enum YardStore {
     case sqlite, postgres, etcd
 
-    /// All three, but for `make test-quick`, which starts no server.
-    static let all: [Self] =
-        ProcessInfo.processInfo.environment["ROTA_QUICK"] == nil
-        ? [.sqlite, .postgres, .etcd] : [.sqlite]
+    static let all: [Self] = [.sqlite, .postgres, .etcd]
 
     /// That of an empty one; `nil`: a file in the yard's folder.
     func freshURL() throws -> String? {

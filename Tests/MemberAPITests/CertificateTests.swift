@@ -10,7 +10,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.timeLimit(.minutes(1))) final class `A member's certificate`: Sendable {
+@Suite final class `A member's certificate`: Sendable {
     private let folder = NSTemporaryDirectory() + "tls-" + UUID().uuidString
     private let start = SystemClock.wall
     private let nobody: CertificateKeeper.Issuer = { _ in throw MemberError("no master") }

@@ -9,7 +9,7 @@ import Vocabulary
 @testable import ListFixtures
 @testable import MemberAPI
 
-@Suite(.timeLimit(.minutes(1))) struct FeedBodyTests {
+@Suite struct FeedBodyTests {
     let folder: ListFolder
     let replica: Replica
     let feed: ChangeFeed

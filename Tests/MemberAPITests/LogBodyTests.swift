@@ -9,7 +9,7 @@ import Synchronization
 import Testing
 import Vocabulary
 
-@Suite(.timeLimit(.minutes(1))) struct LogBodyTests {
+@Suite struct LogBodyTests {
     let sink = InMemoryLogSink()
     let run = RunID("01RUN0000000000000000000A")
 

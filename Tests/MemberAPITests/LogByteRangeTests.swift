@@ -6,7 +6,7 @@ import MemberAPI
 import Testing
 import Vocabulary
 
-@Suite(.timeLimit(.minutes(1))) struct LogByteRangeTests {
+@Suite struct LogByteRangeTests {
     let sink = InMemoryLogSink()
     let run = RunID("01RUN0000000000000000000A")
 

@@ -41,7 +41,7 @@ private final class Registry: Sendable {
     }
 }
 
-@Suite(.timeLimit(.minutes(1))) struct `An open answer` {
+@Suite struct `An open answer` {
     private let registry = Registry()
     private let request = HTTPRequest(method: "GET", path: "/v1/thing")
 

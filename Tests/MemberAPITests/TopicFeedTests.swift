@@ -15,7 +15,7 @@ import Vocabulary
 @testable import ListFixtures
 @testable import MemberAPI
 
-@Suite(.timeLimit(.minutes(1))) struct `The feed of topics` {
+@Suite struct `The feed of topics` {
     let folder: ListFolder
     let replica: Replica
     let store = InMemoryLeaseStore { SystemClock.wall }

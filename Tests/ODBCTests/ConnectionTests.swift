@@ -4,7 +4,7 @@ import TestSupport
 import Testing
 
 /// Against the SQLite driver and, where a server can be had, the PostgreSQL driver.
-@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct `A connection through ODBC` {
+@Suite(.tags(.integration)) struct `A connection through ODBC` {
     static let databases = TestDatabase.Kind.allCases
 
     @Test(arguments: databases) func `answers rows, NULL and texts of every script`(

@@ -12,7 +12,7 @@ import Vocabulary
 @testable import PeerNode
 @testable import Runner
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+@Suite(.tags(.integration), .serialized)
 final class BigOrderTests: Sendable {
     let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
     let loop = EventLoop(name: "node")

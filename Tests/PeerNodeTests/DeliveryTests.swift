@@ -21,7 +21,7 @@ private func delivery(
     return delivery
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+@Suite(.tags(.integration))
 final class `A delivery to the runner`: Sendable {
     private let folder: TestFolder
     private let loop = EventLoop(name: "node")
@@ -99,7 +99,7 @@ final class `A delivery to the runner`: Sendable {
     }
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+@Suite(.tags(.integration))
 final class `The pulse of a runner`: Sendable {
     private let folder: TestFolder
     private let loop = EventLoop(name: "node")

@@ -13,7 +13,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.timeLimit(.minutes(1))) struct ListFollowerTests {
+@Suite struct ListFollowerTests {
     private let folder: String
     private let replica: Replica
     private let log = DaemonLog(name: "test", lowest: .error)

@@ -16,7 +16,7 @@ import Vocabulary
 
 @testable import PeerNode
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct LogCopierTests {
+@Suite(.tags(.integration)) struct LogCopierTests {
     private let reader = CountingReader()
 
     private func copier(beside neighbour: LogCopier.Neighbour? = nil) -> LogCopier {

@@ -16,7 +16,7 @@ import Vocabulary
 
 @testable import PeerNode
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) final class NodeNewsTests: Sendable {
+@Suite(.tags(.integration)) final class NodeNewsTests: Sendable {
     private let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
     private let store = SlowStore()
     private let session = SessionID(7)

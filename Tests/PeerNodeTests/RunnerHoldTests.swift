@@ -10,7 +10,7 @@ import Vocabulary
 @testable import PeerNode
 @testable import Runner
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+@Suite(.tags(.integration), .serialized)
 final class RunnerHoldTests {
     private let folder: TestFolder
     private let loop = EventLoop(name: "node")

@@ -14,7 +14,7 @@ import Vocabulary
 @testable import PeerNode
 @testable import Runner
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+@Suite(.tags(.integration), .serialized)
 final class RunnerLinkTests: Sendable {
     let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
     let loop = EventLoop(name: "node")

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.tags(.integration), .timeLimit(.minutes(2)), .serialized)
+@Suite(.tags(.integration), .serialized)
 final class CgroupTests: Sendable {
     let loop = EventLoop(name: "cgroups")
 
@@ -14,7 +14,7 @@ final class CgroupTests: Sendable {
         loop.stop()
     }
 
-    @Test(.enabled(if: canMakeGroups)) func `nobody leaves a group, and it is ended as a whole`()
+    @Test(.needsCgroups) func `nobody leaves a group, and it is ended as a whole`()
         async throws
     {
         let root = try CgroupRoot(named: "rota-test-\(getpid())")
@@ -41,7 +41,7 @@ final class CgroupTests: Sendable {
         #expect(root.folders.isEmpty)
     }
 
-    @Test(.enabled(if: canMakeGroups)) func `the group for runs is made again when it is gone`()
+    @Test(.needsCgroups) func `the group for runs is made again when it is gone`()
         throws
     {
         let root = try CgroupRoot(named: "rota-gone-\(getpid())")
@@ -54,7 +54,7 @@ final class CgroupTests: Sendable {
         group.remove()
     }
 
-    @Test(.enabled(if: canMakeGroups)) func `groups below a group belong to it`() async throws {
+    @Test(.needsCgroups) func `groups below a group belong to it`() async throws {
         let root = try CgroupRoot(named: "rota-below-\(getpid())")
         defer { CgroupFolder(path: root.path).remove() }
         let group = try root.makeFolder(named: "01RUN")
@@ -86,7 +86,7 @@ final class CgroupTests: Sendable {
         #expect(ProcessTree.signalOrder(of: members).map(\.processID) == [9, 2, 3])
     }
 
-    @Test(.enabled(if: canMakeGroups), arguments: 1...3)
+    @Test(.needsCgroups, arguments: 1...3)
     func `what a shell does in answer to TERM is not ended by another`(round: Int) async throws {
         let root = try CgroupRoot(named: "rota-order-\(getpid())-\(round)")
         defer { CgroupFolder(path: root.path).remove() }

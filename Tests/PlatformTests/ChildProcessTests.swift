@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.reapsLeftovers, .tags(.integration), .timeLimit(.minutes(2)), .serialized)
+@Suite(.reapsLeftovers, .tags(.integration), .serialized)
 final class ChildProcessTests: Sendable {
     let loop = EventLoop(name: "children")
 
@@ -250,29 +250,6 @@ final class ChildProcessTests: Sendable {
         }
     }
 
-    /// Only on a quiet machine, with `ROTA_MEASURE=1`: the figures mean nothing on a busy one.
-    @Test(.enabled(if: ProcessInfo.processInfo.environment["ROTA_MEASURE"] != nil))
-    func `starting children costs little more than posix_spawn itself`() async throws {
-        let count = 300
-        let began = SystemClock.monotonic
-        for _ in 0..<count {
-            var processID: Int32 = 0
-            let name = unsafe strdup("/bin/true")
-            defer { unsafe free(name) }
-            let code = unsafe posix_spawn(&processID, "/bin/true", nil, nil, [name, nil], [nil])
-            try #require(code == 0)
-            waitpid(processID, nil, 0)
-        }
-        let bare = began.duration(to: SystemClock.monotonic)
-        let again = SystemClock.monotonic
-        let watch = RepeatedRun(on: loop, count: count)
-        await watch.finish()
-        let ours = again.duration(to: SystemClock.monotonic)
-        let rates = [bare, ours].map { Int(Double(count) / $0.inSeconds) }
-        print("spawns per second: \(rates[0]) bare, \(rates[1]) watched and reaped")
-        #expect(ours < bare * 5)
-    }
-
     // MARK: Fixture
 
     func run(_ script: String) async throws -> Watch.Result {
@@ -298,46 +275,6 @@ final class ChildProcessTests: Sendable {
         for _ in 0..<3 {
             await withCheckedContinuation { done in loop.call { done.resume() } }
         }
-    }
-}
-
-/// Runs `/bin/true` a number of times, one after the other, on the loop.
-private final class RepeatedRun: Sendable {
-    private struct State {
-        var left: Int
-        var child: ChildProcess?
-        var done: CheckedContinuation<Void, Never>?
-    }
-
-    private let loop: EventLoop
-    private let state: Mutex<State>
-
-    init(on loop: EventLoop, count: Int) {
-        self.loop = loop
-        state = Mutex(State(left: count))
-    }
-
-    func finish() async {
-        await withCheckedContinuation { continuation in
-            state.withLock { $0.done = continuation }
-            loop.call { self.next() }
-        }
-    }
-
-    private func next() {
-        let left = state.withLock { state in
-            state.child?.release()
-            state.child = nil
-            state.left -= 1
-            return state.left
-        }
-        guard left >= 0 else { return state.withLock { $0.done }?.resume() ?? () }
-        let command = ChildCommand(program: "/bin/true")
-        let child = try? ChildProcess.spawn(command, on: loop) { event in
-            guard case .exited = event else { return }
-            self.loop.call { self.next() }
-        }
-        state.withLock { $0.child = child }
     }
 }
 

@@ -4,7 +4,7 @@ import Testing
 
 /// What these are to catch: a datagram read at another one's place or length, a
 /// sender's address of the wrong one, a refused address that takes the others with it.
-@Suite(.timeLimit(.minutes(1))) struct `Many datagrams at a time` {
+@Suite struct `Many datagrams at a time` {
     private static let longest = 600
 
     /// All that arrives until `count` have come.

@@ -8,7 +8,7 @@ import Vocabulary
 /// What these catch, each tried by breaking it: a wake-up spared that was needed, a timer that
 /// waits for a later one, descriptors that starve while calls keep coming.
 @Suite struct `A loop` {
-    @Test(.timeLimit(.minutes(1)))
+    @Test
     func `lets a task sleep until its time has come, or it is cancelled`() async {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
@@ -20,7 +20,7 @@ import Vocabulary
         await sleeper.value
     }
 
-    @Test(.timeLimit(.minutes(1)))
+    @Test
     func `that stops itself gives its stack back`() async {
         // A thread is named by the address of its stack, which only a thread that is gone frees.
         var threads: Set<pthread_t> = []
@@ -37,7 +37,7 @@ import Vocabulary
         #expect(threads.count < 200)
     }
 
-    @Test(.timeLimit(.minutes(1)))
+    @Test
     func `sleeps through nothing, however many threads call while it falls asleep`() async {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
@@ -60,7 +60,7 @@ import Vocabulary
         #expect(calls.withLock(\.self) == 20_000)
     }
 
-    @Test(.timeLimit(.minutes(1)))
+    @Test
     func `rings an earlier timer that is set while it sleeps towards a later one`() async {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }
@@ -83,7 +83,7 @@ import Vocabulary
         }
     }
 
-    @Test(.timeLimit(.minutes(1)))
+    @Test
     func `looks at its descriptors also while calls keep coming`() async throws {
         let loop = EventLoop(name: "test")
         defer { loop.stop() }

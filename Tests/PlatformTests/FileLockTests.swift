@@ -7,7 +7,7 @@ import Testing
 @Suite struct `A file lock` {
     let path = FileManager.default.temporaryDirectory.path + "/lock-" + UUID().uuidString
 
-    @Test(.timeLimit(.minutes(1)))
+    @Test
     func `excludes others until it is let go`() throws {
         defer { FileSystemKind.remove(path) }
         let (first, second) = (try FileLock(path: path), try FileLock(path: path))
@@ -25,7 +25,7 @@ import Testing
         #expect(try first.tryLock())
     }
 
-    @Test(.timeLimit(.minutes(1)))
+    @Test
     func `is got by a thread that waits for it, whatever signals the thread has blocked`() throws {
         defer { FileSystemKind.remove(path) }
         let (holder, path) = (try FileLock(path: path), path)

@@ -2,7 +2,7 @@ import Platform
 import TestSupport
 import Testing
 
-@Suite(.reapsLeftovers, .tags(.integration), .timeLimit(.minutes(1))) struct `An exit test` {
+@Suite(.reapsLeftovers, .tags(.integration)) struct `An exit test` {
     @Test func `ends though an earlier test has left a zombie`() async throws {
         let loop = EventLoop(name: "leftover")
         defer { loop.stop() }

@@ -3,7 +3,7 @@ import Synchronization
 import TestSupport
 import Testing
 
-@Suite(.timeLimit(.minutes(1))) struct `Lines that are gathered` {
+@Suite struct `Lines that are gathered` {
     @Test(arguments: [true, false])
     func `keep their order, and go before the connection ends`(isClosed: Bool) async throws {
         let loop = EventLoop(name: "test")

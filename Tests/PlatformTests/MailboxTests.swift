@@ -3,7 +3,7 @@ import Platform
 import Synchronization
 import Testing
 
-@Suite(.timeLimit(.minutes(1))) struct `A mailbox` {
+@Suite struct `A mailbox` {
     @Test func `hands over what each thread has posted, in order and once`() async {
         let mailbox = Mailbox<(writer: Int, number: Int)>()
         async let read = mailbox.reduce(into: [Int: [Int]]()) {

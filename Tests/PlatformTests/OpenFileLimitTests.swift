@@ -5,7 +5,7 @@ import Platform
 import TestSupport
 import Testing
 
-@Suite(.reapsLeftovers, .timeLimit(.minutes(1))) struct OpenFileLimitTests {
+@Suite(.reapsLeftovers) struct OpenFileLimitTests {
     @Test func `the soft limit rises to the hard one, and the original is handed on`() async {
         // In a process of its own, which cannot take its hard limit back.
         await #expect(processExitsWith: .success) {

@@ -6,9 +6,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-private let isRoot = geteuid() == 0
-
-@Suite(.reapsLeftovers, .tags(.integration), .timeLimit(.minutes(2)), .serialized)
+@Suite(.reapsLeftovers, .tags(.integration), .serialized)
 final class SpawnTests: Sendable {
     let loop = EventLoop(name: "spawns")
 
@@ -61,8 +59,7 @@ final class SpawnTests: Sendable {
         #expect(try await run(command).exit == .signal(SIGXCPU))
     }
 
-    @Test(.enabled(if: isRoot)) func `another user is become wholly, groups and all`() async throws
-    {
+    @Test(.needsRoot) func `another user is become wholly, groups and all`() async throws {
         let user = try #require(try HostUser.named("nobody"))
         var command = ChildCommand.shell("id -un; id -G; grep -E '^(Uid|Gid)' /proc/self/status")
         command.identity = user
@@ -75,7 +72,7 @@ final class SpawnTests: Sendable {
         #expect(geteuid() == 0, "the user of this process has not changed")
     }
 
-    @Test(.enabled(if: isRoot)) func `a folder is entered as the task's user`() throws {
+    @Test(.needsRoot) func `a folder is entered as the task's user`() throws {
         var command = ChildCommand(program: "/bin/true", directory: "/root")
         command.identity = try HostUser.named("nobody")
         #expect(refusal(command) == .directoryRefused("/root"))
@@ -90,7 +87,7 @@ final class SpawnTests: Sendable {
         #expect(refusal(command) == .notExecutable(program))
     }
 
-    @Test(.enabled(if: isRoot)) func `a user who cannot be become is named`() throws {
+    @Test(.needsRoot) func `a user who cannot be become is named`() throws {
         var command = ChildCommand(program: "/bin/true")
         // More groups than the kernel takes.
         command.identity = HostUser(

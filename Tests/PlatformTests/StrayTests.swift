@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.reapsLeftovers, .tags(.integration), .timeLimit(.minutes(2)), .serialized)
+@Suite(.reapsLeftovers, .tags(.integration), .serialized)
 final class StrayTests: Sendable {
     /// Forks twice into sessions of its own, without environment and output, and ignores TERM.
     static let daemon = """

@@ -8,7 +8,7 @@ import Vocabulary
 
 @testable import RunnerFixtures
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `The key of an HTTP task` {
+@Suite(.tags(.integration)) struct `The key of an HTTP task` {
     private let authority: PrivateAuthority
     private let server: SecureServer
     private let folder: TestFolder

@@ -13,7 +13,7 @@ import Vocabulary
 
 @testable import Runner
 
-@Suite(.timeLimit(.minutes(1))) struct HTTPRunnerTests {
+@Suite struct HTTPRunnerTests {
     private func task(_ url: String, _ change: (inout HTTPTask) -> Void = { _ in }) -> HTTPTask {
         var task = HTTPTask(url: url)
         change(&task)

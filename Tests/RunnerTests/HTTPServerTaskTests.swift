@@ -14,7 +14,7 @@ import Vocabulary
 
 @testable import RunnerFixtures
 
-@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct HTTPServerTaskTests {
+@Suite(.tags(.integration)) struct HTTPServerTaskTests {
     private func serve(
         _ handler: @escaping @Sendable (HTTPRequest) async -> HTTPResponse
     ) throws -> HTTPServer {

@@ -12,7 +12,7 @@ import Vocabulary
 
 @testable import RunnerFixtures
 
-@Suite(.timeLimit(.minutes(1))) struct HTTPTaskTests {
+@Suite struct HTTPTaskTests {
     @Test func `the answer's body is the output and its status the exit`() async throws {
         let http = ScriptedHTTP(status: 200, chunks: ["hel", "lo\nwor", "ld"])
         let world = try RunFixture(http: http)

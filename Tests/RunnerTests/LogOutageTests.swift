@@ -11,7 +11,7 @@ import Vocabulary
 @testable import Runner
 @testable import RunnerFixtures
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+@Suite(.tags(.integration), .serialized)
 struct LogOutageTests {
     private let sink = FlakySink()
 

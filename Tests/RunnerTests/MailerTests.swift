@@ -9,7 +9,7 @@ import Vocabulary
 
 @testable import Runner
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `The mailer` {
+@Suite(.tags(.integration)) struct `The mailer` {
     private let folder: TestFolder
 
     init() throws {
@@ -40,7 +40,7 @@ import Vocabulary
         return await mailer.send(Array("Subject: hi\r\n".utf8), of: message)
     }
 
-    @Test(.enabled(if: geteuid() == 0)) func `runs as the tenant's user`() async throws {
+    @Test(.needsRoot) func `runs as the tenant's user`() async throws {
         let attempt = try await send(for: "shop", under: "tenant shop user nobody")
         #expect(attempt.outcome == .sent, "\(attempt.answer)")
         #expect(folder.read("spool/mail")?.hasPrefix("nobody\n") == true)

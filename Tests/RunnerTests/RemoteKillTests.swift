@@ -12,7 +12,7 @@ import Vocabulary
 @testable import Runner
 @testable import RunnerFixtures
 
-@Suite(.timeLimit(.minutes(1))) struct `A kill of work elsewhere` {
+@Suite struct `A kill of work elsewhere` {
     /// Agrees to everything: as an executor it is idle, and other requests it takes with a 202.
     private final class Server: HTTPSending {
         let asked = Mutex<[String]>([])

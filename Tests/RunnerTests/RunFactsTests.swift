@@ -9,7 +9,7 @@ import Vocabulary
 
 @testable import RunnerFixtures
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+@Suite(.tags(.integration), .serialized)
 struct RunFactsTests {
     @Test func `what a task says of itself is noted while it runs and at its end`() async throws {
         let world = try RunFixture()

@@ -11,9 +11,7 @@ import Vocabulary
 @testable import Runner
 @testable import RunnerFixtures
 
-private let isRoot = geteuid() == 0
-
-@Suite(.cleansUp, .tags(.integration), .timeLimit(.minutes(2))) struct `The folder of a run` {
+@Suite(.cleansUp, .tags(.integration)) struct `The folder of a run` {
     private let folder: TestFolder
     private let place: String
 
@@ -28,7 +26,7 @@ private let isRoot = geteuid() == 0
         change(&rule)
         var host = TaskHost(rules: .fixed(rule))
         host.temporaryFolder = place
-        host.taskUser = isRoot ? "nobody" : nil
+        host.taskUser = geteuid() == 0 ? "nobody" : nil
         return try RunFixture(host: host, folder: folder.path("data"))
     }
 
@@ -136,7 +134,7 @@ private let isRoot = geteuid() == 0
         try await requireNothingLeft(by: world)
     }
 
-    @Test(.enabled(if: isRoot)) func `is closed to other users`() async throws {
+    @Test(.needsRoot) func `is closed to other users`() async throws {
         let world = try world { $0.users = ["nobody", "daemon"] }
         let owner = order("pwd; exec sleep 60")
         let path = try await started(owner, in: world)
@@ -223,7 +221,7 @@ private let isRoot = geteuid() == 0
         #expect(FileStore.names(in: shelf + "-moved")?.count == 1)
     }
 
-    @Test(.enabled(if: isRoot), arguments: [false, true])
+    @Test(.needsRoot, arguments: [false, true])
     func `is not removed once it is another user's`(isLeftover: Bool) async throws {
         let world = try world()
         let folders = folders(of: world)

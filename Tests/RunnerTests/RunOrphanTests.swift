@@ -11,7 +11,7 @@ import Vocabulary
 @testable import Runner
 @testable import RunnerFixtures
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)), .serialized)
+@Suite(.tags(.integration), .serialized)
 final class RunOrphanTests: Sendable {
     let folder: String
     let loop = EventLoop(name: "orphans")
@@ -161,7 +161,7 @@ final class RunOrphanTests: Sendable {
         }
     }
 
-    @Test(.enabled(if: canMakeGroups)) func `cgroups of a previous life are emptied and removed`()
+    @Test(.needsCgroups) func `cgroups of a previous life are emptied and removed`()
         async throws
     {
         let root = try CgroupRoot(named: "rota-orphans", of: folder)

@@ -11,7 +11,7 @@ import Vocabulary
 @testable import Runner
 @testable import RunnerFixtures
 
-@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct `The process of a statement` {
+@Suite(.tags(.integration)) struct `The process of a statement` {
     private static let counting = "WITH RECURSIVE n(i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n"
     private static let endless = counting + ") SELECT count(*) FROM n"
 

@@ -9,7 +9,7 @@ import Vocabulary
 
 @testable import RunnerFixtures
 
-@Suite(.tags(.integration), .timeLimit(.minutes(2))) struct SQLTaskTests {
+@Suite(.tags(.integration)) struct SQLTaskTests {
     typealias Kind = TestDatabase.Kind
     static let kinds = Kind.allCases
 

@@ -5,7 +5,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `A mail` {
+@Suite(.tags(.integration)) struct `A mail` {
     private static let envelope = "250 web2.x.example <rota@x.example> <ada@x.example>"
 
     private let authority: PrivateAuthority

@@ -12,7 +12,7 @@ import Vocabulary
 @testable import Runner
 
 /// What a test of a channel leaves in the log of messages, which readers see.
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) final class SenderMaskTests {
+@Suite(.tags(.integration)) final class SenderMaskTests {
     private final class Seen: Sendable {
         let value = Mutex<String?>(nil)
     }

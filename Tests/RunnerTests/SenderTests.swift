@@ -58,7 +58,7 @@ private final class Provider: Sendable {
     deinit { server.stop() }
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1))) struct `One try of a sender` {
+@Suite(.tags(.integration)) struct `One try of a sender` {
     private static let moved: Value = ["ok": false, "parameters": ["migrate_to_chat_id": -1_007]]
 
     @Test func `follows a group of Telegram to its new id, and tells that`() async throws {

@@ -11,9 +11,7 @@ import Vocabulary
 
 @testable import RunnerFixtures
 
-private let isRoot = geteuid() == 0
-
-@Suite(.tags(.integration), .timeLimit(.minutes(2)), .serialized)
+@Suite(.tags(.integration), .serialized)
 struct ShellTaskTests {
     func order(
         _ command: String = "true",
@@ -66,8 +64,7 @@ struct ShellTaskTests {
         #expect(try await world.log(of: order) == ["out 0077", "out 3"])
     }
 
-    @Test(.enabled(if: isRoot)) func `a task runs as its user, with that user's home`() async throws
-    {
+    @Test(.needsRoot) func `a task runs as its user, with that user's home`() async throws {
         var rule = HostRule()
         rule.users = ["nobody"]
         let world = try RunFixture(host: TaskHost(rules: .fixed(rule)))
@@ -161,7 +158,7 @@ struct ShellTaskTests {
         #expect(unread.state == .failed && unread.reason.contains("there is no such file"))
     }
 
-    @Test(.enabled(if: canMakeGroups))
+    @Test(.needsCgroups)
     func `in a cgroup a run ends with all it started, and leaves no group`() async throws {
         let root = try CgroupRoot(named: "rota-runs-\(getpid())")
         defer { CgroupFolder(path: root.path).remove() }

@@ -9,7 +9,7 @@ import Vocabulary
 @testable import Runner
 
 /// What these are to catch: a line that waits for its run's end, and an end told before its log.
-@Suite(.timeLimit(.minutes(1))) struct `The log of a short run` {
+@Suite struct `The log of a short run` {
     private let now = MonotonicInstant(sinceBoot: .zero)
     private let run = RunID("R")
 

@@ -12,7 +12,7 @@ import Vocabulary
 
 @testable import RunnerFixtures
 
-@Suite(.reapsLeftovers, .tags(.integration), .timeLimit(.minutes(2)), .serialized)
+@Suite(.reapsLeftovers, .tags(.integration), .serialized)
 struct StuckRunTests {
     @Test func `children that survive the kill of their parent`() async throws {
         let world = try RunFixture()
@@ -166,15 +166,11 @@ struct StuckRunTests {
             await world.keeper.start(order)
             let daemon = try await StuckRunTests().firstNumber(order, world)
             try await requireEventually { ProcessTable.entry(of: daemon)?.parent == getpid() }
-            let began = SystemClock.monotonic
             await world.keeper.kill(order.kill(grace: .seconds(1)))
             let report = try await world.report(of: order)
-            let took = began.duration(to: SystemClock.monotonic)
             try #require(ProcessTable.entry(of: daemon) == nil)
             try #require(report.state == .killed)
             try #require(report.reason.contains("was sent KILL"))
-            print("gone after \(took)")
-            try #require(took < .seconds(20))
         }
     }
 

@@ -86,7 +86,7 @@ import Workers
     }
 }
 
-@Suite(.timeLimit(.minutes(1))) struct `A run of a former runner` {
+@Suite struct `A run of a former runner` {
     @Test func `gets a closed log also if it has printed nothing`() async throws {
         let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
         defer { try? FileManager.default.removeItem(atPath: folder) }

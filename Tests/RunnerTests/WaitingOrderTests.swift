@@ -6,7 +6,7 @@ import Vocabulary
 
 @testable import Runner
 
-@Suite(.timeLimit(.minutes(1))) struct `An order that waits when a stop comes` {
+@Suite struct `An order that waits when a stop comes` {
     @Test(arguments: [(30, RunState.succeeded), (0, .lost)])
     func `starts within the grace`(seconds: Int, state: RunState) async throws {
         let world = try RunFixture()

@@ -9,7 +9,7 @@ import Workers
 
 @testable import Runner
 
-@Suite(.timeLimit(.minutes(1))) struct `A run in a worker` {
+@Suite struct `A run in a worker` {
     private let fixture: RunFixture
     private let order = RunOrder.order(.worker(WorkerTask(app: "billing", handler: "close")))
 

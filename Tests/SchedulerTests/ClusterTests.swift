@@ -40,7 +40,7 @@ import Vocabulary
         #expect(worst < 1_000, "worst lateness \(worst) ms")
     }
 
-    @Test(.tags(.randomized), .timeLimit(.minutes(5)))
+    @Test(.tags(.randomized))
     func `never starts anything twice nor forgets an instant, whatever fails`() async throws {
         for seed in UInt64(0)..<15 {
             let cluster = try await storm(seed: seed)

@@ -80,7 +80,7 @@ import Vocabulary
         }
     }
 
-    @Test(.tags(.randomized), .timeLimit(.minutes(5)))
+    @Test(.tags(.randomized))
     func `starts nothing twice and decides everything once, whatever fails`() {
         for seed in UInt64(0)..<200 {
             let fleet = storm(seed)

@@ -8,7 +8,7 @@ import Vocabulary
 
 @testable import SignIn
 
-/// `make test-sso` goes the whole way with a real provider.
+/// `make test-system` goes the whole way with a real provider.
 @Suite struct `A provider's word` {
     private let flow = OpenIDFlow(callback: "https://rota.example/sso/callback")
 

@@ -33,7 +33,7 @@ package struct Cleanup: SuiteTrait, TestTrait, TestScoping {
         } catch {
             failure = error
         }
-        // In a task of its own, because the test's is cancelled at its time limit.
+        // In a task of its own, because the test's may have been cancelled.
         await Task {
             for step in steps.list.withLock(\.self).reversed() { await step() }
         }.value

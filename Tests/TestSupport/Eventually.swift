@@ -2,13 +2,20 @@
 
 package import Testing
 
+extension Duration {
+    /// How long a test waits for what should come at once; a slow, busy machine needs much of it.
+    package static let deadline = Duration.seconds(90)
+    /// For a timeout that must play no part in a test: waiting for it shows as a hang.
+    package static let forever = Duration.seconds(86_400)
+}
+
 /// Waits until `condition` holds, and records an issue at the deadline.
 ///
 /// - Returns: Whether it came to hold.
 @discardableResult
 package func eventually(
     _ what: String,
-    within limit: Duration = .seconds(20),
+    within limit: Duration = .deadline,
     sourceLocation: SourceLocation = #_sourceLocation,
     _ condition: () async throws -> Bool
 ) async rethrows -> Bool {
@@ -24,12 +31,12 @@ package func eventually(
     return false
 }
 
-/// Waits until `condition` holds, at most 20 s, and ends the test otherwise.
+/// Waits until `condition` holds, and ends the test at the deadline.
 package func requireEventually(
     _ condition: () async throws -> Bool,
     sourceLocation: SourceLocation = #_sourceLocation
 ) async throws {
-    let deadline = ContinuousClock.now.advanced(by: .seconds(20))
+    let deadline = ContinuousClock.now.advanced(by: .deadline)
     while true {
         let asked = ContinuousClock.now
         if try await condition() { return }

@@ -8,7 +8,7 @@ package import Testing
 ///
 /// The testing library asks the kernel for *any* child that has ended, and leaves alone one that is
 /// not its own. So it hears of the same zombie again and again, and never of the exit test's
-/// process, whatever the time limit.
+/// process.
 package struct Leftovers: SuiteTrait, TestTrait, TestScoping {
     /// How long a zombie is left to its owner: a test that runs beside this one may be about to
     /// ask.
@@ -29,7 +29,7 @@ package struct Leftovers: SuiteTrait, TestTrait, TestScoping {
         during work: @concurrent @Sendable () async throws -> Void
     ) async throws {
         let earlier = ProcessTable.snapshot().filter { $0.parent == getpid() }
-        // Detached, because the test's own task is cancelled at its time limit.
+        // Detached, because the test's own task may be cancelled.
         let reaper = Task.detached {
             while !earlier.isEmpty {
                 let ended = earlier.filter(isZombie)

@@ -143,7 +143,7 @@ package final class TestChild: Sendable {
         }
     }
 
-    /// Waits for its end; if the task is cancelled, as at a time limit, the child is killed.
+    /// Waits for its end; if the task is cancelled, the child is killed.
     @discardableResult
     package func wait() async -> Output {
         await withTaskCancellationHandler {

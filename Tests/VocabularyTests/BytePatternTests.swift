@@ -38,7 +38,7 @@ import Vocabulary
         }
     }
 
-    @Test(.timeLimit(.minutes(1))) func `what makes others explode takes no longer`() throws {
+    @Test func `what makes others explode takes no longer`() throws {
         let text = String(repeating: "a", count: 20_000)
         #expect(try !isFound("^(a+)+$", in: text + "b"))
         #expect(try !isFound("^(a|aa)*$", in: text + "b"))

@@ -2,7 +2,7 @@ import Membership
 import Testing
 import Vocabulary
 
-@Suite(.timeLimit(.minutes(1))) struct `A wall clock that jumps` {
+@Suite struct `A wall clock that jumps` {
     @Test func `is off from the others before gossip has had another turn`() async throws {
         let yard = try Yard()
         let first = try await yard.start("a")

@@ -77,7 +77,7 @@ private final class BulkYard: Sendable {
     }
 }
 
-@Suite(.timeLimit(.minutes(2)), .serialized) struct GossipBulkTests {
+@Suite(.serialized) struct GossipBulkTests {
     private let yard: BulkYard
 
     init() throws {

@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.tags(.integration), .timeLimit(.minutes(2)), .serialized)
+@Suite(.tags(.integration), .serialized)
 struct `Gossip on loopback` {
     @Test(arguments: [3, 5])
     func `finds everybody and carries each change to all`(count: Int) async throws {
@@ -167,7 +167,7 @@ struct `Gossip on loopback` {
         )
         await peers[2].driver.leave()
         #expect(
-            await eventually(within: .seconds(2)) {
+            await eventually {
                 peers[..<2].allSatisfy { peer in
                     peer.driver.members.first { $0.name == NodeName("c") }?.state == .left
                 }

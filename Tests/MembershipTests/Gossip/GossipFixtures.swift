@@ -5,6 +5,7 @@ import Membership
 import Platform
 import Sealing
 import Synchronization
+import TestSupport
 import Vocabulary
 
 /// Where tasks wait while a test holds it closed.
@@ -289,7 +290,7 @@ final class Yard {
 
 /// Whether `condition` comes true within `limit`; looks again whenever others have run.
 func eventually(
-    within limit: Duration = .seconds(20),
+    within limit: Duration = .deadline,
     _ condition: () async -> Bool
 ) async -> Bool {
     let deadline = SystemClock.monotonic.advanced(by: limit)

@@ -9,7 +9,7 @@ import Vocabulary
 
 /// What the shell does beside the machine; these are to catch a list's own news that stays
 /// at home, a place for a guest that is never given back, a host that is there and not told of.
-@Suite(.tags(.integration), .timeLimit(.minutes(2)), .serialized)
+@Suite(.tags(.integration), .serialized)
 struct `A gossip shell` {
     @Test(arguments: [1, 7, 60, 300])
     func `passes on what its list got by itself`(count: Int) async throws {

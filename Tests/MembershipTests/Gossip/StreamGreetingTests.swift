@@ -35,7 +35,7 @@ private struct Line {
     }
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(1)))
+@Suite(.tags(.integration))
 struct `Stream greetings` {
     private let ring = KeyRing(first: .random(), clusterID: "test")
 

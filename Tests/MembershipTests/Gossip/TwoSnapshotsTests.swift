@@ -7,7 +7,7 @@ import Vocabulary
 
 @testable import Membership
 
-@Suite(.timeLimit(.minutes(1))) struct `A member whose list is coming from the store` {
+@Suite struct `A member whose list is coming from the store` {
     @Test func `finds nothing wrong when gossip would bring it too`() async throws {
         let yard = try Yard()
         let replica = try Replica(ReplicaSettings(path: yard.folder + "/list.db"))

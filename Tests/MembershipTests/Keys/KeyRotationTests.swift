@@ -123,7 +123,7 @@ private final class KeyYard {
     }
 }
 
-@Suite(.tags(.integration), .timeLimit(.minutes(2)), .serialized)
+@Suite(.tags(.integration), .serialized)
 struct `Changing keys` {
     private func added(_ master: Keyed) async throws -> KeyID {
         let ring = try await master.keeper.change { ring throws(KeyRingError) in

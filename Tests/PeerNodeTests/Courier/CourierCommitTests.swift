@@ -74,7 +74,7 @@ private func message(_ number: Int, of tenant: String, bytes: Int = 1) -> Messag
     )
 }
 
-@Suite(.timeLimit(.minutes(1))) struct `The courier's commits` {
+@Suite struct `The courier's commits` {
     @Test func `keep within bytes and writes, and part nothing that belongs together`() async throws
     {
         let narrow = NarrowStore()

@@ -13,7 +13,7 @@ import Vocabulary
 
 @testable import PeerNode
 
-@Suite(.timeLimit(.minutes(1))) final class ForgottenRunTests: Sendable {
+@Suite final class ForgottenRunTests: Sendable {
     private let store = HeldStore()
     private let started = Mutex<[RunID]>([])
 

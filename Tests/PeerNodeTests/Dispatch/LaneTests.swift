@@ -200,7 +200,7 @@ import Vocabulary
     }
 }
 
-@Suite(.timeLimit(.minutes(1))) struct CompletionLaneTests {
+@Suite struct CompletionLaneTests {
     private func item(
         _ run: String,
         _ lane: CommitLane,

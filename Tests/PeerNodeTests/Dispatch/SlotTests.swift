@@ -9,7 +9,7 @@ import TestSupport
 import Testing
 import Vocabulary
 
-@Suite(.timeLimit(.minutes(1))) struct SlotTests {
+@Suite struct SlotTests {
     @Test func `a run that is not started gives back its own slot and no other`() async throws {
         let store = DoubtfulStore()
         let started = Mutex(0)

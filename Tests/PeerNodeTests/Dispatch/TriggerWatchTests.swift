@@ -11,7 +11,7 @@ import Vocabulary
 
 @testable import PeerNode
 
-@Suite(.timeLimit(.minutes(1))) final class TriggerWatchTests: Sendable {
+@Suite final class TriggerWatchTests: Sendable {
     private let folder = NSTemporaryDirectory() + "rota-" + UUID().uuidString
 
     deinit {

@@ -298,11 +298,13 @@ import Vocabulary
             let octal = String(mode, radix: 8)
             #expect(problem()?.contains("others may write this, its mode is \(octal)") == true)
         }
+    }
+
+    @Test(.needsRoot) func `a file of another user is refused`() throws {
+        defer { try? FileManager.default.removeItem(atPath: path) }
         try write("user backup\n")
-        if geteuid() == 0 {
-            unsafe chown(path, 65_534, 65_534)
-            #expect(problem()?.contains("this belongs to user 65534") == true)
-        }
+        unsafe chown(path, 65_534, 65_534)
+        #expect(problem()?.contains("this belongs to user 65534") == true)
     }
 
     @Test func `what is no rule is refused whole`() throws {
