@@ -1,26 +1,32 @@
 # Every target is one line; what it runs can also be typed directly. `make help` prints the headings, and the comment above each target.
 .PHONY: $(shell sed -n 's/^\([a-z][a-z-]*\):.*/\1/p' Makefile)
+# The long form of the end-to-end tests that have the next word in their name, with the release programs.
+FULL = ROTA_PROGRAMS=bin ./testnet/test e2e --full -n0 -s -k
 
 ## Every day
 
 # This list.
 help: ; @awk '/^## / { print gap substr($$0, 4); gap = "\n" } /^[a-z-]+:/ { sub(/:.*/, ""); printf "  %-16s %s\n", $$0, text } { text = substr($$0, 3) }' Makefile
-# The three programs as the tests use them, into .build/debug; ROTA_DEBUG_INFO=1 adds what a debugger needs.
+# The three programs as the tests use them, into .build/debug.
 build: packages ; ./testnet/build-programs
-# For the edit loop: the tests that need no cluster, no database server and no long simulation.
-test-quick: packages ; ./testnet/test --quick
-# All tests and the short trials; it installs what they need.
-test: packages ; ./testnet/test
+# Unit tests on all three stores, simulators, and one real cluster on each store. It needs no root.
+test: ; ./testnet/test unit
+# Rota's own behaviour from end to end, and the console in a browser. It needs no root.
+test-e2e: ; ./testnet/test e2e
+# Other people's servers and clients, containers, full disks, Helm and the tar file; as root.
+test-system: ; ./testnet/test system
+# The benchmarks and tools, which the tests' build leaves out.
+build-tools: packages ; ./testnet/build-debug
 # Swift's format, the types of the console and of the Python client, all Java, and the scripts.
 lint: ; ./testnet/lint
 # The tests of the source tree's own rules.
-tidy: packages ; ./testnet/test --filter '^TidyTests'
+tidy: ; ./testnet/test --filter '^TidyTests'
 # Regenerates docs/reference and the console's fields and types. A recording always fails, so the tests then run again.
-generated: packages ; tests='/(Reference|Catalogue|ConsoleFields|ConsoleTypes)Tests.swift'; RECORD_GOLDEN=1 ./testnet/test --filter "$$tests" >/dev/null; ./testnet/test --filter "$$tests"
+generated: ; tests='/(Reference|Catalogue|ConsoleFields|ConsoleTypes)Tests.swift'; RECORD_GOLDEN=1 ./testnet/test --filter "$$tests" >/dev/null; ./testnet/test --filter "$$tests"
 # The unit tests under ThreadSanitizer, without the modules that start no thread.
 tsan: packages ; TSAN_OPTIONS="suppressions=$(CURDIR)/testnet/tsan.supp" swift test --no-parallel --sanitize thread --build-path .build-tsan --skip '^(Cluster|ClusterSimulator|CronEval|CronJudge|Crontab|Fuzz|Gossip|Imports|Manifests|Scheduler|Tidy|Vocabulary|Workers)Tests'
-# What a change must pass: lint, test and tsan.
-check: lint test tsan
+# What CI runs, and then tsan.
+check: ; .ci/run && $(MAKE) tsan
 # A cluster on this machine.
 up: ; ./testnet/up
 # Ends that cluster.
@@ -42,6 +48,8 @@ dist: ; ./packaging/dist
 jar: ; ./clients/java/build jar && ./clients/java/build javadoc
 # The three Debian packages, into dist/.
 deb: ; ./packaging/deb
+# The tar file, the Debian packages, the jar and the wheel, with their checksums, into dist/.
+artifacts: ; ./packaging/artifacts
 # Images of node, master and a PostgreSQL for the compose file, by podman.
 images: deb ; ./packaging/containers/build
 # Renews the README's pictures of the console.
@@ -51,24 +59,14 @@ pictures: packages ; ./testnet/trials/run console_pictures
 
 # The API's description is valid, and real answers to thousands of made-up requests agree with it.
 verify-api: packages ; ./testnet/trials/run verify_api
-# Single sign-on with a real provider.
-test-sso: packages ; ./testnet/trials/run sso
-# The console in Chromium: every view in all its looks, and journeys by keyboard.
-test-console: packages ; ./testnet/trials/run console
-# The scenes of examples/scenes, and hostile text through every channel, with servers on loopback.
-test-messages: packages ; ./testnet/trials/run messages
-# The README, the tutorial and a host with only BusyBox, with the tar file; as root.
-test-first-minute: packages ; ./testnet/trials/run first_minute
-# Each kind of failure, as it shows in status, metrics and alerts; as root, since it mounts small disks.
-test-troubles: packages ; ./testnet/trials/run troubles
-# Real Alertmanager and Prometheus with the files of examples/prometheus; it waits some minutes for an alert to lapse.
-test-monitoring: packages ; ./testnet/trials/run monitoring
-# Other people's clients at the compatible endpoints, and the manual's first worker in a package of its own.
-test-workers: packages ; ./testnet/trials/run compat && ./testnet/trials/run worker_package
+# The console in Chromium: every view in all its looks, with pictures in .build/console, and journeys by keyboard.
+test-console: ; ./testnet/test e2e --full -k console
+# The manual's first worker in a package of its own.
+test-workers: packages ; ./testnet/trials/run worker_package
 # Members of the build in ROTA_OTHER_BUILD=FOLDER are updated to this one while tasks run.
 test-upgrade: packages ; : $${ROTA_OTHER_BUILD:?name the folder of the older programs} && ./testnet/test --filter '^ClusterTests.*/UpgradeTests.swift'
 # Container tasks under kills; then the compose file: a container is killed, and all go down and up. As root.
-test-containers: images ; ./testnet/packages uidmap catatonit slirp4netns busybox-static docker-registry && ./testnet/trials/run container_tasks && ./testnet/containers
+test-containers: images ; ROTA_PROGRAMS=bin ./testnet/test system --full -k container && ./testnet/containers
 # Pod tasks under faults, and the Helm chart, on a real kubelet; as root, with Kubernetes 1.34 and helm on the PATH.
 test-kubernetes: images ; ./testnet/trials/run pods && ./testnet/trials/run chart
 # The packages from install to purge, and a crontab beside Debian's cron, in an emulated machine with systemd.
@@ -97,8 +95,8 @@ verify-cron: packages prove-cron ; ./Benchmarks/cron/prepare && swift build -c r
 
 ## Soaks
 
-# The cluster tests, with ten minutes of faults on each store; with ROTA_OTHER_BUILD=FOLDER one node is of that build.
-soak: packages ; ROTA_SOAK_SECONDS=$${ROTA_SOAK_SECONDS:-600} ./testnet/test --filter '^ClusterTests'
+# Ten minutes of faults on each store, beside a job that is due every second; ROTA_OTHER_BUILD=FOLDER gives one node that build.
+soak: packages ; ROTA_SOAK_SECONDS=$${ROTA_SOAK_SECONDS:-600} ./testnet/test --filter '^ClusterTests.*/EverySecondTests.swift'
 # All nodes sleep for ten minutes; under every misfire policy, each scheduled time has its verdict.
 soak-sleep: packages ; ROTA_SLEEP_SECONDS=$${ROTA_SLEEP_SECONDS:-600} ./testnet/test --filter '^ClusterTests.*/VerdictTests.swift'
 # A thousand kills of a node under two hundred tasks.
@@ -108,11 +106,11 @@ soak-store: packages ; ./Benchmarks/store/race soak sqlite postgres etcd
 # Ten minutes of a graph of twelve jobs on each store, while members and the store are killed.
 soak-chains: packages ; ./testnet/trials/run chains_soak
 # Ten minutes of sets, replacements and cancels of timers on each store, with kills and partitions.
-soak-timers: packages ; ROTA_TIMER_SECONDS=$${ROTA_TIMER_SECONDS:-600} ./testnet/trials/run timers torment
+soak-timers: release ; ROTA_TIMER_SECONDS=$${ROTA_TIMER_SECONDS:-600} $(FULL) timer_is_lost
 # A hundred kills of the runner under a worker's job that forbids overlap.
-soak-overlap: packages ; ./testnet/trials/run runner_kills
+soak-overlap: release ; $(FULL) runner_kills
 # Two thousand retries with back-offs of milliseconds, on a busy machine.
-soak-retries: packages ; ./testnet/trials/run quick_retries
+soak-retries: release ; $(FULL) quick_retries
 # A thousand kills of workers, nodes and runners, and a worker that is frozen past its lease.
 soak-workers: packages ; ./testnet/trials/run workers_soak
 # Three hundred kills of Java workers, nodes and runners.
@@ -159,7 +157,7 @@ bench-chains: packages ; ./testnet/trials/run chains_figures
 # How soon an alert leaves, and a thousand failures while the sending nodes are killed, on each store.
 bench-messages: packages ; ./testnet/trials/run messages_figures
 # Inputs that multiply, up to and beyond their limits, with members capped at 512 MB.
-bench-limits: packages ; ./testnet/trials/run limits
+bench-limits: release ; $(FULL) test_limits
 # How soon a job starts in a worker, and how many offers a node makes in a second.
 bench-workers: packages ; ./testnet/packages default-jdk-headless && ./testnet/trials/run workers_figures
 # Timers beside Quartz and a bare table, and with millions waiting.

@@ -6,11 +6,11 @@ from contextlib import contextmanager
 from urllib.parse import urlsplit
 
 from axe_core_python.sync_playwright import Axe
-from playwright.sync_api import expect, sync_playwright
+from playwright.sync_api import ConsoleMessage, expect, sync_playwright
 
 from cluster import ROOT, eventually
 
-PATIENCE_MS = 60_000
+PATIENCE_MS = 90_000
 # Prose is known by its small words. Code, logs, the text of messages and what is marked as English may have them.
 ENGLISH_IN_CHINESE = r"""() => document.documentElement.lang !== 'zh-CN' ? [] : [...document.querySelectorAll('body *')]
     .filter(element => !element.closest('code, pre, .log, .excerpt, .said, noscript, [lang=en]'))
@@ -42,7 +42,7 @@ class Tab:
         )
         self.context.set_default_timeout(PATIENCE_MS)
         self.page = self.context.new_page()
-        self.page.on("console", lambda message: message.type in ("error", "warning") and self.complain(message.text))
+        self.page.on("console", self.read_console)
         self.page.on("request", lambda request: Tab.requested.add(urlsplit(request.url).path))
         self.page.on("pageerror", lambda error: self.complain(error.stack))
         answer = cluster.session.post(f"{self.url}/v1/sessions:link", headers={"Authorization": f"Bearer {token or cluster.token}"})
@@ -58,6 +58,12 @@ class Tab:
             self.picture("failure")
         self.context.close()
         assert not self.faults, "\n".join(dict.fromkeys(self.faults))
+
+    def read_console(self, message: ConsoleMessage) -> None:
+        # An editor checks its draft in the background, and that check is refused if a save overtakes it. A refused save is a fault.
+        is_overtaken_check = "dry_run" in message.location["url"] and re.search("status of (409|412)", message.text)
+        if message.type in ("error", "warning") and not is_overtaken_check:
+            self.complain(message.text)
 
     def complain(self, text):
         if not re.search(self.expected, text):

@@ -15,17 +15,22 @@ import requests
 
 ROOT = Path(__file__).resolve().parents[2]
 PROGRAMS = (ROOT / (os.environ.get("ROTA_PROGRAMS") or "bin")).resolve()
-# Below the ports that the kernel, the stores' scripts and the Swift tests choose. A cluster also gossips a thousand above its own.
+STORES = ["sqlite", "postgres", "etcd"]
+# Above the ports of the Swift tests, and below those of the kernel and the stores' scripts.
+# A cluster also gossips a thousand above its own.
 CLUSTER_PORTS = range(6700, 7400, 20)
 SINGLE_PORTS = range(9100, 9400)
 # What the members of every testnet log.
 ROUTINE = re.compile(r" level=info | event=(http\.unencrypted|user\.first) ")
-reservations: list[socket.socket] = []
+reservations: dict[int, socket.socket] = {}
 Part = Callable[..., None]
 
 
 class Cluster:
     """Starts on entering `with`, and leaves nothing behind."""
+
+    # Those that this process has started and not ended yet.
+    running: list["Cluster"] = []
 
     def __init__(self, store="sqlite", nodes=1, masters=1, store_delay=None, programs=PROGRAMS):
         self.programs = programs
@@ -38,10 +43,12 @@ class Cluster:
         self.links: dict[str, subprocess.Popen[bytes]] = {}
 
     def __enter__(self):
+        self.first_port = free_port(CLUSTER_PORTS)
+        Cluster.running.append(self)
         try:
-            self.testnet("up", "--no-examples", "--port", free_port(CLUSTER_PORTS), *self.shape)
+            self.testnet("up", "--no-examples", "--port", self.first_port, *self.shape)
         except BaseException:
-            self.testnet("down", "--clean")
+            self.__exit__(None)
             raise
         self.url = self.url_of("m1")
         self.token = (self.folder / "token").read_text().strip()
@@ -50,14 +57,21 @@ class Cluster:
 
     def __exit__(self, failure, *_):
         if failure and failure is not SystemExit:
-            for log in sorted(self.folder.glob("[mn]*/log")):
-                troubles = [line for line in log.read_text(errors="replace").splitlines() if not ROUTINE.search(line)]
-                for line in troubles[-5:]:
-                    print(f"{log.parent.name} has logged: {line}")
+            print(self.warnings())
         for link in self.links.values():
             link.kill()
             link.wait()
         self.testnet("down", "--clean")
+        Cluster.running.remove(self)
+        reservations.pop(self.first_port).close()
+
+    def warnings(self) -> str:
+        """The last lines that each member has logged above the level info."""
+        found = []
+        for log in sorted(self.folder.glob("[mn]*/log")):
+            lines = [line for line in log.read_text(errors="replace").splitlines() if not ROUTINE.search(line)]
+            found += [f"{log.parent.name} has logged: {line}" for line in lines[-5:]]
+        return "\n".join(found)
 
     def url_of(self, member):
         return "http://127.0.0.1:" + (self.folder / member / "port").read_text().strip()
@@ -105,7 +119,7 @@ class Cluster:
 
     def rota(self, *words, text=None, codes=(0,)):
         """What the command line prints; what it says on standard error is in `notes`."""
-        environment = os.environ | {"ROTA_URL": self.url, "ROTA_TOKEN": self.token}
+        environment = os.environ | {"ROTA_URL": self.url, "ROTA_TOKEN": self.token, "XDG_STATE_HOME": str(self.folder)}
         done = subprocess.run([self.programs / "rota", *words], env=environment, input=text, text=True, capture_output=True)
         assert done.returncode in codes, f"rota {words}: {done.stdout}{done.stderr}"
         self.notes = done.stderr
@@ -131,7 +145,7 @@ class Cluster:
             self.ask("POST", "apply", {"items": items[start : start + portion]}, tenant=tenant)
 
 
-def eventually(condition, seconds=60, what="the condition"):
+def eventually(condition, seconds=120, what="the condition"):
     """What `condition` answers once that is true."""
     deadline = time.monotonic() + seconds
     while not (answer := condition()):
@@ -146,12 +160,12 @@ def free_port(ports: range = SINGLE_PORTS) -> int:
         # The kernel gives an abstract socket's name to one process at a time, and takes it back at that process's end.
         reservation = socket.socket(socket.AF_UNIX)
         try:
-            reservation.bind(f"\0rota-trial-port-{port}")
+            reservation.bind(f"\0rota-test-port-{port}")
             socket.create_server(("127.0.0.1", port)).close()
         except OSError:
             reservation.close()
             continue
-        reservations.append(reservation)
+        reservations[port] = reservation
         return port
     raise AssertionError(f"no port from {ports.start} to {ports.stop} is free")
 

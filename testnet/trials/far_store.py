@@ -1,4 +1,4 @@
-"""Chains beside plain jobs, all due every second, with the store 5 ms away. Words: short, or the stores (etcd and postgres)."""
+"""Chains beside plain jobs, all due every second, with the store 5 ms away. Words: the stores (etcd and postgres)."""
 
 import sys
 import time
@@ -82,10 +82,6 @@ def measure(store: str, pairs: int, seconds: int) -> Figures:
 
 
 def main(words: list[str]) -> None:
-    if words == ["short"]:
-        for store in "etcd", "postgres":
-            measure(store, pairs=12, seconds=5)
-        return
     for store in words or ["etcd", "postgres"]:
         alone = max(measure(store, pairs=0, seconds=60).ends)
         for pairs in 12, 50:
@@ -93,4 +89,5 @@ def main(words: list[str]) -> None:
             print(f"BENCH plain-end-beside-{pairs}-chains-{store} {ours:.0f} {alone:.0f} ms {alone / ours:.2f}")
 
 
-main(sys.argv[1:])
+if __name__ == "__main__":
+    main(sys.argv[1:])

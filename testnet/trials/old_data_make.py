@@ -1,7 +1,7 @@
 """Has the programs of a release fill each store, and packs it into Tests/OldData: old_data_make FOLDER [STORE...].
 
 FOLDER holds that release's rota, rota-master and rota-node. This needs root, to give the host another name.
-The cluster ends by a crash, with runs under way and starts that wait; old_data.py says what must become of them.
+The cluster ends by a crash, with runs under way and starts that wait; e2e/test_old_data.py says what must become of them.
 """
 
 import os
@@ -14,7 +14,9 @@ import uuid
 from pathlib import Path
 from typing import Any
 
-from old_data_site import DATA, MADE_AT, ROOT, SERVICE_PORT, STORES, Site, install_servers, numbers_of, until
+from cluster import ROOT, STORES
+from old_data_site import DATA, MADE_AT, SERVICE_PORT, Site, numbers_of, until
+from recorded_kubernetes import Kubernetes
 
 HOST_NAME = "old-host"
 PASSWORD = "correct horse battery"
@@ -28,10 +30,12 @@ class Filler:
         self.tokens = {"admin": site.token}
         self.user: Spec | None = None
         self.paths: list[str] = []
+        # The runs of timers are in no list of runs.
+        self.stuck_timer_jobs: list[str] = []
         site.service.status = self.status
 
     def status(self, path: str) -> int:
-        """`stuck` is never answered, and `broken` fails; the service of old_data.py takes both."""
+        """`stuck` is never answered, and `broken` fails; the service of test_old_data.py takes both."""
         if path.endswith("/stuck"):
             threading.Event().wait()
         return 500 if path.endswith("/broken") else 200
@@ -88,6 +92,8 @@ class Filler:
 
     def run_first_jobs(self) -> None:
         ask = self.site.ask
+        ask("POST", "jobs/rested:backfill", {"from": "2024-03-04T09:00:00Z", "to": "2024-03-04T09:00:00Z"})
+        self.site.await_states("rested", "succeeded")
         ask("POST", "jobs/paused:pause", {"reason": "for good"})
         ask("POST", "jobs/rested:pause", {"reason": "for a while", "until": "2024-03-04T11:30:00Z"})
         for job in "everything", "request", "query", "deleted":
@@ -99,8 +105,6 @@ class Filler:
         self.start("retried", "failed")
         ask("POST", f"runs/{self.start('killed', 'running')[0]['id']}:kill", {})
         self.site.await_states("killed", "killed")
-        ask("POST", "jobs/rested:backfill", {"from": "2024-03-04T09:00:00Z", "to": "2024-03-04T09:00:00Z"})
-        self.site.await_states("rested", "succeeded")
         self.start("crashed", "running")
         self.start("repeated", "running")
         # This one waits behind the first.
@@ -181,10 +185,70 @@ class Filler:
         self.paths += ["jobs?tenant=lab", "runs?tenant=lab"]
         self.paths += ["pools", "jobs/first/graph", f"runs/{done['id']}/tree", f"runs/{first['id']}/tree"]
 
+    def add_timers(self) -> None:
+        """Since 0.3.0: a timer in each state. One comes due while the cluster is down, and one is running at the crash."""
+        ask = self.site.ask
+        self.apply("job", {
+            "remind": {"timers": {"keep": "7d"}, "shell": self.task(then="echo $ROTA_TIMER $(cat)")},
+            "remind-broken": {"timers": {"keep": "7d"}, "shell": self.task("broken")},
+            "remind-stuck": {"timers": {"keep": "7d"}, "shell": self.task("stuck"), "node_loss": "retry(1)"},
+        })
+        timers = [
+            ("remind", "done", "0s", "done"), ("remind", "due", "1h", "waiting"), ("remind", "later", "30d", "waiting"),
+            ("remind-broken", "failed", "0s", "failed"), ("remind-stuck", "running", "0s", "running"),
+        ]
+        for job, key, delay, state in timers:
+            ask("PUT", f"jobs/{job}/timers/{key}", {"in": delay, "payload": {"order": key}})
+            until(f"the timer {key} is {state}", lambda: ask("GET", f"jobs/{job}/timers/{key}")["state"] == state)
+        ask("PUT", "jobs/remind/timers/cancelled", {"in": "1h"})
+        ask("DELETE", "jobs/remind/timers/cancelled")
+        self.stuck_timer_jobs.append("remind-stuck")
+        self.paths += [f"jobs/remind/timers/{key}" for key in ("done", "due", "later", "cancelled")] + ["jobs/remind-broken/timers/failed"]
+
+    def add_pauses(self) -> None:
+        """Since 0.3.0: several pauses of one job, planned pauses, and windows that end while the cluster is down or lie ahead."""
+        ask = self.site.ask
+        hourly = {"schedule": "0 * * * *", "shell": self.task(), "misfire": "all(10)", "overlap": "queue"}
+        self.apply("job", dict.fromkeys(["held", "rested-twice", "caught-up", "passed-over"], hourly))
+        ask("POST", "jobs/held:pause", {"reason": "legal hold"})
+        ask("POST", "jobs/held:pause", {"reason": "audit", "until": "2024-03-08T00:00:00Z"})
+        ask("POST", "jobs/held:pause", {"reason": "move", "from": "2024-03-10T00:00:00Z", "until": "2024-03-11T00:00:00Z"})
+        ask("POST", "jobs/rested-twice:pause", {"reason": "short", "until": "2024-03-04T10:40:00Z"})
+        ask("POST", "jobs/rested-twice:pause", {"reason": "long", "until": "2024-03-04T11:30:00Z"})
+        ask("POST", "windows", {"jobs": ["caught-up"], "until": "2024-03-04T11:30:00Z", "reason": "upgrade", "catch_up": True})
+        ask("POST", "windows", {"jobs": ["passed-over"], "from": "2024-03-04T10:30:00Z", "until": "2024-03-04T11:30:00Z"})
+        ahead = {"jobs": ["held", "caught-*"], "from": "2024-03-09T22:00:00Z", "until": "2024-03-09T23:00:00Z", "silence": True}
+        ask("POST", "windows", ahead)
+        self.paths.append("windows")
+
+    def add_secrets(self) -> None:
+        """Since 0.3.0: a stored secret, and the further fields and tasks that a job can have."""
+        self.apply("secret", {"db": {"description": "Of the warehouse", "value": PASSWORD}})
+        command = self.task(then=f'test "$KEY" = "{PASSWORD}"')
+        script = {"script": f"#!/bin/sh\ncat note.txt\n{command}\n", "files": {"note.txt": "brought\n"}}
+        self.apply("job", {
+            "secretive": {"secrets": {"KEY": "secret:db"}, "shell": script},
+            "hooked": {"timers": {}, "hook": {"verify": "stripe", "secret": "db"}, "shell": "true"},
+            "seasonal": {"schedule": "0 3 * * *", "first_day": "2024-06-01", "last_day": "2024-08-31", "cooldown": "1h", "shell": "true"},
+            "boxed": {"container": {"image": "registry.example.org/box:1", "argv": ["true"]}},
+        })
+        self.site.ask("POST", "apply?set=shop", {"items": [{"name": "in-a-set", "spec": {"shell": "true"}}]})
+        self.start("secretive", "succeeded")
+        self.paths.append("secrets")
+
+    def add_pod(self, kubernetes: Kubernetes) -> None:
+        """Since 0.3.0: a Pod job, with a run that was killed."""
+        self.apply("job", {"pod": {"pod": {"cluster": "prod", "spec": {"containers": [{"name": "main", "image": "box:1"}]}}}})
+        run = self.start("pod", "running")[0]["id"]
+        until("the Pod's log is kept", lambda: "ready" in self.site.request("GET", f"runs/{run}/log").text)
+        self.site.ask("POST", f"runs/{run}:kill", {})
+        self.site.await_states("pod", "killed")
+        until("the Pod is removed", lambda: {"delete", "finalizers"} <= set(kubernetes.changes))
+
     def record(self) -> Spec:
         """What the release says of its data, and what was started."""
         runs = [run for path in self.paths if path.startswith("runs?") for run in self.site.observe(path)["items"]]
-        under_way = sorted(run["job"] for run in runs if run["state"] == "running" and run["job"] != "sign-off")
+        under_way = sorted([run["job"] for run in runs if run["state"] == "running" and run["job"] != "sign-off"] + self.stuck_timer_jobs)
         calls = self.site.service.calls
         until(f"{under_way} have called", lambda: sorted(call.split("/")[1] for call in calls if call.endswith("/stuck")) == under_way)
         logs = [f"runs/{run['id']}/log?tenant={run['tenant']}" for run in runs if run["state"] != "running"]
@@ -202,6 +266,9 @@ class Filler:
 def make(release: str, store: str, programs: Path) -> None:
     with Site(release, store, programs, MADE_AT) as site:
         site.found_cluster()
+        if numbers_of(release) >= [0, 3, 0]:
+            kubernetes = Kubernetes(site.folder, site.environment)
+            (site.folder / "host.rule").write_text(kubernetes.rule)
         site.start("m1")
         site.start("n1")
         filler = Filler(site)
@@ -212,6 +279,12 @@ def make(release: str, store: str, programs: Path) -> None:
             filler.add_alerts()
             filler.add_apps()
             filler.add_chains()
+        if numbers_of(release) >= [0, 3, 0]:
+            filler.add_timers()
+            filler.add_pauses()
+            filler.add_secrets()
+            filler.add_pod(kubernetes)
+        if numbers_of(release) >= [0, 2, 0]:
             filler.paths.append("triggers?tenant=*")
             site.rota("cluster", "backup", site.folder / "backup")
         record = filler.record()
@@ -235,7 +308,7 @@ def main() -> None:
     if len(sys.argv) < 2 or not set(sys.argv[2:]) <= set(STORES):
         sys.exit(__doc__)
     stores = sys.argv[2:] or STORES
-    install_servers(stores)
+    subprocess.run([ROOT / "testnet/packages", "@unit"], check=True)
     become_another_host()
     programs = Path(sys.argv[1]).resolve()
     release = subprocess.check_output([programs / "rota-master", "--version"], text=True).split()[1]

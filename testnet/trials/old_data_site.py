@@ -1,4 +1,4 @@
-"""A master, a node and their store at a fixed date: what old_data_make.py fills and packs, and old_data.py opens again.
+"""A master, a node and their store at a fixed date: what old_data_make.py fills and packs, and e2e/test_old_data.py opens again.
 
 Two things make the data the same on every day and machine. All processes read the wall clock through old-clock.c, so nothing
 ages: retention, misfires and expiries see two hours pass. And each release and store has a loopback address of its own, so the
@@ -25,9 +25,9 @@ from urllib.parse import unquote
 
 import requests
 
-ROOT = Path(__file__).resolve().parents[2]
+from cluster import ROOT, STORES
+
 DATA = ROOT / "Tests/OldData"
-STORES = ["sqlite", "postgres", "etcd"]
 # In the past, because etcd keeps the true time, and refuses claims only from clocks that are ahead of it.
 MADE_AT = "2024-03-04T10:10:00Z"
 OPENED_AT = "2024-03-04T12:10:00Z"
@@ -49,13 +49,6 @@ def until(what: str, condition: Callable[[], Answer | None], seconds: float = 12
 
 def numbers_of(release: str) -> list[int]:
     return [int(number) for number in release.split(".")]
-
-
-def install_servers(stores: list[str]) -> None:
-    """One after the other and by the true clock, as apt needs it."""
-    for store in stores:
-        if store != "sqlite":
-            subprocess.run([ROOT / "testnet" / store, "install"], check=True)
 
 
 class Service(http.server.ThreadingHTTPServer):
@@ -111,7 +104,7 @@ class Site:
         (self.folder / "host.rule").touch()
         offset = datetime.fromisoformat(self.now).timestamp() - time.time()
         clock = self.folder / "old-clock.so"
-        subprocess.run(["clang", "-shared", "-fPIC", Path(__file__).with_name("old-clock.c"), "-o", clock], check=True)
+        subprocess.run(["gcc", "-shared", "-fPIC", Path(__file__).with_name("old-clock.c"), "-o", clock], check=True)
         self.environment = {
             "PATH": os.environ["PATH"],
             "HOME": str(self.folder),

@@ -5,7 +5,6 @@ import json
 import subprocess
 import tempfile
 import threading
-import time
 from collections.abc import Iterator
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
@@ -82,10 +81,6 @@ def scrape(cluster: Cluster, member: str) -> dict[str, float]:
     assert answer.ok, answer.text
     samples = (line.rsplit(" ", 1) for line in answer.text.splitlines() if not line.startswith("#"))
     return {name: float(value) for name, value in samples}
-
-
-def seconds_since(began: float) -> str:
-    return f"{time.monotonic() - began:.1f} s"
 
 
 @contextlib.contextmanager

@@ -1,0 +1,281 @@
+"""Today's programs open what each earlier release has left in Tests/OldData.
+
+The store and the data folders are opened in place, two hours after a crash; the backup is restored into a new cluster.
+Both must answer as the old programs did, and the work that was caught in the middle must end, with nothing started twice.
+old_data_make.py shows what the jobs are.
+"""
+
+from collections import Counter
+from collections.abc import Iterator
+from typing import Any
+
+import pytest
+
+from cluster import PROGRAMS, STORES
+from old_data_site import DATA, OPENED_AT, Site, numbers_of, until
+
+RELEASES = sorted(folder.name for folder in DATA.iterdir() if folder.is_dir())
+Record = dict[str, Any]
+
+# What may differ in an answer, by the beginning of its path: wording, and what follows from the time or from who is there.
+FREE_FIELDS = {
+    "": {"next"},
+    "jobs?": {"words"},
+    "jobs/crowded/why": {"text", "mend", "places"},
+    "jobs/first/graph": {"note"},
+    "jobs/remind/timers/due": {"verdict", "verdict_coded"},
+    "runs/": {"note"},
+    "tokens": {"last_used"},
+    "triggers": {"waits"},
+}
+# The beginnings of the paths whose answers a restore brings back whole.
+IN_BACKUP = ("jobs?", "jobs/hourly/versions", "calendars", "tenants", "users", "pools", "channels", "templates", "policies")
+IN_BACKUP += ("secrets", "windows", "jobs/remind/timers/later")
+
+
+def after_two_hours(old: Record, new: Record) -> Record:
+    """Some pauses have ended, and a master may have seen already that the node of an open run is gone."""
+    if old.get("state") == "running" and new.get("state") == "lost":
+        return old | {name: new[name] for name in ("state", "lost") if name in old}
+    if old.get("kind") == "no-node":
+        # The reason says what keeps each node from the job, and so depends on who is there.
+        return old | {"facts": old["facts"] | {"reason": new["facts"]["reason"]}}
+    if old.get("planned_pauses"):
+        ahead = [pause for pause in old["planned_pauses"] if pause["until"] > OPENED_AT]
+        old = {name: value for name, value in (old | {"planned_pauses": ahead}).items() if name != "planned_pauses" or ahead}
+    pause = old.get("paused")
+    if isinstance(pause, dict) and pause.get("until") and pause["until"] < OPENED_AT:
+        return old | {"paused": None}
+    return old
+
+
+def differences(old: Any, new: Any, free: set[str], place: str) -> Iterator[str]:
+    """Where `new` does not say what `old` said; it may have further fields."""
+    if isinstance(old, dict) and isinstance(new, dict):
+        old = after_two_hours(old, new)
+        # A spec is what people wrote, so nothing may be added to it or left out.
+        for name in old.keys() - free:
+            if name not in new:
+                yield f"{place}.{name} is missing"
+            elif name == "spec" and old[name] != new[name] and old.get("kind") != "tenant":
+                yield f"{place}.spec was {old[name]} and is {new[name]}"
+            else:
+                yield from differences(old[name], new[name], free, f"{place}.{name}")
+    elif isinstance(old, list) and isinstance(new, list) and len(old) == len(new):
+        for index, (was, now) in enumerate(zip(old, new)):
+            yield from differences(was, now, free, f"{place}[{index}]")
+    elif old != new:
+        yield f"{place} was {old!r:.300} and is {new!r:.300}"
+
+
+def compare(path: str, old: Any, new: Any, also_free: set[str] | None = None) -> None:
+    free = set().union(also_free or (), *(names for start, names in FREE_FIELDS.items() if path.startswith(start)))
+    if path == "incidents":
+        # After the crash more is wrong, but nothing that a policy has told of.
+        known = {item["id"] for item in old["items"]}
+        new = new | {"items": [item for item in new["items"] if item["policies"] or item["id"] in known]}
+    if path == "windows":
+        old, new = ({"items": [item for item in answer["items"] if item["until"] > OPENED_AT]} for answer in (old, new))
+    found = list(differences(old, new, free, path))
+    assert not found, "\n".join(found[:20])
+
+
+def old_runs(record: Record) -> list[Record]:
+    return [run for path, answer in record["answers"].items() if path.startswith("runs?") for run in answer["items"]]
+
+
+def check_history(site: Site, record: Record) -> None:
+    """Ended runs and their logs are as they were, and those that were under way are lost."""
+    runs = {run["id"]: run for run in site.ask("GET", "runs?tenant=*&limit=500")["items"]}
+    for run in old_runs(record):
+        if run["state"] == "running":
+            assert runs[run["id"]]["state"] == "lost", runs[run["id"]]
+        else:
+            # `parts` sums up all shards of the scheduled time, and those of one job were under way.
+            is_open = run.get("parts", {}).get("state") == "running"
+            compare(f"run of {run['job']}", run, runs.get(run["id"]), {"parts"} if is_open else None)
+    for path, text in record["logs"].items():
+        compare(path, text, site.observe(path))
+
+
+def check_access(site: Site, record: Record) -> None:
+    """Each token and user may do what they might, and no more."""
+    wanted = [
+        ("reader", "GET", "jobs/orders", 200),
+        ("reader", "GET", "jobs/hourly?tenant=default", 404),
+        ("reader", "POST", "jobs/orders/runs", 403),
+        ("revoked", "GET", "jobs", 401),
+        ("expired", "GET", "jobs", 401),
+        ("worker", "GET", "jobs/hourly", 403),
+    ]
+    for name, method, path, status in wanted:
+        if name in record["tokens"]:
+            answer = site.request(method, path, token=record["tokens"][name])
+            assert answer.status_code == status, f"{name}: {method} {path}: {answer.status_code} {answer.text}"
+    if user := record["user"]:
+        for cookies in user["cookies"], site.sign_in({"name": user["name"], "password": user["password"]}):
+            assert site.session.get(f"{site.url('m1')}/v1/whoami", cookies=cookies).json()["name"] == user["name"]
+
+
+def check_first_jobs_go_on(site: Site) -> None:
+    site.await_states("retried", "failed", "succeeded")
+    site.await_states("crashed", "lost")
+    site.await_states("repeated", "lost", "succeeded", "succeeded")
+    # What came due meanwhile is made up for, but not what fell into a pause; the instant at nine was a backfill.
+    for job, hours in ("hourly", ["11", "12"]), ("rested", ["09", "12"]):
+        runs = site.await_states(job, "succeeded", "succeeded")
+        assert sorted(run["instant"] for run in runs) == [f"2024-03-04T{hour}:00:00Z" for hour in hours], runs
+    site.await_states("paused")
+
+
+def check_chains_go_on(site: Site) -> None:
+    site.await_states("flaky", "failed", "succeeded")
+    site.await_states("parts", "succeeded", "lost", "succeeded", "succeeded")
+    total = site.await_states("total", "succeeded")[0]
+    assert total["instant"] == site.runs("first")[0]["instant"], total
+    # The old release has kept this result for it.
+    until("the log has the result", lambda: "rows 7" in site.observe(f"runs/{total['id']}/log?tenant=default"))
+    site.await_states("tidy", "succeeded", tenant="lab")
+    waiting = site.await_states("sign-off", "lost", "running")[-1]
+    site.ask("POST", f"runs/{waiting['id']}:approve", {})
+    site.await_states("release", "succeeded")
+    # The lost run has given its place in the quota back.
+    site.await_states("orders", "succeeded", "succeeded", tenant="shop")
+    assert site.ask("GET", "pools")["items"][0]["status"] == {"running": 0, "waiting": 0}
+
+
+def check_worker_gets_its_run(site: Site, record: Record) -> None:
+    worker = {"app": "billing", "worker": "web/1/a"}
+
+    def call(verb: str, body: Record) -> Any:
+        answer = site.request("POST", f"work:{verb}", worker | body, token=record["tokens"]["worker"], member="n1")
+        assert answer.ok, answer.text
+        return answer.json()["runs"]
+
+    offer = until("a run is offered", lambda: call("poll", {"handlers": ["close"], "wait_ms": 5000}))[0]
+    assert offer["payload"] == {"month": 2}, offer
+    for state in "started", "succeeded":
+        call("report", {"runs": [{"run": offer["run"], "fence": offer["fence"], "state": state}]})
+    site.await_states("billing/close", "succeeded")
+
+
+def check_incident_closes(site: Site) -> None:
+    """Who was told of the failure hears of the recovery, at an address that the old release has sealed."""
+    site.ask("POST", "jobs/watched/runs", {})
+    until("the recovery is sent", lambda: [item["state"] for item in site.ask("GET", "messages")["items"]] == ["sent"] * 3)
+    assert site.ask("GET", "messages")["items"][0]["alert"]["recovered"]
+    assert all(item["subject"] != "watched" for item in site.ask("GET", "incidents")["items"])
+    assert site.service.calls.count("message") == 1, site.service.calls
+
+
+def await_timers(site: Site, job: str, **states: str) -> None:
+    def seen() -> dict[str, str]:
+        return {timer["key"]: timer["state"] for timer in site.ask("GET", f"jobs/{job}/timers")["items"]}
+
+    until(f"the timers of {job} are {states}", lambda: seen() == states)
+
+
+def check_timers_go_on(site: Site) -> None:
+    await_timers(site, "remind", done="done", due="done", later="waiting", cancelled="cancelled")
+    await_timers(site, "remind-broken", failed="failed")
+    await_timers(site, "remind-stuck", running="done")
+    run = site.ask("GET", "jobs/remind/timers/due")["run"]
+    until("the log has the payload", lambda: 'due {"order":"due"}' in site.observe(f"runs/{run}/log?tenant=default"))
+
+
+def check_pauses_end(site: Site) -> None:
+    """Eleven o'clock has fallen into a pause or a window of each job, and only one of those catches up."""
+    for job, hours in ("rested-twice", ["12"]), ("passed-over", ["12"]), ("caught-up", ["11", "12"]):
+        runs = site.await_states(job, *["succeeded"] * len(hours))
+        assert sorted(run["instant"] for run in runs) == [f"2024-03-04T{hour}:00:00Z" for hour in hours], runs
+
+
+def check_pauses_are_apart(site: Site) -> None:
+    site.ask("POST", "jobs/held:resume", {"reason": "legal hold"})
+    status = site.ask("GET", "jobs/held")["status"]
+    assert (status["paused"]["reason"], status["paused"]["until"]) == ("audit", "2024-03-08T00:00:00Z")
+    assert len(status["planned_pauses"]) == 2
+    site.await_states("held")
+
+
+def check_secret_opens(site: Site) -> None:
+    """The task fails unless it gets the value that the old release has encrypted."""
+    site.ask("POST", "jobs/secretive/runs", {})
+    site.await_states("secretive", "succeeded", "succeeded")
+
+
+def check_edit_is_obeyed(site: Site) -> None:
+    """The node's old copy of the list takes an edit, and the job's fence goes on from where it was."""
+    site.ask("PATCH", "jobs/fails", {"spec": {"shell": "true"}})
+    site.ask("POST", "jobs/fails/runs", {})
+    runs = {run["state"]: run for run in site.await_states("fails", "failed", "succeeded")}
+    assert runs["succeeded"]["fence"] > runs["failed"]["fence"], runs
+
+
+def check_starts(site: Site, record: Record, wanted: dict[str, int]) -> None:
+    """By the tasks' own calls: no attempt has started twice, and today's programs have started just these."""
+    old, new = ([call.rsplit("/", 1)[0] for call in calls if call.startswith("start/")] for calls in (record["calls"], site.service.calls))
+    assert len(set(old + new)) == len(old + new), old + new
+    assert Counter(start.split("/")[1] for start in new) == wanted, new
+
+
+@pytest.mark.parametrize("store", STORES)
+@pytest.mark.parametrize("release", RELEASES)
+def test_it_opens_in_place(release: str, store: str) -> None:
+    with Site(release, store, PROGRAMS, OPENED_AT) as site:
+        record = site.unpack(DATA / release / f"{store}.tar.xz")
+        site.token = record["tokens"]["admin"]
+        site.open_store()
+        # Without a node nothing moves.
+        site.start("m1")
+        for path, old in record["answers"].items():
+            compare(path, old, site.observe(path))
+        check_access(site, record)
+        site.start("n1")
+        check_first_jobs_go_on(site)
+        starts = {"retried": 1, "repeated": 2, "hourly": 2, "rested": 1}
+        if numbers_of(release) >= [0, 2, 0]:
+            check_chains_go_on(site)
+            check_worker_gets_its_run(site, record)
+            check_incident_closes(site)
+            starts |= {"flaky": 1, "parts": 2, "total": 1, "tidy": 1, "release": 1, "orders": 1, "watched": 1}
+        if numbers_of(release) >= [0, 3, 0]:
+            check_timers_go_on(site)
+            check_pauses_end(site)
+            check_pauses_are_apart(site)
+            check_secret_opens(site)
+            starts |= {"remind": 1, "remind-stuck": 1, "rested-twice": 1, "passed-over": 1, "caught-up": 2, "secretive": 1}
+        check_edit_is_obeyed(site)
+        check_history(site, record)
+        assert site.ask("GET", "triggers?tenant=*")["items"] == []
+        check_starts(site, record, starts)
+
+
+# Release 0.1.0 had no backups.
+@pytest.mark.parametrize("store", STORES)
+@pytest.mark.parametrize("release", RELEASES[1:])
+def test_its_backup_is_restored(release: str, store: str) -> None:
+    with Site(release, store, PROGRAMS, OPENED_AT) as site:
+        record = site.unpack(DATA / release / f"{store}.tar.xz", only="backup")
+        site.found_cluster()
+        site.start("m1")
+        site.start("n1")
+        site.rota("cluster", "restore", site.folder / "backup")
+        site.token = record["tokens"]["admin"]
+        paths = [path for path in record["answers"] if path.startswith(IN_BACKUP)]
+        for path in paths:
+            compare(path, record["answers"][path], site.observe(path), {"rev", "status"})
+        audit = {entry["id"]: entry for entry in site.ask("GET", "audit?tenant=*&limit=500")["items"]}
+        for entry in record["answers"]["audit?tenant=*&limit=500"]["items"]:
+            compare("audit", entry, audit.get(entry["id"]))
+        check_access(site, record)
+        check_history(site, record)
+        check_edit_is_obeyed(site)
+        site.ask("POST", "jobs/done/runs", {})
+        site.await_states("done-next", *["succeeded"] * 4)
+        # The old cluster may have run what came due since its backup.
+        until("eleven o'clock is decided", lambda: site.ask("GET", "jobs/hourly/why?at=2024-03-04T11:00:00Z")["skip"])
+        if numbers_of(release) >= [0, 3, 0]:
+            await_timers(site, "remind", done="done", due="failed", later="waiting", cancelled="cancelled")
+            check_pauses_are_apart(site)
+        check_starts(site, record, {"done": 1, "done-next": 2})

@@ -1,0 +1,85 @@
+"""The README's commands and samples, typed as they are printed in a copy of the checkout. Only the build is left out."""
+
+import os
+import shutil
+import signal
+import subprocess
+from collections.abc import Iterator
+from pathlib import Path
+
+import pytest
+import requests
+
+from cluster import PROGRAMS, ROOT, eventually
+from manual import FENCE
+
+BLOCKS = FENCE.findall((ROOT / "README.md").read_text())
+LINES = [line for language, block in BLOCKS if language == "sh" for line in block.splitlines()]
+pytestmark = pytest.mark.xdist_group("readme")
+
+
+def line_with(word: str) -> str:
+    (line,) = (line for line in LINES if word in line)
+    return line
+
+
+class Reader:
+    """Has saved the README's files in a checkout."""
+
+    def __init__(self, folder: Path) -> None:
+        self.folder = folder
+        self.greeting = ""
+        for name in "testnet", "examples", "clients":
+            shutil.copytree(ROOT / name, folder / name)
+        for language, block in BLOCKS:
+            if language != "sh":
+                # The first line is a comment with the file's name.
+                (folder / block.split()[1]).write_text(block)
+
+    def start(self, *lines: str) -> subprocess.Popen[str]:
+        command = ["bash", "-e", "-c", "\n".join(lines)]
+        environment = os.environ | {"ROTA_PROGRAMS": str(PROGRAMS)}
+        return subprocess.Popen(command, cwd=self.folder, env=environment, stdout=subprocess.PIPE, text=True, start_new_session=True)
+
+    def type(self, *lines: str) -> str:
+        process = self.start(*lines)
+        printed, _ = process.communicate()
+        assert process.returncode == 0, printed
+        return printed
+
+    def rota(self, *lines: str) -> str:
+        return self.type(line_with("source "), *lines)
+
+
+@pytest.fixture(scope="module")
+def reader(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Reader]:
+    reader = Reader(tmp_path_factory.mktemp("rota"))
+    try:
+        reader.greeting = reader.type(line_with("testnet/up"))
+        yield reader
+    finally:
+        reader.type("./testnet/down --clean")
+
+
+def test_the_first_command_gives_example_jobs_and_a_console(reader: Reader) -> None:
+    assert LINES[0] == line_with("testnet/up") and LINES[1].startswith("make test ")
+    (link,) = (line.split()[1] for line in reader.greeting.splitlines() if line.startswith("  Console "))
+    assert requests.get(link).ok
+    assert len(reader.rota("rota job list -o name").splitlines()) >= len(list(ROOT.glob("examples/jobs/*")))
+
+
+def test_the_job_runs(reader: Reader) -> None:
+    assert "the report of 20" in reader.rota(line_with("rota apply"), line_with("job run nightly"))
+
+
+@pytest.mark.parametrize("sample", ["billing.py", "Billing.java"])
+def test_a_worker_declares_its_job_and_runs_it(reader: Reader, sample: str) -> None:
+    worker = reader.start(line_with("source "), line_with("token create"), line_with(sample))
+    try:
+        eventually(lambda: worker.poll() is not None or "job/close-month" in reader.rota("rota job list -o name"))
+        assert worker.poll() is None
+        assert "closing under fence" in reader.rota("rota job run close-month --follow")
+    finally:
+        os.killpg(worker.pid, signal.SIGTERM)
+        worker.communicate()
+    reader.rota("rota job rm close-month --yes")

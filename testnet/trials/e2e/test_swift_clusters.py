@@ -1,0 +1,13 @@
+"""Tests/ClusterTests, a process for each file."""
+
+import pytest
+
+import swift_tests
+
+# `make test` runs the first, and `make test-upgrade` the second, which needs the programs of another release.
+ELSEWHERE = {"EverySecondTests.swift", "UpgradeTests.swift"}
+
+
+@pytest.mark.parametrize("file", [file for file in swift_tests.files_of("ClusterTests") if file not in ELSEWHERE])
+def test_file(file: str, subtests: pytest.Subtests) -> None:
+    swift_tests.run(f"ClusterTests-{file.removesuffix('.swift')}", "ClusterTests", [file], subtests)

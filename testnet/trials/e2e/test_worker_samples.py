@@ -1,0 +1,66 @@
+"""The README's workers in Java and Python, with libraries that were packaged and installed outside the checkout, on a cluster that speaks HTTPS."""
+
+import contextlib
+import re
+import shutil
+import subprocess
+import sys
+import tomllib
+from collections.abc import Callable
+from pathlib import Path
+
+import pytest
+
+import java_library
+from cluster import PROGRAMS, ROOT, Cluster, eventually
+from secure_cluster import authority, secure_url, start, turn_https_on
+
+SAMPLES = dict(re.findall(r"```(\w+)\n(.*?)```", (ROOT / "README.md").read_text(), re.S))
+RELEASE = subprocess.check_output([PROGRAMS / "rota", "--version"], text=True).split()[1]
+
+
+def java(folder: Path) -> list[str]:
+    (folder / "Billing.java").write_text(SAMPLES["java"])
+    command = java_library.application(folder / "Billing.java", folder)
+    assert (folder / f"rota-worker-{RELEASE}.jar").exists(), "the jar has the programs' release"
+    return command
+
+
+def python(folder: Path) -> list[str]:
+    # A repository of its own has what is not committed yet, too.
+    package = shutil.copytree(ROOT / "clients/python", folder / "rota/clients/python")
+    for words in ["init", "-q"], ["add", "."], ["-c", "user.name=trial", "-c", "user.email=trial@example.com", "commit", "-qm", "All"]:
+        subprocess.run(["git", *words], cwd=folder / "rota", check=True)
+    interpreter = str(folder / "fresh/bin/python")
+    subprocess.run([sys.executable, "-m", "venv", "--without-pip", folder / "fresh"], check=True)
+    address = f"git+file://{folder}/rota#subdirectory=clients/python"
+    subprocess.run([sys.executable, "-m", "pip", "--python", interpreter, "install", "--quiet", address], check=True)
+    assert [path.name for path in (folder / "fresh").rglob("*.py")] == ["rota_worker.py"], "pip has installed one file"
+    assert tomllib.loads((package / "pyproject.toml").read_text())["project"]["version"] == RELEASE, "it has the programs' release"
+    (folder / "billing.py").write_text(SAMPLES["python"])
+    return [interpreter, "billing.py"]
+
+
+@pytest.mark.parametrize("build", [java, python])
+def test_a_sample_runs_over_https(build: Callable[[Path], list[str]]) -> None:
+    with Cluster() as cluster, contextlib.ExitStack() as processes:
+        trusted = turn_https_on(cluster, processes)
+        stranger = authority(cluster.folder / "stranger")
+        tenant = build.__name__
+        folder = cluster.folder / tenant
+        folder.mkdir()
+        command = build(folder)
+        token = cluster.ask("POST", "tokens", {"name": tenant, "role": "worker", "app": "billing", "tenant": tenant})["token"]
+        variables = {"ROTA_URL": secure_url(cluster, "n1"), "ROTA_TOKEN": token}
+        with contextlib.ExitStack() as doubter:
+            start(doubter, command, folder, **variables, ROTA_AUTHORITY_FILE=stranger)
+            eventually(lambda: re.search("SSL.*trying again", (folder / "log").read_text()), what="a complaint of the certificate")
+        assert not list(cluster.all("workers", tenant=tenant)), "with another authority it tells the node nothing"
+        worker = start(processes, command, folder, **variables, ROTA_AUTHORITY_FILE=trusted)
+        (job,) = eventually(lambda: list(cluster.all("jobs", tenant=tenant)))
+        assert (job["spec"]["schedule"], job["spec"]["time_zone"]) == ("0 2 1 * *", "Europe/Berlin"), "it declares its job"
+        log = cluster.rota("--authority-file", trusted, "--tenant", tenant, "job", "run", "close-month", "--follow")
+        assert "closing under fence" in log
+        worker.terminate()
+        worker.wait(60)
+        assert eventually(lambda: not list(cluster.all("workers", tenant=tenant)), 25), "it leaves on TERM"

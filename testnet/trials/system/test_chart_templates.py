@@ -1,0 +1,49 @@
+"""What the Helm chart would install, without a cluster."""
+
+import subprocess
+from typing import Any
+
+import yaml
+
+import conda_tools
+from cluster import ROOT
+
+CHART = ROOT / "packaging/helm"
+
+
+def helm(*words: str) -> subprocess.CompletedProcess[str]:
+    program = conda_tools.find("helm", "kubernetes-helm")
+    return subprocess.run([program, "-n", "rota", *words, CHART], text=True, capture_output=True)
+
+
+def render(values: str) -> dict[str, Any]:
+    """Its objects by `NAMESPACE/KIND/NAME`; Rota's own namespace is empty."""
+    done = helm("template", "--set", values, "cron")
+    assert done.returncode == 0, done.stderr
+    objects = filter(None, yaml.safe_load_all(done.stdout))
+    return {f"{each['metadata'].get('namespace', '')}/{each['kind']}/{each['metadata']['name']}": each for each in objects}
+
+
+def test_the_chart_installs_what_it_should() -> None:
+    assert helm("lint", "--strict").returncode == 0, "helm lint is clean"
+    chart = render("namespaces.default={jobs,shop},namespaces.sales={shop}")
+    rule = chart["/ConfigMap/cron-node"]["data"]["host.rule"].splitlines()[1:]
+    assert rule[1:] == ["tenant default namespace jobs shop", "tenant sales namespace shop"], "each tenant has its namespaces"
+    assert rule[0] == "program /usr/bin/false", "shell tasks are off"
+    assert "program" not in render("shellTasks=true")["/ConfigMap/cron-node"]["data"]["host.rule"], "unless they are asked for"
+    roles = {name: each["rules"] for name, each in chart.items() if each["kind"].endswith("Role") and not name.endswith("set-up")}
+    assert sorted(roles) == ["jobs/Role/rota-cron-pods", "shop/Role/rota-cron-pods"], "nodes have rights in those namespaces"
+    resources = {name for rules in roles.values() for each in rules for name in each["resources"]}
+    assert resources == {"pods", "pods/log", "events"}, "and to Pods only"
+    assert "could read its keys" in helm("template", "--set", "namespaces.a={rota}").stderr, "Rota's own namespace is refused"
+    assert not any(each["kind"] == "Secret" for each in chart.values()), "no upgrade writes a key"
+    placed = render("nodeSelector.disk=fast,volumes[0].name=trust,volumeMounts[0].name=trust")
+    for name in "Job/cron-set-up", "StatefulSet/cron-master", "StatefulSet/cron-node":
+        spec = placed["/" + name]["spec"]["template"]["spec"]
+        has_volume = all({"name": "trust"} in found for found in (spec["volumes"], spec["containers"][0]["volumeMounts"]))
+        assert has_volume and spec["nodeSelector"] == {"disk": "fast"}, f"{name} has the owner's place and volume"
+    for role in ("master", "node"):
+        pod = chart[f"/StatefulSet/cron-{role}"]["spec"]["template"]
+        budget = chart[f"/PodDisruptionBudget/cron-{role}"]["spec"]
+        assert budget["selector"]["matchLabels"] == pod["metadata"]["labels"], f"{role}s have their budget"
+        assert ("authority.key" in str(pod)) == (role == "master"), f"{role}s have the authority's key only if they need it"

@@ -1,0 +1,30 @@
+"""A full disk shows in `rota status`, in the metrics and in alerts. Mounting a small disk takes root."""
+
+import pytest
+
+from cluster import Cluster, eventually
+from troubles import first_tenant, hold, row
+from watched import fill, scrape, small_disk
+
+pytestmark = pytest.mark.usefixtures("root")
+
+
+def test_full_node_disk() -> None:
+    with small_disk() as disk:
+        cluster = Cluster()
+        (cluster.folder / "n1").symlink_to(disk)
+        with first_tenant(cluster) as tenant:
+            fill(disk, leaving=4 << 20)
+            hold(row("a node's disk is full", tenant, "disk-full", "n1"))
+
+
+def test_full_store_disk() -> None:
+    with small_disk() as disk:
+        cluster = Cluster()
+        (cluster.folder / "store.db").symlink_to(disk / "store.db")
+        with first_tenant(cluster) as tenant:
+            tenant.add(tick={"schedule": "@every 1s", "shell": "true"})
+            fill(disk)
+            eventually(lambda: scrape(cluster, "n1")["rota_session_lost"], what="the node says that it cannot write")
+            assert scrape(cluster, "n1")["rota_store_up"] == 1
+            hold(row("SQLite's disk is full", tenant, "store-trouble", "store"))
